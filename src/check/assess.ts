@@ -10,10 +10,11 @@ import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import { type CheckedCluster, describeCluster, SETTINGS_FILE } from "./cluster.js";
 import { dependentFinder } from "./dependents.js";
 import { inspectManifests, underDefect } from "./detection/inspect.js";
-import { doubtMarker } from "./doubts.js";
+import { atMostWarning, doubtMarker } from "./doubts.js";
 import { compareHarm, mergeSymptoms, worstOfEachKind } from "./findings.js";
 import { groupsOf, relatedTo } from "./groups.js";
 import { weigher } from "./importance/weigh.js";
+import { intentFinder } from "./intent.js";
 import { jobsOf, type KnownShapes, type PendingJob } from "./jobs.js";
 import { connectionAssumptions } from "./long-lived-clients.js";
 import { paceAssumptions, providerAssumptions, spotNodeCount } from "./providers.js";
@@ -75,6 +76,7 @@ export function createAssessor(options: AssessorOptions): Assess {
       cluster,
       withDependents,
       input,
+      intentFinder(input, cluster, grouping, all),
     );
     const replayOf = (finding: Finding, fields: ScenarioFields | undefined, folder: string): Replay[] => {
       if (fields === undefined) return [];
@@ -214,7 +216,7 @@ function ownAssumptions({ zones, knowsNodes, isSnapshot }: ClusterFacts) {
 
 /** What may not be true of the application at all must not fail a check by default. */
 function withinCertainty(symptom: Symptom): Symptom {
-  return symptom.condition && symptom.severity === "critical" ? { ...symptom, severity: "warning" } : symptom;
+  return symptom.condition ? atMostWarning(symptom) : symptom;
 }
 
 function hasSharedCause({ workloads, needsWholeCluster }: Symptom): boolean {

@@ -26,7 +26,9 @@ export interface CheckConfig {
   readonly name?: string;
   readonly sources: readonly GivenSource[];
   /** The patterns of `spec.production`. */
-  readonly production?: readonly (Location & { readonly pattern: string })[] | undefined;
+  readonly production?:
+    | readonly (Location & { readonly pattern: string; readonly excludes: boolean })[]
+    | undefined;
   /** What the trials need. */
   readonly settings: Omit<CheckSettings, "objectives"> & {
     readonly objectives: readonly ConfiguredObjective[];
@@ -70,6 +72,7 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
       accepted = [],
       sources = [],
       production,
+      gate,
       ...cluster
     } = {},
   } = written;
@@ -93,8 +96,13 @@ export function readCheckConfig(file: string, from: FileSource, problems: Proble
   return {
     ...metadata,
     sources: listed,
-    production: production?.map((pattern, index) => ({ pattern, ...at("production", index) })),
+    production: production?.map((entry, index) => ({
+      pattern: entry.replace(/^!/, ""),
+      excludes: entry.startsWith("!"),
+      ...at("production", index),
+    })),
     settings: {
+      gate,
       cluster,
       document,
       from,

@@ -22,9 +22,16 @@ export function doubtMarker({
     const isCritical = found.severity === "critical";
     const effect = isCritical ? ", so it is not rated critical" : "";
     return {
-      ...found,
-      severity: isCritical ? "warning" : found.severity,
+      ...atMostWarning(found),
       why: `${found.why} The check lacks ${doubt}, which may change this${effect}.`,
     };
+  };
+}
+
+export function atMostWarning<Found extends Symptom | Defect>(found: Found): Found {
+  return {
+    ...found,
+    ...(found.severity === "critical" && { severity: "warning" }),
+    ...(found.fullSeverity === "critical" && { fullSeverity: "warning" }),
   };
 }

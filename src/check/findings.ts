@@ -21,6 +21,7 @@ import { addOnBehind } from "./add-ons.js";
 import type { CheckedCluster } from "./cluster.js";
 import { callingProbesText, type Dependents } from "./dependents.js";
 import { importanceText } from "./importance/text.js";
+import type { IntentOf } from "./intent.js";
 import { RULES } from "./rules/list.js";
 import { distinctTitle, titleParts } from "./titles.js";
 import { type Defect, findingId, type Symptom } from "./trials/types.js";
@@ -42,6 +43,7 @@ export function mergeSymptoms(
   cluster: CheckedCluster,
   withDependents: Dependents,
   input: CheckInput,
+  intentOf: IntentOf,
 ): Merged[] {
   const locate = locator(cluster, input);
   const blockedBy = blockedPodsFinder(cluster.facts.objects);
@@ -56,7 +58,11 @@ export function mergeSymptoms(
     const main = (ranked[0]?.condition && certainDefect) ?? ranked[0];
     if (main === undefined) return [];
     const { rule, severity, workloads, trial, figures, object, likelihood, field, cause, stages } = main;
-    const { isWorker, importance } = main;
+    const { isWorker, importance, hasOnePod } = main;
+    const fullSeverity = SEVERITIES.slice(0, severityRank(main)).find((level) =>
+      ranked.some((one) => one.fullSeverity === level),
+    );
+    const intent = intentOf(ranked);
     const subject = main.service ?? workloads[0] ?? object ?? "cluster";
     const harmed = ranked.flatMap((one) => one.alsoDown ?? (isHarmed(one) ? (one.service ?? []) : []));
     // The requests that a rollout drops also fail in the callers, but that does not take them down.
@@ -88,6 +94,9 @@ export function mergeSymptoms(
       why: `${main.why}${needs}${probes}${blockedPods ? blockedPodsText(blockedPods, workloads) : ""}${importance ? importanceText(importance) : ""}`,
       ...(isWorker && { isWorker }),
       ...(importance && { importance }),
+      ...(fullSeverity && { fullSeverity }),
+      ...(intent && { intent }),
+      ...(hasOnePod && { hasOnePod }),
       ...("present" in main && { present: main.present }),
       ...(field && { setting: field.setting }),
       ...(cause && { cause }),

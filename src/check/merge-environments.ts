@@ -35,8 +35,10 @@ export function mergeEnvironments(parts: readonly EnvironmentReview[]): CheckRev
     keyOf: (item: Item) => unknown = (item) => JSON.stringify(item),
   ) => distinct(reviews.flatMap(listOf), keyOf);
   const ids = new Set<string>();
-  const findings = rankedFindings(shared(parts, ({ findings }) => findings, ids)).map((one) =>
-    one.isOutsideProduction ? { ...one, fails: false } : one,
+  const findings = rankedFindings(
+    shared(parts, ({ findings }) => findings, ids).map((one) =>
+      one.isOutsideProduction ? { ...one, fails: false } : one,
+    ),
   );
   const accepted = shared(parts, ({ accepted }) => accepted, ids);
   const addOns = shared(parts, ({ addOns = [] }) => addOns, ids);
@@ -161,7 +163,8 @@ function summaryOf({
  * harmful one gives the id, and the most harmful one of production stands for the others. `ids` collects the ids that are taken.
  */
 function shared<
-  One extends Finding & Partial<Pick<ReviewedFinding, "baseline"> & Pick<AcceptedFinding, "accepted">>,
+  One extends Finding &
+    Partial<Pick<ReviewedFinding, "baseline" | "fails"> & Pick<AcceptedFinding, "accepted">>,
 >(
   parts: readonly EnvironmentReview[],
   findingsOf: (review: CheckReview) => readonly One[],
@@ -176,19 +179,22 @@ function shared<
       rank: index / length,
     })),
   );
-  const byCause = groupedBy(entries, ({ finding: { rule, severity, file, line, fix, baseline, accepted } }) =>
-    JSON.stringify([
-      rule,
-      severity,
-      file,
-      line,
-      fix?.file,
-      fix?.line,
-      fix?.summary,
-      fix?.applicability,
-      baseline?.state,
-      accepted,
-    ]),
+  const byCause = groupedBy(
+    entries,
+    ({ finding: { rule, severity, file, line, fix, baseline, accepted, fails } }) =>
+      JSON.stringify([
+        rule,
+        severity,
+        file,
+        line,
+        fix?.file,
+        fix?.line,
+        fix?.summary,
+        fix?.applicability,
+        baseline?.state,
+        accepted,
+        fails,
+      ]),
   );
   const groups = [...byCause.values()].flatMap((alike) =>
     new Set(alike.map(({ name }) => name)).size === alike.length

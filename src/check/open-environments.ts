@@ -11,7 +11,7 @@ import { formatProblem, Problems } from "../kube/read/problems.js";
 import { joinedIgnoredKinds } from "../kube/read/unmodelled.js";
 import type { CheckConfig } from "./config.js";
 import { ConflictingFolders, noWorkloadError, readCheckInput } from "./input.js";
-import { fixProduction, isUndivided, withProduction } from "./production.js";
+import { excludesFromAll, fixProduction, isUndivided, withProduction } from "./production.js";
 import { type ReadReleases, readReleases } from "./release-input.js";
 import { openCheckout } from "./repository/checkout.js";
 import { textAt } from "./repository/deployers/context.js";
@@ -21,7 +21,7 @@ import { isInside } from "./repository/discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "./repository/environments.js";
 import { hasMixedPaths } from "./repository/exclusions.js";
 import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
-import { type ChartOptions, chartOfOptions, ownPathsOf } from "./repository/given-sources.js";
+import { type ChartOptions, chartOfOptions, isAmong, ownPathsOf } from "./repository/given-sources.js";
 import { plainRenderer } from "./repository/render/plain.js";
 import { type RenderedRepository, renderRepository } from "./repository/repository.js";
 import type { EditedTexts, Environment, Release, Render } from "./repository/types.js";
@@ -57,6 +57,8 @@ export interface EnvironmentInput extends Environment {
 
 export interface OpenedEnvironments {
   readonly environments: readonly EnvironmentInput[];
+  /** True if seatrial.yaml lists sources that are not checked this time. */
+  readonly isPartial: boolean;
   /** It is undefined if the manifests were read as they are. There is then one environment, without releases. */
   readonly repository?: RenderedRepository;
   /** Moves the findings and fixes of a repository on the disk to their sources. */
@@ -85,12 +87,14 @@ export async function openEnvironments(
   try {
     const scanned = scan(inputs, checkout.from);
     const chart = chartOfOptions(options, scanned, from, checkout);
-    const listed = config.sources.filter(({ path }) =>
-      inputs.some((one) => one !== "-" && isInside(path, normalised(one))),
-    );
+    const listed = config.sources.filter((one) => isAmong(one, inputs));
     const given = chart === undefined ? listed : [chart];
-    for (const { path } of chart === undefined ? config.sources.filter((one) => !listed.includes(one)) : [])
+    const skipped = config.sources.flatMap((one) => (given.includes(one) ? [] : one.paths));
+    const isPartial = skipped.length > 0;
+    for (const path of chart === undefined ? skipped : [])
       warn(`${path}: warning: this listed source is not checked, because it is not below the checked paths`);
+    // With this gate, the list is meant to be complete, so what it lacks may be production.
+    const accountsForAll = given.length === 0 || (chart === undefined && config.settings.gate === "intent");
     const links = [...checkout.linksOut]
       .filter(
         (path) => !inputs.map(normalised).includes(path) && folders.some((folder) => isInside(path, folder)),
@@ -110,8 +114,11 @@ export async function openEnvironments(
         );
         if (!hasMixedPaths(files, { root: checkout.root, inputs: inputs.map(normalised) })) {
           const only = { name, releases: [], input, hasWorkload: true, sources: [] };
-          const environments = withProduction(selected([only], options), [name], () => true, options);
-          return { environments, close: checkout.close };
+          const environments = withProduction(selected([only], options), [name], () => true, {
+            ...options,
+            isPartial,
+          });
+          return { environments, isPartial, close: checkout.close };
         }
       } catch (error) {
         if (!(error instanceof ConflictingFolders)) throw error;
@@ -133,15 +140,17 @@ export async function openEnvironments(
       given,
       name,
       render,
+      accountsForAll,
+      dividesEnvironments: excludesFromAll(config),
       isProductionChosen: config.production !== undefined || (options.environment ?? []).length > 0,
     });
     options.signal?.throwIfAborted();
-    const others =
-      given.length > 0 ? repository.unused : unreadIn(repository, scanned, inputs, checkout.from);
-    const ownPaths = given.length > 0 ? given.flatMap(ownPathsOf) : inputs.map(normalised);
-    const environments = inputsOf(repository, [...others, ...links], paths, options);
+    const others = accountsForAll ? unreadIn(repository, scanned, inputs, checkout.from) : repository.unused;
+    const ownPaths = repository.isComplete ? inputs.map(normalised) : given.flatMap(ownPathsOf);
+    const environments = inputsOf(repository, [...others, ...links], paths, { ...options, isPartial });
     return {
       environments,
+      isPartial,
       repository,
       fixAtSource: (checked, unsafeFixes) =>
         fixProduction(repository, environments, checked, (own, outputs) =>
@@ -191,7 +200,7 @@ function inputsOf(
   repository: RenderedRepository,
   others: readonly Unchecked[],
   paths: readonly string[],
-  options: OpenOptions,
+  options: OpenOptions & Pick<OpenedEnvironments, "isPartial">,
 ): EnvironmentInput[] {
   const { name, config, strict = false, warn } = options;
   const all = selected(repository.environments, options).map((environment) => ({

@@ -1,7 +1,8 @@
 /** Decides which environments are production. Only those can fail a check, and only those are edited. */
 import { namePattern } from "../base/name-pattern.js";
 import { BadInput, unknownValue } from "../experiments/input/bad-input.js";
-import type { OpenOptions } from "./open-environments.js";
+import type { CheckConfig } from "./config.js";
+import type { OpenedEnvironments, OpenOptions } from "./open-environments.js";
 import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
 import type { RenderedRepository } from "./repository/repository.js";
 import type { Environment } from "./repository/types.js";
@@ -13,8 +14,14 @@ export function withProduction<One extends Environment>(
   checked: readonly One[],
   names: readonly string[],
   hasSomethingToJudge: (environment: One) => boolean,
-  { environment = [], config: { production } }: Pick<OpenOptions, "environment" | "config">,
+  options: Pick<OpenOptions, "environment" | "config" | "warn"> & Pick<OpenedEnvironments, "isPartial">,
 ): Rated<One>[] {
+  const {
+    environment = [],
+    config: { production, sources },
+    isPartial,
+    warn,
+  } = options;
   const chosen = (isProduction: (name: string) => boolean): Rated<One>[] =>
     checked.map((one) => ({ ...one, exclusion: undefined, isProduction: isProduction(one.name) }));
   if (environment.length > 0) return chosen(() => true);
@@ -22,21 +29,32 @@ export function withProduction<One extends Environment>(
     const exists = checked.some((one) => one.exclusion === undefined && hasSomethingToJudge(one));
     return checked.map((one) => ({ ...one, isProduction: !exists || one.exclusion === undefined }));
   }
-  // A mistyped name would take an environment out of the verdict.
-  const errors = production.flatMap(({ pattern, file, line }, index) =>
-    names.some((name) => namePattern(pattern).test(name))
-      ? []
-      : unknownValue(
-          `${file}:${line}: spec.production[${index}]`,
-          `one of ${names.join(", ")}`,
-          pattern,
-          names,
-        ).lines,
-  );
+  const known = [...new Set([...names, ...sources.flatMap((one) => one.environment ?? [])])];
+  const errors = production.flatMap(({ pattern, excludes, file, line }, index) => {
+    if (known.some((name) => namePattern(pattern).test(name))) return [];
+    const field = `spec.production[${index}]`;
+    // A mistyped name would take an environment out of the verdict.
+    if (!excludes)
+      return unknownValue(`${file}:${line}: ${field}`, `one of ${known.join(", ")}`, pattern, known).lines;
+    if (!isPartial)
+      warn(
+        `${file}:${line}: warning: ${field}: no environment matches ${pattern}, so this entry has no effect`,
+      );
+    return [];
+  });
   if (errors.length > 0) throw new BadInput(errors);
-  const rated = chosen((name) => production.some(({ pattern }) => namePattern(pattern).test(name)));
+  const rated = chosen(
+    (name) => production.findLast(({ pattern }) => namePattern(pattern).test(name))?.excludes === false,
+  );
   if (checked.length === 0 || rated.some(({ isProduction }) => isProduction)) return rated;
+  // The user has asked for a part of the repository, and means that part.
+  if (isPartial) return chosen(() => true);
   throw new BadInput([`${production[0]?.file}: spec.production: expected an environment with a workload`]);
+}
+
+/** Whether `spec.production` starts with everything, and then names what is not production. */
+export function excludesFromAll({ production: [first, ...others] = [] }: CheckConfig): boolean {
+  return first?.pattern === "*" && !first.excludes && others.some(({ excludes }) => excludes);
 }
 
 /** Whether these are one environment, or the parts of one. */

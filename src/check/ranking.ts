@@ -1,13 +1,17 @@
 /** The order in which a check shows its findings. Findings that tie keep their order by the length of the outage. */
 import { PRODUCTION } from "../base/check/production-name.js";
 import { type Finding, SEVERITIES } from "../base/check/result.js";
+import type { ReviewedFinding } from "../base/check/review.js";
 import { ruleOf } from "./rules/list.js";
 
-export function rankedFindings<One extends Finding>(findings: readonly One[]): One[] {
+export function rankedFindings(findings: readonly ReviewedFinding[]): ReviewedFinding[] {
   const keys = [
     (one: Finding) => Number(one.isOutsideProduction === true),
     (one: Finding) => Number(one.present === undefined || one.severity === "info"),
+    (one: ReviewedFinding) => Number(!(one.fails && one.intent)),
     (one: Finding) => SEVERITIES.indexOf(one.severity),
+    // What the user has named comes before redundancy, and before what has no intent.
+    ({ intent }: Finding) => (intent === undefined ? 2 : Number(!("of" in intent))),
     (one: Finding) => Number(!one.environments?.some((name) => PRODUCTION.test(name))),
     tierOf,
   ];

@@ -1,6 +1,6 @@
 /** Decides whether a check passes, from its findings, the accepted ones, the baseline and `--fail-on`. */
 
-import type { CheckResult, Finding, Location } from "../base/check/result.js";
+import type { CheckResult, Finding, Intent, Location } from "../base/check/result.js";
 import { TRIAL_NOUNS } from "../base/check/result.js";
 import {
   type AcceptedFinding,
@@ -31,6 +31,8 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
   const accepted: AcceptedFinding[] = [];
   const addOns: Finding[] = [];
   const acceptedBefore = new Set(baseline?.findings.flatMap((one) => (one.accepted ? one.id : [])));
+  const checkedBefore = new Set(baseline && [...baseline.services, ...baseline.workloads]);
+  const needsIntent = config.settings.gate === "intent";
   for (const finding of result.findings) {
     const entry = config.accepted.find((pattern) => accepts(pattern, finding));
     if (entry !== undefined) {
@@ -44,8 +46,13 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
       continue;
     }
     const state = comparison?.states.get(finding.id);
-    const fails = isAtLeast(finding.severity, failOn) && state?.state !== "known";
-    findings.push({ ...finding, fails, ...(state && { baseline: state }) });
+    const intent =
+      needsIntent && state && state.state !== "known"
+        ? intentOfChange(finding, checkedBefore)
+        : finding.intent;
+    const severity = needsIntent ? intent?.severity : finding.severity;
+    const fails = severity !== undefined && isAtLeast(severity, failOn) && state?.state !== "known";
+    findings.push({ ...finding, ...(intent && { intent }), fails, ...(state && { baseline: state }) });
   }
   const hasFailures = findings.some(({ fails }) => fails) || (comparison?.changes.lost.length ?? 0) > 0;
   // The fields are named, because `result` may be an assessment, whose other fields are not part of the output.
@@ -67,6 +74,13 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
     assumptions,
     warnings: [...warnings, ...unusedEntries(config, result)],
   };
+}
+
+/** An auxiliary Service may be added with a weakness, but must not lose the protection that it had. */
+function intentOfChange(finding: Finding, checkedBefore: ReadonlySet<string>): Intent {
+  const { subject, intent, fullSeverity = finding.severity } = finding;
+  const severity = checkedBefore.has(subject) ? fullSeverity : finding.severity;
+  return intent !== undefined && isAtLeast(intent.severity, severity) ? intent : { kind: "change", severity };
 }
 
 export function accepts(entry: AcceptedPattern, finding: Finding): boolean {

@@ -2,6 +2,7 @@
 import type {
   CheckResult,
   Finding,
+  Gate,
   ImportanceLevel,
   Location,
   Severity,
@@ -29,6 +30,7 @@ export interface CheckInput {
 
 /** What seatrial.yaml says about the cluster and its objectives. */
 export interface CheckSettings extends OwnSettings {
+  readonly gate?: Gate | undefined;
   readonly objectives: readonly CheckObjective[];
   readonly importance?: readonly StatedImportance[];
   readonly connections?: readonly CheckConnections[];

@@ -140,6 +140,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "app/web/experiment.ts",
     "app/cli",
     "capacity",
+    "check/init",
     "check/input.ts",
     "check/unread.ts",
     "experiments/import",

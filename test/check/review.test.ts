@@ -271,3 +271,33 @@ describe("seatrial.yaml", () => {
     );
   });
 });
+
+describe("spec.gate: intent", () => {
+  const config = configOf("  gate: intent");
+  const auxiliary = { severity: "warning", fullSeverity: "critical" } as const;
+
+  it("fails only on a finding with an intent of that severity", () => {
+    const findings = [
+      finding("wiki"),
+      finding("cart", { ...auxiliary, intent: { kind: "redundancy", severity: "critical" } }),
+      finding("web", { intent: { kind: "objective", of: "service/shop/web", severity: "warning" } }),
+    ];
+    const failing = (options: Parameters<typeof reviewCheck>[1]) =>
+      reviewCheck(result(findings), options).findings.map(({ fails }) => fails);
+    expect(failing({ config })).toEqual([false, true, false]);
+    expect(failing({ config, failOn: "warning" })).toEqual([false, true, true]);
+    expect(failing({})).toEqual([true, false, true]);
+  });
+
+  it.each([
+    ["a new weakness", finding("cart"), false],
+    ["a new weakness of an auxiliary Service", finding("cart", auxiliary), false],
+    ["a new Service with a weakness", finding("blog"), false],
+    ["a new auxiliary Service with a weakness", finding("blog", auxiliary), true],
+    ["a known weakness", finding("wiki", { intent: { kind: "redundancy", severity: "critical" } }), true],
+  ])("judges %s against a baseline", (_, found, passed) => {
+    const services = result([found, finding("wiki")]).services;
+    const baseline = baselineOf(finding("wiki"));
+    expect(reviewCheck(result([found], { services }), { config, baseline }).passed).toBe(passed);
+  });
+});

@@ -9,6 +9,7 @@ import { type Line, plainText } from "../../report/terminal/styles.js";
 import { type CheckExecution, type CheckManifestsOptions, checkManifests } from "../experiments/check.js";
 import { formatCheck } from "../experiments/check-folder.js";
 import { baseCommit } from "./base-commit.js";
+import { initWith } from "./check-init.js";
 import type { Options } from "./commands/check.js";
 import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
@@ -29,7 +30,7 @@ export function checkAndShow(
   if (paths.includes("-") && !refusesStdin) from.readFile("-");
   return interruptible(async ({ signal, exitCode }) => {
     try {
-      return await checkWith(from, paths, options, terminal, signal);
+      return await (options.init ? initWith : checkWith)(from, paths, options, terminal, signal);
     } catch (error) {
       const code = exitCode();
       if (code === undefined) throw error;
@@ -110,8 +111,12 @@ async function show(
   else if (quiet !== true) {
     const [first, other] = files.filter((file) => file.endsWith("fixes/README.md"));
     const patches = first && join(folder, other ? "environments/*/fixes" : dirname(first), "/");
+    const suggestsInit = !execution.hasSettings && review.environments !== undefined;
     const { width, program } = terminal;
-    terminal.styled([...checkLines(review, { width, program, details, report, patches }), ...afterVerdict]);
+    terminal.styled([
+      ...checkLines(review, { width, program, details, report, patches, suggestsInit }),
+      ...afterVerdict,
+    ]);
   }
   for (const line of writeErrors) terminal.err(line);
   await openReport(options, report, terminal);

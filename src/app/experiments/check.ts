@@ -64,6 +64,8 @@ export interface CheckManifestsOptions
 export interface CheckExecution extends SavedCheck {
   /** A line for each reason why the results or the user's files could not be written. */
   readonly writeErrors: readonly string[];
+  /** True if a seatrial.yaml was read. */
+  readonly hasSettings?: boolean;
   /** With the option `diff`, the changed lines as a unified diff. */
   readonly diff?: string;
 }
@@ -96,8 +98,9 @@ export async function checkManifests(
     for (const line of checked.review.warnings) warnOnce(line);
     return checked;
   };
-  const save = ({ review, files }: typeof first): CheckExecution => ({
+  const save = ({ review, files, hasSettings }: typeof first): CheckExecution => ({
     review,
+    hasSettings,
     folder: out,
     ...writeCheckFolder(out, review, files, inputs),
   });
@@ -204,7 +207,13 @@ export async function checkOnce(
         workloads: results.flatMap(({ workloads }) => workloads),
         unchecked: results.flatMap(({ unchecked }) => unchecked),
       };
-      const unused = unusedEntries(configOf(...names), all);
+      // The importance of every Service may be listed, also of those that are not checked this time.
+      const isPart = opened.isPartial || existing.length > names.length;
+      const settings =
+        isPart && written.settings.gate === "intent"
+          ? { ...written.settings, importance: [] }
+          : written.settings;
+      const unused = unusedEntries({ ...configOf(...names), settings }, all);
       return {
         ...merged,
         ...(opened.repository && environments && { environments }),
@@ -241,6 +250,7 @@ export async function checkOnce(
       findings: sources?.findings.get(name) ?? result.findings,
     }));
     return {
+      hasSettings: written.settings.document !== undefined,
       sources,
       documents: production.flatMap(({ input }) => input.documents),
       edits: production.flatMap(({ output }) => output.edits),

@@ -167,6 +167,17 @@ export type Importance =
         | "uncalledReplicas";
     };
 
+/** What decides whether a finding fails the check: its severity alone, or also an {@link Intent}. */
+export const GATES = ["severity", "intent"] as const;
+
+export type Gate = (typeof GATES)[number];
+
+/** What the user wants and a finding contradicts. `severity` is the one that `--fail-on` is compared with. */
+export type Intent = { readonly severity: Severity } & (
+  | { readonly kind: "importance" | "objective"; readonly of: string }
+  | { readonly kind: "redundancy" | "change" }
+);
+
 /** One root cause. `trial` and `figures` are those of the trial that did the most harm. */
 export interface Finding extends TrialOutcome, Location {
   /**
@@ -198,6 +209,12 @@ export interface Finding extends TrialOutcome, Location {
   readonly isWorker?: true;
   /** Set if it has decided the severity. */
   readonly importance?: Importance;
+  /** The severity of the outage itself, if a low importance has reduced it. */
+  readonly fullSeverity?: Severity;
+  /** It is set only with `spec.gate: intent`. */
+  readonly intent?: Intent;
+  /** Set if the cause is that the workload has one replica. */
+  readonly hasOnePod?: true;
   /** What happens, as a sentence without its full stop: "shop/cart is down for 6m 27s if zone-b fails". */
   readonly title: string;
   /** Why it happens, in full sentences. */

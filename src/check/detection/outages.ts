@@ -98,7 +98,7 @@ export function onlyPod(impact: Impact, workload: string, more = ""): Explanatio
       : rootOfLoss(1, placementOf(impact, workload), autoscaler);
   const confined = root.kind === "oneReplica" ? "" : `, and ${rootText(root)}`;
   const why = `${subjectText(workload)} has one replica${autoscaler ? " at the minimum of its autoscaler" : ""}${more}${confined}.`;
-  return { workloads: [workload], why, field: fieldOfRoot(root, workload) };
+  return { workloads: [workload], why, field: fieldOfRoot(root, workload), hasOnePod: true };
 }
 
 /** `voters` are the members that vote, and `needs` says the same as a clause. */

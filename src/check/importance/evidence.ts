@@ -8,7 +8,7 @@ import type { Container } from "../../kube/api/containers.js";
 import { isProxyContainer } from "../../kube/api/meshes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
-import type { Service, ServicePort } from "../../kube/api/services.js";
+import type { ServicePort } from "../../kube/api/services.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
 import {
   isMetricsPort,
@@ -80,10 +80,9 @@ export class Evidence {
     const uses = new Set(this.#usesOf(name).map(({ kind }) => kind));
     const ports = service.ports.filter((port) => !isForMonitoring(port));
     const workloads = this.#backends.get(name) ?? [];
-    const isExposed = this.#isExposed(service) || uses.has("route");
-    const callers = this.#usesOf(name).flatMap(({ kind, by }) => (kind === "needed" ? by : []));
+    const callers = this.callersOf(name);
     const allAre = (test: (workload: string) => boolean) => workloads.length > 0 && workloads.every(test);
-    if (isExposed) {
+    if (this.isExposed(name)) {
       // If the input has no other Service with clients, the dashboard is what it is installed for.
       const isDashboard = allAre((one) => this.#isDashboard(one, ports)) && this.#hasOtherService(workloads);
       return isDashboard && callers.length === 0 ? { level: "auxiliary", evidence: "dashboard" } : undefined;
@@ -131,6 +130,20 @@ export class Evidence {
     if (use !== undefined) return { level: "critical", evidence: "used", service: use.service, by: use.by };
     if (this.#isTool(worker)) return { level: "auxiliary", evidence: "tool" };
     return { level: "background", evidence: services.length > 0 ? "metricsService" : "noService" };
+  }
+
+  isExposed(service: string): boolean {
+    const object = this.#objects.get(service);
+    const addresses = object && this.#cluster.fields.get(object)?.manifest().in("spec", "externalIPs").value;
+    return (
+      this.#clientsOf(service) === "outside" ||
+      (Array.isArray(addresses) && addresses.length > 0) ||
+      this.#usesOf(service).some(({ kind }) => kind === "route")
+    );
+  }
+
+  callersOf(service: string): string[] {
+    return this.#usesOf(service).flatMap(({ kind, by }) => (kind === "needed" ? by : []));
   }
 
   servicesOf(workload: string): string[] {
@@ -210,13 +223,6 @@ export class Evidence {
   #specOf(workload: string): PodSpec | undefined {
     const object = this.#objects.get(workload);
     return object && podSpecOf(object);
-  }
-
-  #isExposed(service: Service): boolean {
-    const addresses = this.#cluster.fields.get(service)?.manifest().in("spec", "externalIPs").value;
-    return (
-      this.#clientsOf(subjectOf(service)) === "outside" || (Array.isArray(addresses) && addresses.length > 0)
-    );
   }
 
   #knowsSettingsIn(namespace: string): boolean {

@@ -23,12 +23,7 @@ export function weigher(input: CheckInput, cluster: CheckedCluster, { backends }
   return (symptom) => {
     if (symptom.isWorker) {
       const importance = ofWorker(symptom.involved[0] ?? "");
-      const limit = workerLimit(importance, symptom);
-      return {
-        ...symptom,
-        importance,
-        severity: isAtLeast(symptom.severity, limit) ? limit : symptom.severity,
-      };
+      return limited(symptom, importance, workerLimit(importance, symptom));
     }
     if (symptom.severity !== "critical") return symptom;
     const services = symptom.alsoDown ?? (symptom.service === undefined ? [] : [symptom.service]);
@@ -36,7 +31,20 @@ export function weigher(input: CheckInput, cluster: CheckedCluster, { backends }
     const [importance] = all;
     if (importance === undefined || all.some((one) => one === undefined || one.level === "critical"))
       return symptom;
-    return { ...symptom, importance, severity: "warning" };
+    return limited(symptom, importance, "warning");
+  };
+}
+
+function limited<Found extends Symptom | Defect>(
+  symptom: Found,
+  importance: Importance,
+  limit: Severity,
+): Found {
+  const { severity } = symptom;
+  return {
+    ...symptom,
+    importance,
+    ...(!isAtLeast(limit, severity) && { severity: limit, fullSeverity: severity }),
   };
 }
 

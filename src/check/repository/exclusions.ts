@@ -144,20 +144,21 @@ export function hasMixedPaths(
   return new Set(folders.map(isOther)).size > 1;
 }
 
-/** One part of a divided environment keeps its name. The others are named after their folders, if they have any to themselves. */
+/**
+ * One part of a divided environment keeps its name. The others are named after their folders, if they have any to
+ * themselves. `stated` are the releases whose environment the user has named, and they stay in it.
+ */
 export function withExclusions(
   all: readonly Environment[],
   exclusionOf: ExclusionOf,
   root: string,
+  stated: ReadonlySet<Release>,
 ): Environment[] {
   const taken = new Set(all.map(({ name }) => name));
   return all.flatMap(({ name, releases }) => {
-    const parts = partsOf(releases, exclusionOf);
-    const kinds: (Exclusion | undefined)[] = [
-      isOtherStage(name) ? "stage" : undefined,
-      undefined,
-      ...parts.keys(),
-    ];
+    const expected = isOtherStage(name) ? "stage" : undefined;
+    const parts = partsOf(releases, (one) => (stated.has(one) ? expected : exclusionOf(one)));
+    const kinds: (Exclusion | undefined)[] = [expected, undefined, ...parts.keys()];
     const main = kinds.find((kind) => parts.has(kind));
     return [...parts].map(([exclusion, own]): Environment => {
       const paths = own.filter(mayHaveWorkload).map(({ source }) => sourcePath(source, root));

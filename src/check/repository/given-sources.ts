@@ -21,8 +21,8 @@ export interface GivenSource {
   readonly source: Source;
   /** Default: the one that a deployer names, or else the one that the path is named after. */
   readonly environment?: string | undefined;
-  /** It is checked if this path is among the checked ones. */
-  readonly path: string;
+  /** It is checked if one of these paths is among the checked ones. */
+  readonly paths: readonly string[];
 }
 
 /** They mean what they mean to `helm template`. */
@@ -48,17 +48,21 @@ export function listedSources(
       Field.root(document, problems).in("spec", "sources").list()[index] ?? fail("it was validated");
     const { environment, chart = "", kustomization, manifests, repository, version } = entry;
     if (manifests !== undefined) {
-      const paths = isLinkOut(pathOf(manifests), from) ? [] : [pathOf(manifests)];
-      const files = expandPaths(paths, from, new Problems()).map(normalised);
-      if (files.length === 0)
-        field.at("manifests").problem("expected a path in the repository that has manifests");
-      return { environment, path: pathOf(manifests), source: { kind: "manifests", files } };
+      const paths = [manifests].flat().map(pathOf);
+      const files = paths.flatMap((path, position) => {
+        const own = expandPaths(isLinkOut(path, from) ? [] : [path], from, new Problems());
+        const place =
+          typeof manifests === "string" ? field.at("manifests") : field.at("manifests").list()[position];
+        if (own.length === 0) place?.problem("expected a path in the repository that has manifests");
+        return own.map(normalised);
+      });
+      return { environment, paths, source: { kind: "manifests", files: [...new Set(files)] } };
     }
     if (kustomization !== undefined) {
       const path = pathOf(kustomization);
       if (!from.list(path)?.some(isKustomization))
         field.at("kustomization").problem("expected a folder with a kustomization.yaml");
-      return { environment, path, source: { kind: "kustomization", folder: path } };
+      return { environment, paths: [path], source: { kind: "kustomization", folder: path } };
     }
     const path = repository === undefined ? pathOf(chart) : folder;
     if (repository === undefined && !from.list(path)?.includes("Chart.yaml"))
@@ -76,13 +80,18 @@ export function listedSources(
       namespace: entry.namespace ?? "default",
       values: entry.set === undefined ? files : [...files, { type: "inline", data: entry.set, writtenIn }],
     };
-    return { environment, path, source };
+    return { environment, paths: [path], source };
   });
 }
 
+/** Whether the paths on the command line cover a listed source. */
+export function isAmong({ paths }: Pick<GivenSource, "paths">, inputs: readonly string[]): boolean {
+  return inputs.some((input) => input !== "-" && paths.some((path) => isInside(path, normalised(input))));
+}
+
 /** Returns what belongs to this source alone. Its bases and common values may also serve sources that are not given. */
-export function ownPathsOf({ source, path }: GivenSource): string[] {
-  if (source.kind !== "chart") return [path];
+export function ownPathsOf({ source, paths }: GivenSource): readonly string[] {
+  if (source.kind !== "chart") return paths;
   return source.values.flatMap((one) => (one.type === "file" ? one.file : [])).slice(-1);
 }
 
@@ -124,5 +133,5 @@ export function chartOfOptions(
     ...(namespace !== undefined && { namespace }),
     values: [...files, ...assignments("set", set), ...assignments("set-string", setString)],
   };
-  return { source, path: chart.folder };
+  return { source, paths: [chart.folder] };
 }

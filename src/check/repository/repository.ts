@@ -28,12 +28,18 @@ export interface RepositoryOptions {
   /** The name of the environment for what follows no convention. */
   readonly name: string;
   readonly render: Render;
+  /** Whether what no source uses counts as not checked. Otherwise the user has left it out on purpose. */
+  readonly accountsForAll: boolean;
+  /** Divides the environments whose names were guessed for given sources, so that excluding `dev` keeps `dev-tools`. */
+  readonly dividesEnvironments: boolean;
   /** Whether the user has said which environments are production. */
   readonly isProductionChosen: boolean;
 }
 
 export interface RenderedRepository extends Repository {
   readonly root: string;
+  /** True if all sources in the checked paths were rendered, so that all readers of a file there are known. */
+  readonly isComplete: boolean;
   readonly blocked: readonly Blocked[];
   /** Whether a source has read the file, or would have if it could be rendered. */
   isUsed(file: string): boolean;
@@ -45,7 +51,7 @@ export interface RenderedRepository extends Repository {
 }
 
 export async function renderRepository(options: RepositoryOptions): Promise<RenderedRepository> {
-  const { checkout, scanned, folders, inputs, given, name, render } = options;
+  const { checkout, scanned, folders, inputs, given, name, render, accountsForAll } = options;
   const { root, from, names } = checkout;
   const isRecognised = [...scanned.manifests, ...scanned.accounted]
     .filter((file) => /\.ya?ml$/.test(file))
@@ -85,27 +91,35 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const around = { root, inputs, scanned: kept, layout: files };
   const environments = environmentsOf(trees, root, name);
   const releases = trees.flatMap((tree) => tree.releases);
-  const missed = (given.length > 0 ? [] : missedProduction(kept, releases, root, from)).map((one) =>
+  const missed = (accountsForAll ? missedProduction(kept, releases, root, from) : []).map((one) =>
     options.isProductionChosen ? { ...one, releases: [] } : one,
   );
   const marked = (one: Unchecked): Unchecked =>
     missed.some((own) => own.values === one.subject && own.releases.length > 0)
       ? { ...one, isOfProduction: true }
       : one;
+  const isDivided = given.length === 0 || options.dividesEnvironments;
+  const stated = new Set(trees.flatMap((tree) => (tree.environment === undefined ? [] : tree.releases)));
+  const unused = accountsForAll ? [...unusedFiles(kept, trees, isUsed, from).map(marked), ...testData] : [];
+  const unlisted =
+    given.length === 0
+      ? []
+      : unlistedSources(accountsForAll ? kept : scanned, isUsed, from)
+          .filter(({ subject }) => !unused.some((one) => one.subject === subject))
+          .map((one) => ({ ...one, affectsVerdict: accountsForAll }));
   return {
     missedProduction: missed,
-    environments:
-      given.length > 0 ? environments : withExclusions(environments, exclusionFinder(trees, around), root),
+    environments: isDivided
+      ? withExclusions(environments, exclusionFinder(trees, around), root, stated)
+      : environments,
+    isComplete: accountsForAll && unlisted.length === 0,
     root,
     blocked,
     render,
     renderEdited,
     isUsed,
     testData: skipped,
-    unused:
-      given.length === 0
-        ? [...unusedFiles(kept, trees, isUsed, from).map(marked), ...testData]
-        : unlistedSources(scanned, isUsed),
+    unused: [...unlisted, ...unused],
   };
 }
 

@@ -29,33 +29,32 @@ export const objectiveMissed: Rule = {
   isMaskedByOutages: true,
 };
 
-/**
- * Finds the Services that recover too slowly for an objective of their own, or of a Service that depends on them. It
- * leaves out those that a finding of at least that severity already explains.
- */
-function missedObjectives({
+/** Leaves out the misses that a finding of at least their severity already explains. */
+function missedObjectives(outcomes: AllOutcomes): Detected<Symptom>[] {
+  const known = groupedBy(outcomes.symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
+  return objectiveMisses(outcomes).filter(
+    ({ service, trial, severity }) =>
+      !known.get(`${service} ${trial.kind}`)?.some((other) => isAtLeast(other.severity, severity)),
+  );
+}
+
+/** Finds the Services that recover too slowly for the objective of `owner`, which is they or one that depends on them. */
+export function objectiveMisses({
   observations,
-  symptoms,
   objectives,
   withDependents,
-}: AllOutcomes): Detected<Symptom>[] {
-  const known = groupedBy(symptoms, ({ service, trial }) => `${service} ${trial.kind}`);
+}: AllOutcomes): (Detected<Symptom> & { readonly owner: string })[] {
   return objectives.flatMap(({ of, atMostUs, under, severity }) => {
     const pattern = namePattern(of);
-    return observations.flatMap((one): Detected<Symptom>[] => {
+    return observations.flatMap((one) => {
       // The outage of an unlucky placement is already a warning, and must not become critical here.
       if (one.isAvoidable) return [];
       if (under?.some((kind) => kind === one.trial.kind) === false) return [];
       if (one.service === undefined || one.figures.degradedSeconds * SECOND <= atMostUs) return [];
-      const isExplained = known
-        .get(`${one.service} ${one.trial.kind}`)
-        ?.some((other) => isAtLeast(other.severity, severity));
-      const owner = isExplained
-        ? undefined
-        : withDependents([one.service]).find((service) => pattern.test(service));
+      const owner = withDependents([one.service]).find((service) => pattern.test(service));
       if (owner === undefined) return [];
       const why = `The objective of ${nameText(owner)} allows ${durationText(atMostUs)}.`;
-      return [{ ...one, workloads: one.involved, severity, why }];
+      return [{ ...one, workloads: one.involved, severity, why, owner }];
     });
   });
 }

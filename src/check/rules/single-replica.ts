@@ -32,5 +32,10 @@ function oneReplica(impact: Impact): Explanation | undefined {
   // A Deployment without a volume can start its new pod first, so its number of replicas is not the cause.
   if (workload === undefined || rolledOutDeployment(impact) !== undefined) return undefined;
   if (workloadKindOfSubject(workload)?.controller !== undefined) return onlyPod(impact, workload);
-  return { workloads: [workload], why: `It depends on the ${subjectText(workload)}.`, field: undefined };
+  return {
+    workloads: [workload],
+    why: `It depends on the ${subjectText(workload)}.`,
+    field: undefined,
+    hasOnePod: true,
+  };
 }

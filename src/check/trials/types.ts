@@ -72,7 +72,16 @@ export interface Observation extends TrialOutcome {
 export interface Weakness
   extends Pick<
     Finding,
-    "severity" | "workloads" | "why" | "object" | "cause" | "stages" | "isWorker" | "importance"
+    | "severity"
+    | "workloads"
+    | "why"
+    | "object"
+    | "cause"
+    | "stages"
+    | "isWorker"
+    | "importance"
+    | "fullSeverity"
+    | "hasOnePod"
   > {
   readonly rule: RuleName;
   /** The setting to change. Without one, the finding points to `object`, or else to the first workload. */

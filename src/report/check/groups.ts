@@ -5,9 +5,10 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { ruleOf } from "../../check/rules/list.js";
 import { environmentsText } from "./production.js";
+import { isTabulated } from "./single-replicas.js";
 import { isChanged, isSerious } from "./words.js";
 
-/** Findings with the same severity and rule, the most harmful first. */
+/** Findings with the same severity and rule, or all single replicas, the most harmful first. */
 export type FindingGroup = readonly [first: ReviewedFinding, ...similar: ReviewedFinding[]];
 
 export interface GroupedFindings {
@@ -26,15 +27,28 @@ export function groupFindings(review: CheckReview, showsAll: boolean): GroupedFi
     (baseline === undefined ? isSerious(finding) || "present" in finding : isChanged(finding));
   const main = findings.filter(isMain);
   return {
-    main: showsAll ? main.map((finding) => [finding]) : groupsOf(main),
+    main: showsAll ? main.map((finding) => [finding]) : mainGroups(main),
     brief: groupsOf(findings.filter((finding) => !isMain(finding))),
   };
 }
 
-function groupsOf(findings: readonly ReviewedFinding[]): FindingGroup[] {
-  return [...groupedBy(findings, ({ severity, rule }) => `${severity} ${rule}`).values()].flatMap(
-    ([first, ...similar]): FindingGroup[] => (first === undefined ? [] : [[first, ...similar]]),
+/** The single replicas follow the other findings that matter as much as the first of them. */
+function mainGroups(findings: readonly ReviewedFinding[]): FindingGroup[] {
+  const [first, ...similar] = findings.filter(isTabulated);
+  if (first === undefined || similar.length === 0) return groupsOf(findings);
+  const others = groupsOf(findings.filter((one) => !isTabulated(one)));
+  const last = others.findLastIndex(
+    ([one]) =>
+      findings.indexOf(one) < findings.indexOf(first) ||
+      (one.severity === first.severity && one.fails === first.fails),
   );
+  return others.toSpliced(last + 1, 0, [first, ...similar]);
+}
+
+function groupsOf(findings: readonly ReviewedFinding[]): FindingGroup[] {
+  return [
+    ...groupedBy(findings, ({ severity, rule, fails }) => `${severity} ${rule} ${fails}`).values(),
+  ].flatMap(([first, ...similar]): FindingGroup[] => (first === undefined ? [] : [[first, ...similar]]));
 }
 
 /** The line that stands for a group, such as `SUMMARY (RULE): shop/cart, shop/web and 12 more`. */

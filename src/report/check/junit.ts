@@ -6,6 +6,7 @@
 import type { Finding, Location } from "../../base/check/result.js";
 import type { CheckReview, ReviewedFinding } from "../../base/check/review.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { lacksIntent, NO_INTENT } from "./gate.js";
 import { OUTSIDE_TITLE, placedTitle } from "./production.js";
 import { LOST_TITLE, uncheckedParts } from "./unchecked.js";
 import { assumptionTexts, checkVerdict, factsOf, locationText } from "./words.js";
@@ -49,9 +50,12 @@ function testCases(review: CheckReview, pathOf: (file: string) => string): TestC
     ...fileOf(finding),
     outcome: { element, message, text: findingText(finding) },
   });
-  const excuse = ({ baseline, isOutsideProduction }: ReviewedFinding): string => {
-    if (isOutsideProduction) return OUTSIDE_TITLE;
-    return baseline?.state === "known" ? "Already in the baseline" : `Does not fail with --fail-on ${failOn}`;
+  const excuse = (finding: ReviewedFinding): string => {
+    if (finding.isOutsideProduction) return OUTSIDE_TITLE;
+    if (lacksIntent(finding, review)) return NO_INTENT;
+    return finding.baseline?.state === "known"
+      ? "Already in the baseline"
+      : `Does not fail with --fail-on ${failOn}`;
   };
   const involved = new Set(
     [...findings, ...accepted, ...addOns].flatMap(({ subject, affected, isOutsideProduction }) =>

@@ -1,8 +1,10 @@
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
 import { counted } from "../../base/text-table.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "./environments.js";
+import { gateText } from "./gate.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "./groups.js";
 import { choiceText, OUTSIDE_TITLE, placedTitle } from "./production.js";
+import { isTable, tableOf, tableTitle } from "./single-replicas.js";
 import { GAPS_TITLE, HARMLESS_TITLE, LOST_TITLE, uncheckedParts, uncheckedTexts } from "./unchecked.js";
 import {
   ADD_ONS_TITLE,
@@ -38,11 +40,12 @@ export function checkMarkdown(review: CheckReview, details = false): string {
   const blocks = [
     `## Seatrial check of ${escaped(review.name)}: ${label}`,
     `**${escaped(headline)}** ${escaped(coverageText(review))}`.trimEnd(),
+    escaped(gateText(review)),
     escaped(choiceText(review, max)),
     list(LOST_TITLE, lostTexts(lost)),
     list(NEWLY_ACCEPTED_TITLE, acceptedTexts(review, "new"), 5 * max),
     ...withinLength(
-      main.map((group) => groupBlock(group, max)),
+      main.map((group) => (isTable(group) ? tableBlock(group, 5 * max) : groupBlock(group, max))),
       details ? max : FINDINGS_LENGTH_MAX,
     ),
     list(
@@ -92,6 +95,22 @@ function groupBlock([first, ...similar]: FindingGroup, max: number): string {
     ...(similar.length === 0
       ? []
       : [folded(counted(similar.length, "similar finding"), bullets(shortened(similarTexts, max)))]),
+  ].join("\n\n");
+}
+
+function tableBlock(group: FindingGroup, max: number): string {
+  const { header, rows } = tableOf(
+    group.slice(0, max),
+    ["Rule", ruleText],
+    ["Fix", ({ fix, noFix }) => (fix ? fixText(fix) : noFix ? "No fix" : "")],
+  );
+  // A vertical bar ends a cell even in a code span.
+  const lineOf = (cells: readonly string[]): string =>
+    `| ${cells.map((cell) => escaped(cell).replace(/(?<!\\)\|/g, "\\|")).join(" | ")} |`;
+  return [
+    `### ${group[0].severity.toUpperCase()}: ${escaped(tableTitle(group))}`,
+    [lineOf(header), `${"|---".repeat(header.length)}|`, ...rows.map(lineOf)].join("\n"),
+    ...(group.length > max ? [`and ${group.length - max} more`] : []),
   ].join("\n\n");
 }
 

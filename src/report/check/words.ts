@@ -28,6 +28,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
 import type { Status } from "../summary/types.js";
+import { intentText } from "./gate.js";
 import {
   hasOtherEnvironments,
   missingText,
@@ -199,7 +200,7 @@ export interface Fact {
 }
 
 /** What the text formats say about a finding after its title. `listMax` limits the names in a list. */
-export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, listMax: number): Fact[] {
+export function factsOf(finding: Finding & Partial<ReviewedFinding>, listMax: number): Fact[] {
   const { why, subject, affected, figures, condition, otherTrials, baseline, fix, noFix } = finding;
   const others = affected.filter((service) => service !== subject).map(nameText);
   const named = new Set(why.split(/[.,]?(?: |$)/));
@@ -211,6 +212,7 @@ export function factsOf(finding: Finding & Pick<ReviewedFinding, "baseline">, li
         `${listText(finding.environments, listMax)}.${finding.isOutsideProduction ? ` ${OUTSIDE_PRODUCTION}` : ""}`,
     ],
     ["Why", why],
+    ["Fails", finding.fails && finding.intent && intentText(finding.intent)],
     [
       "Range",
       figures.downRange && `${rangeText(figures.downRange)}, depending on how fast pods start and stop.`,

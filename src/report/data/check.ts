@@ -1,6 +1,5 @@
 /** The data of the report on a check. */
 
-import { outlastsRepair } from "../../base/check/recovery.js";
 import {
   type Finding,
   SEVERITIES,
@@ -13,8 +12,10 @@ import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
 import { ruleOf } from "../../check/rules/list.js";
+import { gateText } from "../check/gate.js";
 import { groupFindings, hintText } from "../check/groups.js";
 import { choiceText, missingText, OUTSIDE_TITLE, placedTitle } from "../check/production.js";
+import { outageLengthText } from "../check/single-replicas.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -76,7 +77,10 @@ export function checkReport(whole: CheckReview): CheckReport {
   const { status, label, headline } = checkVerdict(review);
   const { lost, gaps, harmless } = uncheckedParts(review);
   // Without a baseline, the worst finding tells a reader more than the number of findings does.
-  const first = findings.find(({ severity }) => severity === "critical") ?? findings.find(isSerious);
+  const first =
+    findings.find(({ fails, intent }) => fails && intent) ??
+    findings.find(({ severity }) => severity === "critical") ??
+    findings.find(isSerious);
   const leads = review.baseline === undefined && missingText(review, gaps) === "";
   const worst = leads && (services.length > 0 || first?.present) ? first : undefined;
   const hints = groupFindings(review, false).brief.flatMap((group): Hint[] => {
@@ -92,8 +96,9 @@ export function checkReport(whole: CheckReview): CheckReport {
       label,
       question: "Which failure, drain or rollout would take a Service down?",
       headline: worst === undefined ? headline : `${placedTitle(worst)}.`,
-      detail:
-        `${worst === undefined ? "" : headline} ${coverageText(review)} ${choiceText(whole, CHOICE_NAMES_MAX)}`.trim(),
+      detail: [worst && headline, gateText(review), coverageText(review), choiceText(whole, CHOICE_NAMES_MAX)]
+        .filter(Boolean)
+        .join(" "),
       numbers: services.length === 0 ? [] : largeNumbers(review, worst),
       assumptions: assumptionTexts(review),
     },
@@ -164,23 +169,18 @@ function outageNumber(findings: readonly Finding[], headline: Finding | undefine
   if (longest === undefined) return { label, value: "none", notes: ["among the findings"] };
   const shown = headline !== undefined && isOutage(headline) ? headline : longest;
   const { subject, fix } = shown;
-  const value = lengthText(shown);
+  const value = outageLengthText(shown);
   const notes = [
     nameText(subject),
     ...(fix ? [`with the fix: ${secondsText(fix.figures.downSeconds)}`] : []),
   ];
-  if (value === lengthText(longest)) return { label, value, notes };
-  const other = `longest: ${lengthText(longest)} (${nameText(longest.subject)})`;
+  if (value === outageLengthText(longest)) return { label, value, notes };
+  const other = `longest: ${outageLengthText(longest)} (${nameText(longest.subject)})`;
   return { label: "Most harmful outage", value, notes: [...notes, other] };
 }
 
 function isOutage({ figures }: Finding): boolean {
   return figures.downSeconds > 0 || figures.untilRepair;
-}
-
-function lengthText(finding: Finding): string {
-  if (!finding.figures.untilRepair) return secondsText(finding.figures.downSeconds);
-  return outlastsRepair(finding.trial, finding) ? "no recovery" : "until repair";
 }
 
 function matrixOf({ findings, accepted, addOns = [], services, trials }: CheckReview): ServiceMatrix {

@@ -3,8 +3,10 @@ import { type CheckReview, productionOf, type ReviewedFinding } from "../../base
 import { withProgram } from "../../base/command-line.js";
 import { listText, nameText } from "../../base/words.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
+import { gateText } from "../check/gate.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
 import { choiceText, environmentsText } from "../check/production.js";
+import { isTable, tableTitle } from "../check/single-replicas.js";
 import {
   GAPS_TITLE,
   HARMLESS_TITLE,
@@ -29,6 +31,7 @@ import {
   ruleText,
 } from "../check/words.js";
 import type { Status } from "../summary/types.js";
+import { sharedFixText, singleReplicaRows } from "./single-replicas.js";
 import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
@@ -62,7 +65,7 @@ const SHORTER_LAYOUTS: readonly Pick<Layout, "max" | "explained" | "hasAllFacts"
   { max: 1, explained: 1 },
   { max: 1, explained: 0 },
 ];
-const MAIN_FACTS = ["Worse", "In", "Why", "Fix", "No fix"];
+const MAIN_FACTS = ["Worse", "In", "Why", "Fails", "Fix", "No fix"];
 const ASSUMED_TITLE = "Assumed (seatrial.yaml can change this):";
 const NAMES_MAX = 3;
 /** Each recognised application adds an assumption, so only a large cluster has more. */
@@ -77,6 +80,7 @@ export interface CheckTextOptions {
   /** The paths of the report and of the folder of patches, if they were written. */
   readonly report?: string | undefined;
   readonly patches?: string | undefined;
+  readonly suggestsInit?: boolean;
 }
 
 interface Layout {
@@ -103,14 +107,20 @@ export function checkLines(review: CheckReview, options: CheckTextOptions): Line
   return lines;
 }
 
-function linesIn(layout: Layout, whole: CheckReview, { report, patches }: CheckTextOptions): Line[] {
+function linesIn(
+  layout: Layout,
+  whole: CheckReview,
+  { report, patches, suggestsInit }: CheckTextOptions,
+): Line[] {
   const { details, explained, width } = layout;
   const review = details ? whole : productionOf(whole);
   const { main, brief } = groupFindings(review, details);
   const { lost, gaps, harmless } = uncheckedParts(review);
   const isShortened =
     explained !== undefined || Math.max(lost.length, gaps.length) > GAPS_MAX || harmless.length > LIST_MAX;
-  const shown = explained === undefined ? main : mostTelling(main, explained);
+  const tables = main.filter(isTable);
+  const others = main.filter((group) => !tables.includes(group));
+  const shown = explained === undefined ? main : [...tables, ...mostTelling(others, explained)];
   return joinedSections([
     verdictLines(whole, layout),
     listLines(`${LOST_TITLE}:`, shortened(lostTexts(lost), gapsMaxOf(layout)), width, "bad"),
@@ -126,6 +136,9 @@ function linesIn(layout: Layout, whole: CheckReview, { report, patches }: CheckT
       ...(patches === undefined ? [] : [`Patches: ${patches}`]),
       ...(report === undefined ? [] : [`Report: ${report}`]),
       ...(details ? [] : detailsHint(whole.findings.length > 0, isShortened)),
+      ...(suggestsInit
+        ? ["Add --init to write what was guessed to seatrial.yaml, and correct it there."]
+        : []),
     ],
   ]);
 }
@@ -167,13 +180,25 @@ function verdictLines(review: CheckReview, { width, max }: Pick<Layout, "width" 
   const badge = { text: `${label}  `, style: STATUS_STYLES[status] };
   return [
     ...labelledLines(badge, { text: headline, style: "bold" }, width),
-    ...[coverageText(review), choiceText(review, Math.max(max, LIST_MAX))].flatMap((text) =>
+    ...[gateText(review), coverageText(review), choiceText(review, Math.max(max, LIST_MAX))].flatMap((text) =>
       labelledLines({ text: " ".repeat(badge.text.length) }, { text }, width),
     ),
   ];
 }
 
-function groupLines([first, ...similar]: FindingGroup, layout: Layout): Line[] {
+function singleReplicaLines(group: FindingGroup, { width, max }: Layout): Line[] {
+  const [header = "", ...rows] = singleReplicaRows(group, 2 * max + 2, width - 2).map((line) => `  ${line}`);
+  return [
+    ...labelledLines(severityLabel(group[0].severity), { text: tableTitle(group), style: "bold" }, width),
+    ...styledLines([header], "dim"),
+    ...rows,
+    ...labelledLines(labelOf("Fix"), { text: sharedFixText(group) }, width),
+  ];
+}
+
+function groupLines(group: FindingGroup, layout: Layout): Line[] {
+  if (isTable(group)) return singleReplicaLines(group, layout);
+  const [first, ...similar] = group;
   const { width, details, max, explained, hasAllFacts } = layout;
   const factLines = ({ label, text }: Fact): Line[] => labelledLines(labelOf(label), { text }, width);
   const similarTexts =

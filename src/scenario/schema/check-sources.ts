@@ -11,7 +11,10 @@ export const source = withExactlyOneOf(
   z.strictObject({
     chart: optional(path, "The folder of a Helm chart, or with `repository` its name."),
     kustomization: optional(path, "The folder of a kustomization."),
-    manifests: optional(path, "A file, folder or glob pattern with manifests."),
+    manifests: optional(
+      z.union([path, z.array(path).min(1)], { error: "expected a path or a list of paths" }),
+      "The files, folders or glob patterns with manifests.",
+    ),
     environment: optional(
       text("expected a name"),
       "Sources with the same environment are checked together. Default: the name that the path or the values file suggests.",

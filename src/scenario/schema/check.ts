@@ -1,6 +1,6 @@
 /** The schema of seatrial.yaml, the optional settings of `seatrial check`. */
 import { z } from "zod";
-import { IMPORTANCE_LEVELS, SEVERITIES, type TrialKind } from "../../base/check/result.js";
+import { GATES, IMPORTANCE_LEVELS, SEVERITIES, type TrialKind } from "../../base/check/result.js";
 import { oneOf, optional, withExactlyOneOf } from "../fields.js";
 import { duration, name, positiveDuration } from "../scalars.js";
 import { nodeAutoscaler } from "./autoscaling.js";
@@ -175,6 +175,11 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
       ),
       spec: optional(
         z.strictObject({
+          gate: optional(
+            oneOf(GATES),
+            "What fails the check. `severity`: every finding from `--fail-on` upwards. `intent`: only those that harm an important Service, miss an objective, defeat redundancy, or are new or worse.",
+            "severity",
+          ),
           sources: optional(
             z.array(source),
             "What to render and check, with paths that start at this file. Default: what the check finds in the folders.",
@@ -183,7 +188,7 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
             z
               .array(z.string().min(1, { error: "expected a name" }))
               .min(1, { error: "expected at least one name" }),
-            "The environments that can fail the check and that `--fix` edits. `*` matches any text. Default: all but examples, what nothing deploys, and those for development, tests or staging.",
+            "The environments that can fail the check and that `--fix` edits. `*` matches any text, a leading `!` excludes, and the last entry that matches counts. Default: all but examples, what nothing deploys, and those for development, tests or staging.",
           ),
           ...CLUSTER_FIELDS,
           objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),

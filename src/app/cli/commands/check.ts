@@ -22,6 +22,9 @@ Examples:
   seatrial check .
   seatrial check charts/shop -f envs/production.yaml
 
+  # Write down what is production and which Services matter, then correct it
+  seatrial check . --init
+
   # Check a running cluster
   seatrial snapshot --out cluster.json
   seatrial check cluster.json
@@ -41,6 +44,7 @@ export interface Options
     SourceOptions,
     Pick<CheckManifestsOptions, "config" | "baseline" | "fix" | "unsafeFixes" | "diff" | "fixes" | "strict"> {
   readonly base?: string;
+  readonly init?: boolean;
   readonly watch?: boolean;
   readonly savesWorkers: boolean;
   readonly cache: boolean;
@@ -62,6 +66,25 @@ export function addCheckCommand(program: Command, run: Run): void {
     .option(
       "--config <file>",
       "sources, topology, objectives and accepted findings (default: seatrial.yaml in a checked folder or the current one)",
+    )
+    .addOption(
+      new Option(
+        "--init",
+        "write the guessed sources, production and importance to a new seatrial.yaml, and check nothing",
+      ).conflicts([
+        "base",
+        "baseline",
+        "fix",
+        "unsafeFixes",
+        "diff",
+        "watch",
+        "format",
+        "json",
+        "open",
+        "environment",
+        "set",
+        "setString",
+      ]),
     )
     .addOption(
       new Option("--fail-on <severity>", "lowest severity that fails the check")

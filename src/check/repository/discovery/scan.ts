@@ -120,6 +120,11 @@ function filesOf(input: string, from: FileSource): string[] {
   return [...kustomizationsAt([input], from), ...expandPaths([input], from, new Problems())].map(normalised);
 }
 
+/** The scan takes every JSON file for a manifest, without reading it. */
+export function isOtherJson(file: string, from: FileSource): boolean {
+  return file.endsWith(".json") && from.readFile(file)?.includes('"apiVersion"') === false;
+}
+
 function isManifest(file: string, from: FileSource): boolean {
   if (!/\.ya?ml$/.test(file)) return file.endsWith(".json");
   const text = from.readFile(file) ?? "kind:";

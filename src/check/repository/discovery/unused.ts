@@ -7,7 +7,7 @@ import type { Tree } from "../expand.js";
 import { INCOMPLETE, valuesFilesIn, valuesFilesOf } from "./chart-roots.js";
 import { isPassedOver } from "./discover.js";
 import { environmentOfValues } from "./names.js";
-import type { Scan } from "./scan.js";
+import { isOtherJson, type Scan } from "./scan.js";
 import { isInside } from "./walk.js";
 
 type IsUsed = (file: string) => boolean;
@@ -68,12 +68,16 @@ export function unusedFiles(
   ];
 }
 
-export function unlistedSources({ charts, kustomizations, manifests }: Scan, isUsed: IsUsed): Unchecked[] {
+export function unlistedSources(
+  { charts, kustomizations, manifests }: Scan,
+  isUsed: IsUsed,
+  from: FileSource,
+): Unchecked[] {
   const folders = [...charts, ...kustomizations].filter(({ folder, files }) =>
     files.every((file) => posix.dirname(file) !== folder || !isUsed(file)),
   );
   return [
     ...folders.map(({ folder }) => folder),
-    ...manifests.filter((file) => /\.ya?ml$/.test(file) && !isUsed(file)),
+    ...manifests.filter((file) => !isUsed(file) && !isOtherJson(file, from)),
   ].map((path) => remarkOn(path, "it is not one of the listed sources"));
 }

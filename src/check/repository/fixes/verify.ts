@@ -100,6 +100,10 @@ export function lineageOf(release: Release): Release[] {
   return [release, ...(release.deployer === undefined ? [] : lineageOf(release.deployer.parent))];
 }
 
+export function rootOf(release: Release): Release {
+  return lineageOf(release).at(-1) ?? release;
+}
+
 /** A deployer keeps its values and its name together, but the chart's own files also serve other releases. */
 function mayBeRenamed(
   { deployer }: Release,

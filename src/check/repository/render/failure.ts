@@ -1,7 +1,14 @@
 import type { Rendered } from "../types.js";
 
 /** Ends the rendering of one source. The message is the `failure` of the result. */
-export class RenderFailure extends Error {}
+export class RenderFailure extends Error {
+  readonly missingValues: readonly string[];
+
+  constructor(message: string, missingValues: readonly string[] = []) {
+    super(message);
+    this.missingValues = missingValues;
+  }
+}
 
 export type Output = Omit<Rendered, "files" | "failure">;
 
@@ -14,7 +21,8 @@ export async function renderedBy(
     return { ...(await render()), files };
   } catch (error) {
     if (!(error instanceof RenderFailure)) throw error;
-    return { documents: [], files, failure: error.message, gaps: [] };
+    const { message: failure, missingValues } = error;
+    return { documents: [], files, failure, gaps: [], ...(missingValues.length > 0 && { missingValues }) };
   }
 }
 

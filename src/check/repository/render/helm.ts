@@ -18,6 +18,7 @@ import { ChartStage, type Download } from "./chart-stage.js";
 import { objectsOf, textAt } from "./documents.js";
 import { missingPath, missingProgram, type Output, RenderFailure } from "./failure.js";
 import { helmMessage } from "./helm-wording.js";
+import { missingValuesIn } from "./missing-values.js";
 import { withPlaceholders } from "./placeholders.js";
 import type { Programs } from "./programs.js";
 import type { RepositoryFiles } from "./repository-files.js";
@@ -148,7 +149,7 @@ function failureOf(error: string, { values }: ChartSource, chart: ChartStage): R
     missing[0] === undefined || !error.includes("nil pointer")
       ? ""
       : `; it may also need a dependency: ${missing[0].reason}`;
-  return new RenderFailure(`helm failed (${message}); ${advice}${more}`);
+  return new RenderFailure(`helm failed (${message}); ${advice}${more}`, missingValuesIn(error, texts));
 }
 
 function dataIn(text: string): unknown {

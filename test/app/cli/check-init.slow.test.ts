@@ -1,0 +1,49 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { parse } from "yaml";
+import { app, chart } from "../../check/repository/in-memory.js";
+import { isOnPath } from "../../real-api-server.js";
+import { Workspace } from "./harness.js";
+
+let workspace: Workspace;
+
+beforeEach(() => {
+  workspace = new Workspace();
+});
+afterEach(() => workspace.remove());
+
+function writeChart(name: string, ...required: string[]): void {
+  for (const [path, text] of Object.entries(chart(`repo/${name}`))) workspace.write(path, text);
+  const actions = required.map((key) => `{{ $_ := required "set ${key}" .Values.${key} }}\n`);
+  workspace.write(`repo/${name}/templates/checks.yaml`, actions.join(""));
+}
+
+it.skipIf(!isOnPath("helm"))(
+  "writes settings with which a chart is checked, and follows a correction",
+  async () => {
+    writeChart("web", "domain", "db.port");
+    writeChart("queue", "replicaCount");
+    const { stdout, code } = await workspace.inProcess("check", "repo", "--init");
+    expect(code).toBe(0);
+    expect(stdout).toContain("Not rendered: queue");
+    const text = workspace.read("repo/seatrial.yaml");
+    const [queue, web] = parse(text).spec.sources;
+    expect([queue.set, web.set]).toEqual([undefined, { domain: "seatrial-placeholder", db: { port: 8080 } }]);
+    expect(text).toContain("NOT RENDERED: it needs replicaCount");
+    const check = () => workspace.inProcess("check", "repo", "--no-fixes", "--out", "out");
+    expect(await check()).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("importance of web is critical"),
+    });
+    workspace.write("repo/seatrial.yaml", text.replace("web, level: critical", "web, level: auxiliary"));
+    expect(await check()).toMatchObject({ code: 0, stdout: expect.stringMatching(/^WARN/) });
+  },
+);
+
+it.each(["seatrial.yaml", "seatrial.yml"])("leaves an existing %s alone", async (name) => {
+  workspace.write("repo/app.yaml", app("web"));
+  workspace.write(`repo/${name}`, "mine");
+  const { code, stderr } = await workspace.inProcess("check", "repo", "--init");
+  expect([code, stderr]).toEqual([2, expect.stringContaining(`repo/${name}: already exists`)]);
+  expect(workspace.list("repo")).toEqual(["app.yaml", name]);
+  expect(workspace.read(`repo/${name}`)).toBe("mine");
+});

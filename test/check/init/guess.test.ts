@@ -1,0 +1,110 @@
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { guessSettings } from "../../../src/check/init/guess.js";
+import { settingsText } from "../../../src/check/init/text.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { app, type Files, object, opened } from "../repository/in-memory.js";
+
+const folder = (path: string, text = app(path.replaceAll("/", "-"))): Files => ({
+  [`${path}/kustomization.yaml`]: "resources: [app.yaml]\n",
+  [`${path}/app.yaml`]: text,
+});
+const argo = (path: string, cluster?: string): string =>
+  object("argoproj.io/v1alpha1", "Application", `${path.replaceAll("/", "-")}-${cluster}`, {
+    spec: { source: { path }, destination: { name: cluster } },
+  });
+
+const OVERLAYS = { ...folder("envs/dev"), ...folder("envs/helsinki"), ...folder("examples/a") };
+const ARGO = {
+  ...folder("envs/dev"),
+  ...folder("envs/prod"),
+  "apps.yaml": argo("envs/dev") + argo("envs/prod"),
+};
+
+async function guessed(files: Files) {
+  const from = withTexts(
+    NO_FILES,
+    "",
+    Object.entries(files).map(([path, text]) => ({ path, text })),
+  );
+  const text = settingsText(
+    await guessSettings([], from, { name: "repo", file: "seatrial.yaml", warn: () => {} }),
+  );
+  return { text, spec: parse(text).spec, files: { ...files, "seatrial.yaml": text } };
+}
+
+/** The files that decide the verdict, and what keeps it from being PASS. */
+async function judged(files: Files, paths?: string[]) {
+  const inputs = (await opened(files, {}, paths)).environments.flatMap((one) =>
+    one.isProduction ? one.input : [],
+  );
+  const gaps = inputs.flatMap(({ unread = [] }) => unread.filter(({ affectsVerdict }) => affectsVerdict));
+  return {
+    files: [...new Set(inputs.flatMap(({ documents }) => documents.map(({ file }) => file)))].sort(),
+    gaps: [...new Set(gaps.map(({ subject }) => subject))].sort(),
+  };
+}
+
+describe("check --init", () => {
+  it("lists the sources and production, with reasons", async () => {
+    const { text, spec } = await guessed({ ...OVERLAYS, "package.json": "{}" });
+    expect(spec).toMatchObject({ gate: "intent", production: ["helsinki"] });
+    expect(spec.sources.map(Object.values)).toEqual([
+      ["envs/dev", "dev"],
+      ["envs/helsinki", "helsinki"],
+      ["examples/a", "repo"],
+    ]);
+    expect(text).toContain("- helsinki  # It is unclear, so it counts.");
+    expect(text).toContain("# - dev  # It is named after development");
+  });
+
+  it.each<[string, Files]>([
+    ["plain manifests", { "a.yaml": app("a") }],
+    ["overlays", OVERLAYS],
+    ["only stages", { ...folder("envs/dev"), ...folder("envs/qa") }],
+    ["Argo CD", ARGO],
+    ["nested manifests", { "k8s/a.yaml": app("a"), "k8s/b.yml": app("b"), "k8s/dev/c.yaml": app("c") }],
+    ["a source that is not rendered", { ...OVERLAYS, "helmfile.yaml": "releases: []" }],
+    [
+      "names that mean something in YAML",
+      { ...folder("envs/no", app("a")), ...folder("envs/a: #b", app("a")) },
+    ],
+  ])("does not change what is judged in %s", async (_, files) => {
+    expect(await judged((await guessed(files)).files)).toEqual(await judged(files));
+  });
+
+  it("gives no PASS once a source is added that it does not list", async () => {
+    const { files } = await guessed(OVERLAYS);
+    const added = { ...folder("envs/oslo"), "pdb.json": '{ "apiVersion": "policy/v1" }' };
+    expect((await judged({ ...files, ...added })).gaps).toEqual(["envs/oslo", "pdb.json"]);
+  });
+
+  it("counts what Argo CD deploys later, also if its name has an excluded stage in it", async () => {
+    const { files, spec } = await guessed(ARGO);
+    expect(spec.production).toEqual(["*", "!dev"]);
+    const apps = ARGO["apps.yaml"] + argo("dev-portal") + argo("shop", "oslo");
+    const later = await judged({ ...files, ...folder("dev-portal"), ...folder("shop"), "apps.yaml": apps });
+    expect(later.files).toEqual(["dev-portal/app.yaml", "envs/prod/app.yaml", "shop/app.yaml"]);
+  });
+
+  it("lets a user check one folder outside production", async () => {
+    expect((await judged((await guessed(OVERLAYS)).files, ["envs/dev"])).files).toEqual([
+      "envs/dev/app.yaml",
+    ]);
+  });
+
+  it("gives each Service an importance, and replaces no annotation", async () => {
+    const annotated = app("wiki").replace(
+      "shop }",
+      "shop, annotations: { seatrial.dev/importance: auxiliary } }",
+    );
+    const web = app("web").replace("spec: { selector", "spec: { type: LoadBalancer, selector");
+    const { text } = await guessed({ "a.yaml": [web, app("grafana"), app("db"), annotated].join("---\n") });
+    expect(text.trimEnd().split("\n").slice(-4)).toEqual([
+      "    - { of: service/shop/db, level: critical }  # Its users are unknown, so it counts.",
+      expect.stringContaining("    - { of: service/shop/grafana, level: auxiliary }  # It runs"),
+      "    - { of: service/shop/web, level: critical }  # It is exposed outside the cluster.",
+      "    # - { of: service/shop/wiki, level: auxiliary }  # An annotation says so.",
+    ]);
+  });
+});
