@@ -288,7 +288,7 @@ describe("Argo CD", () => {
     expect(sources).toEqual({
       EAS: ["apps/web/app.yaml"],
       WES: ["apps/web/app.yaml"],
-      "apps/cart": ["apps/cart/app.yaml"],
+      repo: ["argo/set.yaml", "apps/cart/app.yaml"],
     });
   });
 
