@@ -5,11 +5,18 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import type { CheckReview } from "../../base/check/review.js";
+import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
 import { ORIGINAL_FILE } from "../../check/fixes/kustomize.js";
-import { BadInput } from "../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import type { Written } from "../../experiments/results/csv.js";
-import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
+import {
+  checkClaim,
+  makeFolder,
+  realPathOf,
+  withResultsFolder,
+} from "../../experiments/results/results-folder.js";
+import { isSetAsideName } from "../../experiments/results/set-aside.js";
 import { isSystemError } from "../../experiments/results/system-errors.js";
 import { isRelativeName } from "../../experiments/results/unrecorded-results.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
@@ -92,12 +99,20 @@ export function prepareCheckFolder(folder: string, inputs: readonly string[], wi
   });
 }
 
+export interface CheckFolderOptions {
+  readonly baseline?: string | undefined;
+  readonly onWarning?: Warn;
+  /** Called with a message if an earlier result is kept under another name. The default is `onWarning`. */
+  readonly onSetAside?: Warn;
+}
+
 /** Writes the report, all formats and `extra`. If one file cannot be written, the folder stays as it was. */
 export function writeCheckFolder(
   folder: string,
   review: CheckReview,
   extra: readonly TextFile[],
   inputs: readonly string[] = [],
+  { baseline, onWarning, onSetAside = onWarning }: CheckFolderOptions = {},
 ): Written {
   const report = reportFile(checkReport(review));
   const files = [report.file, ...Object.values(CHECK_FILES), ...extra.map(({ path }) => path)];
@@ -106,11 +121,19 @@ export function writeCheckFolder(
     text: formatCheck({ review, folder, files }, format),
   }));
   const current = new Set(files);
+  const realBaseline = baseline && realPathOf(baseline);
+  const isOwnBaseline =
+    realBaseline !== undefined && realBaseline === realPathOf(join(folder, CHECK_FILES.json));
   try {
-    withResultsFolder(folder, { files, inputs }, (results) => {
+    withResultsFolder(folder, { files, inputs, onSetAside }, (results) => {
       const stale = listedFiles(folder, fileSource()).filter((file) => !current.has(file));
       results.writeTexts([{ path: report.file, text: [...report.chunks].join("") }, ...extra, ...formats]);
       for (const file of stale) results.removeEarlier(file);
+      const kept = isOwnBaseline ? results.keptAs(CHECK_FILES.json) : undefined;
+      if (kept !== undefined)
+        onSetAside?.(
+          `warning: if you repeat this command, this check is its baseline, so findings that are new now will pass as known; to keep the old baseline, use --baseline ${quoted(kept)}`,
+        );
     });
     return { files, writeErrors: [] };
   } catch (error) {
@@ -129,7 +152,8 @@ export function withoutCheckResults(from: FileSource): FileSource {
       const names = from.list(folder);
       // A folder is always listed before its sub-folders.
       const written = names?.includes(CHECK_FILES.json) ? listedFiles(folder, from) : [];
-      for (const file of written.length === 0 ? [] : [...written, ORIGINAL_FILE])
+      const setAside = names?.filter(isSetAsideName) ?? [];
+      for (const file of written.length === 0 ? [] : [...written, ...setAside, ORIGINAL_FILE])
         hidden.add(resolve(folder, file));
       return hidden.size === 0 ? names : names?.filter((name) => !hidden.has(resolve(folder, name)));
     },
@@ -140,7 +164,8 @@ export function withoutCheckResults(from: FileSource): FileSource {
 export function resultPaths(folder: string): string[] {
   const withParents = (path: string): string[] =>
     path === dirname(path) ? [] : [path, ...withParents(dirname(path))];
-  const files = [CHECK_FILES.json, ...listedFiles(folder, fileSource())];
+  const setAside = fileSource().list(folder)?.filter(isSetAsideName) ?? [];
+  const files = [CHECK_FILES.json, ...listedFiles(folder, fileSource()), ...setAside];
   return files.flatMap((file) => withParents(resolve(folder, file)));
 }
 

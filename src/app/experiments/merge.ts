@@ -1,7 +1,12 @@
 /** Combines the shards of an experiment into the results that a single machine would have written. */
 
 import { VERSION } from "../../base/version.js";
-import { type Execution, finishExperiment, resultFiles } from "../../experiments/execution/execute.js";
+import {
+  type ExecuteOptions,
+  type Execution,
+  finishExperiment,
+  resultFiles,
+} from "../../experiments/execution/execute.js";
 import { headDifferences, withCurrentCommand } from "../../experiments/execution/head.js";
 import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.js";
 import { moveIntoSubFolder, shardFolders } from "../../experiments/execution/shard-folders.js";
@@ -35,7 +40,7 @@ interface FinishedShard extends Shard {
  */
 export function mergeShards(
   folders: readonly string[],
-  options: { readonly out?: string } = {},
+  options: Pick<ExecuteOptions, "out" | "onSetAside"> = {},
 ): Execution<ExperimentDetails> {
   const shards = findShards(folders);
   const [first] = shards;
@@ -61,7 +66,8 @@ export function mergeShards(
   const stored = new Map(shards.map((shard) => [shard.index, read(shard.folder)]));
   const experiment = { kind, head, setup: stored.get(0)?.setup };
   makeFolder(out);
-  const execution = withResultsFolder(out, { files: resultFiles(experiment) }, (folder) => {
+  const claim = { files: resultFiles(experiment), onSetAside: options.onSetAside };
+  const execution = withResultsFolder(out, claim, (folder) => {
     // The merged files would replace those of a shard in the same folder. A study's runs are read from their new place.
     for (const shard of shards.filter(isInOut))
       stored.set(shard.index, read(moveIntoSubFolder(folder, shard)));

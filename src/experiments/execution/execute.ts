@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
 import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
-import { makeFolder, ResultsFolder, withResultsFolder } from "../results/results-folder.js";
+import { makeFolder, ResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
 import { checkJournalFolder, journalHead, RUNS_FILE } from "../runner/journal-folder.js";
 import { type Journal, type RunProgress, runPlan } from "../runner/runner.js";
@@ -34,7 +34,7 @@ export interface ExecuteOptions extends FollowUpOptions {
   /** Keeps the runs that an earlier attempt with the same inputs left in the results folder. */
   readonly resume?: boolean;
   readonly shard?: Shard;
-  /** Called with a message if the journal of a stopped experiment is moved. The default is `onWarning`. */
+  /** Called with a message if an earlier result or the journal of a stopped experiment is set aside. The default is `onWarning`. */
   readonly onSetAside?: (line: string) => void;
   /** Called as each run ends, and from time to time during a long run. */
   readonly onProgress?: (progress: RunProgress) => void;
@@ -76,7 +76,7 @@ export async function executeExperiment<Details, Setup, Result>(
   { out, ...options }: ExecuteOptions,
 ): Promise<Execution<Details>> {
   const { kind, setup, source, sideFolder, followUpFiles = [] } = experiment;
-  const { shard, onWarning } = options;
+  const { shard, onWarning, onSetAside = onWarning } = options;
   const head = withShard(experiment.head, shard);
   const outFolder =
     out ?? resultsFolder({}, head.name, shard === undefined ? "" : `/${shardFolderName(shard)}`);
@@ -89,7 +89,7 @@ export async function executeExperiment<Details, Setup, Result>(
   const files = [...resultFiles({ kind, head, setup }), ...followUpFiles];
   let folder: ResultsFolder | undefined;
   try {
-    folder = new ResultsFolder(path, { files, inputs: source.files });
+    folder = new ResultsFolder(path, { files, inputs: source.files, onSetAside });
     return { ...(await executeIn(folder, { ...experiment, head }, options)), mainFolder };
   } catch (error) {
     if (shard !== undefined && error instanceof BadInput) leaveShardFolder(mainFolder, shard);
@@ -198,14 +198,9 @@ export function finishExperiment<Details, Setup, Result>(
   if (!isPartial || completeReplications(folder.path) === undefined)
     return { ...unwritten, ...evaluation, ...writeCollectingErrors(folder.path, () => write(folder)) };
   const stopped = join(folder.path, "stopped");
-  const written = writeCollectingErrors(stopped, () => {
-    makeFolder(stopped);
-    return withResultsFolder(
-      stopped,
-      { files: resultFiles({ kind, head, setup }), inputs: folder.inputs },
-      write,
-    );
-  });
+  const written = writeCollectingErrors(stopped, () =>
+    folder.withSubFolder("stopped", resultFiles({ kind, head, setup }), write),
+  );
   return { ...unwritten, ...evaluation, ...written, folder: stopped };
 }
 

@@ -15,7 +15,10 @@ import { RESERVED_PREFIX, writeTogether } from "./write-together.js";
 
 export const RECORD_FILE = `${RESERVED_PREFIX}files`;
 
-export type FileState = "missing" | "own" | "changed" | "foreign";
+/** An unverified file is a result that was found without a record, so it may or may not have been edited. */
+export type FileState = "missing" | "own" | "changed" | "unverified" | "foreign";
+
+const UNKNOWN_HASH = "0".repeat(64);
 
 export class FileRecord {
   readonly #folder: string;
@@ -29,18 +32,22 @@ export class FileRecord {
     const text = isRegularFile(path) ? unlessSystemError(() => readFileSync(path, "utf8")) : undefined;
     for (const [, hash = "", name = ""] of text?.matchAll(/^([0-9a-f]{64}) {2}(.+)$/gm) ?? [])
       if (isRelativeName(name)) this.#add(name, hash);
-    for (const name of unrecordedResults(folder, (index) => this.stateOf(index))) {
-      const hash = hashOfFile(join(folder, name));
-      if (hash !== undefined) this.#add(name, hash);
-    }
+    for (const name of unrecordedResults(folder, (index) => this.stateOf(index)))
+      this.#add(name, UNKNOWN_HASH);
+  }
+
+  /** Unlike `stateOf`, it does not read the file. */
+  isForeign(name: string): boolean {
+    const stats = unlessSystemError(() => lstatSync(join(this.#folder, name)));
+    return stats !== undefined && !(stats.isFile() && this.#hashes.has(name));
   }
 
   stateOf(name: string): FileState {
-    const path = join(this.#folder, name);
-    if (unlessSystemError(() => lstatSync(path)) === undefined) return "missing";
-    const hashes = this.#hashes.get(name);
-    if (hashes === undefined) return "foreign";
-    return hashes.has(hashOfFile(path) ?? "") ? "own" : "changed";
+    if (this.isForeign(name)) return "foreign";
+    const [path, hashes] = [join(this.#folder, name), this.#hashes.get(name)];
+    if (hashes === undefined || !isRegularFile(path)) return "missing";
+    if (hashes.has(hashOfFile(path) ?? "")) return "own";
+    return hashes.has(UNKNOWN_HASH) ? "unverified" : "changed";
   }
 
   /** Call it with the hashes of files before they are renamed into place. */
@@ -102,7 +109,7 @@ export function* hashing(
   onHash(hash.digest("hex"));
 }
 
-function hashOfFile(path: string): string | undefined {
+export function hashOfFile(path: string): string | undefined {
   if (!isRegularFile(path)) return undefined;
   return unlessSystemError(() => {
     const hash = createHash("sha256");

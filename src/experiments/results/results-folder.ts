@@ -1,8 +1,9 @@
 /**
  * The owner of a results folder. Every command that has such a folder writes through it.
  *
- * It replaces or removes a file only if Seatrial wrote it, it is unchanged, and the command does not read it. A command
- * claims its files before it simulates, so that a collision costs no time. Each file is checked again when it is written.
+ * It replaces or removes a file only if Seatrial wrote it, it is unchanged, and the command does not read it. Any other
+ * result is set aside when its name is needed, and a file that Seatrial never wrote is a collision. A command claims its
+ * files before it simulates, so that a collision costs no time. Each file is checked again when it is written.
  */
 import {
   accessSync,
@@ -19,8 +20,9 @@ import { join, posix } from "node:path";
 import type { TextFile } from "../../kube/read/texts.js";
 import { BadInput, type Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
-import { FileRecord, hashing } from "./file-record.js";
+import { FileRecord, hashing, hashOfFile } from "./file-record.js";
 import { lockFolder } from "./folder-lock.js";
+import { SetAsideFiles } from "./set-aside.js";
 import { isSystemError, unlessSystemError } from "./system-errors.js";
 import { writeTogether } from "./write-together.js";
 
@@ -29,6 +31,7 @@ export interface Claim {
   readonly files: readonly string[];
   /** The paths of the files and folders that the command reads. */
   readonly inputs?: Iterable<string>;
+  readonly onSetAside?: Warn | undefined;
 }
 
 export interface ResultFile {
@@ -41,7 +44,6 @@ const COLLISIONS = {
   input:
     "this command reads this file, and its results would replace it; read a copy, or choose another place with --out",
   foreign: `the results would replace this file, which is not from an earlier result; ${MOVE_IT}`,
-  changed: `the results would replace this file, which has changed since Seatrial wrote it; ${MOVE_IT}`,
   folder: `the results need a folder of this name; ${MOVE_IT}`,
 };
 
@@ -54,6 +56,8 @@ export class ResultsFolder {
   /** Real paths, so that a link or another spelling does not hide an input. */
   readonly #inputs = new Set<string>();
   readonly #record: FileRecord;
+  readonly #onSetAside: Warn | undefined;
+  readonly #setAside: SetAsideFiles;
   readonly #unlock: () => void;
 
   /**
@@ -62,6 +66,8 @@ export class ResultsFolder {
    */
   constructor(path: string, claim: Claim) {
     this.path = path;
+    this.#onSetAside = claim.onSetAside;
+    this.#setAside = new SetAsideFiles(path, claim.onSetAside);
     this.#unlock = lockFolder(path);
     try {
       this.#record = new FileRecord(path);
@@ -72,8 +78,15 @@ export class ResultsFolder {
     }
   }
 
-  get inputs(): Iterable<string> {
-    return this.#inputs;
+  /** Creates a sub-folder with results of its own, and holds it while `work` runs. Throws like the constructor. */
+  withSubFolder<Result>(
+    name: string,
+    files: readonly string[],
+    work: (folder: ResultsFolder) => Result,
+  ): Result {
+    const path = join(this.path, name);
+    makeFolder(path);
+    return withResultsFolder(path, { files, inputs: this.#inputs, onSetAside: this.#onSetAside }, work);
   }
 
   /** Adds files and inputs that became known later. Throws like the constructor. */
@@ -96,7 +109,10 @@ export class ResultsFolder {
           path: join(this.path, file),
           chunks: hashing(chunks, (hash) => hashes.set(file, hash)),
         })),
-        () => this.#record.announce(hashes),
+        () => {
+          for (const [file, hash] of hashes) this.#keepIfNeeded(file, hash);
+          this.#record.announce(hashes);
+        },
       );
     } catch (error) {
       for (const { file } of files) unlessSystemError(() => this.#removeEmptyFolders(file));
@@ -115,12 +131,20 @@ export class ResultsFolder {
     }
   }
 
-  /** Removes a file of an earlier result. Any other file of that name stays. */
+  /** Removes a file of an earlier result, or sets it aside if it is unverified. Any other file of that name stays. */
   removeEarlier(file: string): void {
-    if (this.#isInput(file) || this.#record.stateOf(file) !== "own") return;
-    rmSync(join(this.path, file));
+    if (this.#isInput(file)) return;
+    const state = this.#record.stateOf(file);
+    if (state === "own") rmSync(join(this.path, file));
+    else if (state === "unverified") this.#setAside.add(file, state);
+    else return;
     this.#record.forget(file);
     this.#removeEmptyFolders(file);
+  }
+
+  /** The new path of a file that this command has set aside. */
+  keptAs(file: string): string | undefined {
+    return this.#setAside.keptAs.get(file);
   }
 
   release(): void {
@@ -134,10 +158,16 @@ export class ResultsFolder {
       .map((parent) => join(this.path, parent))
       .find(isOtherThanFolder);
     if (blocked !== undefined) return collisionLine(blocked, "folder");
+    if (!this.#record.isForeign(file)) return undefined;
+    return collisionLine(path, this.#isInput(file) ? "input" : "foreign");
+  }
+
+  #keepIfNeeded(file: string, newHash: string): void {
     const state = this.#record.stateOf(file);
-    if (state === "missing") return undefined;
-    if (this.#isInput(file)) return collisionLine(path, "input");
-    return state === "own" ? undefined : collisionLine(path, state);
+    if (state === "missing") return;
+    if (state === "foreign") throw new BadInput([collisionLine(join(this.path, file), state)]);
+    const reason = this.#isInput(file) ? "input" : state;
+    if (reason !== "own" && hashOfFile(join(this.path, file)) !== newHash) this.#setAside.add(file, reason);
   }
 
   /** Whether the command reads the file, or a sub-folder of the results that holds it. */

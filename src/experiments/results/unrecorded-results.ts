@@ -5,7 +5,6 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { VERSION } from "../../base/version.js";
 import { chunksOf } from "../../kube/read/files.js";
 import { REDUCED_NOTICE } from "../../kube/read/reduce/reduce.js";
 import type { FileState } from "./file-record.js";
@@ -56,8 +55,8 @@ export function unrecordedResults(folder: string, stateOf: (name: string) => Fil
     if (index === undefined) return [];
     if (state === "foreign")
       return [name, ...filesOf(index, folder).filter((file) => stateOf(file) !== "changed")];
-    // A recorded index has changed: either the user edited it, or another version wrote its results over ours.
-    return index.seatrial === VERSION ? [] : [name, ...filesOf(index, folder)];
+    // A recorded index has changed: either the user edited it, or a version without a record wrote its results over ours.
+    return /^0\.[1-3]\./.test(index.seatrial) ? [name, ...filesOf(index, folder)] : [];
   });
 }
 
@@ -134,7 +133,9 @@ function startOf(folder: string, name: string): string {
   const path = join(folder, name);
   const read = (): string => {
     const [start] = statSync(path).isFile() ? chunksOf(path, { length: START_BYTES }) : [];
-    return new TextDecoder().decode(start);
+    const text = new TextDecoder().decode(start);
+    // A spreadsheet saves a table with its own quotes and separator.
+    return name.endsWith(".csv") ? text.replaceAll('"', "").replace(/[;\t]/g, ",") : text;
   };
   return unlessSystemError(read) ?? "";
 }

@@ -7,6 +7,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync,
 import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { isOtherThanFolder } from "../results/results-folder.js";
+import { freeSetAsideFolder } from "../results/set-aside.js";
 import { unlessSystemError } from "../results/system-errors.js";
 import { startsWithRecord } from "./records.js";
 
@@ -63,9 +64,7 @@ export function setJournalAside(resultsFolder: string): string | undefined {
   const files = journalFiles(resultsFolder);
   const hasRuns = files.some((file) => file !== HEAD_FILE && statsOf(join(folder, file))?.size !== 0);
   if (!hasRuns || !files.includes(HEAD_FILE)) return undefined;
-  let number = 1;
-  while (statsOf(join(resultsFolder, `set-aside-${number}`)) !== undefined) number++;
-  const aside = join(resultsFolder, `set-aside-${number}`);
+  const aside = freeSetAsideFolder(resultsFolder);
   mkdirSync(journalFolder(aside), { recursive: true });
   for (const file of files) renameSync(join(folder, file), join(journalFolder(aside), file));
   removeIfEmpty(folder);

@@ -40,6 +40,8 @@ export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
   readonly maxFailures: number;
   /** If a schedule is found, it is written to this file as a Study. */
   readonly out?: string;
+  /** Called with a message if the earlier file is kept under another name, because it may have been edited. */
+  readonly onSetAside?: (line: string) => void;
   /**
    * Called before each batch of failure schedules is simulated. The argument is the number of failures in the
    * batch's first schedule.
@@ -136,7 +138,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       out,
       firstObjective.metric,
     );
-    writeSingleResult(out, text, UNSEALED_STUDY);
+    writeSingleResult(out, text, UNSEALED_STUDY, options.onSetAside);
   }
   return { kind: "found", failures, detail: miss?.detail ?? "", tried };
 }
@@ -237,9 +239,9 @@ function targetsOf({ topology, controlPlane, clusters }: ScenarioModel["model"])
   };
 }
 
-/** The whole file as versions up to 0.3.0 wrote it. */
+/** How the file starts. Versions up to 0.3.0 wrote no hash. */
 const UNSEALED_STUDY =
-  /^# Question: .+\napiVersion: seatrial\.dev\/v1alpha1\nkind: Study\nmetadata: \{ name: worst \}\nspec:\n {2}base: ".+"\n {2}vary:\n {4}spec\.failures:\n {6}- \[\{".+\}\]\n {2}primary: \{ metric: \w+ \}\n$/;
+  /^# Question: .+\napiVersion: seatrial\.dev\/v1alpha1\nkind: Study\nmetadata: \{ name: worst \}\n/m;
 
 /** A Study with one variant, in which these failures replace those of the scenario. */
 function studyText(

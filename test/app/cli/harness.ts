@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../src/app/cli/program.js";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
@@ -62,6 +62,15 @@ export class Workspace {
     return Object.fromEntries(names.map((name) => [name, this.read(join(path, name))]));
   }
 
+  /** Like `texts`, with the files of sub-folders, and with one character for each byte. */
+  allTexts(path: string): Record<string, string> {
+    const folder = join(this.folder, path);
+    const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => join(entry.parentPath, entry.name));
+    return Object.fromEntries(files.map((file) => [relative(folder, file), readFileSync(file, "latin1")]));
+  }
+
   /** Runs the command as a child process and waits for it to exit. */
   seatrial(...args: string[]): Promise<CommandResult> {
     return this.#run(process.execPath, [MAIN, ...withoutDefaultWorkers(args)]);
@@ -78,11 +87,16 @@ export class Workspace {
   }
 
   /** Like `inProcess`, but with the workspace as the working directory. No other command may run meanwhile. */
-  async inFolder(...args: string[]): Promise<CommandResult> {
+  inFolder(...args: string[]): Promise<CommandResult> {
+    return this.observed(args, () => {});
+  }
+
+  /** Like `inFolder`, and calls `onStatus` whenever the command sets its status line. */
+  async observed(args: readonly string[], onStatus: (text: string) => void): Promise<CommandResult> {
     const before = process.cwd();
     process.chdir(this.folder);
     try {
-      return await runMain(args);
+      return await runMain(args, onStatus);
     } finally {
       process.chdir(before);
     }
@@ -133,13 +147,16 @@ function withCommand(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: [join(ROOT, "test/app/cli/bin"), process.env.PATH].join(delimiter) };
 }
 
-async function runMain(args: readonly string[]): Promise<CommandResult> {
+async function runMain(
+  args: readonly string[],
+  status: (text: string) => void = () => {},
+): Promise<CommandResult> {
   const [stdout, stderr]: [string[], string[]] = [[], []];
   const terminal = {
     out: (text: string) => stdout.push(`${text}\n`),
     styled: (lines: readonly Line[]) => stdout.push(...lines.map((line) => `${plainText(line)}\n`)),
     err: (text: string) => stderr.push(`${text}\n`),
-    status: () => {},
+    status,
     width: 80,
   };
   const code = await main(withoutDefaultWorkers(args), terminal);

@@ -77,16 +77,17 @@ describe("an input in the results folder", () => {
     expect(workspace.list("budget")).toEqual(["plan.csv"]);
   });
 
-  it("is not replaced by a check that has it as its baseline", async () => {
+  it("is set aside by a check that has it as its baseline, which says how to go on using it", async () => {
     const check = (...args: string[]) =>
-      workspace.inProcess("check", "pods.yaml", "--no-fixes", "--out", "checked", ...args);
+      workspace.inProcess("check", "pods.yaml", "service.yaml", "--no-fixes", "--out", "checked", ...args);
+    workspace.write("service.yaml", SERVICE);
     await check();
     const before = workspace.read("checked/findings.json");
     expect(await check("--baseline", "checked/findings.json")).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining("checked/findings.json: this command reads this file"),
+      code: 0,
+      stderr: expect.stringMatching(/will pass as known.*--baseline \S*checked\/findings\.set-aside-1\.json/),
     });
-    expect(workspace.read("checked/findings.json")).toBe(before);
+    expect(workspace.read("checked/findings.set-aside-1.json")).toBe(before);
   });
 });
 

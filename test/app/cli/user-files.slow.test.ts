@@ -1,9 +1,10 @@
 /** Points every command that writes at folders with a user's files, under every name that any command uses. */
-import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, delimiter, join, relative } from "node:path";
+import { appendFileSync, chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
-import { deployment, PLACEMENT, ROOT, SERVICE, Workspace } from "./harness.js";
+import { ROOT, Workspace } from "./harness.js";
+import { writeSmallInputs } from "./small-inputs.js";
 
 const workspace = new Workspace();
 const OUT = "out";
@@ -48,23 +49,20 @@ const JOURNAL = ["study.json", "runs.bin", "cells.csv", "replications.csv"].map(
 const clean = new Map<string, { readonly code: number; readonly texts: Record<string, string> }>();
 let allNames: string[];
 
-const run = (name: string) => workspace.inFolder(...(COMMANDS[name] ?? "").split(" "));
+const run = (name: string, ...flags: string[]) =>
+  workspace.inFolder(...(COMMANDS[name] ?? "").split(" "), ...flags);
 const filesOf = (name: string): readonly string[] =>
   Object.keys(clean.get(name)?.texts ?? {}).filter((file) => basename(file) !== RECORD_FILE);
 
-function contents(): Record<string, string> {
-  const folder = join(workspace.folder, OUT);
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name));
-  return Object.fromEntries(files.map((path) => [relative(folder, path), readFileSync(path, "latin1")]));
-}
+const contents = (): Record<string, string> => workspace.allTexts(OUT);
 
 /** V8 can store one number in two ways, so equal runs of a shard need not have equal bytes. */
 function repeatable(files: Record<string, string>): Record<string, string> {
   const isInternal = (name: string): boolean => name.startsWith("shard-") && !name.endsWith(".json");
   return Object.fromEntries(
-    Object.entries(files).map(([name, text]) => [name, isInternal(name) ? "" : text]),
+    Object.entries(files)
+      .filter(([name]) => !name.endsWith("set-aside-1/runs.bin"))
+      .map(([name, text]) => [name, isInternal(name) ? "" : text]),
   );
 }
 
@@ -161,6 +159,22 @@ it.each(Object.keys(WITH_RESULTS))("%s replaces its results in a folder without 
   expect(repeatable(contents())).toEqual(repeatable(first));
 });
 
+it.each(
+  Object.keys(WITH_RESULTS),
+)("%s keeps every edited result, and says so even with --quiet", async (name) => {
+  fill([]);
+  await run(name);
+  const edited = filesOf(name).map((file) => {
+    appendFileSync(join(workspace.folder, OUT, file), " \n");
+    return readFileSync(join(workspace.folder, OUT, file), "latin1");
+  });
+  const { code, stderr } = await run(name, "--quiet");
+  expect(code).toBe(clean.get(name)?.code);
+  expect(stderr.match(/has changed since Seatrial wrote it, so it is kept as/g)).toHaveLength(edited.length);
+  expect(repeatable(contents())).toMatchObject(repeatable(clean.get(name)?.texts ?? {}));
+  expect(Object.values(contents())).toEqual(expect.arrayContaining(edited));
+});
+
 it("lets each command replace the results of the others", async () => {
   fill([]);
   for (const name of Object.keys(WITH_RESULTS))
@@ -168,64 +182,12 @@ it("lets each command replace the results of the others", async () => {
 });
 
 function writeInputs(): void {
-  const spread = "    spec:\n      nodeSelector: { kubernetes.io/os: linux }\n      containers:";
-  const outage = PLACEMENT.replace("ideal", "full")
-    .replace("horizon: 1m", "horizon: 8m")
-    .replace("replications: 2", "replications: 1")
-    .replace("[pods.yaml]", "[k8s]\n    defaultTraffic: { rate: 10/s }")
-    .replace(
-      "metric: podsPendingAtEnd, atMost: 0",
-      "metric: fullCapacity, of: deployment/default/web, atMost: 1s",
-    )
-    .concat("  failures: [{ name: lost, kind: power, scope: { node: one-web-0 }, at: 30s }]\n");
+  writeSmallInputs(workspace);
   const openb = (file: string): string =>
     `${readFileSync(join(ROOT, "scenarios/gpu-packing/trace", file), "utf8")
       .split("\n", 4)
       .join("\n")}\n`;
   const files = {
-    "scenario.yaml": PLACEMENT,
-    "pods.yaml": deployment(6),
-    "k8s/web.yaml": `${SERVICE}---\n${deployment(1).replace("    spec:\n      containers:", spread)}`,
-    "outage.yaml": outage,
-    "other-outage.yaml": outage
-      .replace("name: placement", "name: other")
-      .replace(/metric: fullCapacity.+1s/, "metric: podsPendingAtEnd, atMost: 0"),
-    "strict.yaml": outage.replace(/ {2}(?:plan|failures): .+\n/g, ""),
-    "queues.yaml": PLACEMENT.replace("[pods.yaml]", "[pods.yaml, kueue.yaml]"),
-    "kueue.yaml": `apiVersion: kueue.x-k8s.io/v1beta1
-kind: ResourceFlavor
-metadata: { name: plain }
----
-apiVersion: kueue.x-k8s.io/v1beta1
-kind: ClusterQueue
-metadata: { name: team }
-spec:
-  namespaceSelector: {}
-  resourceGroups: [{ coveredResources: [cpu], flavors: [{ name: plain, resources: [{ name: cpu, nominalQuota: 4 }] }] }]
-`,
-    "study.yaml": `apiVersion: seatrial.dev/v1alpha1
-kind: Study
-metadata: { name: sweep }
-spec: { base: scenario.yaml, vary: { spec.horizon: [1m, 2m] }, primary: { metric: podsPendingAtEnd } }
-`,
-    "etcd.yaml": `apiVersion: seatrial.dev/v1alpha1
-kind: EtcdStudy
-metadata: { name: small }
-spec:
-  replications: 1
-  horizon: 20s
-  network: { centres: [a, b, c] }
-  members: { a: 1, b: 1, c: 1 }
-  objectives: [{ metric: leaderChanges, atMost: 5 }]
-`,
-    "cluster.yaml": `apiVersion: v1
-kind: Node
-metadata: { name: a, labels: { topology.kubernetes.io/zone: east } }
-status: { allocatable: { cpu: "4", memory: 8Gi, pods: "110" }, conditions: [{ type: Ready, status: "True" }] }
----
-${deployment(2)}`,
-    "top.txt": "NAME CPU(cores) MEMORY(bytes)\nweb-1 100m 64Mi\n",
-    "forecast.csv": "month,load\n2027-01,100\n2027-02,150\n",
     "trace.csv": "M1,2,j_1,1,Terminated,1,61,100.0,0.5\n",
     "openb-nodes.csv": openb("openb_node_list_all_node.csv"),
     "openb-pods.csv": openb("openb_pod_list_default.csv"),

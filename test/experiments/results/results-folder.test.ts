@@ -11,10 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { VERSION } from "../../../src/base/version.js";
+import { withoutCheckResults } from "../../../src/app/experiments/check-folder.js";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.js";
 import { checkSingleResult, writeSingleResult } from "../../../src/experiments/results/single-result.js";
+import { fileSource } from "../../../src/kube/read/files.js";
 import { REDUCED_NOTICE } from "../../../src/kube/read/reduce/reduce.js";
 
 const TABLE = "policy,replication,pod\n";
@@ -34,9 +35,13 @@ const claim =
 const remove = (file: string, inputs: readonly string[] = []): void =>
   withResultsFolder(folder, { files: [], inputs }, (results) => results.removeEarlier(file));
 
-function writeResults(files: Readonly<Record<string, string>>): void {
+/** Returns the messages about what was set aside. */
+function writeResults(files: Readonly<Record<string, string>>, inputs: readonly string[] = []): string[] {
   const texts = Object.entries(files).map(([path, text]) => ({ path, text }));
-  withResultsFolder(folder, { files: [] }, (results) => results.writeTexts(texts));
+  const lines: string[] = [];
+  const onSetAside = (line: string) => lines.push(line);
+  withResultsFolder(folder, { files: [], inputs, onSetAside }, (results) => results.writeTexts(texts));
+  return lines;
 }
 
 function writeAsUser(name: string, content: string | object): void {
@@ -56,22 +61,44 @@ describe("a results folder", () => {
     );
   });
 
-  it("neither replaces nor removes a result that the user has changed", () => {
+  it("sets a changed result aside only when it writes the new one, and keeps every earlier copy", () => {
     writeResults({ "a.csv": "1" });
-    writeAsUser("a.csv", "2");
-    expect(claim("a.csv")).toThrow(/a\.csv: .* has changed since Seatrial wrote it; move it/);
-    remove("a.csv");
-    expect(read("a.csv")).toBe("2");
+    for (const edit of ["first", "second"]) {
+      writeAsUser("a.csv", edit);
+      claim("a.csv")();
+      remove("a.csv");
+      expect(read("a.csv")).toBe(edit);
+      expect(writeResults({ "a.csv": "2" }).join()).toMatch(
+        /a\.csv has changed .* kept as .*a\.set-aside-\d\.csv/,
+      );
+    }
+    expect(["a.csv", "a.set-aside-1.csv", "a.set-aside-2.csv"].map(read)).toEqual(["2", "first", "second"]);
   });
 
-  it("neither replaces nor removes a result that is an input, under any of its names", () => {
+  it("sets aside a result that is an input under any of its names, unless the new one is equal", () => {
     writeResults({ "plan.csv": "1", "trials/web/a.yaml": "1" });
     symlinkSync("plan.csv", pathOf("forecast.csv"));
-    expect(claim("plan.csv", [pathOf("forecast.csv")])).toThrow(/plan\.csv: this command reads this file/);
-    expect(claim("trials/web/a.yaml", [pathOf("trials")])).toThrow(/this command reads this file/);
-    expect(claim("trials/web/a.yaml", [folder])).not.toThrow();
-    remove("plan.csv", [pathOf("plan.csv")]);
+    const inputs = [pathOf("forecast.csv"), pathOf("trials")];
+    remove("plan.csv", inputs);
     expect(read("plan.csv")).toBe("1");
+    expect(writeResults({ "plan.csv": "1" }, inputs)).toEqual([]);
+    expect(writeResults({ "plan.csv": "2", "trials/web/a.yaml": "2" }, inputs)).toHaveLength(2);
+    expect(["plan.set-aside-1.csv", "set-aside-1/trials/web/a.yaml"].map(read)).toEqual(["1", "1"]);
+    expect(writeResults({ "trials/web/a.yaml": "3" }, [folder])).toEqual([]);
+  });
+
+  it("does not take a link in the place of a result for an edit", () => {
+    writeResults({ "a.csv": "1", "b.csv": "1" });
+    rmSync(pathOf("a.csv"));
+    symlinkSync("b.csv", pathOf("a.csv"));
+    expect(claim("a.csv")).toThrow(/not from an earlier result/);
+  });
+
+  it("hides what it has set aside from the next check", () => {
+    const index = JSON.stringify({ kind: "Check", files: ["findings.json", "fixes/a.yaml"] });
+    writeResults({ "findings.json": "1", "fixes/a.yaml": "1" });
+    writeResults({ "findings.json": index, "fixes/a.yaml": "2" }, ["findings.json", "fixes"].map(pathOf));
+    expect(withoutCheckResults(fileSource()).list(folder)?.toSorted()).toEqual([RECORD_FILE, "fixes/"]);
   });
 
   it("names every collision at once: a broken link, a folder, and a file in the place of a folder", () => {
@@ -171,11 +198,23 @@ describe("a folder without a record", () => {
     for (const file of ["plan.csv", "report.html"]) expect(claim(file)).toThrow(/not from an earlier result/);
   });
 
-  it("accepts what another version wrote over recorded results, but not an edited index", () => {
-    writeResults({ "manifest.json": "{}", "pods.csv": "1" });
+  it("keeps the results that it replaces or removes, also after a spreadsheet saved them", () => {
+    const saved = '\uFEFF"policy";"replication";"pod"\r\n';
+    writeAsUser("manifest.json", { seatrial: "0.3.0", files: ["pods.csv", "events.csv"] });
+    for (const file of ["pods.csv", "events.csv"]) writeAsUser(file, saved);
+    expect(writeResults({ "manifest.json": "{}", "pods.csv": "1" })).toEqual([
+      expect.stringContaining("set-aside-1"),
+    ]);
+    remove("events.csv");
+    expect(["set-aside-1/pods.csv", "set-aside-2/events.csv"].map(read)).toEqual([saved, saved]);
+    expect(writeResults({ "pods.csv": "2" })).toEqual([]);
+  });
+
+  it("accepts what a version without a record wrote over recorded results, but trusts no edited index", () => {
+    writeResults({ "manifest.json": "{}" });
     writeAsUser("pods.csv", TABLE);
-    writeAsUser("manifest.json", { seatrial: VERSION, files: ["pods.csv"] });
-    expect(claim("manifest.json")).toThrow(/has changed/);
+    writeAsUser("manifest.json", { seatrial: "0.4.0", files: ["pods.csv"] });
+    expect(claim("pods.csv")).toThrow(/not from an earlier result/);
     writeAsUser("manifest.json", { seatrial: "0.2.0", files: ["pods.csv"] });
     expect(claim("pods.csv")).not.toThrow();
   });
@@ -184,16 +223,16 @@ describe("a folder without a record", () => {
 describe("a result that is one file", () => {
   const OLDER = /^older\n$/;
 
-  it("is replaced only while it is unchanged, and leaves nothing else in its folder", () => {
+  it("is set aside unless its hash shows that it is unchanged", () => {
     const path = pathOf("worst.yaml");
     writeAsUser("worst.yaml", "older\n");
     writeSingleResult(path, "at: 1m\n", OLDER);
     writeAsUser("worst.yaml", read("worst.yaml").replaceAll("\n", "\r\n"));
     writeSingleResult(path, "at: 2m\n", OLDER);
-    expect(readdirSync(folder)).toEqual(["worst.yaml"]);
+    expect(readdirSync(folder).sort()).toEqual(["worst.set-aside-1.yaml", "worst.yaml"]);
     writeAsUser("worst.yaml", read("worst.yaml").replace("2m", "3m"));
-    expect(() => writeSingleResult(path, "at: 1m\n", OLDER)).toThrow(/has changed since Seatrial wrote it/);
-    expect(read("worst.yaml")).toMatch(/^at: 3m\n/);
+    writeSingleResult(path, "at: 1m\n", OLDER);
+    expect(read("worst.set-aside-2.yaml")).toMatch(/^at: 3m\n/);
   });
 
   it("cannot be a folder", () => {

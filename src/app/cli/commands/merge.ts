@@ -28,6 +28,8 @@ export function addMergeCommand(program: Command, run: Run): void {
     .option("--quiet", "print only errors")
     .addHelpText("after", EXAMPLES)
     .action((folders: readonly string[], options: OutputOptions) =>
-      run(async (terminal) => show(mergeShards(folders, options), options, terminal)),
+      run(async (terminal) =>
+        show(mergeShards(folders, { ...options, onSetAside: terminal.err }), options, terminal),
+      ),
     );
 }

@@ -48,6 +48,7 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
   const result = await searchWorstCase(file, {
     ...options,
     ...poolOf(options),
+    onSetAside: terminal.err,
     onBatch: (failures) => {
       if (options.quiet !== true) terminal.status(`worst: schedules of ${failures} failures`);
     },
