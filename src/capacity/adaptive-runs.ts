@@ -1,20 +1,23 @@
 /** Simulates and evaluates node counts for both searches, and adds replications while the result is undecided. */
 
+import type { Replication } from "../base/metrics/replication.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import {
   type ExperimentOptions,
   type ExperimentResult,
   resultOf,
-  runExperiment,
-  runScenario,
+  scenarioOutcome,
+  scenarioPlan,
 } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives, type Verdict } from "../experiments/runner/objectives.js";
+import { type Journal, runPlan } from "../experiments/runner/runner.js";
 import { planRuns } from "../experiments/runner/runs.js";
 import { rowsByFailure, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
+import type { PlanJournal } from "./plan-journal.js";
 import { type PlanExecution, PlanStopped } from "./plan-options.js";
 
 export interface EvaluatedRuns {
@@ -35,22 +38,23 @@ export interface Batch extends Pick<ExperimentOptions, "repeatCommand"> {
   readonly execution: PlanExecution;
   /** The plan's results folder. */
   readonly folder: string;
+  readonly journal: PlanJournal<Replication>;
   /** Names the batch in progress reports. */
   readonly label: string;
   readonly until: number | undefined;
-  /** Called with the runs, also if one of them failed. */
-  readonly save?: (result: ExperimentResult) => void;
+  /** Called with the runs, also if one of them failed. They are read from the journal, so a late reader needs no memory until then. */
+  readonly save?: (readResult: () => ExperimentResult) => void;
 }
 
 /** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the counts. */
 export async function simulateCounts(
   scenario: ScenarioModel,
   objectives: readonly Objective[],
-  { execution, folder, label, until, save, ...repeat }: Batch,
+  { execution, folder, journal, label, until, save, ...repeat }: Batch,
 ): Promise<EvaluatedRuns> {
   const { workers, workerHeapMiB, signal } = execution;
   const onProgress = execution.onSimulating?.(label);
-  const runs = await runUntilDecided(scenario, objectives, until, {
+  const runs = await runUntilDecided(scenario, objectives, until, journal.nextBatch(), {
     workers,
     ...repeat,
     ...(workerHeapMiB !== undefined && { workerHeapMiB }),
@@ -59,7 +63,7 @@ export async function simulateCounts(
   });
   if (signal?.aborted === true) throw new PlanStopped(folder);
   execution.onFailedRuns?.(runs.result.failed);
-  save?.(runs.result);
+  save?.(runs.readResult);
   if (runs.result.failed.length > 0) throw new PlanStopped(folder);
   return runs;
 }
@@ -73,12 +77,14 @@ async function runUntilDecided(
   scenario: ScenarioModel,
   objectives: readonly Objective[],
   until: number | undefined,
+  journal: Journal<Replication>,
   options: ExperimentOptions,
-): Promise<EvaluatedRuns> {
-  const compiled = { ...scenario, options: { ...scenario.options, pendingReasons: true } };
+): Promise<EvaluatedRuns & { readonly readResult: () => ExperimentResult }> {
+  let compiled = { ...scenario, options: { ...scenario.options, pendingReasons: true } };
   const failures = separateFailuresOf(scenario.model);
-  let result = await runExperiment(compiled, options);
   for (;;) {
+    const readResult = await runMissing(compiled, journal, options);
+    const result = readResult();
     const { policies, replications } = result.header;
     const verdicts = evaluateObjectives(
       objectives,
@@ -95,27 +101,27 @@ async function runUntilDecided(
       );
     const undecided = undecidedOf(verdicts, summary, Math.max(1, failures.length));
     const needed = until === undefined ? 0 : replicationsNeeded(undecided, until, replications);
-    if (!result.complete || needed <= replications) return { result, verdicts, undecided, summary };
-    result = await extended(
-      result,
-      { ...compiled, replications: replicationsFor(needed, scenario.model.failures) },
-      options,
-    );
+    if (!result.complete || needed <= replications)
+      return { result, readResult, verdicts, undecided, summary };
+    compiled = { ...compiled, replications: replicationsFor(needed, scenario.model.failures) };
   }
 }
 
-/** Runs the replications of `compiled` that are not yet in `result`, and returns the combined result. */
-async function extended(
-  result: ExperimentResult,
+/** Runs the replications that the journal lacks, and returns a function that reads the result of all. */
+async function runMissing(
   compiled: ScenarioModel,
+  journal: Journal<Replication>,
   { onProgress, repeatCommand, ...pool }: ExperimentOptions,
-): Promise<ExperimentResult> {
-  let finished = result.outcomes.length;
-  const added = await runScenario(compiled, planRuns(1, compiled.replications).slice(finished), {
-    ...pool,
-    onOutcome: (outcome) => onProgress?.({ finished: ++finished, total: compiled.replications, outcome }),
-  });
-  return resultOf(compiled, [...result.outcomes, ...added], repeatCommand);
+): Promise<() => ExperimentResult> {
+  const outcomes = await runPlan(
+    scenarioPlan(compiled, planRuns(1, compiled.replications), (run) => run),
+    {
+      ...pool,
+      journal,
+      onProgress: (progress, run) => onProgress?.({ ...progress, outcome: scenarioOutcome(run) }),
+    },
+  );
+  return () => resultOf(compiled, outcomes.map(scenarioOutcome), repeatCommand);
 }
 
 /**

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import type { FailureTarget } from "../base/failures/targets.js";
+import type { Replication } from "../base/metrics/replication.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
-import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Loss, Survival } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
@@ -20,6 +20,8 @@ import type { Counts } from "../snapshot/pools/counts.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
+import type { PlanFolder } from "./plan-folder.js";
+import type { PlanJournal } from "./plan-journal.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { scenarioText } from "./scenario-file.js";
 import { countsText } from "./search/space.js";
@@ -30,7 +32,8 @@ export interface SimulatorSetup {
   readonly opened: OpenedScenario<PlanOptions>;
   readonly model: Model;
   readonly sizing: Sizing;
-  readonly folder: ResultsFolder;
+  readonly folder: PlanFolder;
+  readonly journal: PlanJournal<Replication>;
   readonly execution: PlanExecution;
 }
 
@@ -118,7 +121,7 @@ export class LossSimulator {
   findings(one: Case): Promise<Findings> {
     return cached(this.#findings, `${keyOf(one)} ${one.loss?.failure.name}`, async () => {
       const { loss, seed, isToday } = one;
-      const { execution, folder, mustRun } = this.#input;
+      const { execution, folder, journal, mustRun } = this.#input;
       const { compiled, objectives, opened } = await this.#compile(one, loss !== undefined);
       const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
       if (seed === 0 && isToday !== true) this.#simulations++;
@@ -127,7 +130,7 @@ export class LossSimulator {
       const runs = await simulateCounts(
         { ...compiled, model, replications: loss?.rounds ?? compiled.replications },
         objectives,
-        { execution, folder: folder.path, label, until },
+        { execution, folder: folder.path, journal, label, until },
       );
       const allowPending = opened.parsed.scenario.spec.plan?.allowPending ?? [];
       return findingsOf(runs, model, { mustRun, allowPending });
@@ -156,7 +159,7 @@ export class LossSimulator {
     const objectives = [...(spec.objectives ?? []), ...added];
     const single = withScenario(opened, { ...scenario, spec: { ...spec, failures, objectives } });
     const name = `counter-example-${++this.#saved}.yaml`;
-    folder.writeTexts([{ path: name, text: scenarioText(single, folder.path, compiled.model.terms) }]);
+    folder.writeCounterExample({ path: name, text: scenarioText(single, folder.path, compiled.model.terms) });
     return commandLine([
       "run",
       join(folder.path, name),

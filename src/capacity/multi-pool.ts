@@ -12,7 +12,7 @@ import type { Model } from "../cluster/model/model.js";
 import { controlPlanePricePerHour } from "../cluster/model/prices.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { ResultsFolder } from "../experiments/results/results-folder.js";
+import { deliverSignals } from "../experiments/runner/pool.js";
 import { hasKueue } from "../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
@@ -118,7 +118,7 @@ const CONTEXT_EFFORT = 0.05;
  */
 export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
-  planFolder: PlanFolder,
+  folder: PlanFolder,
   execution: PlanExecution,
 ): Promise<MultiPoolPlan> {
   const { options } = opened;
@@ -128,7 +128,8 @@ export async function planMultiPool(
   const own = { file: opened.file, growth: opened.parsed.scenario.spec.plan?.growth };
   const projection = projectionOf(options, setup.cluster.objects, warn, own);
   const supply = projection?.months === undefined ? [] : supplyPools(setup, projection, warn);
-  const folder = planFolder.claim(name, opened.read);
+  folder.claim(name, opened.read);
+  const simulator = openSimulator(setup, folder, execution);
   for (const line of setup.warnings) warn(line);
   const isStopped = (): boolean => isAborted(execution);
   const proceed = async (soFar?: SearchResult): Promise<boolean> => {
@@ -154,20 +155,20 @@ export async function planMultiPool(
     planner.improved(first),
     planner,
     setup,
-    isMonthly ? undefined : simulatorInput(setup, folder, execution),
+    isMonthly ? undefined : simulator,
   );
   const details = isStopped()
     ? {}
     : {
         ...(isMonthly ? {} : await alternativesOf(planner, search, setup)),
         ...(await answerQuestions(planner, search, options)),
-        ...(timeline &&
-          (await overTime(timeline, supply, search, setup, simulatorInput(setup, folder, execution)))),
+        ...(timeline && (await overTime(timeline, supply, search, setup, simulator))),
       };
+  await deliverSignals();
   if (isMonthly && isStopped()) warn("warning: no month was planned, so the result is for today's load");
   const report: MultiPoolReport = {
     name,
-    policy: setup.policy,
+    policy: setup.policy.name,
     survive: setup.cluster.survive,
     load: options.hpaMax === true ? "hpaMax" : options.load,
     ...(options.drained === undefined ? {} : { drained: options.drained }),
@@ -254,14 +255,21 @@ function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
 }
 
 /** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
-function simulatorInput(
-  { opened, model, sizing, cluster }: PlanSetup,
-  folder: ResultsFolder,
+function openSimulator(
+  { opened, model, policy, sizing, cluster }: PlanSetup,
+  folder: PlanFolder,
   execution: PlanExecution,
 ): SimulatorSetup | undefined {
   const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";
   if (opened.options.simulate === false || (isIdeal && cluster.survive.length > 0)) return undefined;
-  return { opened, model, sizing, folder, execution };
+  return {
+    opened,
+    model,
+    sizing,
+    folder,
+    execution,
+    journal: folder.openJournal(opened, { policies: [policy] }),
+  };
 }
 
 async function overTime(

@@ -8,35 +8,42 @@ import { versionOf } from "../scenario/compile/version.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
-import { PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlanFolder, withPlanFolder } from "./plan-folder.js";
+import { ALL_POOLS_OPTIONS, flagOf, type PlanExecution, type PlanOptions } from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
-export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & { readonly kubernetesVersion: string };
+export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
+  readonly kubernetesVersion: string;
+  /** For an interrupted plan: says where its results are, and how to continue. */
+  readonly stoppedText?: string;
+};
 
 /**
  * Finds the fewest nodes that meet a scenario's objectives. `file` is a scenario or a cluster snapshot. Throws
- * `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish. `save` is called while the
+ * `BadInput` for invalid input, and `PlanStopped` if the search cannot finish. `save` is called while the
  * results folder is still held.
  */
-export async function findPlan(
+export function findPlan(
   file: string,
   options: PlanOptions,
   execution: PlanExecution,
   save?: (plan: CapacityPlan, folder: ResultsFolder) => void,
 ): Promise<CapacityPlan> {
-  const folder = new PlanFolder(file, options);
-  try {
+  return withPlanFolder({ file, options, execution }, async (folder) => {
     const plan = await planIn(folder, file, options, execution);
-    save?.(plan, folder.claim(plan.report.name));
-    return plan;
-  } catch (error) {
-    if (error instanceof PlanStopped) folder.removePlanned();
-    throw error;
-  } finally {
-    folder.release();
-  }
+    if (plan.kind === "singlePool" || plan.report.stopped !== true) {
+      folder.complete((results) => save?.(plan, results));
+      return plan;
+    }
+    // Beside complete results, the counter-examples that these commands name are not written.
+    const proofs = folder.hasCompleteResults
+      ? plan.report.proofs.map(({ replay, ...proof }) => proof)
+      : plan.report.proofs;
+    const partial = { ...plan, report: { ...plan.report, proofs } };
+    const stopped = folder.stop(save && ((results) => save(partial, results)));
+    return { ...partial, folder: stopped.folder, stoppedText: stopped.message };
+  });
 }
 
 async function planIn(
@@ -47,7 +54,7 @@ async function planIn(
 ): Promise<CapacityPlan> {
   const warn = (line: string): void => execution.onWarning?.(line);
   const converted = scenarioOfSnapshot(file, folder, warn);
-  const given = await openScenario(converted ?? file, options, "first");
+  const given = await openScenario(converted ?? file, options, "first", folder.from);
   refuseOptionsForOneCluster(given);
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
   if (isMultiPool) warnOfUnusedPool(given, warn);
@@ -57,32 +64,6 @@ async function planIn(
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, folder, execution));
   return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
 }
-
-/** The released plan.json of these options has the keys of the search over all pools. */
-export const ALL_POOLS_OPTIONS = [
-  "survive",
-  "growth",
-  "growthOf",
-  "forecast",
-  "months",
-  "start",
-  "leadTime",
-  "range",
-  "scaleFixed",
-  "fit",
-  "sizes",
-  "drained",
-  "withoutRules",
-  "replica",
-  "types",
-  "prices",
-  "currency",
-  "hpaMax",
-  "load",
-  "utilisation",
-  "usage",
-  "percentile",
-] as const;
 
 /** These options change or count the replicas of a workload, which differ between clusters. */
 const ONE_CLUSTER_OPTIONS = [
@@ -105,10 +86,6 @@ function refuseOptionsForOneCluster({ file, options, parsed }: OpenedScenario<Pl
     throw new BadInput([
       `${given.map(flagOf).join(", ")}: expected a scenario with one cluster, but ${file} has several; plan one cluster from its snapshot or a scenario of its own, or set the replicas and requests to plan for in spec.workload.overrides`,
     ]);
-}
-
-export function flagOf(option: string): string {
-  return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function needsAllPools(options: PlanOptions, { spec }: Scenario): boolean {

@@ -1,17 +1,30 @@
 /**
  * The results folder of a plan. Its name and its files become known step by step: a snapshot is converted into it before
- * the scenario is compiled, and the search writes to it before the result is known.
+ * the scenario is compiled, and the search writes to it before the result is known. If the folder has complete results,
+ * those writes wait until the plan ends, so that a plan which is stopped or killed changes none of them.
  */
 
-import { resultsFolder } from "../experiments/input/open-scenario.js";
+import { join, resolve } from "node:path";
+import { present } from "../base/assert.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
+import { discardJournal } from "../experiments/execution/resume.js";
+import { withUnwritten } from "../experiments/input/files.js";
+import { type OpenedScenario, resultsFolder } from "../experiments/input/open-scenario.js";
+import {
+  holdsCompleteResults,
+  leftResultsText,
+  RESUME_HINT,
+  STOPPED_FOLDER,
+} from "../experiments/results/complete-results.js";
 import { makeFolder, ResultsFolder } from "../experiments/results/results-folder.js";
-import { unlessSystemError } from "../experiments/results/system-errors.js";
 import { COUNTER_EXAMPLE } from "../experiments/results/unrecorded-results.js";
 import { fileSource } from "../kube/read/files.js";
 import { REDUCED_NOTICE } from "../kube/read/reduce/reduce.js";
 import type { TextFile } from "../kube/read/texts.js";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
-import type { PlanOptions } from "./plan-options.js";
+import { pathBeside } from "../scenario/paths.js";
+import { PlanJournal, planHead } from "./plan-journal.js";
+import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
 
 export const PLAN_FILES = {
   json: "plan.json",
@@ -26,66 +39,179 @@ export const PLAN_FILES = {
 /** The sub-folder for the scenario and the manifests that are made from a running cluster. */
 export const CONVERTED_FOLDER = "snapshot";
 
-export class PlanFolder {
-  readonly #file: string;
-  readonly #options: PlanOptions;
-  readonly #isOfDesigns: boolean;
-  #held: ResultsFolder | undefined;
+interface PlanCommand {
+  readonly file: string;
+  readonly options: PlanOptions;
+  readonly execution: PlanExecution;
+  readonly isOfDesigns?: boolean;
+}
 
-  constructor(file: string, options: PlanOptions, isOfDesigns = false) {
-    this.#isOfDesigns = isOfDesigns;
-    this.#file = file;
-    this.#options = options;
+type Write = (folder: ResultsFolder) => void;
+
+/** Holds the folder from its first claim until `plan` ends, which must call `complete` or `stop` unless it throws. */
+export async function withPlanFolder<Plan>(
+  command: PlanCommand,
+  plan: (folder: PlanFolder) => Promise<Plan>,
+): Promise<Plan> {
+  const folder = new PlanFolder(command);
+  try {
+    return await plan(folder);
+  } catch (error) {
+    throw error instanceof PlanStopped ? folder.stop() : error;
+  } finally {
+    folder.release();
+  }
+}
+
+export class PlanFolder {
+  readonly #command: PlanCommand;
+  /** The texts of the converted cluster, by their absolute paths. */
+  readonly #converted = new Map<string, string>();
+  /** Reads the user's files, and the converted cluster whether or not it has been written. */
+  readonly from = withUnwritten(this.#converted);
+  readonly #waiting: Write[] = [];
+  #held: ResultsFolder | undefined;
+  #journal: Pick<PlanJournal<unknown>, "canResume" | "close"> | undefined;
+  #hasCompleteResults = false;
+  #hasPartialResults = false;
+  #isComplete = false;
+
+  constructor(command: PlanCommand) {
+    this.#command = command;
+  }
+
+  get path(): string {
+    return this.#folder.path;
+  }
+
+  /** Whether the folder had complete results when the plan claimed it. */
+  get hasCompleteResults(): boolean {
+    return this.#hasCompleteResults;
   }
 
   pathFor(name: string): string {
-    return this.#held?.path ?? resultsFolder(this.#options, name, "-plan");
+    return this.#held?.path ?? resultsFolder(this.#command.options, name, "-plan");
   }
 
   /** Creates and locks the folder on the first call. Throws `BadInput` if the plan's files may not be written. */
-  claim(name: string, read: Iterable<string> = []): ResultsFolder {
+  claim(name: string, read: Iterable<string> = []): void {
     const path = this.pathFor(name);
-    const { months, forecast, prices, usage = [], simulate } = this.#options;
+    const { file, options, execution, isOfDesigns } = this.#command;
+    const { months, forecast, usage = [], simulate } = options;
     const existing = fileSource().list(path) ?? [];
     const claim = {
       files: [
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
-        ...(this.#isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay] : []),
+        ...(isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay] : []),
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.
         ...(simulate === false ? [] : existing.filter((file) => COUNTER_EXAMPLE.test(file))),
       ],
-      inputs: [this.#file, forecast ?? [], prices ?? [], usage, [...read]].flat(),
+      inputs: [file, ...this.#userFiles(read)],
+      onSetAside: execution.onSetAside ?? execution.onWarning,
     };
     makeFolder(path);
     if (this.#held === undefined) this.#held = new ResultsFolder(path, claim);
     else this.#held.claim(claim);
-    return this.#held;
+    // Only a complete plan has a planned.yaml, which still shows that if plan.json was moved or damaged.
+    this.#hasCompleteResults = holdsCompleteResults(path) || existing.includes(PLAN_FILES.planned);
   }
 
-  /** Replaces the converted cluster. Manifests of an earlier one are removed, because the whole sub-folder is read. */
+  /** The journal depends on the user's files and not on their conversion, so it can be resumed in another folder. */
+  openJournal<Result>(
+    opened: OpenedScenario<PlanOptions>,
+    scenario: Pick<ScenarioModel, "policies">,
+  ): PlanJournal<Result> {
+    const { options, execution, isOfDesigns = false } = this.#command;
+    const { parsed } = opened;
+    const file = this.#converted.has(resolve(parsed.file)) ? this.#command.file : parsed.file;
+    const prices = options.prices === undefined && parsed.scenario.spec.topology?.prices;
+    const read = new Set([
+      file,
+      ...this.#userFiles(opened.read),
+      ...(prices ? [pathBeside(file, prices)] : []),
+    ]);
+    const head = planHead({ ...opened, parsed: { ...parsed, file }, read }, scenario, isOfDesigns);
+    const journal = new PlanJournal<Result>(this.path, head, options.resume === true, execution);
+    this.#journal = journal;
+    return journal;
+  }
+
+  /** Writes results that are of use even if the plan is stopped. */
+  writePartial(write: Write): void {
+    this.#hasPartialResults = true;
+    this.#writeOrWait(write);
+  }
+
+  /** The paths in the text start at this folder, so it is of no use in `stopped`. */
+  writeCounterExample(file: TextFile): void {
+    this.#writeOrWait((folder) => {
+      if (folder === this.#held) folder.writeTexts([file]);
+    });
+  }
+
   writeConverted(name: string, files: readonly TextFile[], read: Iterable<string> = []): void {
-    const folder = this.claim(name, read);
+    this.claim(name, read);
     const texts = files.map(({ path, text }) => ({ path: `${CONVERTED_FOLDER}/${path}`, text }));
-    folder.writeTexts(texts);
-    const from = fileSource(folder.path);
-    const manifests = `${CONVERTED_FOLDER}/${MANIFESTS_FOLDER}`;
-    for (const file of (from.list(manifests) ?? []).map((one) => `${manifests}/${one}`)) {
-      const isEarlier =
-        !texts.some(({ path }) => path === file) && from.readFile(file)?.includes(REDUCED_NOTICE);
-      if (isEarlier) folder.removeEarlier(file);
-    }
+    this.#folder.claim({ files: texts.map(({ path }) => path) });
+    for (const { path, text } of texts) this.#converted.set(resolve(this.path, path), text);
+    this.#writeOrWait((folder) => replaceConverted(folder, texts));
   }
 
-  /** The recommendation of an earlier plan must not pass for that of one which was stopped. */
-  removePlanned(): void {
-    unlessSystemError(() => this.#held?.removeEarlier(PLAN_FILES.planned));
+  complete(save: Write): void {
+    for (const write of [...this.#waiting, save]) write(this.#folder);
+    this.#isComplete = true;
+  }
+
+  /** Writes the partial results, and returns their folder with a message for the user. */
+  stop(save?: Write): PlanStopped {
+    if (save !== undefined) this.writePartial(save);
+    const isBeside = this.#hasCompleteResults && this.#hasPartialResults;
+    if (isBeside)
+      this.#folder.withSubFolder(STOPPED_FOLDER, [], (folder) => {
+        for (const write of this.#waiting) write(folder);
+      });
+    const path = isBeside ? join(this.path, STOPPED_FOLDER) : this.path;
+    const left = leftResultsText(
+      this.#hasPartialResults ? path : undefined,
+      this.#hasCompleteResults ? this.path : undefined,
+    );
+    return new PlanStopped(path, `Stopped; ${left}.${this.#journal?.canResume ? `\n${RESUME_HINT}` : ""}`);
   }
 
   release(): void {
+    this.#journal?.close();
+    if (this.#journal !== undefined && (this.#isComplete || !this.#journal.canResume))
+      discardJournal(this.path, this.#command.execution.onWarning);
     this.#held?.release();
+  }
+
+  get #folder(): ResultsFolder {
+    return present(this.#held, "the plan has claimed its folder");
+  }
+
+  #writeOrWait(write: Write): void {
+    if (this.#hasCompleteResults) this.#waiting.push(write);
+    else write(this.#folder);
+  }
+
+  #userFiles(read: Iterable<string>): string[] {
+    const { forecast = [], prices = [], usage = [] } = this.#command.options;
+    return [forecast, prices, usage, [...read].filter((path) => !this.#converted.has(resolve(path)))].flat();
+  }
+}
+
+/** Manifests of an earlier cluster are removed, because the whole sub-folder is read. */
+function replaceConverted(folder: ResultsFolder, texts: readonly TextFile[]): void {
+  folder.writeTexts(texts);
+  const from = fileSource(folder.path);
+  const manifests = `${CONVERTED_FOLDER}/${MANIFESTS_FOLDER}`;
+  for (const file of (from.list(manifests) ?? []).map((one) => `${manifests}/${one}`)) {
+    const isEarlier =
+      !texts.some(({ path }) => path === file) && from.readFile(file)?.includes(REDUCED_NOTICE);
+    if (isEarlier) folder.removeEarlier(file);
   }
 }

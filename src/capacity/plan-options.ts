@@ -19,7 +19,7 @@ export interface PlanOptions extends ScenarioOptions {
   readonly min?: number;
   readonly max?: number;
   readonly survive?: readonly Survival[];
-  /** For a plan of layouts: keeps the trials that ended before the same plan was stopped. */
+  /** Keeps the simulations that ended before the same plan was stopped. */
   readonly resume?: boolean;
   /**
    * If false, a multi-pool plan only checks that the pods can be scheduled, and does not verify its node
@@ -82,6 +82,39 @@ export interface PlanOptions extends ScenarioOptions {
   readonly until?: number;
 }
 
+/** The released plan.json of these options has the keys of the search over all pools. */
+export const ALL_POOLS_OPTIONS = [
+  "survive",
+  "growth",
+  "growthOf",
+  "forecast",
+  "months",
+  "start",
+  "leadTime",
+  "range",
+  "scaleFixed",
+  "fit",
+  "sizes",
+  "drained",
+  "withoutRules",
+  "replica",
+  "types",
+  "prices",
+  "currency",
+  "hpaMax",
+  "load",
+  "utilisation",
+  "usage",
+  "percentile",
+] as const;
+
+/** The options that decide what a plan for node counts simulates, besides those of any scenario. */
+export const SEARCH_OPTIONS = [...ALL_POOLS_OPTIONS, "pool", "min", "max", "until"] as const;
+
+export function flagOf(option: string): string {
+  return `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
 /** What every search returns. `report` is the content of plan.json. */
 export interface PlanResult<Kind, Report> {
   readonly kind: Kind;
@@ -104,6 +137,8 @@ export interface BestSoFar {
 /** How the simulations run, and the callbacks that observe the search. */
 export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "signal"> {
   readonly onWarning?: (line: string) => void;
+  /** Called with a message if an earlier result or a journal is set aside. The default is `onWarning`. */
+  readonly onSetAside?: (line: string) => void;
   /** Called once before the search over a single pool starts. */
   readonly onSearch?: (range: PlanRange, compiled: ScenarioModel) => void;
   /** Called when a node count of a single pool has been evaluated. */
@@ -123,10 +158,7 @@ export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "work
 /** The search could not go on, because it was aborted or a run failed. */
 export class PlanStopped extends Error {
   override readonly name = "PlanStopped";
-  /**
-   * The results folder, which holds the results of the node counts that were evaluated before the search
-   * stopped.
-   */
+  /** The folder with the results of the node counts that were evaluated before the search stopped. */
   readonly folder: string;
 
   constructor(folder: string, message = `Stopped; the counts evaluated so far are in ${folder}.`) {

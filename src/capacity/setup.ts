@@ -1,7 +1,7 @@
 /** Prepares a multi-pool plan: its pools and prices, its workloads, and the models for placement and simulation. */
 
 import { clustersOf } from "../cluster/model/clusters.js";
-import type { Model } from "../cluster/model/model.js";
+import type { Model, PolicyModel } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
@@ -29,7 +29,7 @@ export interface PlanSetup {
   /** The scenario that is simulated, which includes the pools of the candidate machine types. */
   readonly opened: OpenedScenario<PlanOptions>;
   readonly model: Model;
-  readonly policy: string;
+  readonly policy: PolicyModel;
   readonly pools: readonly PlanPool[];
   readonly currency: string;
   readonly task: PlanTask;
@@ -132,7 +132,7 @@ export async function setUpPlan(
   return {
     opened,
     model,
-    policy: policy.name,
+    policy,
     pools,
     currency: currencyOf(given, pools, prices),
     task: {

@@ -4,6 +4,7 @@
  */
 
 import { join } from "node:path";
+import type { Replication } from "../base/metrics/replication.js";
 import { VERSION } from "../base/version.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import {
@@ -18,7 +19,7 @@ import {
   type Claim,
   checkClaim,
   makeFolder,
-  withResultsFolder,
+  type ResultsFolder,
 } from "../experiments/results/results-folder.js";
 import { scenarioTableNames } from "../experiments/results/scenario-tables.js";
 import type { ExperimentResult } from "../experiments/runner/experiment.js";
@@ -36,6 +37,7 @@ import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
+import type { PlanJournal } from "./plan-journal.js";
 import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
@@ -82,7 +84,8 @@ export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolRepor
 interface Search {
   readonly opened: OpenedScenario<PlanOptions>;
   readonly pool: string;
-  readonly folder: string;
+  readonly planFolder: PlanFolder;
+  readonly journal: PlanJournal<Replication>;
   /** What each count writes into its sub-folder. */
   readonly claim: Claim;
   readonly execution: PlanExecution;
@@ -117,9 +120,11 @@ export async function planSinglePool(
     now: currentCounts(opened.parsed.scenario),
   };
   const { name, terms, seed } = base.compiled.model;
-  const { path: folder } = planFolder.claim(name, opened.read);
+  planFolder.claim(name, opened.read);
+  const folder = planFolder.path;
   const claim = { files: [MANIFEST_FILE, ...scenarioTableNames(base.compiled)], inputs: opened.read };
   checkCountFolders(folder, range, claim);
+  const journal = planFolder.openJournal<Replication>(opened, base.compiled);
   if (opened.parsed.scenario.spec.plan?.survive?.length)
     execution.onWarning?.(
       `${opened.file}: warning: one pool is sized for spec.failures, and not for spec.plan.survive; pass --survive instead`,
@@ -130,7 +135,8 @@ export async function planSinglePool(
   const found = await findCapacity({
     min,
     max,
-    evaluate: (count) => evaluateCount({ opened, pool, folder, claim, execution, results }, count),
+    evaluate: (count) =>
+      evaluateCount({ opened, pool, planFolder, journal, claim, execution, results }, count),
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
   const { enough } = found;
@@ -187,31 +193,31 @@ function rangeOf(
 }
 
 async function evaluateCount(
-  { opened, pool, folder, claim, execution, results }: Search,
+  { opened, pool, planFolder, journal, claim, execution, results }: Search,
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
   const { compiled, objectives } = await compileWithFailures(opened, nodes);
-  const save = (result: ExperimentResult): void => {
+  const write = (folder: ResultsFolder, result: ExperimentResult): void => {
     const { replications } = result.header;
     const asRun = replications > compiled.replications ? withReplications(opened, replications) : opened;
     const inputs = inputsOfScenario(asRun, compiled, { nodes });
-    const countFolder = join(folder, `nodes-${count}`);
-    const { writeErrors } = writeCollectingErrors(countFolder, () => {
-      makeFolder(countFolder);
-      return withResultsFolder(countFolder, claim, (own) =>
+    const name = `nodes-${count}`;
+    const { writeErrors } = writeCollectingErrors(join(folder.path, name), () =>
+      folder.withSubFolder(name, claim.files, (own) =>
         writeRunFiles(own, result, { version: VERSION, inputs }),
-      );
-    });
+      ),
+    );
     for (const line of writeErrors) execution.onWriteError?.(line);
   };
   const { result, verdicts, undecided, summary } = await simulateCounts(compiled, objectives, {
     execution,
-    folder,
+    folder: planFolder.path,
+    journal,
     label: `${count} nodes`,
     until: opened.options.until,
     repeatCommand: (run) => repeatCommand(opened, run, nodes),
-    save,
+    save: (readResult) => planFolder.writePartial((folder) => write(folder, readResult())),
   });
   const { replications } = result.header;
   results.set(count, { replications, verdicts, summary });

@@ -263,11 +263,14 @@ describe("the losses that a plan simulates", () => {
     const file = writeScenario(workspace, pools, [workloadOf("web", 1)], { replications: 3 });
     const options: PlanOptions = { out: `${file}-plan`, survive };
     const setup = await setUpPlan(await openScenario(file, options, "first"));
-    const folder = new PlanFolder(file, options).claim("small");
+    const execution = { workers: 0 };
+    const folder = new PlanFolder({ file, options, execution });
+    folder.claim("small");
     const simulator = new LossSimulator({
       ...setup,
       folder,
-      execution: { workers: 0 },
+      journal: folder.openJournal(setup.opened, { policies: [setup.policy] }),
+      execution,
       mustRun: new Set(),
       podCount,
       survive,

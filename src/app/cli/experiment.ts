@@ -5,6 +5,7 @@
 import { join } from "node:path";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
 import type { Experiment } from "../../experiments/execution/kind.js";
+import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import { EXIT } from "./exit.js";
@@ -44,8 +45,8 @@ export async function runAndShow(
     });
     terminal.status("");
     const code = await show(execution, options, terminal);
-    if (execution.runs.skipped > 0) terminal.err(stoppedLine(execution));
-    if (execution.canResume) terminal.err("To continue, run the same command with --resume.");
+    if (execution.runs.skipped > 0 || execution.isFollowUpStopped) terminal.err(stoppedLine(execution));
+    if (execution.canResume) terminal.err(RESUME_HINT);
     return code;
   });
 }
@@ -73,8 +74,13 @@ export async function show(
 }
 
 function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {
-  const kept = folder === mainFolder ? "" : `; the complete results in ${mainFolder} are unchanged`;
-  const written =
-    files.length === 0 ? "no results were written" : `the partial results are in ${folder}${kept}`;
-  return `Stopped after ${runs.completed} of ${runs.planned} runs; ${written}.`;
+  const left = leftResultsText(
+    files.length === 0 ? undefined : folder,
+    folder === mainFolder ? undefined : mainFolder,
+  );
+  const when =
+    runs.skipped === 0
+      ? "in the simulations that follow the runs"
+      : `after ${runs.completed} of ${runs.planned} runs`;
+  return `Stopped ${when}; ${left}.`;
 }

@@ -1,11 +1,12 @@
 /** Finds the cheapest design, and writes `planned.yaml`, `designs.csv`, `plan.json`, the report and the replay of a failure. */
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { selects } from "../../base/failures/failure-selectors.js";
 import { VERSION } from "../../base/version.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import { withUnwritten } from "../../experiments/input/files.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { designReport } from "../../report/data/designs.js";
@@ -22,15 +23,16 @@ export function planDesign(
   options: PlanOptions,
   execution: PlanExecution,
 ): Promise<DesignPlan> {
-  return findDesign(file, options, execution, (plan, folder) => writeDesign(plan, folder, execution));
+  return findDesign(file, options, execution, (plan) => prepareFiles(plan, execution));
 }
 
-async function writeDesign(plan: DesignPlan, folder: ResultsFolder, execution: PlanExecution): Promise<void> {
+async function prepareFiles(
+  plan: DesignPlan,
+  execution: PlanExecution,
+): Promise<(folder: ResultsFolder) => void> {
   const page = (data: ReportData): string => [...reportFile(data).chunks].join("");
   const planned = plan.planned && plannedComment(plan) + plan.planned.text;
-  // The replay is a run of the file as users get it.
-  if (planned) folder.writeTexts([{ path: PLAN_FILES.planned, text: planned }]);
-  const replay = await replayOf(plan, execution);
+  const replay = planned === undefined ? undefined : await replayOf(plan, planned, execution);
   const link = replay && { file: PLAN_FILES.replay, label: `Replay: ${replay.failure}` };
   const texts = {
     [PLAN_FILES.planned]: planned,
@@ -39,7 +41,7 @@ async function writeDesign(plan: DesignPlan, folder: ResultsFolder, execution: P
     [PLAN_FILES.report]: page(designReport(plan, link)),
     [PLAN_FILES.replay]: replay && page(replay.report),
   };
-  writePlanFiles(texts, folder);
+  return (folder) => writePlanFiles(texts, folder);
 }
 
 /** The content of `plan.json`. */
@@ -100,10 +102,11 @@ function plannedComment(plan: DesignPlan): string {
   return lines.map((line) => `${`# ${line}`.trim()}\n`).join("");
 }
 
-/** Runs the failure of `planned.yaml` from which the design takes longest to recover. */
+/** Runs the failure of `planned.yaml` from which the design takes longest to recover. `text` is the file as users get it. */
 async function replayOf(
   { best, planned, goal, folder, basis }: DesignPlan,
-  { workers, signal }: PlanExecution,
+  text: string,
+  { workers, signal, onSimulating }: PlanExecution,
 ) {
   const indexOf = (key: string | undefined): number =>
     planned?.failures.findIndex((one) => one.key === key) ?? -1;
@@ -115,11 +118,10 @@ async function replayOf(
   if (slowest === undefined) return undefined;
   const { traces } = basis.opened.options;
   const options = { replication: indexOf(slowest.failure.key), ...(traces && { traces }) };
-  const { plan, setup, head } = await openScenarioExperiment(
-    join(folder, PLAN_FILES.planned),
-    options,
-    "first",
-  );
+  const file = join(folder, PLAN_FILES.planned);
+  const from = withUnwritten(new Map([[resolve(file), text]]));
+  const { plan, setup, head } = await openScenarioExperiment(file, options, "first", undefined, from);
+  onSimulating?.("the replay");
   const outcomes = await runPlan(plan, { workers: Math.min(1, workers), ...(signal && { signal }) });
   if (outcomes.some(({ status }) => status !== "done")) return undefined;
   const { failure } = slowest;

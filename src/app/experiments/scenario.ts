@@ -38,6 +38,7 @@ import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns } from "../../experiments/runner/runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
+import type { FileSource } from "../../kube/read/file-source.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
@@ -207,11 +208,12 @@ export async function openScenarioExperiment(
   options: ExperimentInputOptions,
   defaultPolicies: "first" | "all",
   expectRuns?: ExpectRuns,
+  from?: FileSource,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
   const { variant, replication, nodes = [], until, primary } = options;
   const opened =
     variant === undefined
-      ? await openScenario(file, options, defaultPolicies)
+      ? await openScenario(file, options, defaultPolicies, from)
       : await openVariant(file, variant, options);
   const replications =
     options.replications ?? opened.parsed.scenario.spec.replications ?? SCENARIO_DEFAULTS.replications;

@@ -1,26 +1,22 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
-import { VERSION } from "../../base/version.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { ExperimentHead } from "../../experiments/execution/kind.js";
-import { discardJournal, openJournal } from "../../experiments/execution/resume.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import {
-  compileAndValidate,
-  type OpenedScenario,
-  openScenario,
-} from "../../experiments/input/open-scenario.js";
-import { inputsOfScenario } from "../../experiments/input/provenance.js";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { checkJournalFolder } from "../../experiments/runner/journal-folder.js";
 import { choose } from "../../experiments/statistics/choice.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
-import { ALL_POOLS_OPTIONS, flagOf } from "../plan-capacity.js";
-import { PlanFolder } from "../plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "../plan-options.js";
+import { withPlanFolder } from "../plan-folder.js";
+import {
+  flagOf,
+  type PlanExecution,
+  type PlanOptions,
+  PlanStopped,
+  SEARCH_OPTIONS,
+} from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
@@ -65,16 +61,19 @@ export interface DesignPlan {
 }
 
 /** The options of a plan for node counts that change the workloads or the machines, or that ask a further question. */
-const REFUSED_OPTIONS = ([...ALL_POOLS_OPTIONS, "pool", "min", "max", "until"] as const).filter(
+const REFUSED_OPTIONS = SEARCH_OPTIONS.filter(
   (option) => option !== "survive" && option !== "prices" && option !== "currency",
 );
 
-/** Throws `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish. `save` is called while the folder is held. */
+/**
+ * Throws `BadInput` for invalid input, and {@link PlanStopped} if the search cannot finish. `prepareFiles` may simulate, and
+ * returns the function that writes the files.
+ */
 export async function findDesign(
   file: string,
   options: PlanOptions,
   execution: PlanExecution,
-  save?: (plan: DesignPlan, folder: ResultsFolder) => Promise<void>,
+  prepareFiles?: (plan: DesignPlan) => Promise<(folder: ResultsFolder) => void>,
 ): Promise<DesignPlan> {
   const refused = [
     ...REFUSED_OPTIONS.filter((one) => options[one] !== undefined).map(flagOf),
@@ -86,41 +85,28 @@ export async function findDesign(
     ]);
   const basis = await basisOf(await openScenario(file, options, "first"));
   const objectives = await objectivesOf(basis);
-  const planFolder = new PlanFolder(file, options, true);
-  try {
-    const folder = planFolder.claim(basis.model.name, basis.opened.read);
-    checkJournalFolder(folder.path);
-    const { onWarning } = execution;
-    for (const line of basis.warnings) onWarning?.(line);
-    const journal = openJournal<Trial>(folder.path, await headOf(basis.opened), {
-      resume: options.resume === true,
-      keepOnDisk: false,
-      onWarning,
-    });
+  return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
+    folder.claim(basis.model.name, basis.opened.read);
+    const journal = folder.openJournal<Trial>(
+      basis.opened,
+      (await compileAndValidate(basis.opened)).compiled,
+    );
+    for (const line of basis.warnings) execution.onWarning?.(line);
     const runner = new TrialRunner(basis, execution, folder.path, journal);
-    const sizer = new Sizer(basis, async () => {
+    const proceed = async (): Promise<true> => {
       await execution.onSearching?.(undefined);
       if (execution.signal?.aborted === true) throw new PlanStopped(folder.path);
       return true;
-    });
+    };
+    const sizer = new Sizer(basis, proceed);
     const searchFor = (goal: Goal) => new DesignSearch(basis, goal, sizer, runner);
-    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder.path)).finally(() =>
-      journal.close(),
-    );
+    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder.path));
     const plan = { ...found, runs: runner.runs };
-    await save?.(plan, folder);
-    discardJournal(folder.path, onWarning);
+    const write = await prepareFiles?.(plan);
+    await proceed();
+    folder.complete((results) => write?.(results));
     return plan;
-  } catch (error) {
-    if (!(error instanceof PlanStopped)) throw error;
-    planFolder.removePlanned();
-    throw new PlanStopped(
-      error.folder,
-      "Stopped; add --resume to continue with the trials that have finished.",
-    );
-  } finally {
-    planFolder.release();
-  }
+  });
 }
 
 async function planFor(
@@ -273,22 +259,4 @@ async function modelOf(
   if (nodes === undefined || stage === undefined) return undefined;
   return (await compileAndValidate(withScenario(basis.opened, scenarioOf(design, nodes, basis, goal))))
     .compiled.model;
-}
-
-/** A stopped plan can be resumed only with the same files and options. */
-async function headOf(opened: OpenedScenario<PlanOptions>): Promise<ExperimentHead> {
-  const { compiled } = await compileAndValidate(opened);
-  const { files, overrides } = inputsOfScenario(opened, compiled, {});
-  const { survive, currency } = opened.options;
-  const prices =
-    opened.options.prices === undefined ? undefined : opened.from.readFile(opened.options.prices);
-  const own = Object.entries({ survive, currency, prices }).flatMap(([flag, value]) =>
-    value === undefined ? [] : [[flag, String(value)]],
-  );
-  const inputs = {
-    command: "seatrial plan --layouts",
-    files,
-    overrides: { ...overrides, ...Object.fromEntries(own) },
-  };
-  return { seatrial: VERSION, kind: "Layouts", name: compiled.model.name, inputs };
 }

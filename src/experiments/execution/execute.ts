@@ -2,10 +2,10 @@
  * Runs an experiment of any kind and writes its results. Finished runs are recorded in a journal file, so
  * that an interrupted experiment can be resumed.
  */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BadInput } from "../input/bad-input.js";
 import { resultsFolder } from "../input/open-scenario.js";
+import { completeReplications, holdsCompleteResults, STOPPED_FOLDER } from "../results/complete-results.js";
 import { MANIFEST_FILE, writeCollectingErrors } from "../results/csv.js";
 import { makeFolder, ResultsFolder } from "../results/results-folder.js";
 import { keepingWorkers } from "../runner/idle-workers.js";
@@ -64,6 +64,8 @@ export interface Execution<Details> {
   readonly writeErrors: readonly string[];
   /** Whether the experiment is unfinished and its journal holds runs that the `resume` option would reuse. */
   readonly canResume: boolean;
+  /** Set if all runs completed, but the simulations that follow them, such as those of `tryFixes`, were stopped. */
+  readonly isFollowUpStopped?: true;
 }
 
 /**
@@ -83,7 +85,7 @@ export async function executeExperiment<Details, Setup, Result>(
   makeFolder(outFolder, onWarning);
   const mainFolder = shard === undefined ? outFolder : chooseShardFolder(outFolder, shard);
   const usesSideFolder =
-    sideFolder !== undefined && out === undefined && (completeReplications(mainFolder) ?? 0) > 1;
+    sideFolder !== undefined && out === undefined && completeReplications(mainFolder) > 1;
   const path = usesSideFolder ? join(mainFolder, sideFolder) : mainFolder;
   makeFolder(path);
   const files = [...resultFiles({ kind, head, setup }), ...followUpFiles];
@@ -144,7 +146,10 @@ async function executeIn<Details, Setup, Result>(
   const isComplete = head.shard === undefined && outcomes.every(({ status }) => status === "done");
   const setup =
     (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
-  const execution = finishExperiment({ kind, head, setup }, outcomes, folder);
+  const isFollowUpStopped =
+    isComplete && experiment.followUp !== undefined && options.signal?.aborted === true;
+  const execution = finishExperiment({ kind, head, setup }, outcomes, folder, isFollowUpStopped);
+  if (isFollowUpStopped) return { ...execution, isFollowUpStopped, canResume: isJournalled };
   const { planned, skipped } = execution.runs;
   const isUnfinished = skipped > 0 || execution.writeErrors.length > 0;
   if (isUnfinished && skipped < planned) return { ...execution, canResume: isJournalled };
@@ -160,6 +165,7 @@ export function finishExperiment<Details, Setup, Result>(
   { kind, head, setup }: Pick<Experiment<Details, Setup, Result>, "kind" | "head" | "setup">,
   outcomes: readonly RunOutcome<Result>[],
   folder: ResultsFolder,
+  isFollowUpStopped = false,
 ): Execution<Details> {
   const ended = outcomes.filter((run) => run.status !== "skipped");
   const failed = ended.flatMap((run) =>
@@ -194,25 +200,14 @@ export function finishExperiment<Details, Setup, Result>(
   }
   const { write, ...evaluation } = kind.evaluate(setup, outcomes, head);
   if (!isReadBack && runs.completed === 0) return { ...unwritten, ...evaluation };
-  const isPartial = !isReadBack && runs.completed < runs.planned;
-  if (!isPartial || completeReplications(folder.path) === undefined)
+  const isPartial = isFollowUpStopped || (!isReadBack && runs.completed < runs.planned);
+  if (!isPartial || !holdsCompleteResults(folder.path))
     return { ...unwritten, ...evaluation, ...writeCollectingErrors(folder.path, () => write(folder)) };
-  const stopped = join(folder.path, "stopped");
+  const stopped = join(folder.path, STOPPED_FOLDER);
   const written = writeCollectingErrors(stopped, () =>
-    folder.withSubFolder("stopped", resultFiles({ kind, head, setup }), write),
+    folder.withSubFolder(STOPPED_FOLDER, resultFiles({ kind, head, setup }), write),
   );
   return { ...unwritten, ...evaluation, ...written, folder: stopped };
-}
-
-/** The number of replications of the complete results in a folder, or undefined if it holds none. */
-function completeReplications(folder: string): number | undefined {
-  try {
-    const text = readFileSync(join(folder, MANIFEST_FILE), "utf8");
-    const { complete, replications } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return complete === true && typeof replications === "number" ? replications : undefined;
-  } catch {
-    return undefined; // The file is missing or truncated, or it is not a manifest of Seatrial.
-  }
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Reads the files that the user names, including the standard input, and writes files other than results. */
 import { lstatSync, readFileSync } from "node:fs";
-import { isAbsolute, join } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import { asUtf8, decodeText } from "../../base/units/text.js";
 import { chunksOf, type FileSource, fileSource } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
@@ -38,6 +38,14 @@ export function userFiles(base = "."): FileSource {
   };
 }
 
+/** Like `userFiles`, with results that a command reads before it writes them. `texts` has absolute paths, and may grow. */
+export function withUnwritten(texts: ReadonlyMap<string, string>): FileSource {
+  return {
+    ...withTextOf(userFiles(), (path) => texts.get(resolve(path))),
+    isUnwritten: (path) => texts.has(resolve(path)),
+  };
+}
+
 /** What a shell passes for `<(COMMAND)`. Such a file can be read only once. */
 const PIPE = /^\/(?:dev|proc\/self)\/(?:fd\/\d+|stdin)$/;
 
@@ -61,9 +69,12 @@ function withPipes(from: FileSource): FileSource {
 const COMPRESSED_MANIFEST = /\.(?:yaml|yml|json)\.gz$/;
 
 function withCompressedManifests(base: string): FileSource {
-  const from = fileSource(base);
-  const textOf = (path: string): string | undefined =>
-    COMPRESSED_MANIFEST.test(path) ? decompressedText(isAbsolute(path) ? path : join(base, path)) : undefined;
+  return withTextOf(fileSource(base), (path) =>
+    COMPRESSED_MANIFEST.test(path) ? decompressedText(isAbsolute(path) ? path : join(base, path)) : undefined,
+  );
+}
+
+function withTextOf(from: FileSource, textOf: (path: string) => string | undefined): FileSource {
   return {
     list: (folder) => from.list(folder),
     readFile: (path) => textOf(path) ?? from.readFile(path),

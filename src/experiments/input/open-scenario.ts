@@ -72,8 +72,9 @@ export async function openScenario<Options extends ScenarioOptions>(
   file: string,
   options: Options,
   which: "first" | "all",
+  files = userFiles(),
 ): Promise<OpenedScenario<Options>> {
-  const { from, read } = recorded(userFiles());
+  const { from, read } = recorded(files);
   const path = scenarioFile(file, from);
   refuseOtherKind(path, from, "Scenario");
   const { scenario } = parseScenario(path, from);

@@ -26,7 +26,7 @@ export type RunSelection = Pick<ExperimentInputOptions, "replication" | "events"
  */
 export function inputsOfScenario(
   opened: OpenedScenario,
-  scenario: ScenarioModel,
+  scenario: Pick<ScenarioModel, "policies">,
   selection: RunSelection,
 ): ExperimentInputs {
   const { parsed, read, from, hashes } = opened;
@@ -99,7 +99,7 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
 }
 
 /** The paths of the user's policy files. */
-export function policyFiles({ policies }: ScenarioModel): string[] {
+export function policyFiles({ policies }: Pick<ScenarioModel, "policies">): string[] {
   return policies.flatMap(({ file }) => (file === undefined ? [] : [file]));
 }
 
@@ -185,7 +185,7 @@ function pathFrom(folder: string, path: string): string {
 
 /** The SHA-256 of the file as `sha256sum` prints it, or null if it is not a regular file. */
 function hashOf(path: string, from: FileSource): string | null {
-  const text = path === "-" ? from.readFile(path) : undefined;
+  const text = path === "-" || from.isUnwritten?.(path) ? from.readFile(path) : undefined;
   if (text !== undefined) return createHash("sha256").update(text).digest("hex");
   const name = candidatePaths(".", path).find(
     (each) => statSync(each, { throwIfNoEntry: false })?.isFile() === true,

@@ -13,7 +13,7 @@ import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
 
 interface Index {
   readonly seatrial: string;
-  readonly files?: unknown;
+  readonly [key: string]: unknown;
 }
 
 export const COUNTER_EXAMPLE = /^counter-example-[0-9]+\.yaml$/;
@@ -117,7 +117,7 @@ function listed({ files }: Index): string[] {
   return Array.isArray(files) ? files.filter((file) => typeof file === "string" && isRelativeName(file)) : [];
 }
 
-function indexIn(path: string): Index | undefined {
+export function indexIn(path: string): Index | undefined {
   try {
     const index = statSync(path).isFile() ? (JSON.parse(readFileSync(path, "utf8")) as Index) : undefined;
     return typeof index?.seatrial === "string" && /^[0-9]+\.[0-9]+\./.test(index.seatrial)

@@ -33,15 +33,20 @@ export function journalHead(resultsFolder: string): unknown {
   }
 }
 
-/** Throws {@link BadInput} if a journal would replace a file that is not part of one. */
-export function checkJournalFolder(resultsFolder: string): void {
+/** The paths that a journal needs, and that have something which is not part of one. */
+export function journalCollisions(resultsFolder: string): string[] {
   const folder = journalFolder(resultsFolder);
   const own = journalFiles(resultsFolder);
-  const others = isOtherThanFolder(folder)
+  return isOtherThanFolder(folder)
     ? [folder]
     : [HEAD_FILE, RUNS_FILE]
         .filter((file) => !own.includes(file) && statsOf(join(folder, file)) !== undefined)
         .map((file) => join(folder, file));
+}
+
+/** Throws {@link BadInput} if a journal would replace a file that is not part of one. */
+export function checkJournalFolder(resultsFolder: string): void {
+  const others = journalCollisions(resultsFolder);
   if (others.length === 0) return;
   throw new BadInput(
     others.map(

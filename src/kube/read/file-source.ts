@@ -19,6 +19,8 @@ export interface FileSource {
   readonly folder?: string;
   /** Code that reads the disk without this source calls it before it reads a file or lists a folder. */
   readonly onRead?: ((kind: "file" | "folder", path: string) => void) | undefined;
+  /** Whether this source has a text for the path that is yet to be written to the disk. */
+  readonly isUnwritten?: ((path: string) => boolean) | undefined;
   /** If set, an object without a namespace is in `default` even in the output of `helm template`. */
   readonly keepsDefaultNamespace?: true;
 }

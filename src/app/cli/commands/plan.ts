@@ -5,7 +5,6 @@ import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
 import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import { bestSoFarLine, evaluationLine, planLines, searchHeading } from "../../../report/terminal/plan.js";
@@ -96,10 +95,6 @@ export function addPlanCommand(program: Command, run: Run): void {
     .option(
       "--layouts",
       "find the cheapest arrangement of clusters, etcd members and replicas that meets the objectives",
-    )
-    .option(
-      "--resume",
-      "with --layouts: keep the trials that finished before the same command was stopped or killed",
     )
     .optionsGroup("Which load to plan for:")
     .option("--hpa-max", "size for every HorizontalPodAutoscaler at its maxReplicas")
@@ -193,6 +188,7 @@ export function addPlanCommand(program: Command, run: Run): void {
       ),
     )
     .option("--out <dir>", "folder for the results (default: results/NAME-plan)")
+    .option("--resume", "keep the simulations that finished before the same command was stopped or killed")
     .addOption(openOption());
   addStudyOptions(command)
     .addHelpText("after", EXAMPLES)
@@ -241,7 +237,6 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
   const { policy, layouts, ...rest } = flags;
   const options = policy === undefined ? rest : { ...rest, policy: [policy] };
   const isSilent = flags.quiet === true || flags.json === true;
-  if (flags.resume === true && layouts !== true) throw new BadInput(["--resume: expected --layouts too"]);
   return interruptible(async ({ signal }) => {
     try {
       const execution: PlanExecution = {
@@ -249,6 +244,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
         signal,
         onSearching: searchProgress(terminal, isSilent),
         onFailedRuns: (failed) => reportFailures(failed, terminal),
+        onSetAside: terminal.err,
         onWriteError: (line) => terminal.err(line),
         ...(flags.quiet === true ? {} : { onSimulating: (label) => progressLine(terminal, label) }),
         ...(isSilent ? {} : searchOutput(terminal)),
@@ -257,6 +253,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
       const found = await planCapacity(file, options, execution);
       if (flags.json === true) terminal.out(planJson(found));
       else if (!isSilent) terminal.styled(planLines(found, terminal.program));
+      if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
       await openReport(flags, join(found.folder, REPORT_FILE), terminal);
       return found.isFeasible ? EXIT.success : EXIT.missed;
     } catch (error) {

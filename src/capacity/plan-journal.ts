@@ -1,0 +1,101 @@
+/**
+ * The journal of a plan. A resumed plan repeats its search, and takes the simulations that had finished from here. The search
+ * is deterministic, so the number of a batch of runs identifies it as long as the files and options are the same.
+ */
+import { groupedBy } from "../base/units/lists.js";
+import { VERSION } from "../base/version.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
+import type { ExperimentHead } from "../experiments/execution/kind.js";
+import { openJournal } from "../experiments/execution/resume.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { inputsOfScenario } from "../experiments/input/provenance.js";
+import type { FileJournal } from "../experiments/runner/journal.js";
+import { journalCollisions } from "../experiments/runner/journal-folder.js";
+import type { Journal } from "../experiments/runner/runner.js";
+import type { EndedRun } from "../experiments/runner/runs.js";
+import { flagOf, type PlanExecution, type PlanOptions, SEARCH_OPTIONS } from "./plan-options.js";
+
+export class PlanJournal<Result> implements Journal<Result> {
+  readonly ended: readonly EndedRun<Result>[];
+  readonly #file: FileJournal<Result> | undefined;
+  readonly #byBatch: ReadonlyMap<number, readonly EndedRun<Result>[]>;
+  readonly #isReusable: boolean;
+  #batches = 0;
+  #hasAdded = false;
+
+  /** Throws `BadInput` if `resume` finds that of other inputs. */
+  constructor(
+    folder: string,
+    head: ExperimentHead,
+    resume: boolean,
+    { onWarning, onSetAside }: PlanExecution,
+  ) {
+    const [taken] = journalCollisions(folder);
+    if (taken === undefined)
+      this.#file = openJournal(folder, head, { resume, keepOnDisk: true, onWarning, onSetAside });
+    else
+      onWarning?.(
+        `warning: this plan cannot be resumed if it stops, because its journal would replace ${taken}`,
+      );
+    this.#isReusable = head.inputs.files.every(({ sha256 }) => sha256 !== null);
+    if (resume && !this.#isReusable)
+      onWarning?.("warning: an input is a pipe, whose content may have changed, so all runs are repeated");
+    this.ended = this.#isReusable ? (this.#file?.ended ?? []) : [];
+    this.#byBatch = groupedBy(this.ended, ({ variant }) => variant);
+  }
+
+  get canResume(): boolean {
+    return this.#isReusable && (this.#hasAdded || this.ended.length > 0);
+  }
+
+  /** A run that ended in an error is not stored, because it stops the plan, and would stop every resumed one. */
+  add(run: EndedRun<Result>): EndedRun<Result> {
+    if (run.status === "failed" || this.#file === undefined) return run;
+    const stored = this.#file.add(run);
+    this.#hasAdded ||= this.#file.isWritable;
+    return stored;
+  }
+
+  /** Returns the journal of the next batch, which the runner sees as an experiment with one variant. */
+  nextBatch(): Journal<Result> {
+    const variant = this.#batches++;
+    const ended = (this.#byBatch.get(variant) ?? []).map((run) => ({ ...run, variant: 0 }));
+    const add = (run: EndedRun<Result>): EndedRun<Result> => {
+      const stored = { ...this.add({ ...run, variant }), variant: 0 };
+      ended.push(stored);
+      return stored;
+    };
+    return { ended, add };
+  }
+
+  close(): void {
+    this.#file?.close();
+  }
+}
+
+/** These options name files, which are identified by their hashes. */
+const FILE_OPTIONS: readonly string[] = ["forecast", "prices", "usage"];
+
+export function planHead(
+  opened: OpenedScenario<PlanOptions>,
+  scenario: Pick<ScenarioModel, "policies">,
+  layouts: boolean,
+): ExperimentHead {
+  const { options, parsed } = opened;
+  const { files, overrides } = inputsOfScenario(opened, scenario, {});
+  const own = SEARCH_OPTIONS.filter((option) => options[option] !== undefined).map((option) => [
+    flagOf(option).slice(2),
+    FILE_OPTIONS.includes(option) || options[option],
+  ]);
+  const policy = scenario.policies[0]?.name;
+  return {
+    seatrial: VERSION,
+    kind: layouts ? "Layouts" : "Scenario",
+    name: parsed.scenario.metadata.name,
+    inputs: {
+      command: "seatrial plan",
+      files,
+      overrides: { ...overrides, ...Object.fromEntries(own), policy, ...(layouts && { layouts }) },
+    },
+  };
+}
