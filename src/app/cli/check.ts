@@ -57,6 +57,7 @@ export async function checkWith(
     from,
     signal,
     onWarning,
+    onSetAside: terminal.err,
     openBase,
     known: options.cache ? userTrialCache() : undefined,
     ...(options.quiet !== true && observers(options, terminal, afterVerdict)),

@@ -22,6 +22,7 @@ import { deliverSignals, type PoolOptions } from "../../experiments/runner/pool.
 import type { FileSource } from "../../kube/read/file-source.js";
 import { checkBase, type OpenBase } from "./check-base.js";
 import {
+  type CheckFolderOptions,
   prepareCheckFolder,
   type SavedCheck,
   withoutCheckResults,
@@ -32,6 +33,7 @@ export const RESULTS_FOLDER = "results/check";
 
 export interface CheckManifestsOptions
   extends CheckFileOptions,
+    Pick<CheckFolderOptions, "onSetAside">,
     PoolOptions,
     SourceOptions,
     Pick<EnvironmentsOptions, "onProgress" | "known"> {
@@ -102,7 +104,7 @@ export async function checkManifests(
     review,
     hasSettings,
     folder: out,
-    ...writeCheckFolder(out, review, files, inputs),
+    ...writeCheckFolder(out, review, files, inputs, options),
   });
   const first = await check(from);
   if (!fix && !diff) return save(first);
