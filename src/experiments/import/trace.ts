@@ -2,10 +2,12 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { counted } from "../../base/text-table.js";
+import { decodeText } from "../../base/units/text.js";
 import { formatDuration, SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import { expandPaths } from "../../kube/read/files.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
+import { workbookError } from "../../kube/read/workbooks.js";
 import {
   type Machine,
   RowProblems,
@@ -142,6 +144,8 @@ async function readTable(
   try {
     for await (const chunk of untarred(decompressedChunks(file))) {
       if (rows.refusal !== undefined) return;
+      const error = bytes === 0 ? workbookError(decodeText(chunk), file) : undefined;
+      if (error !== undefined) throw new Error(error);
       feeder.write(chunk);
       bytes += chunk.length;
       observer.onProgress?.(file, bytes);

@@ -9,6 +9,7 @@ import { findInvalidByte, invalidByteMessage, withoutFence } from "../../base/un
 import { CsvLines, parseCsvRecord } from "./csv-lines.js";
 import { decimalMarkOf, type NumberFormat, parseAmount, parseCount } from "./csv-numbers.js";
 import { Problems } from "./problems.js";
+import { refuseWorkbook } from "./workbooks.js";
 import { lineAndColumn } from "./yaml-parts.js";
 
 /** One row of a table. Reading an invalid cell reports an error, sets `ok` to false and returns 0 or "". */
@@ -185,6 +186,7 @@ export function* csvRows(
   let match: HeaderMatch | undefined;
   let provenMark: string | undefined;
   for (const part of typeof text === "string" ? [text] : text) {
+    if (match === undefined && refuseWorkbook(part, file, problems)) return;
     const clean = withoutFence(part.replace(/^\uFEFF/, ""));
     const stray = findInvalidByte(clean);
     if (stray !== undefined)

@@ -9,6 +9,7 @@ import { withoutFence } from "../../base/units/text.js";
 import { Field } from "./field.js";
 import type { Problems } from "./problems.js";
 import { isTimeTable, readTimeTable } from "./time-table.js";
+import { refuseWorkbook } from "./workbooks.js";
 import { readYaml } from "./yaml-reader.js";
 
 /** The measured use of one resource by one pod, in cores or bytes. */
@@ -36,6 +37,7 @@ interface Measurements extends Pick<PodUsage, "namespace" | "pod" | "resource"> 
 }
 
 export function readUsage(content: string, file: string, problems: Problems): PodUsage[] {
+  if (refuseWorkbook(content, file, problems)) return [];
   const text = withoutFence(content.replace(/^\uFEFF/, ""));
   const before = problems.errorCount;
   const all = /^\s*(?:\{|---|apiVersion:|kind:|items:)/.test(text)

@@ -5,6 +5,7 @@ import { NODE_GROUP_LABELS } from "../../../kube/api/well-known.js";
 import { HEAD_LENGTH, missingColumns } from "../../../kube/read/csv.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import type { Problems } from "../../../kube/read/problems.js";
+import { refuseWorkbook } from "../../../kube/read/workbooks.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { LABEL_POOL } from "../../../topology/topology.js";
 import { nameOf } from "../dependencies/service-graph.js";
@@ -20,7 +21,7 @@ export interface TableService extends Omit<ServiceRow, "calls"> {
   readonly poolLabel: string;
 }
 
-const WORKBOOK = /\.(?:xls[xmb]?|ods|numbers)$/i;
+const WORKBOOK = /\.(?:xls[xmb]?|f?ods|numbers)$/i;
 
 /** Spreadsheets save "Unicode text" as .txt, so such a file and standard input are recognised by their header. */
 export function isTable(path: string, from: FileSource): boolean {
@@ -64,11 +65,7 @@ export function readTables(
 }
 
 function rowsOf(file: string, text: string, hasManifests: boolean, problems: Problems): ServiceRow[] {
-  // An .xlsx or .ods file is a ZIP archive, whatever its name.
-  if (WORKBOOK.test(file) || text.startsWith("PK\x03\x04")) {
-    problems.addFileError(file, "expected CSV, found a workbook: save the sheet of services as CSV");
-    return [];
-  }
+  if (refuseWorkbook(text, file, problems, "the sheet of services")) return [];
   const { line, names, missing } = headerOf(text);
   if (missing.length === 0) return readRows(text, file, problems);
   const header = JSON.stringify(names.filter(Boolean).join(", ").slice(0, 100));

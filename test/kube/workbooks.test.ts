@@ -1,0 +1,27 @@
+import { describe, expect, it } from "vitest";
+import { decodeText } from "../../src/base/units/text.js";
+import { readForecast } from "../../src/kube/read/forecast.js";
+import { readPrices } from "../../src/kube/read/prices.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readUsage } from "../../src/kube/read/usage.js";
+import { readTasks } from "../../src/kube/traces/tasks.js";
+
+describe("a workbook", () => {
+  it.each([
+    ["t.xlsx", "PK\x03\x04\x14\x00\xf6"],
+    ["t.csv", "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"],
+    ["t.xml", '<?xml version="1.0"?>\n<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'],
+  ])("named %s gets the same advice from every reader", (file, bytes) => {
+    for (const read of [readForecast, readPrices, readUsage, readTasks]) {
+      const problems = new Problems();
+      read(decodeText(Buffer.from(bytes, "latin1")), file, problems);
+      expect(problems.list().map(formatProblem)).toEqual([
+        `${file}: expected CSV, found a workbook: save the sheet as CSV`,
+      ]);
+    }
+  });
+
+  it("is not assumed because of a file's name", () => {
+    expect(readPrices("type,price\nx,1", "p.xls", new Problems()).prices).toHaveLength(1);
+  });
+});
