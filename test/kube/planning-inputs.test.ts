@@ -87,3 +87,34 @@ spec: { template: { spec: { instanceType: c6i.xlarge } } }
   ]);
   expect(problems.list()).toEqual([]);
 });
+
+describe("the dates of a spreadsheet", () => {
+  const table = (...times: string[]): string => `Time,p\n${times.map((time) => `"${time}",1\n`).join("")}`;
+
+  it.each([
+    ["11/2/2026 00:00:00", "11/2/2026 1:00:00"],
+    ["11/12/2026 23:00", "11/13/2026"],
+    ["12/11/2026 23:00", "13/11/2026 0:00"],
+    ["11/2/26 11:30 AM", "11/2/26 12:30\u202FPM"],
+    ["2.11.26 23:00", "3.11.26 00:00"],
+    ["2026/11/2 23:00", "2026-11-03T01:00:00+01:00"],
+    ["Nov 2, 2026, 11:00 PM", "Nov 3, 2026, 12:00 AM"],
+    ["28-Feb-26 23:00", "1. März 2026 00:00"],
+  ])("have an hour between %s and %s", (...times) => {
+    expect(readRateSeries(table(...times), "r.csv", new Problems())?.[1]?.seconds).toBe(3600);
+  });
+
+  it("may be ambiguous only where that does not change the result", () => {
+    const text = table("11/2/2026 23:00", "11/3/2026 00:00");
+    const problems = new Problems();
+    expect(readUsage(text, "u.csv", problems)[0]?.samples).toEqual([1, 1]);
+    readRateSeries(text, "r.csv", problems);
+    expect(problems.list()).toMatchObject([{ file: "r.csv", line: 3, value: "11/3/2026 00:00" }]);
+  });
+
+  it.each(["13/11/2026 00:00", "11/14/2026 13:00 PM", "soon"])("cannot have %s after 11/13/2026", (time) => {
+    const problems = new Problems();
+    readUsage(table("11/13/2026", time), "u.csv", problems);
+    expect(problems.list()).toMatchObject([{ line: 3, value: time }]);
+  });
+});

@@ -65,7 +65,8 @@ export function monthReadings(text: string): CalendarMonth[] {
   return [...new Set(indices)].filter((index) => index >= 0 && index < 12).map((index) => january + index);
 }
 
-function monthsNamed(word: string): number[] {
+/** Returns the indices of the months whose name starts with a lower-case word without accents. */
+export function monthsNamed(word: string): number[] {
   return NAMES.flatMap((name, index) =>
     `${name.toLowerCase()} ${OTHER_NAMES[index]}`.split(" ").some((one) => one.startsWith(word))
       ? [index]

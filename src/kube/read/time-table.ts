@@ -2,6 +2,7 @@
 import { withoutFence } from "../../base/units/text.js";
 import { CsvLines } from "./csv-lines.js";
 import type { Problems } from "./problems.js";
+import { DATE_ORDERS, secondsOf } from "./timestamps.js";
 
 export interface TimeTable {
   /** Seconds since the first row, in ascending order. */
@@ -17,8 +18,16 @@ export function isTimeTable(text: string): boolean {
   return linesOf(text.slice(0, 2_000)).some((line) => HEADER.test(line));
 }
 
-/** Returns undefined if the table has errors. */
-export function readTimeTable(text: string, file: string, problems: Problems): TimeTable | undefined {
+/**
+ * Returns undefined if the table has errors. Without `needsIntervals`, the times only tell the rows apart, so the order
+ * of day and month does not matter.
+ */
+export function readTimeTable(
+  text: string,
+  file: string,
+  problems: Problems,
+  { needsIntervals = true } = {},
+): TimeTable | undefined {
   const lines = linesOf(text);
   const start = lines.findIndex((line) => HEADER.test(line));
   const separator = HEADER.exec(lines[start] ?? "")?.[1];
@@ -31,16 +40,13 @@ export function readTimeTable(text: string, file: string, problems: Problems): T
   const cellsOf = (line: string): string[] => (csv.cellsOf(line) ?? [line]).map((cell) => cell.trim());
   const [timeName = "", ...names] = cellsOf(lines[start] ?? "");
   while (names.at(-1) === "") names.pop();
-  const rows = lines.flatMap((line, index) => {
+  const written = lines.flatMap((line, index) => {
     const [time = "", ...cells] = index > start ? cellsOf(line) : [];
     if (time === "" && cells.every((cell) => cell === "")) return [];
     const report = (path: string, value: string, message: string): void =>
       problems.add({ file, line: index + 1, path, value, message, severity: "error" });
     if (cells.slice(names.length).some((cell) => cell !== ""))
       report("", line, `expected ${names.length + 1} cells as in the header`);
-    const at = secondsOf(time);
-    if (Number.isNaN(at))
-      report(timeName, time, 'expected a time such as "2026-03-02 08:00:00", or a Unix timestamp');
     const values = names.map((name, column) => {
       const value = numberOf(cells[column] ?? "", separator);
       if (Number.isNaN(value))
@@ -51,11 +57,14 @@ export function readTimeTable(text: string, file: string, problems: Problems): T
         );
       return value;
     });
-    return [{ at, values, repeated: () => report(timeName, time, "expected each time only once") }];
+    return [{ time, values, reportTime: (message: string) => report(timeName, time, message) }];
   });
+  const times = readTimes(written, needsIntervals);
+  const rows = written.map((row, index) => ({ ...row, at: times[index] ?? 0 }));
   if (rows.length === 0) problems.addFileError(file, "expected rows below the header");
   rows.sort((a, b) => a.at - b.at);
-  for (const [index, row] of rows.entries()) if (row.at === rows[index - 1]?.at) row.repeated();
+  for (const [index, row] of rows.entries())
+    if (row.at === rows[index - 1]?.at) row.reportTime("expected each time only once");
   if (problems.errorCount > before) return undefined;
   return {
     seconds: rows.map(({ at }) => at - (rows[0]?.at ?? 0)),
@@ -67,15 +76,28 @@ function linesOf(text: string): string[] {
   return withoutFence(text.replace(/^\uFEFF/, "")).split(/\r\n|\n|\r/);
 }
 
-/** A Unix timestamp from this value on is in milliseconds. In seconds, it would be in the year 5138. */
-const MILLISECONDS_FROM = 1e11;
+interface TimeCell {
+  readonly time: string;
+  readonly reportTime: (message: string) => void;
+}
 
-/** A time without an offset is read as UTC. Only the differences between the times matter. */
-function secondsOf(text: string): number {
-  if (/^\d{9,}(?:\.\d+)?$/.test(text)) return Number(text) / (Number(text) >= MILLISECONDS_FROM ? 1000 : 1);
-  const iso = text.replace(/^(\d\d)\.(\d\d)\.(\d{4})/, "$3-$2-$1");
-  const found = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:\d\d)?$/.exec(iso);
-  return found === null ? Number.NaN : Date.parse(`${found[1]}T${found[2]}${found[3] ?? "Z"}`) / 1000;
+/** Returns the seconds of each cell. All dates of a table have the same order of day and month. */
+function readTimes(cells: readonly TimeCell[], needsIntervals: boolean): number[] {
+  const invalidCount = (times: readonly number[]): number => times.filter(Number.isNaN).length;
+  const readings = DATE_ORDERS.map((order) => cells.map(({ time }) => secondsOf(time, order)));
+  const [best = [], ...others] = readings.sort((a, b) => invalidCount(a) - invalidCount(b));
+  for (const [index, { reportTime }] of cells.entries())
+    if (Number.isNaN(best[index]))
+      reportTime('expected a time such as "2026-03-02 08:00:00", or a Unix timestamp');
+  const rivals = needsIntervals ? others.filter((times) => invalidCount(times) === 0) : [];
+  const shift = (times: readonly number[], index: number): number =>
+    Math.round((times[index] ?? 0) - (best[index] ?? 0));
+  cells
+    .find((_, index) => rivals.some((times) => shift(times, index) !== shift(times, 0)))
+    ?.reportTime(
+      "expected a date such as 2026-03-02, because the table does not show which number is the day",
+    );
+  return best;
 }
 
 /** The suffixes of Grafana's formatted values. */

@@ -170,7 +170,7 @@ interface Series extends Pick<Measurements, "values" | "times"> {
 
 /** A column is named by its labels, as in `{namespace="shop", pod="web-0"}`, or `shop/web-0`, or `web-0`. */
 function readPanel(text: string, file: string, problems: Problems): Measurements[] {
-  const table = readTimeTable(text, file, problems);
+  const table = readTimeTable(text, file, problems, { needsIntervals: false });
   const series = (table?.columns ?? []).map(({ name, values }): Series => {
     const labels = new Map([...name.matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]));
     const [, namespace, pod] = /^(?:([a-z0-9-]+)\/)?([a-z0-9.-]+)$/.exec(name) ?? [];
