@@ -139,7 +139,10 @@ type Table = Header & NumberFormat;
 interface CsvOptions {
   /** Gives the cells of the header the names by which the columns are read. */
   readonly columnNames?: (cells: readonly string[]) => readonly string[];
-  /** If set, it gets the line of each totals row, which is otherwise an error. */
+  /**
+   * If set, totals rows are not errors, and the caller must tell them from data. This gets the line of each one that is
+   * left out because its cells do not match the header.
+   */
   readonly onTotals?: (line: number) => void;
 }
 
@@ -233,12 +236,14 @@ function isDataRow(
   if (hasUnclosedQuote) add(line, "expected a closing quote for a quoted cell");
   const last = cells.findLastIndex((cell) => cell !== "");
   if (last < 0) return false;
+  const fits = cells.length >= width && last < width;
+  if (fits && onTotals !== undefined) return true;
   if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
     if (onTotals === undefined) add(line, "expected a data row, found a totals row: remove it");
     else onTotals(line);
     return false;
   }
-  if (cells.length >= width && last < width) return true;
+  if (fits) return true;
   add(line, `expected ${width} cells as in the header, got ${Math.max(cells.length, last + 1)}`);
   return false;
 }

@@ -154,3 +154,42 @@ b!,1,1,1Gi,,a:170%,,-100%
     expect(warnings).toEqual([expect.stringContaining("prices.csv:1: warning: skipped")]);
   });
 });
+
+describe("a subtotal", () => {
+  const HEAD = "name,replicas,cpu,Memory (GiB),namespace\na,2,1,1,\nb,3,500m,2,\n";
+  const namesIn = (text: string) => read({ "t.csv": text }).rows?.map(({ name }) => name);
+
+  it.each([
+    "Shop Total,5,1.5,3,",
+    "Shop Ergebnis,5,3.5,8,",
+    "Total Shop,5,1,3,",
+    "Shop Result,,,3,",
+    "Shop Sum,5,,,\nGesamtergebnis,5,1.5,3,",
+    "Shop 集計,5,1.5,3,",
+    ",5,1.5,3,shop Total",
+    "Total cores,,4,,",
+    "Total,5",
+  ])("is left out: %j", (row) => {
+    expect(namesIn(HEAD + row)).toEqual(["a", "b"]);
+  });
+
+  it.each([
+    `${HEAD}X Total,5,1.5,3,\nc,1,1,1,\nY Total,1,1,1,\nAll Total,6,2.5,4,`,
+    "name,replicas,cpu,Memory (GiB)\nX Total,1,1,1\na,1,1,1\nY Total,4,2,2\nb,2,1,1\nc,2,1,1",
+  ])("may be nested, have one row, or stand above its group: %j", (text) => {
+    expect(namesIn(text)).toEqual(["a", "b", "c"]);
+  });
+
+  it.each([
+    ["Order Total,5,2,1,", 1],
+    ["Order Total,3,500m,2,", 1],
+    ["Total Rewards,1,1,1,", 1],
+    ["order-total,5,1.5,3,", 1],
+    ["Shop Jumlah,5,1.5,3,", 1],
+    ["order-total,1,1,1,", 0],
+    ["result,5,1.5,3,", 0],
+  ])("is not assumed for %j, which gets %i warnings", (row, count) => {
+    const { rows, warnings } = read({ "t.csv": HEAD + row });
+    expect([rows?.length, warnings.length]).toEqual([3, count]);
+  });
+});

@@ -4,10 +4,11 @@ import { closestOf } from "../../../base/spelling.js";
 import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js";
 import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
-import type { Problems } from "../../../kube/read/problems.js";
+import { Problems } from "../../../kube/read/problems.js";
 import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
 import { COLUMNS, type ColumnName, columnNames, unitIn } from "./columns.js";
+import { totalsAmong } from "./totals.js";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 
@@ -28,10 +29,22 @@ export interface ServiceRow {
 }
 
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
-  const onTotals = (line: number): void =>
-    problems.add({ file, line, path: "", message: "a row of totals is left out", severity: "warning" });
+  const warn = (line: number, message: string): void =>
+    problems.add({ file, line, path: "", message, severity: "warning" });
+  const onTotals = (line: number): void => warn(line, "a row of totals is left out");
   const errorsBefore = problems.errorCount;
-  const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })];
+  // The cells of a row of totals need not be valid, so the first reading reports nothing.
+  const unchecked = csvRows(text, file, REQUIRED_COLUMNS, new Problems(), {
+    columnNames,
+    onTotals: () => {},
+  });
+  const { totals, doubtful } = totalsAmong(Array.from(unchecked, readRow));
+  for (const line of totals) onTotals(line);
+  for (const [line, name] of doubtful)
+    warn(line, `"${name}" is read as a service: remove the row if it is a subtotal`);
+  const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })].filter(
+    ({ line }) => !totals.has(line),
+  );
   if (rows.length === 0 && problems.errorCount === errorsBefore)
     problems.addFileError(file, "expected a row for each service below the header, found none");
   checkColumns(rows, file, problems);
