@@ -127,7 +127,7 @@ export class Actors {
       // A disaster is not declared if the outage has ended in the meantime.
       const isOver = trigger.kind === "outage" && this.#tools.monitoring.sinceUs(trigger.state) === undefined;
       if (isOver) log.endUs = sim.now;
-      else this.#step(execution, 0);
+      else this.#runFrom(execution, 0);
     });
   }
 
@@ -136,7 +136,19 @@ export class Actors {
     this.#wait(Math.max(0, Math.round(us)), then);
   }
 
-  #step(execution: Execution, nth: number): void {
+  /** Steps that end at once follow each other in a loop, because thousands of nested calls would overflow the stack. */
+  #runFrom(execution: Execution, first: number): void {
+    let isLooping = true;
+    let due = first;
+    for (let nth = first; nth === due; nth++)
+      this.#step(execution, nth, () => {
+        if (isLooping) due++;
+        else this.#runFrom(execution, nth + 1);
+      });
+    isLooping = false;
+  }
+
+  #step(execution: Execution, nth: number, next: () => void): void {
     const { sim, model, observer } = this.#core;
     const { actor, triggering, log } = execution;
     const step = actor.steps[nth];
@@ -151,7 +163,7 @@ export class Actors {
       log.act(sim.now, stepWorkload(step));
       this.#perform(actor.name, step, triggering, (refusal, reason) => {
         log.endStep(sim.now, refusal, reason);
-        if (refusal === undefined) this.#step(execution, nth + 1);
+        if (refusal === undefined) next();
         else this.#stop(execution, text, refusal);
       });
     };

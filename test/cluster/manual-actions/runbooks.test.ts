@@ -159,3 +159,9 @@ it.each([
 ])("refuses the actor %j", (actor, message) => {
   expect(() => runOf(actor)).toThrow(message);
 });
+
+it("a runbook runs 10,000 steps that take no time", () => {
+  const steps = Array.from({ length: 10_000 }, () => ({ waitUntil: { reachable: "far" } }));
+  const [run] = runOf({ do: [...steps, SCALE_STANDBY] }).runbooks ?? [];
+  expect(minutes(run?.steps[10_000]?.startUs)).toBe(5);
+});
