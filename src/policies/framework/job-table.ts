@@ -10,6 +10,7 @@ import type { SchedulerCache } from "./cache.js";
 import { type Gangs, isGangMember } from "./gangs.js";
 import type { JobRules, PolicyJob, PolicyJobs, Submission } from "./jobs.js";
 import type { PodInfo } from "./pod-info.js";
+import { RetryLimit } from "./retry-limit.js";
 
 export interface JobTableParts {
   readonly cache: SchedulerCache;
@@ -32,6 +33,7 @@ export class JobTable implements PolicyJobs {
   #waiting: TrackedJob[] = [];
   readonly #departed = new Set<TrackedJob>();
   #possibleNodes = new WeakMap<PolicyJob, readonly number[]>();
+  readonly #retryLimit = new RetryLimit();
   #version = 0;
   #nextId = 0;
   pass = 0;
@@ -97,7 +99,10 @@ export class JobTable implements PolicyJobs {
   }
 
   retryAt(timeUs: number): void {
-    if (timeUs > this.#parts.now()) this.#parts.retryAt(Math.ceil(timeUs));
+    const nowUs = this.#parts.now();
+    if (!(timeUs > nowUs)) return;
+    this.#retryLimit.count(nowUs, Math.ceil(timeUs));
+    this.#parts.retryAt(Math.ceil(timeUs));
   }
 
   /** Adds a waiting pod that reached the scheduler at `seenUs`, unless it is known already. */
@@ -181,6 +186,7 @@ export class JobTable implements PolicyJobs {
   }
 
   #changed(): void {
+    this.#retryLimit.reset();
     this.#runningList = undefined;
     this.#version++;
   }
