@@ -2,7 +2,7 @@
 import { namePattern } from "../base/name-pattern.js";
 import { closestOf } from "../base/spelling.js";
 import { formatQuantity, parseQuantity, type Quantity, wholeValue } from "../base/units/quantity.js";
-import { BadInput } from "../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { readPriceFile } from "../experiments/input/price-file.js";
 import { allocatableOf } from "../kube/machines/allocatable.js";
@@ -23,10 +23,14 @@ import { type PlanPool, poolsOf } from "./pools.js";
 /** The integer program and the table of types both grow with this number. */
 const TYPES_MAX = 60;
 
-export function pricesOf({ options, parsed }: OpenedScenario<PlanOptions>): PriceList | undefined {
+/** The warnings about the scenario's own price file come from its compilation, so `warn` gets only those of --prices. */
+export function pricesOf(
+  { options, parsed }: OpenedScenario<PlanOptions>,
+  warn: Warn,
+): PriceList | undefined {
   const configured = parsed.scenario.spec.topology?.prices;
   const path = options.prices ?? (configured && pathBeside(parsed.file, configured));
-  return path === undefined ? undefined : readPriceFile(path);
+  return path === undefined ? undefined : readPriceFile(path, options.prices === undefined ? () => {} : warn);
 }
 
 /** Returns "" if neither the options, the scenario nor the price file name a currency. */

@@ -55,7 +55,8 @@ export async function setUpPlan(
   { exemptLosses = [], standbys = [] }: Exemptions = {},
 ): Promise<PlanSetup> {
   const { options } = given;
-  const prices = pricesOf(given);
+  const priceWarnings: string[] = [];
+  const prices = pricesOf(given, (line) => priceWarnings.push(line));
   const own = { scenario: given.parsed.scenario, pools: searchPools(given, options, prices) };
   const { scenario, pools } =
     options.types === undefined ? own : withCandidates(own.scenario, own.pools, options.types, prices);
@@ -152,6 +153,7 @@ export async function setUpPlan(
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
     warnings: [
       ...base.warnings,
+      ...priceWarnings,
       ...(prices?.commitmentColumns ?? []).map(
         (name) =>
           `warning: the price file's column "${name}" is not used; state the offer in procurement.commitment`,

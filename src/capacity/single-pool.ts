@@ -112,7 +112,7 @@ export async function planSinglePool(
   // Validate the scenario at the minimum pool size first. If it names a node that exists only in a larger
   // pool, the error is then reported before any run starts.
   await compileWithFailures(opened, [{ pool, count: min }]);
-  const prices = pricesOf(opened);
+  const prices = pricesOf(opened, (line) => execution.onWarning?.(line));
   const pools = searchPools(opened, range, prices);
   const priced = {
     pools,

@@ -3,7 +3,7 @@ import { present } from "../../base/assert.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
-import { stopOnErrors } from "../../experiments/input/bad-input.js";
+import { stopOnErrors, type Warn } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -50,7 +50,8 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis
   const { compiled, warnings } = await compileAndValidate(given);
   const { model } = compiled;
   const [problems, place] = [new Problems(), { document: given.parsed.document, at: ["spec"] }];
-  const opened = withPrices(given, place, problems);
+  const priceWarnings: string[] = [];
+  const opened = withPrices(given, place, problems, (line) => priceWarnings.push(line));
   const { scenario } = opened.parsed;
   const { spec } = scenario;
   const choices = spec.plan?.layouts ?? {};
@@ -88,7 +89,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,
     times: timesOf(spec),
-    warnings,
+    warnings: [...warnings, ...priceWarnings],
   };
 }
 
@@ -97,11 +98,12 @@ function withPrices(
   opened: OpenedScenario<PlanOptions>,
   place: Place,
   problems: Problems,
+  warn: Warn,
 ): OpenedScenario<PlanOptions> {
   const { scenario } = opened.parsed;
   const own = poolsOf(scenario);
   if (own.length === 0) return opened;
-  const list = pricesOf(opened);
+  const list = pricesOf(opened, warn);
   const priced = searchPools(
     withScenario(opened, { ...scenario, spec: { ...scenario.spec, plan: undefined } }),
     {},

@@ -1,7 +1,7 @@
 /**
  * Converts the cells of a price list to hourly prices. The period of a price may be in its column's name, in the cell or
- * in a unit column. A price without one is hourly, unless anything else in the file suggests another period. Such a
- * price is refused, because a wrong guess makes every cost wrong by a factor such as 730.
+ * in a unit column. A price without one is hourly. If anything else in the file suggests another period, there is a
+ * warning, because a wrong period makes every cost wrong by a factor such as 730.
  */
 import type { CsvRow } from "./csv.js";
 import { decimalMarkOf, parseAmount } from "./csv-numbers.js";
@@ -13,16 +13,19 @@ export interface PriceCell {
   readonly column: PriceColumn;
 }
 
+/** Receives a price that is read as hourly, and the reason to doubt that. */
+type OnDoubt = (cell: PriceCell, reason: string) => void;
+
 /** Returns the hourly price of each cell, and reports the invalid ones to their rows. `title` is the text above the header. */
-export function hourlyPrices(cells: readonly PriceCell[], title: string): number[] {
+export function hourlyPrices(cells: readonly PriceCell[], title: string, onDoubt: OnDoubt): number[] {
   const parts = cells.map((cell) => {
     const text = cell.row.optionalText(cell.column.name).replace(CURRENCIES, "").trim();
     const [, digits = "", unit = ""] = AMOUNT_AND_UNIT.exec(text) ?? [];
-    return { ...cell, digits: digits.replace(/\s/g, ""), period: statedPeriod(cell, unit) };
+    return { ...cell, digits: digits.replace(/\s/g, ""), period: statedPeriod(cell, unit, onDoubt) };
   });
   const decimalMark = decimalMarkOf([{ cells: parts.map(({ digits }) => digits) }]);
-  const otherPeriod = parts.find(({ period }) => period !== undefined && period.hours !== 1)?.period;
-  const doubt = otherPeriod ? `other prices have ${otherPeriod.source}` : periodInTitle(title);
+  const other = parts.find(({ period }) => period !== undefined && period.hours !== 1);
+  const doubt = other ? `other prices have ${other.period?.source}` : periodInTitle(title);
   return parts.map(({ row, column, digits, period }) => {
     const hours = period?.hours ?? 1;
     // An hourly price is rarely in the thousands, so its only mark is a decimal mark.
@@ -36,14 +39,16 @@ export function hourlyPrices(cells: readonly PriceCell[], title: string): number
       row.problem(column.name, "expected a price above 0, such as 0.096");
     // Rounding removes the error of the division, so that 70.08 a month equals 0.096 an hour.
     else if (period !== undefined) return hours === 1 ? amount : Number((amount / hours).toPrecision(12));
-    else if (row.ok) {
+    // Only the period of a spot column says too little about the other prices to refuse them.
+    else if (other === undefined || (other.column !== column && /spot/i.test(other.column.name))) {
       const reason = periodInOtherColumn(row) ?? doubt;
-      if (reason === undefined) return amount;
+      if (reason !== undefined) onDoubt({ row, column }, reason);
+      return amount;
+    } else if (row.ok)
       row.problem(
         column.name,
-        `expected a price with its period (in the header, the cell or a column "unit"), because ${reason}`,
+        `expected a price with its period (in the header, the cell or a column "unit"), because ${doubt}`,
       );
-    }
     return 0;
   });
 }
@@ -57,7 +62,7 @@ interface Period {
 }
 
 /** `unit` is the text that follows the amount in the cell. */
-function statedPeriod({ row, column }: PriceCell, unit: string): Period | undefined {
+function statedPeriod({ row, column }: PriceCell, unit: string, onDoubt: OnDoubt): Period | undefined {
   let period =
     typeof column.hours === "number"
       ? { hours: column.hours, source: `the header "${column.name}"` }
@@ -70,7 +75,10 @@ function statedPeriod({ row, column }: PriceCell, unit: string): Period | undefi
     const words = wordsOf(text);
     if (words.length === 0) continue;
     const hours = periodHours(words);
-    if (hours === undefined)
+    // A column with such a name can also hold a department, a quarter or the term of a contract.
+    const isUnrelated = period === undefined ? hours === undefined : period.hours === 1 && hours !== 1;
+    if (isUnrelated && name !== column.name) onDoubt({ row, column }, `the column "${name}" says "${text}"`);
+    else if (hours === undefined)
       row.problem(
         name,
         name === column.name ? `${PERIOD_EXPECTED}, or nothing, after the price` : PERIOD_EXPECTED,
@@ -85,16 +93,23 @@ function statedPeriod({ row, column }: PriceCell, unit: string): Period | undefi
 function periodInOtherColumn(row: CsvRow): string | undefined {
   const name = row.header.names.find((one) => {
     const text = row.optionalText(one);
-    // A single letter is more often a name.
-    if (text.length < 2 || NAME_COLUMN.test(one)) return false;
+    if (NAME_COLUMN.test(one)) return false;
     if (TERM_COLUMN.test(one) && RESERVATION_LENGTH.test(text)) return false;
-    return (periodHours(wordsOf(text)) ?? 1) !== 1;
+    // The unit of a number is in its header, as in `hours` with 730.
+    if (/^[1-9][\d.,]*$/.test(text))
+      return LONG_UNITS.test(one) || (HOURS.test(one) && !/^1(?:[.,]0+)?$/.test(text));
+    const words = wordsOf(text);
+    const phrases = [words, ...words.filter((word) => word.length > 3).map((word) => [word])];
+    // A single letter is more often a name.
+    return !/^[a-z]$/i.test(text) && phrases.some((phrase) => (periodHours(phrase) ?? 1) !== 1);
   });
   return name && `the column "${name}" says "${row.optionalText(name)}"`;
 }
 
+const HOURS = /hours|hrs|stunden|heures|horas/i;
+const LONG_UNITS = /days|months|years|monate/i;
 const NAME_COLUMN = /^(?:zone|region|sku)$|(?:name|(?:^|instance|machine)[ _-]?type)$/i;
-const TERM_COLUMN = /term|commit|contract|lease|reserv/i;
+const TERM_COLUMN = /term|commit|contract|lease|reserv|warrant/i;
 /** `3 years` and `36 months` are reservations, but `1 month` is as likely to be the period of the price. */
 const RESERVATION_LENGTH = /\d\W*y|\d\d/i;
 
@@ -107,7 +122,7 @@ function periodInTitle(title: string): string | undefined {
 
 /** These capture the period in `EUR per month`, `Monthly list prices` and `Prices (monthly)`, but not in `updated monthly`. */
 const TITLE_PHRASES = [
-  /(?:\bper |\/ ?)([a-z]{2,})/gi,
+  /(?:\b(?:per|pro|par|por) |\/ ?)([a-z]{2,})/gi,
   /\b([a-z]+) (?:\S+ )?(?:price|pricing|cost|rate)/gi,
   /(?<=(?:[(,:;-]|\b(?:prices?|are)) *)\b([a-z]+ly)\b/gi,
 ];

@@ -28,7 +28,7 @@ const NAME_WORDS = new Set([...ON_DEMAND_NAMES, ...SPOT_NAMES].flatMap((name) =>
 
 /** A billing cycle, period or interval is not a unit, because hourly prices are also invoiced monthly. */
 const UNIT_NAME =
-  /^(?!billing ?(?:period|interval))(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|uom|unit ?of ?measure(?:ment)?|unit (?:description|name|type))$/;
+  /^(?!billing ?(?:period|interval))(?:(?:price|pricing|billing|billed|time|usage|cost|rate) ?)?(?:units?|period|per|interval|uom|(?:preis)?einheit|unit[éà]|unidade?|eenheid|unit ?of ?measure(?:ment)?|unit (?:description|name|type))$/;
 
 export function priceColumns(
   header: readonly string[],

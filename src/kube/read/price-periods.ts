@@ -9,15 +9,21 @@ export const PERIOD_EXPECTED = "expected a period: second, minute, hour, day, we
 const PERIODS: readonly (readonly [RegExp, number])[] = [
   [/^(?:s|secs?|seconds?)$/, 1 / 3600],
   [/^(?:mins?|minutes?)$/, 1 / 60],
-  [/^(?:h|hrs?|hours?|hourly)$/, 1],
+  [/^(?:h|hrs?|hours?|hourly|std|stunden?|stündlich|horas?|or[ae]|uur)$/, 1],
   [/^(?:d|days?|daily)$/, 24],
   [/^(?:wks?|weeks?|weekly)$/, 7 * 24],
-  [/^(?:mos?|mths?|months?|monthly)$/, HOURS_PER_MONTH],
-  [/^(?:y|yrs?|years?|yearly|annum|annual|annually)$/, 12 * HOURS_PER_MONTH],
+  [
+    /^(?:mos?|mths?|months?|monthly|monate?|monatlich|mtl|mois|mensuel|m[eê]s|meses?|mensu?al|mensile|maand|månad|måned|miesiąc|месяц|月)$/,
+    HOURS_PER_MONTH,
+  ],
+  [
+    /^(?:y|yrs?|years?|yearly|annum|annual|annually|jahre?|jährlich|année|annuel|a[ñn]os?|anual|anno|jaar|år|год|年)$/,
+    12 * HOURS_PER_MONTH,
+  ],
 ];
 
 /** Every price is for one machine, so `instance-hour` means the same as `hour`. */
-const FILLER = /^(?:per|in|an?|instance|node|vm|machine|server)$/;
+const FILLER = /^(?:per|pro|par|por|in|an?|instance|node|vm|machine|server)$/;
 
 /** Splits a text into numbers, lower-case words and other symbols, and leaves out currencies and punctuation. */
 export function wordsOf(text: string): string[] {

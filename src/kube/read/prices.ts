@@ -3,8 +3,8 @@ import { commonCurrency } from "../machines/currencies.js";
 import type { Price, PriceList } from "../machines/prices.js";
 import { firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
 import { hourlyPrices, type PriceCell } from "./price-amounts.js";
-import { priceColumns } from "./price-columns.js";
-import { CURRENCIES, PERIOD_EXPECTED } from "./price-periods.js";
+import { type PriceColumn, priceColumns } from "./price-columns.js";
+import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
 import { Problems } from "./problems.js";
 
 /** The accepted names of the type's column. The first is the documented one. */
@@ -19,7 +19,49 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
   const head = text.slice(0, HEAD_LENGTH);
   const { names = [], line = 1 } = readCsv(head, "", [typeColumn], new Problems())[0]?.header ?? {};
   const { onDemand = { name: "price", hours: "unstated", unitColumns: [] }, spot } = priceColumns(names);
-  const before = problems.errorCount;
+  const table = { text, file, typeColumn, line, title: head.split(/\r\n|\n|\r/, line - 1).join("\n") };
+  let reading = readColumns(table, onDemand, spot);
+  if (isTermMistakenForUnit(reading.list, onDemand))
+    reading = readColumns(table, { ...onDemand, unitColumns: [] }, spot && { ...spot, unitColumns: [] });
+  const error = reading.problems.list().find(({ severity }) => severity === "error");
+  // Exports have further columns about spot machines, which must not make the on-demand prices unusable.
+  if (error !== undefined && spot !== undefined && wordsOf(spot.name).join() !== "spot") {
+    const without = readColumns(table, onDemand, undefined);
+    const message = `the column "${spot.name}" is not used: ${error.message}`;
+    without.problems.add({ ...error, path: "", message, severity: "warning" });
+    if (!without.problems.hasErrors) reading = without;
+  }
+  for (const problem of reading.problems.list()) problems.add(problem);
+  const commitmentColumns = names.filter((name) => COMMITMENT.test(name));
+  return { ...reading.list, ...(commitmentColumns.length > 0 && { commitmentColumns }) };
+}
+
+/** No machine that can be a node costs less than this in an hour, in any currency. */
+const HOURLY_PRICE_MIN = 0.001;
+
+/** A column `period` that says `3 years` beside a price of 0.06 is the term of a contract. */
+function isTermMistakenForUnit({ prices }: PriceList, { unitColumns }: PriceColumn): boolean {
+  return (
+    unitColumns.some((name) => /period|interval/i.test(name)) &&
+    prices.some(({ capacityType, hourly }) => capacityType === "on-demand" && hourly < HOURLY_PRICE_MIN)
+  );
+}
+
+interface PriceTable {
+  readonly text: string;
+  readonly file: string;
+  readonly typeColumn: string;
+  /** The line of the header. */
+  readonly line: number;
+  readonly title: string;
+}
+
+function readColumns(
+  { text, file, typeColumn, line, title }: PriceTable,
+  onDemand: PriceColumn,
+  spot: PriceColumn | undefined,
+): { readonly list: PriceList; readonly problems: Problems } {
+  const problems = new Problems();
   const rows = readCsv(text, file, [typeColumn, onDemand.name], problems);
   const columns = [onDemand, spot ?? []].flat().filter(({ name, hours }) => {
     if (hours === "unknown")
@@ -31,7 +73,13 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
       .filter(({ name }) => !UNAVAILABLE.test(row.optionalText(name)))
       .map((column) => ({ row, column })),
   );
-  const amounts = hourlyPrices(cells, head.split(/\r\n|\n|\r/, line - 1).join("\n"));
+  const doubted = new Set<PriceColumn>();
+  const amounts = hourlyPrices(cells, title, ({ row, column }, reason) => {
+    if (doubted.has(column)) return;
+    doubted.add(column);
+    const message = `${row.optionalText(column.name)} is read as the price of one machine for an hour, although ${reason}; a header such as "price per month" states the period`;
+    problems.add({ file, line: row.line, path: column.name, message, severity: "warning" });
+  });
   const prices = new Map<string, Price>();
   let currency = "";
   for (const [index, { row, column }] of cells.entries()) {
@@ -51,14 +99,9 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
       row.problem(column.name, `expected one price for ${type}, but an earlier row has ${earlier} an hour`);
     if (row.ok) prices.set(key, { type, capacityType, location, hourly });
   }
-  if (prices.size === 0 && problems.errorCount === before)
+  if (prices.size === 0 && !problems.hasErrors)
     problems.addFileError(file, "expected at least one row with a machine type and its price");
-  const commitmentColumns = names.filter((name) => COMMITMENT.test(name));
-  return {
-    prices: [...prices.values()],
-    currency,
-    ...(commitmentColumns.length > 0 && { commitmentColumns }),
-  };
+  return { list: { prices: [...prices.values()], currency }, problems };
 }
 
 const COMMITMENT = /commit|reserv|savings|\bcud\b|\b[13] ?-?y(?:ea)?r?s?\b/i;
@@ -67,7 +110,10 @@ const UNAVAILABLE = /^(?:|-|n\/?a|unavailable)$/i;
 
 /** Returns what the header, the cell, its unit and the column `currency` say about the currency of one price. */
 function currenciesOf({ row, column: { name, unitColumns } }: PriceCell): string[] {
-  const texts = [name, ...[name, ...unitColumns].map((one) => row.optionalText(one))];
+  const units = unitColumns
+    .map((one) => row.optionalText(one))
+    .filter((unit) => wordsOf(unit).length === 0 || periodHours(wordsOf(unit)) !== undefined);
+  const texts = [name, row.optionalText(name), ...units];
   const named = texts.join(" ").match(CURRENCIES) ?? [];
   return [...named, row.optionalText("currency")].map((one) => one.toUpperCase());
 }

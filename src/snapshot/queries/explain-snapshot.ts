@@ -54,7 +54,7 @@ export function explainSnapshot(query: ExplainQuery, warn: Warn): ExplainedSnaps
     changed?.queued.filter(({ outcome }) => outcome === "waiting") ??
     admitWorkloads(opened.snapshot.objects).workloads;
   const answer = answerOf(cluster, workloads, query);
-  const run = autoscalerDryRun(opened, cluster, changed, query);
+  const run = autoscalerDryRun(opened, cluster, changed, query, warn);
   const broken = [...presentState(opened.snapshot.objects).faults]
     .map(([{ metadata, spec }, { reason }]) => ({
       pod: `${metadata.namespace}/${metadata.name}`,

@@ -48,7 +48,7 @@ export function scheduleSnapshot(query: ScheduleQuery, warn: Warn): ScheduledSna
     causes: causesByMessage(rows),
     before: utilisationOf(PlacementCluster.of(opened.snapshot.objects, settings)),
     after: utilisationOf(cluster),
-    autoscaler: autoscalerDryRun(opened, cluster, changed, query),
+    autoscaler: autoscalerDryRun(opened, cluster, changed, query, warn),
   };
   return {
     report,

@@ -77,6 +77,9 @@ describe("a price file", () => {
     'type,price\nx,"$1,460.00 / mo"',
     "type,price,term,month\nx,2,3 years,May",
     "type;price\nx;2,000",
+    "type;price;Einheit\nx;1460;Monat",
+    "type;price;Einheit\nx;2;Stunde",
+    "type,price,warranty,hours\nx,2,3y,1",
     "type,price,unit_name\nx,1460,month",
     "type,hourly_price,billing_cycle\nx,2,monthly",
     "type,price,frequency\nx,2,3.5 GHz",
@@ -126,33 +129,40 @@ describe("a price file", () => {
       "type,price (EUR/fortnight)\na,70\n",
       'p.csv:1: expected a period: second, minute, hour, day, week, month or year, got "price (EUR/fortnight)"',
     ],
-    ["type,price,spot per vCPU\na,7,1\n", 'got "spot per vCPU"'],
-    [
-      "type,price,unit\na,70,GB-Mo\n",
-      'p.csv:2: unit: expected a period: second, minute, hour, day, week, month or year, got "GB-Mo"',
-    ],
-    ["type,price,unit\na,70,m\n", "unit: expected a period"],
-    ["type,price,unit\na,70,0 hours\n", "unit: expected a period"],
     ["type,price\na,70k/month\n", 'after the price, got "70k/month"'],
-    [
-      "type,hourly_price,unit\na,70,month\n",
-      'unit: expected a period that agrees with the header "hourly_price"',
-    ],
     ["type,price,unit\na,70/day,month\n", 'agrees with the period "/day"'],
     ["type,price,unit\na,70,month\nb,80,\n", "p.csv:3: price: expected a price with its period"],
     ["type,monthly,spot\na,70,20\n", 'other prices have the header "monthly"'],
-    ["type,price,charged\na,70,monthly\n", 'the column "charged" says "monthly"'],
-    ["Prices in EUR per month\ntype,price\na,70\n", 'the title says "per month"'],
-    ["Prices (monthly)\ntype,price\na,70\n", 'the title says "monthly"'],
-    ["type,price,Billing Period\na,0.1,monthly\n", 'the column "Billing Period" says "monthly"'],
-    ["type,price,billing_cycle\na,0.1,monthly\n", 'the column "billing_cycle" says "monthly"'],
-    ["type,price,term\na,70,1 month\n", 'the column "term" says "1 month"'],
     ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
     ["type,price,unit\na,$70,EUR/month\n", "expected all prices in $, but this is in EUR"],
   ])("refuses %j", (text, message) => {
     const problems = new Problems();
     readPrices(text, "p.csv", problems);
     expect(problems.list().map(formatProblem)).toEqual([expect.stringContaining(message)]);
+  });
+
+  it.each([
+    ["type,price,hours\nx,0.5,730\ny,1,730", 'the column "hours" says "730"'],
+    ["type;price;Abrechnung\nx;0,5;pro Monat", 'says "pro Monat"'],
+    ["type,price,note\nx,0.5,billed monthly", 'says "billed monthly"'],
+    ["type,price,Billing Period\nx,0.5,monthly", 'says "monthly"'],
+    ["type,price,term\nx,0.5,1 month", 'says "1 month"'],
+    ["type,price,period\nx,0.5,3 years", 'says "3 years"'],
+    ["type,price,period\nx,0.5,2026-Q1", 'says "2026-Q1"'],
+    ["type,price,unit\nx,$0.5,Europe", 'says "Europe"'],
+    ["type,price,unit\nx,0.5,m", 'says "m"'],
+    ["type,hourly_price,unit\nx,0.5,month", 'says "month"'],
+    ["Prices in EUR per month\ntype,price\nx,0.5", 'the title says "per month"'],
+    ["Prices (monthly)\ntype,price\nx,0.5", 'the title says "monthly"'],
+    ["type,price,spot per month\nx,0.5,73", 'other prices have the header "spot per month"'],
+    ["type,price,spot per vCPU\nx,0.5,1", 'the column "spot per vCPU" is not used'],
+    ["type,price,spot_price\nx,0.5,varies", 'the column "spot_price" is not used'],
+  ])("reads %j as hourly, with one warning", (text, message) => {
+    const problems = new Problems();
+    expect(priceOf(readPrices(text, "p.csv", problems), "x")).toBe(0.5);
+    expect(problems.list()).toMatchObject([
+      { severity: "warning", message: expect.stringContaining(message) },
+    ]);
   });
 
   it("reports every invalid or conflicting price with its line", () => {

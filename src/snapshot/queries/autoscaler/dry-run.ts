@@ -1,7 +1,7 @@
 /** Chooses the node autoscaler of a snapshot and runs its decisions once. Nothing in the snapshot is changed. */
 import { SECOND } from "../../../base/units/time.js";
 import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
-import { BadInput } from "../../../experiments/input/bad-input.js";
+import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
 import { readPriceFile } from "../../../experiments/input/price-file.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import { Budgets } from "../../budgets.js";
@@ -31,6 +31,7 @@ export function autoscalerDryRun(
   cluster: PlacementCluster,
   changed: ChangedSnapshot | undefined,
   options: AutoscalerOptions,
+  warn: Warn,
 ): DryRun | undefined {
   const given = changed?.objects ?? opened.snapshot.objects;
   const declared = [opened.snapshot, opened.added].flatMap(({ nodeGroups = [] }) => nodeGroups);
@@ -53,7 +54,7 @@ export function autoscalerDryRun(
     by === "karpenter"
       ? karpenterDryRun(
           input,
-          options.prices === undefined ? undefined : readPriceFile(options.prices),
+          options.prices === undefined ? undefined : readPriceFile(options.prices, warn),
           options.spotToSpot === true,
         )
       : clusterAutoscalerDryRun(input, snapshotGroups(cluster.nodes, declared, options.nodeGroup ?? []));
