@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../base/assert.js";
+import { KubeletAdmission } from "./kubelet-admission.js";
 import { RandomStreams } from "../engine/random.js";
 import type { PodDisruptionBudget, PriorityClass } from "../kube/api/disruptions.js";
 import type { Node } from "../kube/api/nodes.js";
@@ -24,7 +25,7 @@ import type { Plugin, PluginFactory } from "../policies/framework/plugin.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import type { DisruptionBudget } from "../policies/framework/post-filter.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
-import { ResourceTable } from "../policies/framework/resources.js";
+import { isExtendedResource, ResourceTable } from "../policies/framework/resources.js";
 import { ensureClaims, VolumeTable } from "../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../policies/kubernetes/volume-controller.js";
 import { bySchedulerName, profileFor } from "../policies/profiles.js";
@@ -85,6 +86,8 @@ export class PlacementCluster {
   readonly #shapes: ShapesByContent;
   readonly #nominator = new Nominator();
   readonly #frameworks: ReadonlyMap<string, SchedulingFramework>;
+  /** By the resources that they ignore. */
+  readonly #kubelets = new Map<string, KubeletAdmission>();
   readonly #nodes = new Map<string, LiveNode>();
   readonly #pods = new Map<string, PlacedPod>();
   readonly #budgets: DisruptionBudget[];
@@ -240,9 +243,23 @@ export class PlacementCluster {
     return this.cache.podsOn(this.nodeId(node)).map((info) => this.pod(keyOfInfo(info)));
   }
 
-  /** Returns the framework of the pod's profile, or undefined if the pod belongs to another scheduler. */
+  /** Returns the framework of the pod's profile or kubelet, or undefined if the pod belongs to another scheduler. */
   framework(pod: PodInfo): SchedulingFramework | undefined {
-    return this.#frameworks.get(pod.shape.schedulerName);
+    const { nodeName, schedulerName, requests } = pod.shape;
+    if (nodeName === undefined) return this.#frameworks.get(schedulerName);
+    const missing = requests
+      .map(({ resource }) => this.cache.resources.nameOf(resource))
+      .filter((name) => isExtendedResource(name) && this.node(nodeName)?.allocatable[name] === undefined);
+    const kubelet =
+      this.#kubelets.get(missing.join()) ??
+      new KubeletAdmission(this.profiles[0], missing, {
+        cache: this.cache,
+        streams: new RandomStreams("kubelet"),
+        node: (name) => this.node(name),
+        pod: (info) => this.find(keyOfInfo(info))?.object,
+      });
+    this.#kubelets.set(missing.join(), kubelet);
+    return kubelet;
   }
 
   addNode(object: Node): void {
@@ -429,7 +446,7 @@ export class PlacementCluster {
   /** No time passes, so all jobs count as submitted at 0, in the order of their creation. */
   #insertJob(pod: PlacedPod): void {
     const { info, object, node } = pod;
-    const isQueued = this.framework(info) !== undefined && info.shape.schedulingGates.length === 0;
+    const isQueued = object.requestedNode === undefined && this.framework(info) !== undefined && info.shape.schedulingGates.length === 0;
     if (node === undefined ? !isQueued : !this.#isOnKnownNode(pod)) return;
     const submission = {
       name: info.name,

@@ -48,6 +48,8 @@ export type Verdict =
    * change.
    */
   | { readonly kind: "forever" }
+  /** The pod bypasses the scheduler with spec.nodeName, and cannot run on that node. */
+  | { readonly kind: "namedNode"; readonly node: string }
   /** A node autoscaler launches a node for the pod, or has one that is starting. */
   | { readonly kind: "untilNewNode"; readonly autoscaler: string }
   /** The nodes are full, and removing a single pod would not free enough on any of them. */
@@ -137,9 +139,11 @@ export class Explainer {
   #explain(
     pod: PlacedPod,
     pods: readonly string[],
-    options: ExplainOptions & { readonly candidates?: number },
+    given: ExplainOptions & { readonly candidates?: number },
   ): Explanation {
     const { info, node: boundTo } = pod;
+    const { requestedNode } = pod.object;
+    const options = requestedNode && this.#cluster.node(requestedNode) ? { node: requestedNode, ...given } : given;
     const head = {
       pod: pod.key,
       pods,
@@ -249,6 +253,8 @@ function verdictOf(
   const { schedulingGates: gates } = info.shape;
   if (sandbox.gate() !== undefined) return { kind: "gated", gates };
   if (decision?.kind !== "unschedulable") return best(answers);
+  if (info.shape.nodeName !== undefined && decision.preemption?.kind !== "nominated")
+    return { kind: "namedNode", node: info.shape.nodeName };
   const preemption = preemptionOf(cluster, decision.preemption);
   const resolvable = [...decision.rejections].filter(([, { code }]) => code === "Unschedulable");
   const lackingDevices = [...decision.rejections].flatMap(([node, { plugin }]) =>

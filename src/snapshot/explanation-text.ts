@@ -56,6 +56,8 @@ function verdictText({ verdict }: Explanation): string {
       return `uses the scheduler "${verdict.schedulerName}", which has no profile in this configuration`;
     case "forever":
       return "pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change";
+    case "namedNode":
+      return `cannot run on ${verdict.node}, which its spec.nodeName names`;
     case "untilNewNode":
       return `pending until a new node from ${verdict.autoscaler} is Ready`;
     case "untilCapacity":

@@ -84,7 +84,8 @@ export function daemonPodsFor(
   podsOnLike: readonly Pod[],
   { bound = true }: { readonly bound?: boolean } = {},
 ): Pod[] {
-  return podsOnLike.filter(isDaemonPod).map((pod) => {
+  const copied = podsOnLike.filter((pod) => isDaemonPod(pod) && pod.requestedNode === undefined);
+  return copied.map((pod) => {
     const { nodeName, ...spec } = pod.spec;
     const affinity = pinnedToNode(spec.affinity, name);
     const { uid, deletionTimestamp, ...metadata } = pod.metadata;

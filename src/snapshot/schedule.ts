@@ -95,7 +95,10 @@ class Scheduling {
   #placeAll(pods: readonly string[]): string[] {
     let waiting = [...pods];
     for (let progress = true; progress && waiting.length > 0; ) {
-      const left = this.#pass(waiting);
+      // A pod that names its node does not wait in the scheduler's queue.
+      const isQueued = (key: string): boolean => this.#cluster.pod(key).object.requestedNode === undefined;
+      const [direct, queued] = [waiting.filter((key) => !isQueued(key)), waiting.filter(isQueued)];
+      const left = [...direct.filter((key) => !this.#attempt(key)), ...this.#pass(queued)];
       progress = left.length < waiting.length;
       waiting = [...left, ...this.#recreated];
       progress ||= this.#recreated.length > 0;
@@ -172,7 +175,7 @@ class Scheduling {
     }
     const gate = framework.preEnqueue(info);
     if (gate !== undefined) return this.#end(key, info, { kind: "gated", message: gate.reasons.join(", ") });
-    if (isGangMember(info)) return this.#attemptGang(key, framework);
+    if (isGangMember(info) && info.shape.nodeName === undefined) return this.#attemptGang(key, framework);
     const outcome = this.#cachedFailure(info) ?? this.#place(key, info);
     if (outcome === undefined) return true;
     this.#failures.set(info.shape.id, { version: this.#cluster.cache.version, outcome });

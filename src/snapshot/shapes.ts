@@ -52,7 +52,7 @@ export class ShapesByContent {
    */
   #ofTemplate(pod: Pod): PodShape | undefined {
     const { spec, metadata, status } = pod;
-    if (spec.volumes.length > 0 || spec.nodeName !== undefined || status.held !== undefined) return undefined;
+    if (spec.volumes.length > 0 || (spec.nodeName ?? pod.requestedNode) !== undefined || status.held !== undefined) return undefined;
     let shapes = this.#bySpec.get(spec);
     if (shapes === undefined) {
       shapes = new Map();
@@ -91,7 +91,7 @@ export class ShapesByContent {
     return this.#compiler.compile(
       namespace,
       labels,
-      spec,
+      pod.requestedNode === undefined ? spec : asKubeletSeesIt(spec, pod.requestedNode),
       selectors.map(({ matches }) => matches),
     );
   }
@@ -102,13 +102,20 @@ export class ShapesByContent {
    */
   #keyOf(pod: Pod): string {
     const { namespace, labels } = pod.metadata;
-    const key = `${keyOf(namespace, labels, countedSpec(pod))}${claimsKey(pod)}`;
+    const pin = pod.requestedNode === undefined ? "" : `|${pod.requestedNode}|${pod.spec.os}`;
+    const key = `${keyOf(namespace, labels, countedSpec(pod))}${claimsKey(pod)}${pin}`;
     if (pod.spec.nodeName !== undefined) return key;
     return `${key}|${this.#selectors
       .of(pod.metadata)
       .map(({ key }) => key)
       .join()}`;
   }
+}
+
+/** A kubelet ignores NoSchedule taints and the preemption policy. */
+function asKubeletSeesIt(spec: PodSpec, nodeName: string): PodSpec {
+  const tolerations = [...spec.tolerations, { key: "", operator: "Exists", value: "", effect: "NoSchedule" } as const];
+  return { ...spec, nodeName, tolerations, preemptionPolicy: "PreemptLowerPriority" };
 }
 
 /**

@@ -6,24 +6,24 @@ import { listText } from "../base/words.js";
 import { withClaimsReleased } from "../kube/api/devices.js";
 import type { Node } from "../kube/api/nodes.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
-import type { Pod } from "../kube/api/pods.js";
+import { beforeKubeletAdmission, type Pod } from "../kube/api/pods.js";
 import { newlyInjected, withMeshProxies } from "../kube/read/mesh-proxies.js";
 import type { Problems } from "../kube/read/problems.js";
 import { placeOf } from "../kube/read/snapshot.js";
 import { ADMISSION_INPUT_KINDS, admitObjects, DEFAULT_ADMISSION } from "../kube/rules/admission.js";
 import { targetNodeOf } from "../kube/rules/daemon-pods.js";
 import { Quotas } from "../kube/rules/quotas.js";
-import { keyOf } from "../kube/rules/snapshot/controllers.js";
+import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.js";
 import { withPodAdditions, workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
-import { isWorkload } from "../kube/rules/workload-kinds.js";
+import { isWorkload, podSpecOf } from "../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../policies/kueue/warnings.js";
 import { Budgets } from "./budgets.js";
 import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.js";
 import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.js";
 import { Existing, expandWorkload } from "./expand.js";
-import { daemonPodsFor, isDaemonPod, nodeLike } from "./nodes.js";
+import { daemonPodsFor, isDaemonPod, isTiedToNode, nodeLike } from "./nodes.js";
 import { admitWorkloads, type QueuedWorkload } from "./queues.js";
 
 export interface SnapshotChanges {
@@ -98,6 +98,12 @@ export function likeRunningPods(
   return injected;
 }
 
+/** Manifests can also hold pods that were exported from a cluster, which their kubelets have already admitted. */
+function isNew(pod: Pod): boolean {
+  const { metadata, status } = pod;
+  return status.phase === "Pending" && status.startTime === undefined && controllerKeyOf(metadata) === undefined && !isTiedToNode(pod);
+}
+
 class SnapshotEditor implements EditableCluster {
   readonly added = new Set<string>();
   readonly displaced: Displacement;
@@ -109,6 +115,7 @@ class SnapshotEditor implements EditableCluster {
 
   constructor(objects: readonly KubernetesObject[], problems: Problems) {
     this.#objects = new Map(objects.map((object) => [keyOf(object), object]));
+    for (const pod of this.#pods()) this.#notePin(pod);
     this.#problems = problems;
     this.budgets = new Budgets(objects);
     this.displaced = new Displacement(this, this.budgets);
@@ -216,8 +223,9 @@ class SnapshotEditor implements EditableCluster {
           "--add",
           `expected a new pod, but ${podKey(object)} is in the snapshot already`,
         );
-      } else this.#add(object);
+      } else this.#add(isNew(object) ? beforeKubeletAdmission(object) : object);
     }
+    for (const object of admitted) if (object.kind === "Pod" && !isNew(object)) this.#notePin(object);
     const decided = this.#runKueue();
     const nodes = this.#nodes();
     const quotas = new Quotas(
@@ -234,7 +242,7 @@ class SnapshotEditor implements EditableCluster {
         this.#put(replicaSet);
         existing.add(replicaSet);
       }
-      for (const pod of pods) this.#add(pod);
+      for (const pod of pods) this.#add(beforeKubeletAdmission(pod));
       this.#applyQuotas(
         quotas,
         pods,
@@ -314,6 +322,13 @@ class SnapshotEditor implements EditableCluster {
           (claimName ?? ephemeral ?? volumeClaimTemplate) !== undefined,
       )
     );
+  }
+
+  /** The nodeName of an existing pod binds its replacement only if it comes from the controller's template. */
+  #notePin(pod: Pod): void {
+    const owner = this.#objects.get(controllerKeyOf(pod.metadata) ?? "");
+    const requestedNode = owner && podSpecOf(owner)?.nodeName;
+    if (requestedNode !== undefined) this.#put({ ...pod, requestedNode });
   }
 
   #add(pod: Pod): void {

@@ -54,6 +54,8 @@ export type PlainReasonCode =
   | "existingAntiAffinity"
   /** The pod's nodeSelector, node affinity or nodeName. */
   | "nodeSelector"
+  /** The pod bypasses the scheduler, and cannot run on the node that it names. */
+  | "nodeName"
   /** The `addedAffinity` of the scheduler's profile. */
   | "addedAffinity"
   | "cordon"

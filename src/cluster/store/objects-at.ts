@@ -9,7 +9,7 @@ import type { KueueWorkload } from "../../kube/api/kueue.js";
 import { newMetadata, type ObjectMeta, type OwnerReference } from "../../kube/api/metadata.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
+import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.js";
 import type { ReplicaSet } from "../../kube/api/workloads.js";
 import { WORKLOAD_KINDS } from "../../kube/rules/workload-kinds.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
@@ -121,7 +121,7 @@ function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
   const { id, name, namespace, template, node, phase, ready, nominatedNode, disruptionReason } = pod;
   const { topology } = core.model;
   const nameOf = (nodeId: number): string => topology.nodes[nodeId]?.name ?? "";
-  return {
+  const object: Pod = {
     kind: "Pod",
     metadata: {
       ...metaOf(name, namespace, `pod/${id}`),
@@ -139,6 +139,7 @@ function podObject(pod: PodRecord, { store, core }: Cluster): Pod {
       ...(disruptionReason === "" ? {} : { disruptionReason }),
     },
   };
+  return node < 0 ? beforeKubeletAdmission(object) : object;
 }
 
 function ownersOf({ owner }: PodRecord, store: Cluster["store"]): OwnerReference[] {

@@ -57,6 +57,8 @@ export interface Volume {
 
 export interface PodSpec {
   readonly nodeName?: string;
+  /** `os.name`. It is read only beside `nodeName`, because the scheduler ignores it. */
+  readonly os?: string;
   readonly nodeSelector: Labels;
   readonly affinity?: Affinity;
   readonly tolerations: readonly Toleration[];
@@ -111,6 +113,11 @@ export interface Pod {
   readonly kind: "Pod";
   readonly metadata: ObjectMeta;
   readonly spec: PodSpec;
+  /**
+   * The `nodeName` with which the pod and its replacements are created, in a cluster in which no time passes.
+   * `spec.nodeName` is then set only if the node's kubelet has admitted the pod.
+   */
+  readonly requestedNode?: string;
   /** The pod's status, as read from a cluster snapshot. A pod from a plain manifest is Pending. */
   readonly status: {
     readonly phase: PodPhase;
@@ -273,4 +280,11 @@ export function podDeletionCost(annotations: Labels): number {
   const text = annotations[DELETION_COST] ?? "";
   const cost = /^(?:0|-?[1-9][0-9]{0,9})$/.test(text) ? Number(text) : 0;
   return cost > INT32_MAX || cost < -INT32_MAX - 1 ? 0 : cost;
+}
+
+/** Returns a new pod as it is before the kubelet of the node that it names, if any, has admitted it. */
+export function beforeKubeletAdmission(pod: Pod): Pod {
+  if (pod.spec.nodeName === undefined) return pod;
+  const { nodeName, ...spec } = pod.spec;
+  return { ...pod, spec, requestedNode: nodeName };
 }

@@ -63,7 +63,7 @@ export const REMOVAL_TAINTS = [TAINT_KEY_TO_BE_DELETED, TAINT_KEY_DISRUPTED];
  */
 export const CRITICAL_PRIORITY = 2_000_000_000;
 
-const LABEL_OS = "kubernetes.io/os";
+export const LABEL_OS = "kubernetes.io/os";
 const LABEL_ARCH = "kubernetes.io/arch";
 
 /**

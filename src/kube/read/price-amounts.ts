@@ -42,7 +42,7 @@ export function hourlyPrices(cells: readonly PriceCell[], title: string, onDoubt
     // Only the period of a spot column says too little about the other prices to refuse them.
     else if (other === undefined || (other.column !== column && /spot/i.test(other.column.name))) {
       const reason = periodInOtherColumn(row) ?? doubt;
-      if (reason !== undefined) onDoubt({ row, column }, reason);
+      if (reason !== undefined && row.ok) onDoubt({ row, column }, reason);
       return amount;
     } else if (row.ok)
       row.problem(

@@ -80,6 +80,7 @@ export function missingStorage(objects: readonly KubernetesObject[]): MissingSto
 
 /** The name of the default StorageClass that is generated for claims without a class. */
 const DEFAULT_CLASS = "standard";
+export const ASSUMED_PROVISIONER = "example.com/disk";
 
 /**
  * Since 1.29, the built-in classes of an AKS cluster with several zones create zone-redundant disks
@@ -110,7 +111,7 @@ export function assumedStorage(
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
       metadata: { name, ...(makesDefault && name === DEFAULT_CLASS ? isDefault : {}) },
-      provisioner: "example.com/disk",
+      provisioner: ASSUMED_PROVISIONER,
       ...(isZoneRedundant(name, makesDefault && name === DEFAULT_CLASS, provider) && {
         parameters: { skuName: "StandardSSD_ZRS" },
       }),

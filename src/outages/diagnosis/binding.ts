@@ -37,6 +37,7 @@ const CODES = {
   devicesElsewhere: { kind: "devices", rank: 7 },
   deviceClaim: { kind: "devices", rank: 7 },
   nodeSelector: { kind: "nodeSelector", rank: 3 },
+  nodeName: { kind: "nodeSelector", rank: 3 },
   addedAffinity: { kind: "nodeSelector", rank: 3 },
   cordon: { kind: "cordon", rank: 2 },
   taint: { kind: "taint", rank: 1 },

@@ -85,6 +85,11 @@ const REMEDIES: Remedies = {
     problem: "no node matches the pod's nodeSelector or node affinity",
     advice: `relax ${rules.map((rule) => `its ${rule}`).join(" and ") || "the rule"}${isByLocation ? "" : `, or add nodes${ownNodes ? " elsewhere" : ""} that match`}`,
   }),
+  nodeName: () => ({
+    moreNodesHelp: false,
+    problem: "spec.nodeName allows only one node, which cannot run the pod",
+    advice: "remove spec.nodeName, so that the scheduler chooses a node",
+  }),
   addedAffinity: () => ({
     moreNodesHelp: false,
     problem: "no node matches the addedAffinity of the scheduler's profile",

@@ -76,7 +76,7 @@ export function demandOf(
     (pod) => pod.node === undefined && !pod.info.terminating && !rules.mayStayPending(pod),
   );
   const daemons = groupedBy(pending, ({ object }) =>
-    isDaemonPod(object) ? targetNodeOf(object.spec) : undefined,
+    isDaemonPod(object) && object.requestedNode === undefined ? targetNodeOf(object.spec) : undefined,
   );
   const { devices } = cluster.cache;
   const infos = [...nodes.values()].map((node) => cluster.cache.node(cluster.nodeId(node.metadata.name)));
@@ -182,6 +182,7 @@ function workloadOf({ metadata }: Pod): string {
 
 /** The filter plugins of the pod's scheduler profile. A rule whose plugin is disabled must not raise the bound. */
 function filtersOf({ profiles }: PlacementCluster, shape: PodShape): ReadonlySet<string> {
+  if (shape.nodeName !== undefined) return new Set(["NodeResourcesFit"]);
   const plugins = profiles.find(({ schedulerName }) => schedulerName === shape.schedulerName)?.plugins ?? [];
   return new Set(plugins.filter(({ filter }) => filter).map(({ name }) => name));
 }

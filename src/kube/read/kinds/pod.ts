@@ -141,6 +141,7 @@ function readPodSpec(pod: Field, restartPolicy: PodSpec["restartPolicy"]): PodSp
   if (containers.length === 0 && spec.present) requireContainers(spec.at("containers"));
   const initContainers = readContainers(spec.at("initContainers"), hostNetwork);
   const nodeName = spec.at("nodeName").optionalString();
+  const os = nodeName && spec.in("os", "name").optionalString();
   const affinity = readAffinity(spec.at("affinity"));
   const resources = readPodResources(spec.at("resources"));
   const priority = spec.at("priority").optionalInteger();
@@ -151,6 +152,7 @@ function readPodSpec(pod: Field, restartPolicy: PodSpec["restartPolicy"]): PodSp
   const activeDeadlineSeconds = spec.at("activeDeadlineSeconds").optionalInteger();
   return {
     ...(nodeName === undefined || nodeName === "" ? {} : { nodeName }),
+    ...(os ? { os } : {}),
     nodeSelector: spec.at("nodeSelector").stringMap(),
     ...(affinity === undefined ? {} : { affinity }),
     tolerations: spec.at("tolerations").list().map(readToleration),

@@ -24,7 +24,7 @@ export const FIELDS = names(
   "onExitCodes onExitCodes.values successPolicy succeededCount succeededIndexes managedBy manualSelector succeeded",
   "failed completedIndexes jobTemplate schedule timeZone startingDeadlineSeconds concurrencyPolicy",
   // Pods
-  "containers initContainers nodeName overhead priority priorityClassName preemptionPolicy runtimeClassName",
+  "containers initContainers nodeName spec.os overhead priority priorityClassName preemptionPolicy runtimeClassName",
   "schedulerName schedulingGates readinessGates conditionType restartPolicy terminationGracePeriodSeconds",
   "shareProcessNamespace hostNetwork hostPID hostIPC hostUsers startTime nominatedNodeName containerStatuses",
   "initContainerStatuses state running startedAt restartCount allocatedResources lastState lastState.terminated finishedAt",

@@ -45,6 +45,7 @@ export function clusterAutoscalerDryRun(input: DryRunInput, found: readonly Snap
   const { cache } = cluster;
   const pending = pendingPods(cluster)
     .filter(({ object }) => !isDaemonPod(object) && object.spec.schedulingGates.length === 0)
+    .filter(({ object }) => object.requestedNode === undefined)
     .map(({ info }) => info);
   const filters = filtersOf(
     defaultProfile(),

@@ -45,7 +45,8 @@ export function karpenterDryRun(
     firesWithin,
     instanceTypes: types,
     volumes: cluster.cache.volumes,
-    isUnschedulable: ({ spec, metadata, status }) =>
+    isUnschedulable: ({ spec, metadata, status, requestedNode }) =>
+      requestedNode === undefined &&
       spec.schedulingGates.length === 0 &&
       metadata.deletionTimestamp === undefined &&
       status.phase === "Pending",
