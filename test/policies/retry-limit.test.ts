@@ -18,7 +18,7 @@ describe("a policy's retries", () => {
     ["are a millisecond apart", () => poll(1000, [1000])],
     ["are asked for in one pass", () => poll(0, [1])],
     ["have pauses between them", () => poll(1e6, [1])],
-    ["start jobs", () => poll(1, [1], 10_000)],
+    ["start jobs", () => poll(1, [1], 4000)],
   ])("go on if they %s", (_, run) => {
     expect(run).not.toThrow();
   });

@@ -1,12 +1,12 @@
 /**
  * Stops a policy that keeps asking for its next pass a few microseconds ahead. Simulated time then advances, so the
  * engine sees no livelock, but an hour takes billions of passes. The number of passes that may follow each other
- * grows with their interval, so that polling at a practical interval never reaches it.
+ * grows with the square of their interval, so that polling at a practical interval never reaches it.
  */
 import { type Micros, SECOND } from "../../base/units/time.js";
 
-const PASSES_MIN = 20_000;
-const PASSES_PER_INTERVAL_US = 500;
+/** A program answers this many requests in about a second. */
+const PASSES_MIN = 5000;
 
 export class RetryLimit {
   /** The used fraction of the limit. */
@@ -27,7 +27,7 @@ export class RetryLimit {
     if (nowUs > this.#lastUs) {
       if (nowUs - this.#lastUs >= SECOND) this.reset();
       this.#passes++;
-      this.#used += 1 / Math.max(PASSES_MIN, PASSES_PER_INTERVAL_US * this.#intervalUs);
+      this.#used += 1 / Math.max(PASSES_MIN, (this.#intervalUs * this.#intervalUs) / 2);
       if (this.#used > 1)
         throw new Error(
           `expected a retry at the time when a decision can change, but ${this.#passes} passes in a row asked for one only ${this.#intervalUs} µs ahead, and no job started or ended (retryAt and retryAtUs count microseconds, so a second is 1000000)`,
