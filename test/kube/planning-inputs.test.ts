@@ -43,6 +43,7 @@ describe("measured use", () => {
       2,
     ],
     ["leaves out NaN", matrix(["a", '[[1,"NaN"],[2,"2"]]']), [2], 2],
+    ["accepts a spreadsheet's day numbers", "Time,p\n46083,1\n46083.5,2\n", [1, 2], 2],
     ["leaves out an empty cell", "Time,p\n1772438400,\n1772438460,2\n", [2], 2],
     [
       "takes each run of kubectl top as an instant",

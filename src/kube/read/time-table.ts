@@ -84,6 +84,9 @@ interface TimeCell {
 /** Returns the seconds of each cell. All dates of a table have the same order of day and month. */
 function readTimes(cells: readonly TimeCell[], needsIntervals: boolean): number[] {
   const invalidCount = (times: readonly number[]): number => times.filter(Number.isNaN).length;
+  // A spreadsheet's unformatted dates count days, but such numbers could as well be seconds.
+  if (!needsIntervals && cells.every(({ time }) => /^\d{5}(?:[.,]\d+)?$/.test(time)))
+    return cells.map(({ time }) => Number(time.replace(",", ".")) * 86_400);
   const readings = DATE_ORDERS.map((order) => cells.map(({ time }) => secondsOf(time, order)));
   const [best = [], ...others] = readings.sort((a, b) => invalidCount(a) - invalidCount(b));
   for (const [index, { reportTime }] of cells.entries())

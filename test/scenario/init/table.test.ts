@@ -169,6 +169,7 @@ describe("a subtotal", () => {
     ",5,1.5,3,shop Total",
     "Total cores,,4,,",
     "Total,5",
+    "total,5,9,9,",
   ])("is left out: %j", (row) => {
     expect(namesIn(HEAD + row)).toEqual(["a", "b"]);
   });
@@ -183,6 +184,7 @@ describe("a subtotal", () => {
   it.each([
     ["Order Total,5,2,1,", 1],
     ["Order Total,3,500m,2,", 1],
+    ["total,2,1,1,", 1],
     ["Total Rewards,1,1,1,", 1],
     ["order-total,5,1.5,3,", 1],
     ["Shop Jumlah,5,1.5,3,", 1],

@@ -25,7 +25,7 @@ const LABEL = new RegExp(
 
 /** Returns the lines of the totals, and by line the names of the services that may be totals. */
 export function totalsAmong(rows: readonly Row[]) {
-  const totals = new Set(rows.filter(isTotalByLabel));
+  const totals = new Set(rows.filter((row) => isTotalByLabel(row, rows)));
   const labelled = rows.filter((row) => labelOf(row) !== undefined);
   const groupOf = (row: Row, step: 1 | -1): readonly Row[] => {
     const index = rows.indexOf(row);
@@ -63,9 +63,14 @@ export function totalsAmong(rows: readonly Row[]) {
   };
 }
 
-function isTotalByLabel(row: Row): boolean {
+function isTotalByLabel(row: Row, rows: readonly Row[]): boolean {
   const label = labelOf(row);
   if (label === undefined) return false;
+  // A service can be named "sum". Spreadsheets capitalise their labels.
+  if (/^[a-z]+$/.test(label) && row.cells.ok)
+    return (
+      row.replicas >= rows.reduce((sum, one) => sum + (labelOf(one) === undefined ? one.replicas : 0), 0)
+    );
   const isUnnamed = /^\d*$|[^\w\s-]/.test(nameOf(row));
   const isIncomplete = row.replicas * row.millicores * row.memoryBytes === 0 && !row.cells.ok;
   return BARE_LABEL.test(label) || isUnnamed || (isIncomplete && /^(?:grand )?total/i.test(label));
