@@ -4,7 +4,6 @@
  */
 
 import { assert } from "../base/assert.js";
-import { KubeletAdmission } from "./kubelet-admission.js";
 import { RandomStreams } from "../engine/random.js";
 import type { PodDisruptionBudget, PriorityClass } from "../kube/api/disruptions.js";
 import type { Node } from "../kube/api/nodes.js";
@@ -30,6 +29,7 @@ import { ensureClaims, VolumeTable } from "../policies/framework/volumes.js";
 import { bindImmediateClaims, bindPodVolumes } from "../policies/kubernetes/volume-controller.js";
 import { bySchedulerName, profileFor } from "../policies/profiles.js";
 import { registryWith } from "../policies/registry.js";
+import { KubeletAdmission } from "./kubelet-admission.js";
 import { ShapesByContent } from "./shapes.js";
 
 export interface ClusterOptions {
@@ -446,7 +446,10 @@ export class PlacementCluster {
   /** No time passes, so all jobs count as submitted at 0, in the order of their creation. */
   #insertJob(pod: PlacedPod): void {
     const { info, object, node } = pod;
-    const isQueued = object.requestedNode === undefined && this.framework(info) !== undefined && info.shape.schedulingGates.length === 0;
+    const isQueued =
+      object.requestedNode === undefined &&
+      this.framework(info) !== undefined &&
+      info.shape.schedulingGates.length === 0;
     if (node === undefined ? !isQueued : !this.#isOnKnownNode(pod)) return;
     const submission = {
       name: info.name,

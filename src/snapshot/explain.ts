@@ -143,7 +143,8 @@ export class Explainer {
   ): Explanation {
     const { info, node: boundTo } = pod;
     const { requestedNode } = pod.object;
-    const options = requestedNode && this.#cluster.node(requestedNode) ? { node: requestedNode, ...given } : given;
+    const options =
+      requestedNode && this.#cluster.node(requestedNode) ? { node: requestedNode, ...given } : given;
     const head = {
       pod: pod.key,
       pods,

@@ -4,27 +4,42 @@
  * of a scheduling framework, which every question about a snapshot can use in place of the pod's profile.
  */
 import { podLevelReason } from "../base/metrics/pending-reasons.js";
-import { ASSUMED_PROVISIONER } from "../kube/read/storage.js";
 import type { Node } from "../kube/api/nodes.js";
 import type { Pod } from "../kube/api/pods.js";
 import { qosClassOf } from "../kube/api/qos.js";
 import { isTolerated } from "../kube/api/tolerations.js";
 import { CRITICAL_PRIORITY, LABEL_OS, NODE_PRESSURE_TAINTS } from "../kube/api/well-known.js";
-import { type Decision, isLackOfResources, type Rejection, unresolvable } from "../policies/framework/decision.js";
+import { ASSUMED_PROVISIONER } from "../kube/read/storage.js";
+import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.js";
+import type { SchedulerCache } from "../policies/framework/cache.js";
+import {
+  type Decision,
+  isLackOfResources,
+  type Rejection,
+  unresolvable,
+} from "../policies/framework/decision.js";
 import { type FrameworkContext, SchedulingFramework } from "../policies/framework/framework.js";
 import { Nominator } from "../policies/framework/nominator.js";
 import type { PluginFactory } from "../policies/framework/plugin.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import { claimNameOf } from "../policies/framework/volumes.js";
-import { DEFAULT_NODE_RESOURCES_FIT_ARGS } from "../policies/args.js";
-import type { SchedulerCache } from "../policies/framework/cache.js";
 import { defaultProfile } from "../policies/profiles.js";
 import { registryWith } from "../policies/registry.js";
 import { isNodeDown } from "./nodes.js";
 
 /** The kubelet does not run the last two filters, but a pod that fails them cannot mount its volumes. */
-const FILTERS = ["NodeName", "Kubelet", "NodeResourcesFit", "NodeAffinity", "NodePorts", "TaintToleration", "NodeDeclaredFeatures", "VolumeBinding", "VolumeZone"];
+const FILTERS = [
+  "NodeName",
+  "Kubelet",
+  "NodeResourcesFit",
+  "NodeAffinity",
+  "NodePorts",
+  "TaintToleration",
+  "NodeDeclaredFeatures",
+  "VolumeBinding",
+  "VolumeZone",
+];
 
 interface AdmissionContext extends Pick<FrameworkContext, "cache" | "streams"> {
   readonly node: (name: string) => Node | undefined;
@@ -35,14 +50,22 @@ export class KubeletAdmission extends SchedulingFramework {
   readonly #cache: SchedulerCache;
 
   /** `ignoredResources` are the extended resources that the node lacks (removeMissingExtendedResources). */
-  constructor(scheduler: ProfileSpec | undefined, ignoredResources: readonly string[], context: AdmissionContext) {
+  constructor(
+    scheduler: ProfileSpec | undefined,
+    ignoredResources: readonly string[],
+    context: AdmissionContext,
+  ) {
     const profile = defaultProfile("kubelet", scheduler?.kubernetesVersion);
     const postFilter = scheduler?.plugins.some((plugin) => plugin.postFilter) === true;
     const plugins = [...FILTERS, "DefaultPreemption"]
       .filter((name) => name === "Kubelet" || profile.plugins.some((plugin) => plugin.name === name))
       .map((name) => ({ name, scoreWeight: 0, filter: true, postFilter }));
     super(
-      { ...profile, plugins, args: { NodeResourcesFit: { ...DEFAULT_NODE_RESOURCES_FIT_ARGS, ignoredResources } } },
+      {
+        ...profile,
+        plugins,
+        args: { NodeResourcesFit: { ...DEFAULT_NODE_RESOURCES_FIT_ARGS, ignoredResources } },
+      },
       registryWith([ownChecks(context)]),
       // A kubelet knows neither the scheduler's nominations nor disruption budgets.
       { ...context, nominator: new Nominator(), podDisruptionBudgets: () => [], referenceScan: true },
@@ -58,7 +81,8 @@ export class KubeletAdmission extends SchedulingFramework {
     const rejection = node < 0 ? undefined : this.check(pod, node);
     const message = `spec.nodeName bypasses the scheduler, and ${refusalText(nodeName, rejection)}`;
     // The kubelet evicts pods only for a critical pod that lacks nothing but resources (preemption/preemption.go).
-    const evicts = priority >= CRITICAL_PRIORITY && new Map(super.allRejections(pod)).get(node)?.every(isLackOfResources);
+    const evicts =
+      priority >= CRITICAL_PRIORITY && new Map(super.allRejections(pod)).get(node)?.every(isLackOfResources);
     const reasons = podLevelReason("nodeName", message);
     return { ...decision, message, reasons, preemption: evicts ? decision.preemption : undefined };
   }
@@ -84,7 +108,9 @@ function ownChecks({ cache, node: nodeNamed, pod: podOf }: AdmissionContext): Pl
     const reason = pod && (pressureRefusal(pod, node) ?? osRefusal(pod, node));
     if (reason !== undefined) return rejection("Kubelet", reason);
     const claim = claimAwaitingScheduler(info, cache);
-    return claim === undefined ? undefined : rejection("VolumeBinding", `only the scheduler binds the claim ${claim} (WaitForFirstConsumer)`);
+    return claim === undefined
+      ? undefined
+      : rejection("VolumeBinding", `only the scheduler binds the claim ${claim} (WaitForFirstConsumer)`);
   };
   return {
     name: "Kubelet",
@@ -100,7 +126,10 @@ function pressureRefusal({ spec }: Pod, { taints }: Node): string | undefined {
   for (const [condition, key] of Object.entries(NODE_PRESSURE_TAINTS)) {
     const taint = taints.find((one) => one.key === key);
     if (taint === undefined) continue;
-    if (condition !== "MemoryPressure" || (qosClassOf(spec) === "BestEffort" && !isTolerated(spec.tolerations, taint)))
+    if (
+      condition !== "MemoryPressure" ||
+      (qosClassOf(spec) === "BestEffort" && !isTolerated(spec.tolerations, taint))
+    )
       return `the node has the condition ${condition}`;
   }
   return undefined;
@@ -120,6 +149,10 @@ function claimAwaitingScheduler({ shape, name }: PodInfo, { volumes }: Scheduler
       if (claim === undefined || claim.spec.volumeName) return false;
       const storageClass = volumes?.storageClass(claim.spec.storageClassName ?? "");
       // The binding mode of an assumed class is not known.
-      return storageClass?.volumeBindingMode === "WaitForFirstConsumer" && storageClass.provisioner !== ASSUMED_PROVISIONER && volumes?.volumesKeptFor(shape.namespace, claimName).length === 0;
+      return (
+        storageClass?.volumeBindingMode === "WaitForFirstConsumer" &&
+        storageClass.provisioner !== ASSUMED_PROVISIONER &&
+        volumes?.volumesKeptFor(shape.namespace, claimName).length === 0
+      );
     });
 }

@@ -52,7 +52,12 @@ export class ShapesByContent {
    */
   #ofTemplate(pod: Pod): PodShape | undefined {
     const { spec, metadata, status } = pod;
-    if (spec.volumes.length > 0 || (spec.nodeName ?? pod.requestedNode) !== undefined || status.held !== undefined) return undefined;
+    if (
+      spec.volumes.length > 0 ||
+      (spec.nodeName ?? pod.requestedNode) !== undefined ||
+      status.held !== undefined
+    )
+      return undefined;
     let shapes = this.#bySpec.get(spec);
     if (shapes === undefined) {
       shapes = new Map();
@@ -114,7 +119,10 @@ export class ShapesByContent {
 
 /** A kubelet ignores NoSchedule taints and the preemption policy. */
 function asKubeletSeesIt(spec: PodSpec, nodeName: string): PodSpec {
-  const tolerations = [...spec.tolerations, { key: "", operator: "Exists", value: "", effect: "NoSchedule" } as const];
+  const tolerations = [
+    ...spec.tolerations,
+    { key: "", operator: "Exists", value: "", effect: "NoSchedule" } as const,
+  ];
   return { ...spec, nodeName, tolerations, preemptionPolicy: "PreemptLowerPriority" };
 }
 

@@ -101,7 +101,12 @@ export function likeRunningPods(
 /** Manifests can also hold pods that were exported from a cluster, which their kubelets have already admitted. */
 function isNew(pod: Pod): boolean {
   const { metadata, status } = pod;
-  return status.phase === "Pending" && status.startTime === undefined && controllerKeyOf(metadata) === undefined && !isTiedToNode(pod);
+  return (
+    status.phase === "Pending" &&
+    status.startTime === undefined &&
+    controllerKeyOf(metadata) === undefined &&
+    !isTiedToNode(pod)
+  );
 }
 
 class SnapshotEditor implements EditableCluster {

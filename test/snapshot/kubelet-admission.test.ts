@@ -4,7 +4,15 @@ import { Explainer } from "../../src/snapshot/explain.js";
 import { headroomFor } from "../../src/snapshot/headroom.js";
 import { scheduleAfterChanges } from "../../src/snapshot/schedule-after-changes.js";
 import { type SnapshotChanges, whatIf } from "../../src/snapshot/what-if.js";
-import { clusterOf, type Json, type NodeJson, nodeJson, objectsOf, type PodJson, podJson } from "./support.js";
+import {
+  clusterOf,
+  type Json,
+  type NodeJson,
+  nodeJson,
+  objectsOf,
+  type PodJson,
+  podJson,
+} from "./support.js";
 
 function schedule(items: readonly Json[], changes: SnapshotChanges) {
   const changed = whatIf(objectsOf([...items, nodeJson("spare", { zone: "b" })]), changes, new Problems());
@@ -15,16 +23,35 @@ function schedule(items: readonly Json[], changes: SnapshotChanges) {
 const PORT = { containers: [{ name: "c", image: "c", ports: [{ containerPort: 80, hostPort: 80 }] }] };
 const CRITICAL = { priorityClassName: "system-node-critical" };
 const tainted = (key: string, effect = "NoSchedule"): NodeJson => ({ taints: [{ key, effect }] });
-const claiming = (claimName: string): PodJson => ({ spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName } }] } });
+const claiming = (claimName: string): PodJson => ({
+  spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName } }] },
+});
 const EXISTING = [
   podJson("large", { node: "n", cpu: "3" }),
   podJson("port", { node: "n", spec: PORT }),
-  { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "late" }, provisioner: "x", volumeBindingMode: "WaitForFirstConsumer" },
-  { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "late" }, spec: { storageClassName: "late", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } },
+  {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "late" },
+    provisioner: "x",
+    volumeBindingMode: "WaitForFirstConsumer",
+  },
+  {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "late" },
+    spec: {
+      storageClassName: "late",
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Gi" } },
+    },
+  },
 ];
 
 const add = (pod: PodJson, node: NodeJson = {}) =>
-  schedule([nodeJson("n", node), ...EXISTING], { add: objectsOf([{ ...podJson("new", { node: "n", ...pod }), status: {} }]) });
+  schedule([nodeJson("n", node), ...EXISTING], {
+    add: objectsOf([{ ...podJson("new", { node: "n", ...pod }), status: {} }]),
+  });
 
 describe("a new pod with spec.nodeName", () => {
   it.each<[string, PodJson, NodeJson]>([
@@ -73,7 +100,12 @@ describe("an existing pod whose template has spec.nodeName", () => {
   const template = { metadata: { labels }, spec: { ...PORT, nodeName: "n" } };
   const items = [
     nodeJson("n", { zone: "a", cpu: "1" }),
-    { apiVersion: "apps/v1", kind: "ReplicaSet", metadata: { name: "a" }, spec: { selector: { matchLabels: labels }, template } },
+    {
+      apiVersion: "apps/v1",
+      kind: "ReplicaSet",
+      metadata: { name: "a" },
+      spec: { selector: { matchLabels: labels }, template },
+    },
     podJson("a-1", { node: "n", cpu: "2", labels, owner: { kind: "ReplicaSet", name: "a" } }),
   ];
 
