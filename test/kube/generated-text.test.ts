@@ -7,7 +7,7 @@ it.each([
   [["ClusterRole", "StatefulSet", "ValidatingWebhookConfiguration"], true],
   [["ClusterRole", "Deployment", "APIService"], true],
   [["ClusterRole\nrules: [{ resources: [plans, plans/status] }]", "Deployment"], true],
-  [["ClusterRole\nrules: [{ resources: [pods, pods/log] }]", "Deployment"], false],
+  [["ClusterRole\nrules: [{ resources: [pods, pods/status] }]", "Deployment"], false],
   [["Deployment", "Service", "MutatingWebhookConfiguration"], false],
   [["CustomResourceDefinition", "ClusterRole"], false],
 ])("takes a file with %j for the release of an operator: %s", (kinds, isVendored) => {

@@ -18,8 +18,9 @@ const VENDORED = /(?:^|\/)(?:vendor|vendored|third[-_]party)\//;
 
 const KIND = /^kind: *["']?(\w+)/gm;
 const API_EXTENSION = /^(?:APIService|\w+WebhookConfiguration)$/;
-/** In a role, these subresources show a controller whose CustomResourceDefinitions are in another file. */
-const CONTROLLER_RIGHT = /(?:- |[[,] ?)["']?[a-z]+\/(?:status|finalizers)\b/;
+/** In a role, these subresources of a custom resource show a controller whose definitions are in another file. */
+const CONTROLLER_RIGHT =
+  /(?:- |[[,] ?)["']?(?!(?:pods|nodes|services|namespaces|deployments|\w+sets|\w*jobs)\/)[a-z]+\/(?:status|finalizers)\b/;
 
 /** Returns undefined if the file may be edited. */
 export function generatedMarkOf(file: string, fileText: string): Generated | undefined {
