@@ -72,6 +72,8 @@ function donorsFor(baseline: Baseline, name: string, result: CheckResult, names:
     // A workload that is promoted from one existing environment to another is new there.
     const isOther = "isProduction" in one && one.isProduction === false;
     if (own !== undefined && one !== own && (remains || isOther)) return [];
+    // A new environment may be production, so the weakness of another stage does not excuse it.
+    if (own === undefined && remains && isOther) return [];
     const part = inNamespacesOf(result, one);
     const workloads = [...part.workloads, ...part.unchecked.flatMap(({ subject }) => subject ?? [])];
     return {

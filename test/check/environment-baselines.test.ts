@@ -39,6 +39,11 @@ describe("a baseline with environments", () => {
     ["both are also renamed", { dev: WEAK, prod: SOUND }, { development: WEAK, production: WEAK }],
     ["both get unrelated names", { dev: WEAK, prod: SOUND }, { test: WEAK, live: WEAK }],
     ["a promotion comes with new names", { dev: WEAK, prod: WITHOUT_CART }, { test: WEAK, live: WEAK }],
+    [
+      "a new one copies what is not production",
+      { unused: WEAK, old: WITHOUT_CART },
+      { unused: WEAK, eu: WEAK },
+    ],
     ["a weak workload is promoted", { dev: WEAK, prod: WITHOUT_CART }, { dev: WEAK, prod: WEAK }],
   ])("fails if %s", (_, before, after) => {
     const failing = compared(before, after).findings.filter(({ fails }) => fails);
