@@ -3,6 +3,7 @@
 import type { Finding, Location, Severity, Unchecked } from "../../base/check/result.js";
 import type { AcceptedFinding, CheckReview, LostSubject, ReviewedFinding } from "../../base/check/review.js";
 import { RULE_NAMES, RULES, type RuleName } from "../../check/rules/list.js";
+import { lacksIntent } from "./gate.js";
 import { codeBlock } from "./markdown.js";
 import { OUTSIDE_PRODUCTION, placedTitle } from "./production.js";
 import { LOST_TITLE, lostText, uncheckedParts } from "./unchecked.js";
@@ -61,7 +62,9 @@ export function checkSarif(review: CheckReview, version: string, pathOf: PathOf)
           ...lost.map((one) =>
             lostResult(one, { file: one.file ?? baseline?.file ?? "-", line: one.line ?? 1 }, pathOf),
           ),
-          ...[...findings, ...accepted, ...addOns].map((finding) => resultOf(finding, pathOf)),
+          ...[...findings, ...accepted, ...addOns].map((finding) =>
+            resultOf(finding, levelOf(finding, review), pathOf),
+          ),
         ],
       },
     ],
@@ -86,8 +89,20 @@ function descriptorOf(id: RuleName): object {
   };
 }
 
+/** The level `error` can fail a pull request in code scanning, so it follows the verdict. */
+function levelOf(finding: Finding | ReviewedFinding, review: CheckReview): string {
+  if (finding.addOn !== undefined || finding.isOutsideProduction) return "note";
+  if (!("fails" in finding)) return LEVELS[finding.severity];
+  if (finding.severity === "critical") return lacksIntent(finding, review) ? LEVELS.warning : LEVELS.critical;
+  return LEVELS[(finding.fails && finding.intent?.severity) || finding.severity];
+}
+
 /** Code scanning tells results apart only by their rules and lines, so one result stands for all environments. */
-function resultOf(finding: Finding | ReviewedFinding | AcceptedFinding, pathOf: PathOf): object {
+function resultOf(
+  finding: Finding | ReviewedFinding | AcceptedFinding,
+  level: string,
+  pathOf: PathOf,
+): object {
   const { id, rule, severity, subject, affected, present, condition } = finding;
   const { environments, environmentIds } = finding;
   const facts = factsOf(finding, LIST_MAX).map(({ label, text }) => `${label}: ${text}`);
@@ -95,8 +110,7 @@ function resultOf(finding: Finding | ReviewedFinding | AcceptedFinding, pathOf: 
   return {
     ruleId: rule,
     ruleIndex: RULE_NAMES.indexOf(rule as RuleName),
-    // A higher level could fail a pull request in code scanning.
-    level: finding.addOn === undefined && !finding.isOutsideProduction ? LEVELS[severity] : "note",
+    level,
     message: message([`${placedTitle(finding)}.`, ...facts].join("\n")),
     ...placeOf(environmentIds?.[0] ?? id, subject, finding, pathOf),
     ...(baseline && { baselineState: BASELINE_STATES[baseline.state] }),

@@ -22,11 +22,11 @@ export function isTable(group: readonly ReviewedFinding[]): boolean {
 
 export function tableTitle(group: readonly ReviewedFinding[]): string {
   const failing = group.filter(({ fails }) => fails).length;
-  const which = failing === 1 ? "; the first fails the check" : `; the first ${failing} fail the check`;
+  const which = `; ${failing} of them ${failing === 1 ? "fails" : "fail"} the check`;
   return `${group.length} workloads have one replica${environmentsText(group)}${failing > 0 && failing < group.length ? which : ""}`;
 }
 
-/** Leaves out the columns that are the same in all rows. `more` are the last columns. */
+/** Leaves out the columns that are the same in all rows. The environments come after `more`. */
 export function tableOf(findings: readonly ReviewedFinding[], ...more: Column[]): TextTable {
   const ifVaried = (column: Column): Column[] => (new Set(findings.map(column[1])).size > 1 ? [column] : []);
   const [trial, other] = new Set(findings.map(({ trial }) => TRIAL_NOUNS[trial.kind]));
@@ -36,8 +36,8 @@ export function tableOf(findings: readonly ReviewedFinding[], ...more: Column[])
     other === undefined
       ? [capitalised(trial ?? ""), outageLengthText]
       : ["Outage", (one) => `${outageLengthText(one)} (${TRIAL_NOUNS[one.trial.kind]})`],
-    ...ifVaried(["In", ({ environments = [] }) => listText(environments, 1)]),
     ...more,
+    ...ifVaried(["In", ({ environments = [] }) => listText(environments, 1)]),
   ];
   return {
     header: columns.map(([title]) => title),

@@ -192,6 +192,7 @@ function singleReplicaLines(group: FindingGroup, { width, max }: Layout): Line[]
     ...labelledLines(severityLabel(group[0].severity), { text: tableTitle(group), style: "bold" }, width),
     ...styledLines([header], "dim"),
     ...rows,
+    [labelOf("Rule"), { text: listText([...new Set(group.map(({ rule }) => rule))]) }],
     ...labelledLines(labelOf("Fix"), { text: sharedFixText(group) }, width),
   ];
 }

@@ -15,7 +15,7 @@ export function singleReplicaRows(
   width: number,
 ): string[] {
   const shown = group.length <= rowsMax + 1 ? group : group.slice(0, rowsMax);
-  const free = width - widthOf(tableOf(shown)) - GAP;
+  const free = width - (linesOf(tableOf(shown, ["File", () => ""]))[0] ?? "").indexOf("FILE");
   let table = tableOf(shown, ["File", (one) => shortPath(locationText(one), free)]);
   while (table.header.length > 1 && widthOf(table) > width)
     table = { ...table, header: table.header.slice(0, -1) };

@@ -3,6 +3,7 @@ import type { Finding } from "../../../src/base/check/result.js";
 import { NO_CONFIG } from "../../../src/check/config.js";
 import { reviewCheck } from "../../../src/check/review.js";
 import { checkMarkdown } from "../../../src/report/check/markdown.js";
+import { checkSarif } from "../../../src/report/check/sarif.js";
 import { checkLines } from "../../../src/report/terminal/check.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
 import { FIX, figures, finding, result } from "./results.js";
@@ -18,13 +19,14 @@ it("puts the single replicas of both rules into one table, after the other criti
     finding("zk", { rule: "quorum-size" }),
     single("wiki", { severity: "warning", file: "clusters/main/applications/office/wiki/app.yaml" }),
   ]);
-  const start = lines.indexOf("CRITICAL  3 workloads have one replica; the first 2 fail the check");
+  const start = lines.indexOf("CRITICAL  3 workloads have one replica; 2 of them fail the check");
   expect(lines.slice(0, start).join()).toContain("quorum-size");
-  expect(lines.slice(start + 1, start + 6)).toEqual([
+  expect(lines.slice(start + 1, start + 7)).toEqual([
     "  NAME       SEVERITY  ZONE OUTAGE   FILE",
     "  shop/db    critical  until repair  k8s/db.yaml:7",
     "  shop/cart  critical  6m 27s        k8s/cart.yaml:7",
     "  shop/wiki  warning   6m 27s        …/main/applications/office/wiki/app.yaml:7",
+    "  Rule    single-volume and single-replica",
     "  Fix     For shop/cart, at k8s/cart.yaml:7: replicas 1 -> 2, spread over zones",
   ]);
 });
@@ -46,6 +48,8 @@ it("explains one single replica in full", () => {
 it("names the critical findings that the gate lets pass, and gives no PASS", () => {
   const config = { ...NO_CONFIG, settings: { ...NO_CONFIG.settings, gate: "intent" as const } };
   expect(linesOf([single("cart")], config).join(" ")).toMatch(/^WARN .* lets 1 finding \(shop\/cart\) pass/);
+  const sarif = checkSarif(reviewCheck(result([single("cart")]), { config }), "1.0.0", (file) => file);
+  expect(sarif).toHaveProperty("runs.0.results.0.level", "warning");
 });
 
 it("keeps a file name inside its cell in Markdown", () => {
