@@ -26,9 +26,12 @@ export function intentFinder(
   outcomes: AllOutcomes,
 ): IntentOf {
   if (settings.gate !== "intent") return () => undefined;
-  const statedFor = statedFinder(settings.importance ?? [], cluster);
+  // An entry that was guessed long ago must not silence an annotation.
+  const finders = [settings.importance ?? [], []].map((entries) => statedFinder(entries, cluster));
   const isImportant = (subject: string): boolean =>
-    (statedFor([subject]) ?? statedFor(backends.get(subject) ?? []))?.level === "critical";
+    finders.some(
+      (statedFor) => (statedFor([subject]) ?? statedFor(backends.get(subject) ?? []))?.level === "critical",
+    );
   const hasReplicas = replicaTest(cluster);
   // A missed objective has no finding of its own if another one explains it.
   const misses = groupedBy(objectiveMisses(outcomes), ({ service, trial }) => `${service} ${trial.kind}`);

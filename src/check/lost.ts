@@ -8,6 +8,7 @@ import type { CheckReview, LostSubject } from "../base/check/review.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nameText, subjectText } from "../base/words.js";
+import { BadInput } from "../experiments/input/bad-input.js";
 import type { Baseline, BaselineEnvironment } from "../scenario/check/baseline.js";
 
 export function lostSubjects(result: CheckResult, baseline: Baseline): LostSubject[] {
@@ -68,6 +69,25 @@ export function brokenSources(review: CheckReview, baseline: Baseline): LostSubj
   });
 }
 
+/** Nothing is known about a source that seatrial.yaml lacks, so a change must not add one. Throws {@link BadInput}. */
+export function refuseUnlisted(
+  unlisted: readonly Unchecked[],
+  baseline: Baseline | undefined,
+  strict = false,
+): void {
+  const known = new Set(baseline?.unchecked.map(({ subject }) => subject));
+  // A stored baseline may be from another folder.
+  const added =
+    baseline?.commit === undefined
+      ? baseline && addedGaps({ unchecked: unlisted }, baseline)
+      : unlisted.filter(({ subject }) => !known.has(subject));
+  const errors = (strict ? unlisted : (added ?? [])).map(
+    ({ subject }) =>
+      `${subject}: expected it under spec.sources in seatrial.yaml; to leave it out, list it with an environment that is not production`,
+  );
+  if (errors.length > 0) throw new BadInput(errors);
+}
+
 /** A Service keeps its name if its namespace is mistyped. */
 function isNamesake({ type, subject }: Unchecked, service: string): boolean {
   return type === "service"
@@ -81,7 +101,7 @@ function isLoss({ type, affectsVerdict, backends = [] }: Unchecked, checked: Rea
 }
 
 /** A baseline is often checked in another folder, so files are compared by their names alone. */
-function addedGaps({ unchecked }: CheckResult, baseline: Baseline): Unchecked[] {
+function addedGaps({ unchecked }: Pick<CheckResult, "unchecked">, baseline: Baseline): Unchecked[] {
   const keyOf = ({ subject = "", kind }: Baseline["unchecked"][number]): string =>
     kind === undefined ? (subject.split("/").findLast((part) => part !== "") ?? "") : subject;
   const before = groupedBy(baseline.unchecked, keyOf);

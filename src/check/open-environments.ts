@@ -59,6 +59,8 @@ export interface OpenedEnvironments {
   readonly environments: readonly EnvironmentInput[];
   /** True if seatrial.yaml lists sources that are not checked this time. */
   readonly isPartial: boolean;
+  /** What `spec.sources` lacks, although it is meant to be complete. */
+  readonly unlisted?: readonly Unchecked[];
   /** It is undefined if the manifests were read as they are. There is then one environment, without releases. */
   readonly repository?: RenderedRepository;
   /** Moves the findings and fixes of a repository on the disk to their sources. */
@@ -145,12 +147,19 @@ export async function openEnvironments(
       isProductionChosen: config.production !== undefined || (options.environment ?? []).length > 0,
     });
     options.signal?.throwIfAborted();
+    if (isPartial && accountsForAll && !repository.isComplete) {
+      // A listed source outside the checked paths may deploy the rest, so the sources are searched for.
+      checkout.close();
+      const sources = config.sources.filter((one) => !given.includes(one));
+      return openEnvironments(paths, from, { ...options, config: { ...config, sources } });
+    }
     const others = accountsForAll ? unreadIn(repository, scanned, inputs, checkout.from) : repository.unused;
     const ownPaths = repository.isComplete ? inputs.map(normalised) : given.flatMap(ownPathsOf);
     const environments = inputsOf(repository, [...others, ...links], paths, { ...options, isPartial });
     return {
       environments,
       isPartial,
+      unlisted: given.length > 0 ? repository.unused.filter(({ affectsVerdict }) => affectsVerdict) : [],
       repository,
       fixAtSource: (checked, unsafeFixes) =>
         fixProduction(repository, environments, checked, (own, outputs) =>

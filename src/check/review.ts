@@ -20,6 +20,8 @@ export interface ReviewOptions {
   readonly config?: CheckConfig | undefined;
   readonly baseline?: Baseline | undefined;
   readonly failOn?: FailOn | undefined;
+  /** True if an important Service may have got another name, so that any finding may be about it. */
+  readonly lacksImportantSubject?: boolean;
   /** The warnings from reading the input. */
   readonly warnings?: readonly string[];
 }
@@ -50,8 +52,10 @@ export function reviewCheck(result: CheckResult, options: ReviewOptions = {}): C
       needsIntent && state && state.state !== "known"
         ? intentOfChange(finding, checkedBefore)
         : finding.intent;
-    const severity = needsIntent ? intent?.severity : finding.severity;
-    const fails = severity !== undefined && isAtLeast(severity, failOn) && state?.state !== "known";
+    const bySeverity =
+      (!needsIntent || options.lacksImportantSubject === true) && isAtLeast(finding.severity, failOn);
+    const byIntent = needsIntent && intent !== undefined && isAtLeast(intent.severity, failOn);
+    const fails = (bySeverity || byIntent) && state?.state !== "known";
     findings.push({ ...finding, ...(intent && { intent }), fails, ...(state && { baseline: state }) });
   }
   const hasFailures = findings.some(({ fails }) => fails) || (comparison?.changes.lost.length ?? 0) > 0;
@@ -95,6 +99,26 @@ function namesOf({ subject, workloads, object }: Finding, { field }: AcceptedPat
   return field === "subject" ? [subject] : workloads;
 }
 
+type Coverage = Pick<CheckResult, "services" | "workloads" | "unchecked">;
+
+/** Returns the patterns on which the gate of intent relies, but which match nothing. */
+export function staleImportance(
+  { gate, importance = [] }: CheckConfig["settings"],
+  coverage: Coverage,
+): string[] {
+  const subjects = subjectsIn(coverage);
+  return importance.flatMap(({ of, level }) => {
+    const pattern = namePattern(of);
+    return gate === "intent" && level === "critical" && !subjects.some((name) => pattern.test(name))
+      ? of
+      : [];
+  });
+}
+
+function subjectsIn({ services, workloads, unchecked }: Coverage): string[] {
+  return [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
+}
+
 /** Warns about the entries and annotations that match nothing. */
 export function unusedEntries(
   { accepted, settings }: CheckConfig,
@@ -124,7 +148,8 @@ export function unusedEntries(
     const message = `no ${rule} finding has the ${field} ${pattern}, so this entry has no effect`;
     return [{ file, line, path, message, meant: closestOf(pattern, names) }];
   });
-  const subjects = [...services, ...workloads, ...unchecked.map(({ subject }) => subject)];
+  const subjects = subjectsIn({ services, workloads, unchecked });
+  const stale = staleImportance(settings, { services, workloads, unchecked });
   const { objectives, connections = [], importance = [] } = settings;
   const untested = objectives.flatMap(({ file, line, under = [] }, index) =>
     under
@@ -156,7 +181,8 @@ export function unusedEntries(
       "importance",
       importance,
       subjects,
-      (of) => `no Service or workload matches ${of}, so this entry has no effect`,
+      (of) =>
+        `no Service or workload matches ${of}, so ${stale.includes(of) ? "any finding may be about it, and can fail the check" : "this entry has no effect"}`,
     ),
   ].map(({ meant, ...problem }) =>
     formatProblem({ ...problem, ...(meant !== undefined && { suggestion: meant }), severity: "warning" }),

@@ -32,9 +32,9 @@ it.each<[string, string, Partial<CheckSettings>, string[]]>([
   ["an important Service", SINGLE, stated({ "service/default/db": "critical" }), ["importance"]],
   ["an important workload", SINGLE, stated({ "deployment/default/db": "critical" }), ["importance"]],
   [
-    "an annotation",
+    "an annotation, also against an entry",
     application("db", { annotations: { "seatrial.dev/importance": "critical" } }),
-    {},
+    stated({ "*/*": "auxiliary" }),
     ["importance"],
   ],
   [

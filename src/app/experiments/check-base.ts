@@ -1,5 +1,6 @@
 /** Turns the base commit of a change into a baseline, by checking it. */
 
+import { isAbsolute, relative, resolve } from "node:path";
 import type { CheckReview } from "../../base/check/review.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { userFiles } from "../../experiments/input/files.js";
@@ -45,7 +46,9 @@ export async function checkBase(
     return exists;
   });
   if (present.length === 0 || commit === undefined) return empty;
-  const config = options.config && pathOf(options.config);
+  // The sources start at this file, and are compared with the checked paths, so it needs the same form as they have.
+  const inBase = options.config && resolve(cwd, pathOf(options.config));
+  const config = inBase && (present.some(isAbsolute) ? inBase : relative(cwd, inBase));
   const own = {
     ...options,
     from,

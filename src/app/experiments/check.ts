@@ -9,11 +9,12 @@ import { checkEnvironments, type EnvironmentsOptions } from "../../check/environ
 import { diffText } from "../../check/fixes/diff.js";
 import { planEdits, plannedFiles, writeEdits } from "../../check/fixes/edited-files.js";
 import { isApplied } from "../../check/fixes/find.js";
+import { refuseUnlisted } from "../../check/lost.js";
 import { mergeEnvironments } from "../../check/merge-environments.js";
 import { type CheckFileOptions, openCheckFiles } from "../../check/open-check.js";
 import { type OpenOptions, openEnvironments, type SourceOptions } from "../../check/open-environments.js";
 import type { EditedTexts } from "../../check/repository/types.js";
-import { accepts, reviewCheck, unusedEntries } from "../../check/review.js";
+import { accepts, reviewCheck, staleImportance, unusedEntries } from "../../check/review.js";
 import type { RepeatedTrials } from "../../check/types.js";
 import { projectName } from "../../experiments/import/names.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
@@ -179,12 +180,26 @@ export async function checkOnce(
     onRead([...new Set(opened.environments.flatMap(({ input }) => input.documents.map(({ file }) => file)))]);
     const baseline =
       (await options.openBase?.((base) => checkBase(base, paths, options, reviewQuietly, warn))) ?? stored;
+    refuseUnlisted(opened.unlisted ?? [], baseline, options.strict);
     const names = [...annotated.keys()];
     const choices = options.environment?.length ? opened.repository?.environments : undefined;
     const existing = choices?.map((one) => one.name) ?? names;
     for (const path of baseline ? newlyRendered(opened.environments, baseline) : [])
       warn(`${path}: warning: it was not rendered in the baseline, so its findings may count as new`);
+    // The importance of every Service may be listed, also of those that are not checked this time.
+    const isPart = opened.isPartial || existing.length > names.length;
+    const settings =
+      isPart && written.settings.gate === "intent"
+        ? { ...written.settings, importance: [] }
+        : written.settings;
     const reviewOf = (results: readonly CheckResult[]): CheckReview => {
+      const all = {
+        findings: results.flatMap(({ findings }) => findings),
+        services: results.flatMap(({ services }) => services),
+        workloads: results.flatMap(({ workloads }) => workloads),
+        unchecked: results.flatMap(({ unchecked }) => unchecked),
+      };
+      const lacksImportantSubject = staleImportance(settings, all).length > 0;
       const byName = new Map(results.map((result, index) => [names[index] ?? "", result]));
       const baselines = baseline && baselinesFor(baseline, byName, existing);
       const parts = opened.environments.flatMap((environment) => {
@@ -194,7 +209,12 @@ export async function checkOnce(
         const own = baselines?.get(name);
         return {
           ...environment,
-          review: reviewCheck(result, { config: configOf(name), baseline: own, failOn }),
+          review: reviewCheck(result, {
+            config: configOf(name),
+            baseline: own,
+            failOn,
+            lacksImportantSubject,
+          }),
         };
       });
       const { environments, ...merged } = withFormerEnvironments(
@@ -202,20 +222,7 @@ export async function checkOnce(
         baseline,
         !options.environment?.length,
       );
-      const all = {
-        trials: merged.trials,
-        findings: results.flatMap(({ findings }) => findings),
-        services: results.flatMap(({ services }) => services),
-        workloads: results.flatMap(({ workloads }) => workloads),
-        unchecked: results.flatMap(({ unchecked }) => unchecked),
-      };
-      // The importance of every Service may be listed, also of those that are not checked this time.
-      const isPart = opened.isPartial || existing.length > names.length;
-      const settings =
-        isPart && written.settings.gate === "intent"
-          ? { ...written.settings, importance: [] }
-          : written.settings;
-      const unused = unusedEntries({ ...configOf(...names), settings }, all);
+      const unused = unusedEntries({ ...configOf(...names), settings }, { ...all, trials: merged.trials });
       return {
         ...merged,
         ...(opened.repository && environments && { environments }),

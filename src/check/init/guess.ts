@@ -11,6 +11,7 @@ import { Problems } from "../../kube/read/problems.js";
 import { withTexts } from "../../kube/read/texts.js";
 import { type CheckConfig, NO_CONFIG, readCheckConfig } from "../config.js";
 import { type OpenedEnvironments, type OpenOptions, openEnvironments } from "../open-environments.js";
+import { partName } from "../repository/exclusions.js";
 import { rootOf } from "../repository/fixes/verify.js";
 import { isAmong } from "../repository/given-sources.js";
 import type { Release } from "../repository/types.js";
@@ -34,17 +35,22 @@ export async function guessSettings(
   const found = await openEnvironments(paths, from, { ...options, config: NO_CONFIG });
   try {
     const { repository } = found;
-    const rated = ratedEnvironments(found);
+    // A later source without a name joins the repository's own environment, so that one must not be excluded.
+    const rated = ratedEnvironments(found).map((one) =>
+      one.name === name && !one.isProduction ? { ...one, name: partName(name, one.exclusion) } : one,
+    );
     const draft: Guesses = {
       name,
       sources: repository
-        ? await guessSources(repository, { folder: posix.dirname(file), inputs, from })
+        ? await guessSources(
+            { ...repository, environments: rated },
+            { folder: posix.dirname(file), inputs, from },
+          )
         : [],
       unused: (repository?.unused ?? [])
         .filter(({ affectsVerdict }) => affectsVerdict)
         .map((one) => ({ ...one, subject: posix.relative(posix.dirname(file), one.subject) })),
       environments: rated.map((one) => guessEnvironment(one.name, [one])),
-      hasDeployers: rated.some(({ releases }) => releases.some(({ deployer }) => deployer)),
       importance: [],
       otherImportance: [],
     };
@@ -63,7 +69,7 @@ export async function guessSettings(
       // What several environments share, such as a folder of budgets, says nothing about any of them.
       return origins.length > 1 ? [] : [origins[0]];
     };
-    const environments = ratedEnvironments(listed).map((one) =>
+    const environments = listed.environments.map((one) =>
       guessEnvironment(one.name, one.releases.flatMap(originOf)),
     );
     return withImportance({ ...draft, environments }, listed, warn);
@@ -72,7 +78,7 @@ export async function guessSettings(
   }
 }
 
-/** Includes those without workloads, because they may get some. */
+/** Includes those without workloads, because their sources must be listed too. */
 function ratedEnvironments({ environments, repository }: OpenedEnvironments) {
   return (repository?.environments ?? environments).map(
     (one) =>

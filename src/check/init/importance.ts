@@ -54,7 +54,8 @@ function guessesFor(input: CheckInput): GuessedImportance[] {
     const known = statedFor([of]) ?? statedFor(backends.get(of) ?? []) ?? evidence.ofService(of);
     if (known !== undefined) return guessOf(of, known);
     const [caller] = evidence.callersOf(of);
-    const inside = caller === undefined ? "Its users are unknown, so it counts." : neededText(caller);
+    const inside =
+      caller === undefined ? "Its users are unknown, so it counts as critical." : neededText(caller);
     return {
       of,
       level: "critical",

@@ -23,7 +23,9 @@ export function guessEnvironment(
 ): GuessedEnvironment {
   const exclusion = origins.every((one) => one?.exclusion !== undefined) ? origins[0]?.exclusion : undefined;
   if (exclusion === undefined) {
-    const reason = PRODUCTION.test(name) ? "It is named after production." : "It is unclear, so it counts.";
+    const reason = PRODUCTION.test(name)
+      ? "It is named after production."
+      : "It is unclear, so it counts as production.";
     return { name, isProduction: true, reason };
   }
   const isProduction = origins.some((one) => one?.isProduction);

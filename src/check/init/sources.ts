@@ -37,7 +37,9 @@ export async function guessSources(
   { environments, render }: Repository,
   around: Surroundings,
 ): Promise<GuessedSource[]> {
-  const placed = environments.flatMap(({ name, releases }) => releases.map((release) => ({ name, release })));
+  const placed = environments.flatMap(({ name, exclusion, releases }) =>
+    releases.map((release) => ({ name, exclusion, release })),
+  );
   const guesses = [...groupedBy(placed, ({ release }) => rootOf(release))].map(async ([root, own]) => {
     const source = withoutOtherData(root.source, around.from);
     if (source.kind === "manifests" && source.files.length === 0) return [];
@@ -62,8 +64,10 @@ export async function guessSources(
     ];
     const entry = { ...entryOf(source, around), ...set };
     const isRendered = rendered.failure === undefined;
-    // A source with budgets can serve several environments. Deployers name theirs themselves.
-    if (deployed.length > 0 && names.length > 1) return [{ root, isRendered, reasons, entry }];
+    // Deployers can add an environment at any time, so they name their own, unless they are not in use.
+    const isUnused = names.length === 1 && own.every(({ exclusion = "stage" }) => exclusion !== "stage");
+    if (deployed.length > 0 && !isUnused) return [{ root, isRendered, reasons, entry }];
+    // A source with budgets can serve several environments.
     return names.map((environment) => ({ root, isRendered, reasons, entry: { ...entry, environment } }));
   });
   return (await Promise.all(guesses)).flat();
@@ -91,7 +95,7 @@ function failureTexts({ failure, missingValues = [] }: Rendered): string[] {
     missingValues.length > 0
       ? `it needs ${listText(missingValues, missingValues.length)}, for which a placeholder will not do. Give the real value under set`
       : failure;
-  return [`NOT RENDERED: ${cause}. Its Services are therefore missing under importance.`];
+  return [`NOT RENDERED: ${cause}.`, "Once it renders, add its Services under importance."];
 }
 
 function entryOf(source: Source, around: Surroundings): WrittenSource {

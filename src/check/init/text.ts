@@ -13,8 +13,6 @@ export interface Guesses {
   /** What looks as if it were deployed, although no source uses it. */
   readonly unused: readonly Unchecked[];
   readonly environments: readonly GuessedEnvironment[];
-  /** True if Flux or Argo CD can add an environment without a new source. */
-  readonly hasDeployers: boolean;
   readonly importance: readonly GuessedImportance[];
   /** The Services that production does not have. */
   readonly otherImportance: readonly GuessedImportance[];
@@ -33,11 +31,15 @@ const PLAIN = `# Nothing needs rendering, so all manifests in the checked paths 
 # sources: [{ manifests: PATH, environment: production }]
 # production: [production]`;
 
+const PRODUCTION = `# The environments that can fail the check. To exclude one, put "!" before its name.
+# The last entry that matches counts, so "!*" and then a name at the end keep only that one.
+production:`;
+
 const IMPORTANCE = `# The long outage of a critical Service, or of one that it calls, fails the check. Add each new Service.
 # The last entry that matches counts, so { of: service/NAMESPACE/*, level: auxiliary } at the end changes many.`;
 
-const SOURCES = `# What is rendered and checked. A source that is missing here makes the verdict WARN, so to leave one out,
-# give it an environment that is not production.
+const SOURCES = `# What is rendered and checked. A source that is missing here makes the verdict WARN, and a new one stops --base.
+# To leave a source out, give it an environment that is not production.
 sources:`;
 
 export function settingsText(guesses: Guesses): string {
@@ -52,20 +54,14 @@ export function settingsText(guesses: Guesses): string {
   return `${HEADER}\nmetadata: { name: ${scalar(name)} }\nspec:\n${indented(sections.join("\n\n"))}\n`;
 }
 
-function productionText({ environments, hasDeployers }: Guesses): string {
-  // The entries that would reverse a guess are comments.
+function productionText({ environments }: Guesses): string {
   const lines = environments
     .toSorted((a, b) => Number(b.isProduction) - Number(a.isProduction))
-    .map(({ name, isProduction, reason }) =>
-      item(scalar(hasDeployers ? `!${name}` : name), reason, isProduction !== hasDeployers),
-    );
-  return listed(
-    '# The environments that can fail the check. The last entry that matches counts, and "!" excludes.\nproduction:',
-    [
-      ...(hasDeployers ? [item('"*"', "An environment that Flux or Argo CD adds later counts too.")] : []),
-      ...lines,
-    ],
-  );
+    .map(({ name, isProduction, reason }) => item(JSON.stringify(isProduction ? name : `!${name}`), reason));
+  return listed(PRODUCTION, [
+    item('"*"', "An environment that is not named below counts as production."),
+    ...lines,
+  ]);
 }
 
 function importanceText({ importance, otherImportance }: Guesses): string {

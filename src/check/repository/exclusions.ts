@@ -167,11 +167,15 @@ export function withExclusions(
         (one) => !own.includes(one) && isInside(sourcePath(one.source, root), folder),
       );
       const isFree = folder !== "." && !taken.has(folder) && !hasOthers;
-      const other = isFree ? folder : `${name}/${PART_NAMES[exclusion ?? "none"]}`;
+      const other = isFree ? folder : partName(name, exclusion);
       if (exclusion !== main) taken.add(other);
       return { releases: own, exclusion, ...(exclusion === main ? { name } : { name: other, partOf: name }) };
     });
   });
+}
+
+export function partName(name: string, exclusion: Exclusion | undefined): string {
+  return `${name}/${PART_NAMES[exclusion ?? "none"]}`;
 }
 
 const PART_NAMES = {

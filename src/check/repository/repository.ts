@@ -71,8 +71,11 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
         );
   const blocked = trees.flatMap((tree) => tree.blocked);
   const read = new Set(trees.flatMap(({ releases }) => releases.flatMap(filesOfRelease)));
+  // The paths of seatrial.yaml and those of the command line can name one file in different ways.
+  const fromRoot = new Set([...read].map((file) => posix.relative(root, file)));
   const isUsed = (file: string): boolean =>
-    read.has(file) || blocked.some(({ paths = [] }) => paths.some((path) => isInside(file, path)));
+    fromRoot.has(posix.relative(root, file)) ||
+    blocked.some(({ paths = [] }) => paths.some((path) => isInside(file, path)));
   const renderEdited = async (edited: EditedTexts): Promise<Map<string, Release>> => {
     const lists = trees.map(async ({ releases }) => {
       const [first] = releases;

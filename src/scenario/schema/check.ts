@@ -188,7 +188,7 @@ export const checkSchemaFor = <Name extends string>(rules: readonly Name[]) =>
             z
               .array(z.string().min(1, { error: "expected a name" }))
               .min(1, { error: "expected at least one name" }),
-            "The environments that can fail the check and that `--fix` edits. `*` matches any text, a leading `!` excludes, and the last entry that matches counts. Default: all but examples, what nothing deploys, and those for development, tests or staging.",
+            "The environments that can fail the check and that `--fix` edits. `*` matches any text, a leading `!` excludes, and the last entry that matches counts. Default: all but examples, what a deployed kustomization leaves out, and those for development, tests or staging.",
           ),
           ...CLUSTER_FIELDS,
           objectives: optional(z.array(objective), "Bounds on the time for which requests may fail.", []),

@@ -1,3 +1,5 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
 import { app, chart } from "../../check/repository/in-memory.js";
@@ -46,4 +48,32 @@ it.each(["seatrial.yaml", "seatrial.yml"])("leaves an existing %s alone", async 
   expect([code, stderr]).toEqual([2, expect.stringContaining(`repo/${name}: already exists`)]);
   expect(workspace.list("repo")).toEqual(["app.yaml", name]);
   expect(workspace.read(`repo/${name}`)).toBe("mine");
+});
+
+it("notices when the repository outgrows its settings", async () => {
+  workspace.write("envs/dev/app.yaml", app("tool"));
+  workspace.write("envs/prod/app.yaml", app("web"));
+  await workspace.inFolder("check", "--init");
+  const file = join(workspace.folder, "seatrial.yaml");
+  for (const command of ["init", "add .", "commit -m start"])
+    execFileSync("git", `-c user.name=test -c user.email=test@example.com ${command}`.split(" "), {
+      cwd: workspace.folder,
+      stdio: "ignore",
+    });
+  const check = (...flags: string[]) => workspace.seatrial("check", ".", "--no-fixes", ...flags);
+  expect(await check("--base", "HEAD", "--config", file)).toMatchObject({ code: 0 });
+
+  workspace.write("envs/prod/app.yaml", app("web", 1, "store"));
+  expect(await check()).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("any finding may be about it"),
+  });
+
+  workspace.write("envs/oslo/app.yaml", app("web"));
+  const refused = {
+    code: 2,
+    stderr: expect.stringContaining("envs/oslo/app.yaml: expected it under spec.sources"),
+  };
+  expect(await check("--base", "HEAD")).toMatchObject(refused);
+  expect(await check("--strict")).toMatchObject(refused);
 });

@@ -3,7 +3,8 @@ import { parse } from "yaml";
 import { guessSettings } from "../../../src/check/init/guess.js";
 import { settingsText } from "../../../src/check/init/text.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
-import { app, type Files, object, opened } from "../repository/in-memory.js";
+import { configText } from "../../report/check/results.js";
+import { app, chart, type Files, object, opened } from "../repository/in-memory.js";
 
 const folder = (path: string, text = app(path.replaceAll("/", "-"))): Files => ({
   [`${path}/kustomization.yaml`]: "resources: [app.yaml]\n",
@@ -48,14 +49,14 @@ async function judged(files: Files, paths?: string[]) {
 describe("check --init", () => {
   it("lists the sources and production, with reasons", async () => {
     const { text, spec } = await guessed({ ...OVERLAYS, "package.json": "{}" });
-    expect(spec).toMatchObject({ gate: "intent", production: ["helsinki"] });
+    expect(spec).toMatchObject({ gate: "intent", production: ["*", "helsinki", "!dev", "!repo/examples"] });
     expect(spec.sources.map(Object.values)).toEqual([
       ["envs/dev", "dev"],
       ["envs/helsinki", "helsinki"],
-      ["examples/a", "repo"],
+      ["examples/a", "repo/examples"],
     ]);
-    expect(text).toContain("- helsinki  # It is unclear, so it counts.");
-    expect(text).toContain("# - dev  # It is named after development");
+    expect(text).toContain('- "helsinki"  # It is unclear');
+    expect(text).toContain('- "!dev"  # It is named after development');
   });
 
   it.each<[string, Files]>([
@@ -81,10 +82,58 @@ describe("check --init", () => {
 
   it("counts what Argo CD deploys later, also if its name has an excluded stage in it", async () => {
     const { files, spec } = await guessed(ARGO);
-    expect(spec.production).toEqual(["*", "!dev"]);
+    expect(spec.production).toEqual(["*", "prod", "!dev"]);
     const apps = ARGO["apps.yaml"] + argo("dev-portal") + argo("shop", "oslo");
     const later = await judged({ ...files, ...folder("dev-portal"), ...folder("shop"), "apps.yaml": apps });
     expect(later.files).toEqual(["dev-portal/app.yaml", "envs/prod/app.yaml", "shop/app.yaml"]);
+  });
+
+  const STARTS: Record<string, Files> = {
+    overlays: OVERLAYS,
+    "Argo CD": ARGO,
+    "Argo CD for dev": { ...OVERLAYS, "argo/dev.yaml": argo("envs/dev") },
+    manifests: { "envs/dev/a.yaml": app("a"), "envs/prod/a.yaml": app("a", 2) },
+  };
+  const CHANGES: Record<string, Files> = {
+    "an overlay": folder("envs/prod-us"),
+    "an Application for production": { ...folder("envs/prod-us"), "argo/us.yaml": argo("envs/prod-us") },
+    "an Application without a stage": { ...folder("shop"), "argo/shop.yaml": argo("shop") },
+    "a kustomization": { "envs/prod/kustomization.yaml": "resources: [../../extra]", ...folder("extra") },
+    "a file": { "envs/prod/b.yml": app("b") },
+  };
+
+  it.each(
+    Object.keys(STARTS).flatMap((start) => Object.keys(CHANGES).map((change) => [start, change] as const)),
+  )("hides nothing in a repository with %s that later gets %s", async (start, change) => {
+    const expected = await judged({ ...STARTS[start], ...CHANGES[change] });
+    const { files, gaps } = await judged({
+      ...(await guessed(STARTS[start] ?? {})).files,
+      ...CHANGES[change],
+    });
+    const hidden = expected.files.filter((file) => !files.includes(file));
+    expect(gaps.length > 0 ? [] : hidden).toEqual([]);
+  });
+
+  it("counts a source that the user adds to the list", async () => {
+    const text = `${(await guessed(OVERLAYS)).text}    - kustomization: envs/oslo\n`;
+    const { files } = await judged({ ...OVERLAYS, ...folder("envs/oslo"), "seatrial.yaml": text });
+    expect(files).toContain("envs/oslo/app.yaml");
+  });
+
+  it("judges production in a folder whose deployer is elsewhere", async () => {
+    const { files } = await guessed({ ...ARGO, "apps.yaml": argo("envs/prod") });
+    expect(await judged(files, ["envs"])).toEqual({ files: ["envs/prod/app.yaml"], gaps: [] });
+  });
+
+  it("lets a placeholder give way to a real value", async () => {
+    const source = "{ chart: web, set: { store: seatrial-placeholder, host: seatrial-placeholder } }";
+    const { environments } = await opened({
+      ...chart("web", 'store: sqlite\nhost: ""'),
+      "seatrial.yaml": configText(`  sources: [${source}]`),
+    });
+    expect(environments[0]?.releases[0]?.source).toHaveProperty("values.0.data", {
+      host: "seatrial-placeholder",
+    });
   });
 
   it("lets a user check one folder outside production", async () => {
@@ -101,7 +150,7 @@ describe("check --init", () => {
     const web = app("web").replace("spec: { selector", "spec: { type: LoadBalancer, selector");
     const { text } = await guessed({ "a.yaml": [web, app("grafana"), app("db"), annotated].join("---\n") });
     expect(text.trimEnd().split("\n").slice(-4)).toEqual([
-      "    - { of: service/shop/db, level: critical }  # Its users are unknown, so it counts.",
+      "    - { of: service/shop/db, level: critical }  # Its users are unknown, so it counts as critical.",
       expect.stringContaining("    - { of: service/shop/grafana, level: auxiliary }  # It runs"),
       "    - { of: service/shop/web, level: critical }  # It is exposed outside the cluster.",
       "    # - { of: service/shop/wiki, level: auxiliary }  # An annotation says so.",

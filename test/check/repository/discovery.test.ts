@@ -247,7 +247,7 @@ describe("sources that the user names", () => {
     });
     expect(sources).toEqual({ live: ["web big.yaml", "base"] });
     expect(environments[0]?.releases[0]?.source).toMatchObject({ release: "www", namespace: "shop" });
-    expect(reasons.old).toBe("it is not one of the listed sources");
+    expect(reasons.old).toContain("it is not one of the listed sources");
   });
 
   it("are all reported with their lines if their paths are wrong", async () => {

@@ -57,7 +57,7 @@ export function addCheckCommand(program: Command, run: Run): void {
     .command("check")
     .summary("find what would take a Service down, and fix it")
     .description(
-      "Simulates zone outages, zone partitions, node failures, drains and rollouts. Reports which Services go down, for how long and why, with a simulated fix for each cause. Exits with code 1 if a finding in production is critical, or if no Service could be checked.",
+      "Simulates zone outages, zone partitions, node failures, drains and rollouts. Reports which Services go down, for how long and why, with a simulated fix for each cause. By default, exits with code 1 if a finding in production is critical, or if no Service could be checked.",
     )
     .argument(
       "[path...]",

@@ -29,10 +29,17 @@ export function unusedFiles(
   const paired = scanned.charts.flatMap((chart) => valuesFilesOf(chart, scanned, from));
   // A render reads all files in the chart's folder, so those in it count as used only if a source names them.
   const sources = trees.flatMap(({ releases }) => releases.map(({ source }) => source));
-  const named = new Set(sources.flatMap(valuesFilesIn));
+  const named = sources.flatMap(valuesFilesIn);
   const spare = scanned.charts
-    .filter(({ folder }) => sources.some((source) => source.kind === "chart" && source.chart === folder))
-    .flatMap((chart) => paired.filter((file) => isInside(file, chart.folder) && !named.has(file)));
+    .filter(({ folder }) =>
+      sources.some(
+        (source) =>
+          source.kind === "chart" && typeof source.chart === "string" && isSamePath(source.chart, folder),
+      ),
+    )
+    .flatMap((chart) =>
+      paired.filter((file) => isInside(file, chart.folder) && !named.some((one) => isSamePath(one, file))),
+    );
   const bases = trees
     .flatMap(({ releases }) => releases.slice(0, 1).flatMap(({ source }) => valuesFilesIn(source)))
     .filter((file) => environmentOfValues(posix.basename(file)) === "base");
@@ -73,11 +80,18 @@ export function unlistedSources(
   isUsed: IsUsed,
   from: FileSource,
 ): Unchecked[] {
-  const folders = [...charts, ...kustomizations].filter(({ folder, files }) =>
-    files.every((file) => posix.dirname(file) !== folder || !isUsed(file)),
-  );
+  const folders = [
+    ...charts.filter(({ folder }) => !isUsed(posix.join(folder, "Chart.yaml"))),
+    ...kustomizations.filter(({ files: [definition = ""] }) => !isUsed(definition)),
+  ];
   return [
     ...folders.map(({ folder }) => folder),
     ...manifests.filter((file) => !isUsed(file) && !isOtherJson(file, from)),
-  ].map((path) => remarkOn(path, "it is not one of the listed sources"));
+  ].map((path) =>
+    remarkOn(path, "it is not one of the listed sources; spec.sources in seatrial.yaml changes that"),
+  );
+}
+
+function isSamePath(a: string, b: string): boolean {
+  return posix.relative(a, b) === "";
 }
