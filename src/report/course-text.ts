@@ -1,5 +1,4 @@
 /** Puts the timeline of a disaster into rows, for the terminal and the pages. */
-import { present } from "../base/assert.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { countText, listText, nameText } from "../base/words.js";
 import { OUTAGE_STAGES } from "../outages/diagnosis/stages.js";
@@ -184,24 +183,37 @@ function lengthOf({ from, to }: Entry): number {
 }
 
 /** Merges the shortest pair of like entries first, but two long steps only if no other pair is left. */
-function merged(entries: readonly Entry[], max: number): readonly Entry[] {
-  if (entries.length <= max) return entries;
-  const pairs = entries.slice(1).flatMap((next, index) => {
-    const first = present(entries[index], "an entry precedes each but the first");
-    if (first.kind !== next.kind || first.kind === "wait" || first.remark || next.remark) return [];
-    if (first.to === null || next.to === null || first.relation !== next.relation) return [];
-    const entry = {
-      ...first,
-      to: Math.max(first.to, next.to),
-      parts: [first, next].flatMap((one) => one.parts ?? one),
-    };
-    const areLong = first.kind === "step" && Math.min(lengthOf(first), lengthOf(next)) >= LONG_STEP_SECONDS;
-    return { index, entry, areLong };
-  });
-  const [best] = pairs.sort(
-    (a, b) => Number(a.areLong) - Number(b.areLong) || lengthOf(a.entry) - lengthOf(b.entry),
-  );
-  return best === undefined ? entries : merged(entries.toSpliced(best.index, 2, best.entry), max);
+function merged(all: readonly Entry[], max: number): readonly Entry[] {
+  const entries = [...all];
+  const costAt = (index: number): number => mergeCost(entries[index], entries[index + 1]);
+  // A runbook can have thousands of steps, so only the costs beside a merged pair are computed again.
+  const costs = entries.map((_, index) => costAt(index));
+  let lowest = Number.NEGATIVE_INFINITY;
+  while (entries.length > max) {
+    if (!costs.includes(lowest)) lowest = costs.reduce((a, b) => Math.min(a, b));
+    const index = costs.indexOf(lowest);
+    const [first, next] = entries.slice(index, index + 2);
+    if (first === undefined || next === undefined || lowest === Number.POSITIVE_INFINITY) break;
+    const parts = (first.parts ?? [first]).concat(next.parts ?? next);
+    entries.splice(index, 2, { ...first, to: Math.max(first.to ?? 0, next.to ?? 0), parts });
+    costs.splice(index, 2, costAt(index));
+    if (index > 0) costs[index - 1] = costAt(index - 1);
+    lowest = Math.min(lowest, costAt(index - 1), costAt(index));
+  }
+  return entries;
+}
+
+/** It is longer than any run. */
+const LONG_PAIR_SECONDS = 1e12;
+
+/** The length of the merged entry, or infinity if the two cannot be merged. */
+function mergeCost(first: Entry | undefined, next: Entry | undefined): number {
+  const never = Number.POSITIVE_INFINITY;
+  if (first === undefined || next === undefined) return never;
+  if (first.kind !== next.kind || first.kind === "wait" || first.remark || next.remark) return never;
+  if (first.to === null || next.to === null || first.relation !== next.relation) return never;
+  const areLong = first.kind === "step" && Math.min(lengthOf(first), lengthOf(next)) >= LONG_STEP_SECONDS;
+  return Math.max(first.to, next.to) - first.from + (areLong ? LONG_PAIR_SECONDS : 0);
 }
 
 function timeText(seconds: number): string {

@@ -47,6 +47,16 @@ describe("the way back", () => {
     });
   });
 
+  it("merges ten thousand steps", () => {
+    const wayBack = {
+      repairedSeconds: 0,
+      seconds: 1,
+      steps: Array.from({ length: 10_000 }, () => step("wait", 0, 0)),
+    };
+    const timeline = { ...present(outcome.timeline, "a timeline"), wayBack };
+    expect(wayBackCourse({ ...outcome, timeline }, 2)?.rows[0]?.text).toContain("9998 steps");
+  });
+
   it("gets a row for each long step before advice gets room", () => {
     const paragraphs = [...courseParagraphs([outcome], 80, false), [whole(1, ["advice"])]];
     // The title, the header and three rows would leave room for the advice and the empty line before it.
