@@ -135,7 +135,8 @@ export class PlanFolder {
       ...(prices ? [pathBeside(file, prices)] : []),
     ]);
     const head = planHead({ ...opened, parsed: { ...parsed, file }, read }, scenario, isOfDesigns);
-    const journal = new PlanJournal<Result>(this.path, head, options.resume === true, execution);
+    const use = { resume: options.resume === true, hasPolicyFile: scenario.policies[0]?.file !== undefined };
+    const journal = new PlanJournal<Result>(this.path, head, use, execution);
     this.#journal = journal;
     return journal;
   }

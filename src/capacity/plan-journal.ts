@@ -23,11 +23,11 @@ export class PlanJournal<Result> implements Journal<Result> {
   #batches = 0;
   #hasAdded = false;
 
-  /** Throws `BadInput` if `resume` finds that of other inputs. */
+  /** Throws `BadInput` if the journal to resume was written for other inputs. */
   constructor(
     folder: string,
     head: ExperimentHead,
-    resume: boolean,
+    { resume, hasPolicyFile }: { readonly resume: boolean; readonly hasPolicyFile: boolean },
     { onWarning, onSetAside }: PlanExecution,
   ) {
     const [taken] = journalCollisions(folder);
@@ -37,9 +37,11 @@ export class PlanJournal<Result> implements Journal<Result> {
       onWarning?.(
         `warning: this plan cannot be resumed if it stops, because its journal would replace ${taken}`,
       );
-    this.#isReusable = head.inputs.files.every(({ sha256 }) => sha256 !== null);
+    // After a change that no hash shows, the search would take the runs of other node counts for its own.
+    this.#isReusable = !hasPolicyFile && head.inputs.files.every(({ sha256 }) => sha256 !== null);
+    const unknown = hasPolicyFile ? "what the policy file imports" : "the content of a pipe";
     if (resume && !this.#isReusable)
-      onWarning?.("warning: an input is a pipe, whose content may have changed, so all runs are repeated");
+      onWarning?.(`warning: ${unknown} may have changed, so all runs are repeated`);
     this.ended = this.#isReusable ? (this.#file?.ended ?? []) : [];
     this.#byBatch = groupedBy(this.ended, ({ variant }) => variant);
   }

@@ -71,3 +71,15 @@ it("a stopped plan keeps the report of a complete run", async () => {
   await plan("shared", BY_MONTH, 1);
   expect(workspace.allTexts("shared")).toMatchObject(before);
 });
+
+it("a plan with a policy file reuses no run, because the file may import another", async () => {
+  workspace.write(
+    "own.mjs",
+    'import { definePolicy } from "seatrial";\nexport default definePolicy({ name: "Own", score: () => 0 });',
+  );
+  const policy = [pathOf("own.mjs")];
+  await plan("own", { policy }, 2);
+  const resumed = await plan("own", { policy, resume: true });
+  expect(resumed.text).toContain("all runs are repeated");
+  expect(resumed.runs).toBe((await plan("own-whole", { policy })).runs);
+});
