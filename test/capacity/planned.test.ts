@@ -91,7 +91,7 @@ describe("planned.yaml", () => {
     await plan("--no-simulate");
     const text = workspace.read("out/planned.yaml");
     const again = await workspace.inProcess("plan", "out/planned.yaml", "--no-simulate", "--out", "out");
-    expect([again.code, workspace.read("out/planned.yaml")]).toEqual([2, text]);
+    expect([again.code, workspace.read("out/planned.set-aside-1.yaml")]).toEqual([0, text]);
     expect((await plan("--survive anyZone --max 1 --no-simulate")).code).toBe(1);
     expect(workspace.has("out/planned.yaml")).toBe(false);
   });

@@ -132,7 +132,7 @@ export function writeCheckFolder(
       const kept = isOwnBaseline ? results.keptAs(CHECK_FILES.json) : undefined;
       if (kept !== undefined)
         onSetAside?.(
-          `warning: if you repeat this command, this check is its baseline, so findings that are new now will pass as known; to keep the old baseline, use --baseline ${quoted(kept)}`,
+          `warning: if you repeat this command, this check is its baseline, so findings that are new now will pass as known; to keep the baseline that it has just used, use --baseline ${quoted(kept)}`,
         );
     });
     return { files, writeErrors: [] };

@@ -135,6 +135,10 @@ export class ResultsFolder {
   removeEarlier(file: string): void {
     if (this.#isInput(file)) return;
     const state = this.#record.stateOf(file);
+    if (state === "changed")
+      this.#onSetAside?.(
+        `warning: ${join(this.path, file)} is not part of the new results; it stays because it was edited`,
+      );
     if (state === "own") rmSync(join(this.path, file));
     else if (state === "unverified") this.#setAside.add(file, state);
     else return;

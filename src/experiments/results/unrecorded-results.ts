@@ -33,7 +33,7 @@ const TABLE_COLUMNS = [
   "layout,failure,until",
   "layout,centre,writeMedianSeconds",
 ];
-const TABLE = new RegExp(`^(?:.*,)?(?:${TABLE_COLUMNS.join("|")})\\b`);
+const TABLE = new RegExp(`^(?:.*,)?(?:${TABLE_COLUMNS.join("|")})\\b`, "m");
 const CHECK_FILES: Readonly<Record<string, RegExp>> = {
   "report.html": REPORT,
   "findings.sarif": /"name": "Seatrial"/,
@@ -99,11 +99,11 @@ function planFiles({ seatrial }: Index, folder: string): string[] {
     .filter((name) => hasNoNotice || startOf(folder, name).includes(REDUCED_NOTICE));
   return [
     ...matching(REPORT, "report.html", "replay.html"),
-    ...matching(/^design,layout,etcd,/, "designs.csv"),
+    ...matching(/^design,layout,etcd,/m, "designs.csv"),
     ...matching(/^# .*\r?\n#\r?\n# Written by seatrial plan\./, "planned.yaml"),
-    ...matching(/^month,date,pods,nodes,cost,currency,/, "plan.csv"),
-    ...matching(/^orderByMonth,orderByDate,month,date,action,/, "orders.csv"),
-    ...matching(/^workload,kind,pods,cpuRequestCores,/, "usage.csv"),
+    ...matching(/^month,date,pods,nodes,cost,currency,/m, "plan.csv"),
+    ...matching(/^orderByMonth,orderByDate,month,date,action,/m, "orders.csv"),
+    ...matching(/^workload,kind,pods,cpuRequestCores,/m, "usage.csv"),
     ...matching(
       SCENARIO,
       "snapshot/scenario.yaml",

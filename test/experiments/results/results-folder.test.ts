@@ -87,6 +87,18 @@ describe("a results folder", () => {
     expect(writeResults({ "trials/web/a.yaml": "3" }, [folder])).toEqual([]);
   });
 
+  it("says that an edited file is left over from earlier results", () => {
+    writeResults({ "orders.csv": "1" });
+    writeAsUser("orders.csv", "edited");
+    const lines: string[] = [];
+    const onSetAside = (line: string) => lines.push(line);
+    withResultsFolder(folder, { files: [], onSetAside }, (results) => results.removeEarlier("orders.csv"));
+    expect([read("orders.csv"), lines]).toEqual([
+      "edited",
+      [expect.stringContaining("not part of the new results")],
+    ]);
+  });
+
   it("does not take a link in the place of a result for an edit", () => {
     writeResults({ "a.csv": "1", "b.csv": "1" });
     rmSync(pathOf("a.csv"));
@@ -172,9 +184,9 @@ describe("a folder without a record", () => {
     expect(claim("snapshot/manifests/nodes.yaml")).toThrow(/not from an earlier result/);
   });
 
-  it("has the plan.csv that an older plan left", () => {
+  it.each(["", "Budget\n"])("has the plan.csv that an older plan left, below the title %j", (title) => {
     writeAsUser("plan.json", { seatrial: "0.3.0" });
-    writeAsUser("plan.csv", "month,date,pods,nodes,cost,currency,orderByMonth\n");
+    writeAsUser("plan.csv", `${title}month,date,pods,nodes,cost,currency,orderByMonth\n`);
     expect(claim("plan.csv")).not.toThrow();
   });
 
