@@ -98,6 +98,8 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   /** The steps from the sum of the requests to the planned nodes. */
   readonly breakdown?: Breakdown;
   readonly assumptions: readonly string[];
+  /** The assumptions on which the verdict rests. It is absent if there are none. */
+  readonly decidingAssumptions?: readonly string[];
   /** What will need capacity, but is not counted. It is absent if there is nothing. */
   readonly uncounted?: readonly string[];
   /** True if the plan was interrupted. It then holds the best counts found until then. */
@@ -193,6 +195,7 @@ export async function planMultiPool(
       ),
     }),
     assumptions: assumptionsOf(setup, search, verification.proofs),
+    ...decidingAssumptionsOf(setup),
     ...(setup.uncounted.length > 0 && { uncounted: setup.uncounted }),
     ...(isStopped() ? { stopped: true } : { ...sizes, ...details }),
   };
@@ -414,6 +417,12 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
     ...podAssumptions(setup),
     ...sizing.assumptions,
   ];
+}
+
+function decidingAssumptionsOf({ opened }: PlanSetup): Pick<MultiPoolReport, "decidingAssumptions"> {
+  const { assumptions = [] } = opened.parsed.scenario.spec;
+  const deciding = assumptions.filter(({ field, decidesResult }) => field === "plan" && decidesResult);
+  return deciding.length === 0 ? {} : { decidingAssumptions: deciding.map(({ text }) => text) };
 }
 
 function podAssumptions({ cluster: { objects, survive }, opened }: PlanSetup): string[] {

@@ -37,6 +37,8 @@ export interface DisplacedPods {
 export interface HeldPod {
   readonly node: string;
   readonly reason: string;
+  /** Set if the eviction succeeds, but the replacement runs on `node`, which is drained. */
+  readonly returns?: true;
 }
 
 export type StrandingCause = "statefulSet" | "podReplacementPolicy" | "toleration";

@@ -96,7 +96,7 @@ function refusalText(node: string, rejection: Rejection | undefined): string {
   const reasons = rejection.reasons.join(", ");
   return /^Volume|^NodeReady$/.test(rejection.plugin)
     ? `the pod cannot start on ${node}: ${reasons}`
-    : `the kubelet of ${node} rejects the pod, which ends as Failed: ${reasons}`;
+    : `the kubelet of ${node} rejects the pod: ${reasons}`;
 }
 
 function ownChecks({ cache, node: nodeNamed, pod: podOf }: AdmissionContext): PluginFactory {

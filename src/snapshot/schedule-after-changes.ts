@@ -44,3 +44,28 @@ export function scheduleAfterChanges(
   }
   return { placements: [...placements.values()], evicted, lost, moved, held };
 }
+
+/** Counts a replacement that lands on a drained node as held instead of placed, because that node is not empty. */
+export function withReturnsHeld(
+  result: ScheduledChanges,
+  cluster: PlacementCluster,
+  drained: readonly string[] = [],
+): ScheduledChanges {
+  const [moved, held] = [new Map(result.moved), new Map(result.held)];
+  for (const key of result.moved.keys()) {
+    const pod = cluster.find(key);
+    if (pod?.node === undefined || !drained.includes(pod.node)) continue;
+    const reason =
+      pod.object.requestedNode === undefined
+        ? "the pod tolerates the cordon"
+        : "spec.nodeName bypasses the cordon; remove it from the pod template";
+    moved.delete(key);
+    held.set(key, { node: pod.node, reason, returns: true });
+  }
+  return {
+    ...result,
+    moved,
+    held,
+    placements: result.placements.filter(({ pod }) => !held.get(pod)?.returns),
+  };
+}

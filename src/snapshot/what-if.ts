@@ -16,7 +16,7 @@ import { Quotas } from "../kube/rules/quotas.js";
 import { controllerKeyOf, keyOf } from "../kube/rules/snapshot/controllers.js";
 import { withPodAdditions, workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
-import { isWorkload, podSpecOf } from "../kube/rules/workload-kinds.js";
+import { isWorkload } from "../kube/rules/workload-kinds.js";
 import { sliceForNode } from "../policies/devices/pools.js";
 import { incompleteKueueWarnings } from "../policies/kueue/warnings.js";
 import { Budgets } from "./budgets.js";
@@ -24,6 +24,7 @@ import { hasEnded, podKey, releasedVolume, VOLUME_KINDS } from "./cluster.js";
 import { type DisplacedPods, Displacement, type EditableCluster } from "./displacement.js";
 import { Existing, expandWorkload } from "./expand.js";
 import { daemonPodsFor, isDaemonPod, isTiedToNode, nodeLike } from "./nodes.js";
+import { repinnedPods } from "./pins.js";
 import { admitWorkloads, type QueuedWorkload } from "./queues.js";
 
 export interface SnapshotChanges {
@@ -120,7 +121,7 @@ class SnapshotEditor implements EditableCluster {
 
   constructor(objects: readonly KubernetesObject[], problems: Problems) {
     this.#objects = new Map(objects.map((object) => [keyOf(object), object]));
-    for (const pod of this.#pods()) this.#notePin(pod);
+    for (const pod of repinnedPods(objects, objects)) this.#put(pod);
     this.#problems = problems;
     this.budgets = new Budgets(objects);
     this.displaced = new Displacement(this, this.budgets);
@@ -215,7 +216,7 @@ class SnapshotEditor implements EditableCluster {
   /** Applies manifests. Existing objects are replaced, and workloads get the pods that they lack. */
   apply(add: readonly KubernetesObject[]): void {
     const shown = [...this.#objects.values()].some(({ kind }) => VOLUME_KINDS.includes(kind));
-    const before = shown ? [] : this.#pods();
+    const before = new Set(shown ? [] : this.#pods().map(podKey));
     const classes = this.objects.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind));
     const own = new Set(add.filter(({ kind }) => ADMISSION_INPUT_KINDS.includes(kind)).map(keyOf));
     const known = classes.filter((object) => !own.has(keyOf(object)));
@@ -230,7 +231,7 @@ class SnapshotEditor implements EditableCluster {
         );
       } else this.#add(isNew(object) ? beforeKubeletAdmission(object) : object);
     }
-    for (const object of admitted) if (object.kind === "Pod" && !isNew(object)) this.#notePin(object);
+    for (const pod of repinnedPods([...this.#objects.values()], admitted)) this.#put(pod);
     const decided = this.#runKueue();
     const nodes = this.#nodes();
     const quotas = new Quotas(
@@ -269,7 +270,8 @@ class SnapshotEditor implements EditableCluster {
     if (!this.volumes) return;
     for (const text of storageAssumptions(this.objects, add))
       this.#problems.add({ file: "--add", path: "", message: `assumed: ${text}`, severity: "warning" });
-    for (const pod of before) {
+    for (const pod of this.#pods()) {
+      if (!before.has(podKey(pod)) || this.added.has(podKey(pod))) continue;
       const volumes = pod.spec.volumes.filter(
         ({ claimName, ephemeral }) => (claimName ?? ephemeral) === undefined,
       );
@@ -327,13 +329,6 @@ class SnapshotEditor implements EditableCluster {
           (claimName ?? ephemeral ?? volumeClaimTemplate) !== undefined,
       )
     );
-  }
-
-  /** The nodeName of an existing pod binds its replacement only if it comes from the controller's template. */
-  #notePin(pod: Pod): void {
-    const owner = this.#objects.get(controllerKeyOf(pod.metadata) ?? "");
-    const requestedNode = owner && podSpecOf(owner)?.nodeName;
-    if (requestedNode !== undefined) this.#put({ ...pod, requestedNode });
   }
 
   #add(pod: Pod): void {

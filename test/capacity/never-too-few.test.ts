@@ -152,6 +152,13 @@ describe("a plan of a snapshot", () => {
     ).toBeGreaterThan(0);
   });
 
+  it.each(NAMING_RULES)("says beside the verdict that it relaxes a %s", async (_, rule) => {
+    const { text } = await planOf(workspace, [node("n"), workload("Deployment", "cache", 1, app(100, rule))]);
+    expect(oneLine(text.split("\n\n")[1] ?? "")).toContain(
+      "The plan holds only if the pods of default/cache,",
+    );
+  });
+
   it.each(NAMING_RULES)("counts a DaemonSet whose %s names a node", async (_, rule) => {
     const cache = workload("DaemonSet", "cache", undefined, app(1500, rule));
     const items = [node("m"), node("n"), cache, workload("Deployment", "web", 2, app(1000))];

@@ -57,7 +57,7 @@ describe("a new pod with spec.nodeName", () => {
   it.each<[string, PodJson, NodeJson]>([
     ["free ports", { spec: PORT }, {}],
     ["free ports", { spec: { ...PORT, ...CRITICAL } }, {}],
-    ["Insufficient cpu", { cpu: "2" }, {}],
+    ["rejects the pod: Insufficient cpu", { cpu: "2" }, {}],
     ["Too many pods", {}, { pods: "2" }],
     ["Insufficient a.io/b", { requests: { "a.io/b": "1" } }, { more: { "a.io/b": "0" } }],
     ["node affinity/selector", { spec: { nodeSelector: { a: "b" } } }, {}],

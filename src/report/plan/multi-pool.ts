@@ -95,6 +95,7 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
   const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
   return [
     uncounted.length > 0 && `The plan may be too small, because it counts ${uncounted.join("; and ")}.`,
+    ...(report.decidingAssumptions ?? []).map((text) => `The plan holds only if ${text}.`),
     ...autoscalerWarnings(report),
     ...outages,
     setAside.length > 0 &&

@@ -29,9 +29,10 @@ export function explainedSnapshotText(
       broken.map(({ pod, node, reason }) => `${pod}: has a node (${node}), but is ${faultText(reason)}`),
       BROKEN_MAX,
     ),
-    ...Array.from(
-      held,
-      ([pod, { node, reason }]) => `${pod}: kubectl drain cannot evict it from ${node}: ${reason}`,
+    ...Array.from(held, ([pod, { node, reason, returns }]) =>
+      returns
+        ? `${pod}: recreated on ${node}, so the drained node is not empty: ${reason}`
+        : `${pod}: kubectl drain cannot evict it from ${node}: ${reason}`,
     ),
     ...Array.from(stranded, ([pod, node]) => `${pod}: waiting for its unreachable node ${node}`),
     ...[...admittedBlocks(queued), ...waitingBlocks(queued)].map((lines) => `${lines.join("\n")}\n`),

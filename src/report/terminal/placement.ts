@@ -93,10 +93,12 @@ const STATUS: Readonly<Record<PlacementRow["outcome"], string>> = {
 };
 
 function heldLines(held: ReadonlyMap<string, HeldPod>): string[] {
-  return [
-    "Not evicted, so kubectl drain would never finish:",
-    ...Array.from(held, ([pod, { node, reason }]) => `  ${pod} (on ${node}): ${reason}`),
-  ];
+  return [...groupedBy(held, ([, { returns }]) => returns)].flatMap(([returns, pods]) => [
+    returns
+      ? "Recreated on a drained node, so that node is not empty:"
+      : "Not evicted, so kubectl drain would never finish:",
+    ...pods.map(([pod, { node, reason }]) => `  ${pod} (on ${node}): ${reason}`),
+  ]);
 }
 
 const STRANDED: Readonly<Record<StrandingCause, string>> = {
@@ -126,7 +128,9 @@ function summaryLine({ rows, evicted, lost, held, stranded }: PlacementReport): 
   if (of("gated") > 0) parts.push(`${of("gated")} gated`);
   if (of("otherScheduler") > 0) parts.push(`${of("otherScheduler")} for another scheduler`);
   if (evicted.size > 0) parts.push(`${evicted.size} evicted`);
-  if (held.size > 0) parts.push(`${held.size} not evicted`);
+  const returned = [...held.values()].filter(({ returns }) => returns).length;
+  if (held.size > returned) parts.push(`${held.size - returned} not evicted`);
+  if (returned > 0) parts.push(`${returned} back on a drained node`);
   if (stranded.size > 0) parts.push(`${stranded.size} waiting for an unreachable node`);
   if (lost.size > 0) parts.push(`${lost.size} permanently lost`);
   return `${counted(rows.length, "pod")}: ${parts.join(", ")}`;

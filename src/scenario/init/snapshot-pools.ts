@@ -87,6 +87,7 @@ export function pooledCluster(
   const moved = {
     field: "plan",
     text: `the pods of ${listText(pinned)}, which name their nodes, can use any node of the same group and zone`,
+    decidesResult: true,
   };
   const metadata = nodes.map((node) => node.metadata);
   const following = (spec.provider ? providersOfNodes(metadata, spec.provider) : []).filter(

@@ -7,7 +7,7 @@ import { PlacementCluster } from "../cluster.js";
 import type { HeldPod } from "../displacement.js";
 import { Explainer, type Explanation } from "../explain.js";
 import { admitWorkloads, type QueuedWorkload } from "../queues.js";
-import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import { scheduleAfterChanges, withReturnsHeld } from "../schedule-after-changes.js";
 import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
 import { restricted, withLaunches } from "./autoscaler/explanations.js";
 import type { DryRun } from "./autoscaler/types.js";
@@ -28,7 +28,7 @@ export interface ExplainedSnapshot {
   readonly queued?: readonly QueuedWorkload[];
   /** The pods that have a node but are broken. */
   readonly broken?: readonly { readonly pod: string; readonly node: string; readonly reason: string }[];
-  /** Pods that a drain cannot evict. */
+  /** Pods that a drain cannot evict, or that return to a drained node. */
   readonly held: ReadonlyMap<string, HeldPod>;
   /** Pods of lost nodes that are not replaced, with their node. */
   readonly stranded: ReadonlyMap<string, string>;
@@ -49,7 +49,10 @@ export function explainSnapshot(query: ExplainQuery, warn: Warn): ExplainedSnaps
     profiles,
     volumes: changed?.volumes ?? opened.volumes === true,
   });
-  const held = changed === undefined ? new Map() : scheduleAfterChanges(cluster, changed).held;
+  const held =
+    changed === undefined
+      ? new Map()
+      : withReturnsHeld(scheduleAfterChanges(cluster, changed), cluster, query.drain).held;
   const workloads =
     changed?.queued.filter(({ outcome }) => outcome === "waiting") ??
     admitWorkloads(opened.snapshot.objects).workloads;

@@ -4,7 +4,7 @@ import type { Warn } from "../../experiments/input/bad-input.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { PlacementCluster } from "../cluster.js";
 import type { Headroom } from "../headroom.js";
-import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import { scheduleAfterChanges, withReturnsHeld } from "../schedule-after-changes.js";
 import { utilisationOf } from "../utilisation.js";
 import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
 import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";
@@ -27,7 +27,7 @@ export interface ScheduleQuery
 
 export interface ScheduledSnapshot {
   readonly report: PlacementReport;
-  /** No pod stays Pending, no Job waits for admission, and no drain is blocked. */
+  /** No pod stays Pending, no Job waits for admission, and each drain empties its node. */
   readonly isComplete: boolean;
   /** The placed pods as a YAML List, each with its `spec.nodeName`. */
   readonly manifests: () => string;
@@ -74,7 +74,8 @@ function schedule(query: ScheduleQuery, settled: boolean, warn: Warn) {
     seed: query.seed ?? "1",
   };
   const cluster = PlacementCluster.of(changed.objects, { ...settings, volumes: changed.volumes });
-  return { opened, settings, changed, cluster, result: scheduleAfterChanges(cluster, changed) };
+  const result = withReturnsHeld(scheduleAfterChanges(cluster, changed), cluster, query.drain);
+  return { opened, settings, changed, cluster, result };
 }
 
 function adjusted(
