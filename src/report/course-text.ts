@@ -30,7 +30,7 @@ interface Entry extends Pick<CourseRow, "kind"> {
   readonly to: number | null;
   readonly text: string;
   /** The entries that were merged into this one. */
-  readonly parts?: readonly Entry[];
+  readonly parts?: Entry[];
   /** An entry with a remark is never merged. */
   readonly remark?: string | undefined;
   /** The length of a pause of writes that is shorter than the second to which the times are rounded. */
@@ -194,7 +194,8 @@ function merged(all: readonly Entry[], max: number): readonly Entry[] {
     const index = costs.indexOf(lowest);
     const [first, next] = entries.slice(index, index + 2);
     if (first === undefined || next === undefined || lowest === Number.POSITIVE_INFINITY) break;
-    const parts = (first.parts ?? [first]).concat(next.parts ?? next);
+    const parts = first.parts ?? [first];
+    for (const part of next.parts ?? [next]) parts.push(part);
     entries.splice(index, 2, { ...first, to: Math.max(first.to ?? 0, next.to ?? 0), parts });
     costs.splice(index, 2, costAt(index));
     if (index > 0) costs[index - 1] = costAt(index - 1);
