@@ -45,7 +45,7 @@ export function scheduleAfterChanges(
   return { placements: [...placements.values()], evicted, lost, moved, held };
 }
 
-/** Counts a replacement that lands on a drained node as held instead of placed, because that node is not empty. */
+/** Counts a replacement that names a drained node as held instead of placed, because that node is not empty. */
 export function withReturnsHeld(
   result: ScheduledChanges,
   cluster: PlacementCluster,
@@ -54,11 +54,9 @@ export function withReturnsHeld(
   const [moved, held] = [new Map(result.moved), new Map(result.held)];
   for (const key of result.moved.keys()) {
     const pod = cluster.find(key);
-    if (pod?.node === undefined || !drained.includes(pod.node)) continue;
-    const reason =
-      pod.object.requestedNode === undefined
-        ? "the pod tolerates the cordon"
-        : "spec.nodeName bypasses the cordon; remove it from the pod template";
+    if (pod?.node === undefined || pod.object.requestedNode === undefined || !drained.includes(pod.node))
+      continue;
+    const reason = "spec.nodeName bypasses the cordon; remove it from the pod template";
     moved.delete(key);
     held.set(key, { node: pod.node, reason, returns: true });
   }

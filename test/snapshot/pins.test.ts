@@ -63,14 +63,16 @@ describe("a drain", () => {
     tolerations: [{ operator: "Exists" }],
     nodeSelector: { "topology.kubernetes.io/zone": "a" },
   };
-  it.each<[string, object[]]>([
-    ["spec.nodeName bypasses the cordon", running(PIN)],
-    ["the pod tolerates the cordon", [podJson("a-1-x", { ...POD, spec })]],
-  ])("does not empty its node if %s", async (reason, items) => {
+  it("places a pod that tolerates the cordon, as the scheduler does", async () => {
+    expect((await schedule([podJson("a-1-x", { ...POD, spec })], "--drain", "n")).code).toBe(0);
+  });
+
+  it("does not empty a node that a pod names", async () => {
+    const items = running(PIN);
     const { code, stdout } = await schedule(items, "--drain", "n");
     expect(code).toBe(1);
     expect(stdout).toContain("0 placed, 0 pending, 1 back on a drained node");
     const explained = await workspace.inProcess("explain", ...snapshot(items), "--drain", "n");
-    expect(explained.stdout).toContain(`not empty: ${reason}`);
+    expect(explained.stdout).toContain("not empty: spec.nodeName bypasses the cordon");
   });
 });
