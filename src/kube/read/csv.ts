@@ -143,7 +143,7 @@ interface CsvOptions {
    * If set, totals rows are not errors, and the caller must tell them from data. This gets the line of each one that is
    * left out because its cells do not match the header.
    */
-  readonly onTotals?: (line: number) => void;
+  readonly onTotals?: (line: number, label: string) => void;
 }
 
 /** Returns the line that comes closest to a header, and the required columns that it lacks. */
@@ -238,9 +238,10 @@ function isDataRow(
   if (last < 0) return false;
   const fits = cells.length >= width && last < width;
   if (fits && onTotals !== undefined) return true;
-  if (TOTALS.test(cells.find((cell) => cell !== "") ?? "")) {
+  const label = cells.find((cell) => cell !== "") ?? "";
+  if (TOTALS.test(label)) {
     if (onTotals === undefined) add(line, "expected a data row, found a totals row: remove it");
-    else onTotals(line);
+    else onTotals(line, label);
     return false;
   }
   if (fits) return true;
@@ -249,7 +250,7 @@ function isDataRow(
 }
 
 /** Common labels of a spreadsheet's totals row. A name such as total-price is not one. */
-const TOTALS = /^(?:grand )?total\b(?!-)|^(?:sum|summe|gesamt|totaal|total[es]?|subtotal):?$/i;
+export const TOTALS = /^(?:grand )?total\b(?!-)|^(?:sum|summe|gesamt|totaal|total[es]?|subtotal):?$/i;
 
 /** The table's separator is the first of these that splits some line into all the required columns. */
 const SEPARATORS = [",", ";", "\t", "|"] as const;

@@ -90,7 +90,7 @@ describe("A table of services", () => {
     expect(rows).toMatchObject([{ millicores: 1000 }]);
     expect(warnings).toEqual([
       expect.stringContaining('t.csv:1: warning: the column "CPU limit" is not used'),
-      "t.csv:3: warning: a row of totals is left out",
+      't.csv:3: warning: a row of totals is left out: "Total"',
     ]);
     expect(read(table, true).errors?.[0]).toContain('t.csv:1: the column "CPU limit"');
   });
@@ -169,12 +169,16 @@ describe("a subtotal", () => {
     ",5,1.5,3,shop Total",
     "Total cores,,4,,",
     "Total,5",
+    "TOTAL*,5,1.5,3,",
+    "Total production,4,1.5,3,",
     "total,5,9,9,",
   ])("is left out: %j", (row) => {
     expect(namesIn(HEAD + row)).toEqual(["a", "b"]);
   });
 
   it.each([
+    `${HEAD}subtotal,5,1.5,3,\nc,1,1,1,\nsubtotal,1,1,1,\ntotal,6,2.5,4,`,
+    "team,name,replicas,cpu,Memory (GiB)\nX,a,1,1,1\nX,b,1,1,1\nTotal X,all,2,2,2\nTotal Rewards,c,1,1,1",
     `${HEAD}X Total,5,1.5,3,\nc,1,1,1,\nY Total,1,1,1,\nAll Total,6,2.5,4,`,
     "name,replicas,cpu,Memory (GiB)\nX Total,1,1,1\na,1,1,1\nY Total,4,2,2\nb,2,1,1\nc,2,1,1",
   ])("may be nested, have one row, or stand above its group: %j", (text) => {
@@ -182,6 +186,17 @@ describe("a subtotal", () => {
   });
 
   it.each([
+    ["Total Rewards,9,9,9,", '"Total Rewards" could be either: remove the row'],
+    ["Total Rewards & Benefits,3,1,1,", "name: expected"],
+    ["Result Service (EU),8,4,8,", "name: expected"],
+    ["Total Rewards,3,,1,", "cpu: expected"],
+  ])("is not assumed for %j, which is refused", (row, message) => {
+    expect(read({ "t.csv": HEAD + row }).errors?.join()).toContain(message);
+  });
+
+  it.each([
+    ["Search Result,5,1.5,3,", 1],
+    ["Summa,3,1,1,", 1],
     ["Order Total,5,2,1,", 1],
     ["Order Total,3,500m,2,", 1],
     ["total,2,1,1,", 1],

@@ -31,17 +31,26 @@ export interface ServiceRow {
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
   const warn = (line: number, message: string): void =>
     problems.add({ file, line, path: "", message, severity: "warning" });
-  const onTotals = (line: number): void => warn(line, "a row of totals is left out");
+  const onTotals = (line: number, label: string): void =>
+    warn(line, `a row of totals is left out: "${label}"`);
   const errorsBefore = problems.errorCount;
   // The cells of a row of totals need not be valid, so the first reading reports nothing.
   const unchecked = csvRows(text, file, REQUIRED_COLUMNS, new Problems(), {
     columnNames,
     onTotals: () => {},
   });
-  const { totals, doubtful } = totalsAmong(Array.from(unchecked, readRow));
-  for (const line of totals) onTotals(line);
-  for (const [line, name] of doubtful)
-    warn(line, `"${name}" is read as a service: remove the row if it is a subtotal`);
+  const totals = new Set<number>();
+  for (const { line, label, kind } of totalsAmong(Array.from(unchecked, readRow))) {
+    if (kind === "total") {
+      totals.add(line);
+      onTotals(line, label);
+    } else if (kind === "service")
+      warn(line, `"${label}" is read as a service: remove the row if it is a subtotal`);
+    else {
+      const message = `expected a service or a total, but "${label}" could be either: remove the row if it is a total, or else write a name with hyphens, such as "total-rewards"`;
+      problems.add({ file, line, path: "", message, severity: "error" });
+    }
+  }
   const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })].filter(
     ({ line }) => !totals.has(line),
   );

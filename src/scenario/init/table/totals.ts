@@ -1,9 +1,10 @@
 /**
  * Finds the totals and subtotals in a table of services. Spreadsheets name a subtotal after its group, as in
  * "Shop Total", but "Order Total" can be a service. A row with such a label is therefore left out only if its numbers
- * are the sums of the rows next to it. In doubt a row is kept, because a missing service would make a plan too small.
+ * are the sums of the rows next to it. In doubt a row is kept with a warning or refused, because a missing service
+ * would make a plan too small.
  */
-import type { CsvRow } from "../../../kube/read/csv.js";
+import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
 
 /** An amount is 0 if its cell is empty or invalid. */
 interface Row {
@@ -15,73 +16,97 @@ interface Row {
 
 const TOTAL =
   "(?:grand |sub[- ]?|sous-|eind)?tota(?:l[est]?|les|al)|(?:grand |del|total)?s[uo]mm?[ae]?|(?:gesamt|teil|zwischen)(?:summe|ergebnis)|(?:ins)?gesamt|razem|celkem|yhteensä|összesen|toplam|итого?|всего|[集合小総總总][計计]|汇总|요약|합계";
-/** These words are also common names of services, so they are no label by themselves. */
-const AGGREGATE = "result|ergebnis|r[ée]sultaa?t|resultado|risultato|count|average|max|min|anzahl|mittelwert";
-const BARE_LABEL = new RegExp(`^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result))?:?$`, "i");
-const LABEL = new RegExp(
-  `^(?:${TOTAL})(?:[\\s:(]|$)|^(?:${AGGREGATE})\\s|[\\s(](?:${TOTAL}|${AGGREGATE})[:)]?$`,
-  "i",
-);
+const LABEL = new RegExp(`^(?:${TOTAL})(?![\\p{L}\\d_-])|[\\s(](?:${TOTAL}|ergebnis)[:)*]?$`, "iu");
+const BARE_LABEL = new RegExp(`^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result))?[:*]?$`, "i");
+/** These words are common in the names of services, so they are a label only in a row that lacks a name or replicas. */
+const AGGREGATE = /\s(?:r[ée]sult(?:aa?t|ado)?|risultato|count|average|max|min|anzahl|mittelwert)$/i;
 
-/** Returns the lines of the totals, and by line the names of the services that may be totals. */
-export function totalsAmong(rows: readonly Row[]) {
-  const totals = new Set(rows.filter((row) => isTotalByLabel(row, rows)));
-  const labelled = rows.filter((row) => labelOf(row) !== undefined);
-  const groupOf = (row: Row, step: 1 | -1): readonly Row[] => {
-    const index = rows.indexOf(row);
-    const side = step > 0 ? rows.slice(index + 1) : rows.slice(0, index).reverse();
-    return summedRows(
-      row,
-      side.filter((one) => !totals.has(one)),
-    );
-  };
+/** A row whose label or numbers suggest a total, and what it is taken for. */
+interface Candidate {
+  readonly line: number;
+  readonly label: string;
+  readonly kind: "total" | "service" | "unclear";
+}
+
+export function totalsAmong(rows: readonly Row[]): Candidate[] {
+  const labelled = rows.filter((row) => labelOf(row) !== "");
+  const totals = new Set(labelled.filter(cannotBeService));
   // A sum over several groups is found only after their subtotals.
   for (let before = -1; before < totals.size; ) {
     before = totals.size;
-    for (const row of labelled.filter((one) => !totals.has(one))) {
-      const isSum = ([-1, 1] as const).some((step) => {
-        const group = groupOf(row, step);
-        if (group.length !== 1) return group.length > 1;
-        // Two services often have the same size, so a group of one must also lie between the rows of totals.
-        const beyond = rows[rows.indexOf(row) + 2 * step];
-        const hasSubtotals = [...totals].some((one) => !BARE_LABEL.test(labelOf(one) ?? ""));
-        const isNamed = group.flatMap(textsOf).some((text) => labelOf(row)?.replace(LABEL, "") === text);
-        return (hasSubtotals || isNamed) && (beyond === undefined || totals.has(beyond));
-      });
-      if (isSum) totals.add(row);
-    }
+    for (const row of labelled) if (!totals.has(row) && isSum(row, rows, totals)) totals.add(row);
   }
-  // The sums also give away a label in another language.
-  const doubtful = rows.filter(
-    (row) =>
-      !totals.has(row) &&
-      (LABEL.test(nameOf(row)) || (/\s|total/i.test(nameOf(row)) && groupOf(row, -1).length > 1)),
-  );
-  return {
-    totals: new Set(Array.from(totals, ({ cells }) => cells.line)),
-    doubtful: new Map(doubtful.map((row) => [row.cells.line, nameOf(row)])),
-  };
+  return rows.flatMap((row): Candidate | [] => {
+    const [line, label] = [row.cells.line, labelOf(row) || nameOf(row)];
+    if (totals.has(row)) return { line, label, kind: "total" };
+    const above = sideOf(row, -1, rows, totals);
+    const mayBeOutdated = TOTALS.test(label) && above[0] !== undefined && isLarger(row, above[0]);
+    if (mayBeOutdated) return { line, label, kind: "unclear" };
+    // The sums also give away a label in another language.
+    const isSuspect =
+      labelled.includes(row) ||
+      AGGREGATE.test(label) ||
+      (/\s|total/i.test(label) && summedRows(row, above).length > 1);
+    return isSuspect ? { line, label, kind: "service" } : [];
+  });
 }
 
-function isTotalByLabel(row: Row, rows: readonly Row[]): boolean {
+function cannotBeService(row: Row): boolean {
   const label = labelOf(row);
-  if (label === undefined) return false;
+  if (!/\p{L}/u.test(nameOf(row))) return true;
   // A service can be named "sum". Spreadsheets capitalise their labels.
-  if (/^[a-z]+$/.test(label) && row.cells.ok)
-    return (
-      row.replicas >= rows.reduce((sum, one) => sum + (labelOf(one) === undefined ? one.replicas : 0), 0)
-    );
-  const isUnnamed = /^\d*$|[^\w\s-]/.test(nameOf(row));
-  const isIncomplete = row.replicas * row.millicores * row.memoryBytes === 0 && !row.cells.ok;
-  return BARE_LABEL.test(label) || isUnnamed || (isIncomplete && /^(?:grand )?total/i.test(label));
+  return TOTALS.test(label) && (lacksReplicas(row) || (BARE_LABEL.test(label) && !/^[a-z]+$/.test(label)));
 }
 
-/** The label is in the column by which the rows are grouped, which need not be that of the names. */
-function labelOf(row: Row): string | undefined {
-  const texts = textsOf(row);
-  const candidates =
-    nameOf(row) === "" ? texts : [nameOf(row), ...texts.slice(0, 1).filter((text) => BARE_LABEL.test(text))];
-  return candidates.find((text) => LABEL.test(text));
+function isSum(row: Row, rows: readonly Row[], totals: ReadonlySet<Row>): boolean {
+  const label = labelOf(row);
+  // The total that ends a table may predate an edit. The plainer its label, the fewer of its sums must still hold.
+  const isLast = TOTALS.test(label) && row === rows.at(-1);
+  const matchesMin = BARE_LABEL.test(label) ? 1 : 2;
+  return ([-1, 1] as const).some((step) => {
+    const side = sideOf(row, step, rows, totals);
+    if (
+      isLast &&
+      side.length > 1 &&
+      side.every(({ replicas }) => replicas < row.replicas) &&
+      matchingSums(side, row) >= matchesMin
+    )
+      return true;
+    const group = summedRows(row, side);
+    if (group.length !== 1) return group.length > 1;
+    // Two services often have the same size, so a group of one must also lie between the rows of totals.
+    const beyond = rows[rows.indexOf(row) + 2 * step];
+    const hasSubtotals = [...totals].some((one) => !BARE_LABEL.test(labelOf(one)));
+    const subject = label.replace(LABEL, "").trim();
+    const isNamed =
+      subject === "" ? /total/i.test(label) && step < 0 : group.flatMap(textsOf).includes(subject);
+    return (hasSubtotals || isNamed) && (beyond === undefined || totals.has(beyond));
+  });
+}
+
+/** Returns the services above or below a row, from the nearest. */
+function sideOf(row: Row, step: 1 | -1, rows: readonly Row[], totals: ReadonlySet<Row>): Row[] {
+  const index = rows.indexOf(row);
+  const side = step > 0 ? rows.slice(index + 1) : rows.slice(0, index).reverse();
+  return side.filter((one) => !totals.has(one));
+}
+
+function isLarger(row: Row, other: Row): boolean {
+  return (
+    row.replicas > other.replicas && row.millicores > other.millicores && row.memoryBytes > other.memoryBytes
+  );
+}
+
+/** Returns "" if there is no label. It is in the column by which the rows are grouped, which need not be that of the names. */
+function labelOf(row: Row): string {
+  const [name, texts] = [nameOf(row), textsOf(row)];
+  const isIncomplete = name === "" || lacksReplicas(row);
+  const candidates = name === "" ? texts : [name, ...texts.slice(0, 1)];
+  return candidates.find((text) => LABEL.test(text) || (isIncomplete && AGGREGATE.test(text))) ?? "";
+}
+
+function lacksReplicas({ cells }: Row): boolean {
+  return !/\d/.test(cells.optionalText("replicas"));
 }
 
 function nameOf({ cells }: Row): string {
@@ -106,6 +131,14 @@ function summedRows(total: Row, others: readonly Row[]): readonly Row[] {
     return addsUp(group, total, "millicores", "cpu") && addsUp(group, total, "memoryBytes", "memory");
   });
   return others.slice(0, last + 1);
+}
+
+function matchingSums(group: readonly Row[], total: Row): number {
+  return [
+    total.replicas === group.reduce((sum, { replicas }) => sum + replicas, 0),
+    total.millicores > 0 && addsUp(group, total, "millicores", "cpu"),
+    total.memoryBytes > 0 && addsUp(group, total, "memoryBytes", "memory"),
+  ].filter(Boolean).length;
 }
 
 /** A total may count each row or each replica. A spreadsheet's SUM skips cells with a unit, such as 500m. */
