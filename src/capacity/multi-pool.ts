@@ -387,6 +387,7 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
   const isMonthly = (opened.options.months ?? opened.options.forecast) !== undefined;
   const { spec } = opened.parsed.scenario;
   return [
+    ...setup.priceDoubts,
     ...(isEqual && hasPriceFile && unpriced.length > 0
       ? [`every node costs the same, because the price file has no price for ${unpriced.join(", ")}`]
       : []),

@@ -32,6 +32,7 @@ export interface PlanSetup {
   readonly policy: PolicyModel;
   readonly pools: readonly PlanPool[];
   readonly currency: string;
+  readonly priceDoubts: readonly string[];
   readonly task: PlanTask;
   readonly sizing: Sizing;
   readonly cluster: PlanCluster;
@@ -136,6 +137,7 @@ export async function setUpPlan(
     policy,
     pools,
     currency: currencyOf(given, pools, prices),
+    priceDoubts: prices?.doubts ?? [],
     task: {
       pools,
       ratios: options.pool === undefined ? ratios : [],

@@ -70,6 +70,8 @@ export interface CountResults {
 export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict> {
   readonly name: string;
   readonly policy: string | undefined;
+  /** It is set only if the period of the prices is in doubt. */
+  readonly assumptions?: readonly string[];
 }
 
 export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolReport> {
@@ -153,7 +155,13 @@ export async function planSinglePool(
           ),
     isFeasible: found.count !== null,
     folder,
-    report: { name, ...range, policy: opened.policies[0]?.name, ...found },
+    report: {
+      name,
+      ...range,
+      policy: opened.policies[0]?.name,
+      ...found,
+      ...(prices?.doubts?.length ? { assumptions: prices.doubts } : {}),
+    },
     inputs: inputsOf(opened, priced.now, seed),
     terms,
     priced,

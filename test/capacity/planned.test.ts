@@ -137,3 +137,16 @@ describe("workload.overrides", () => {
     expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 });
+
+describe("a doubt about the period of the prices", () => {
+  it("is an assumption in the JSON and in the report", async () => {
+    const prices = workspace.write("doubt.csv", "type,price,hours\nm6i.2xlarge,0.384,730\n");
+    const { stdout } = await plan(
+      `--survive anyZone --no-simulate --json --types m6i.2xlarge --prices ${prices}`,
+    );
+    const files = ["plan.json", "report.html"].map((name) =>
+      readFileSync(join(workspace.folder, "out", name), "utf8"),
+    );
+    for (const text of [stdout, ...files]) expect(text.includes("0.384 is read as the price")).toBe(true);
+  });
+});

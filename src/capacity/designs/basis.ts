@@ -3,8 +3,9 @@ import { present } from "../../base/assert.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
-import { stopOnErrors, type Warn } from "../../experiments/input/bad-input.js";
+import { stopOnErrors } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { PriceList } from "../../kube/machines/prices.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { ownPriceOf } from "../../scenario/procurement.js";
@@ -37,6 +38,7 @@ export interface Basis {
   /** The hourly price of a node, by `centre/pool`. It includes today's control plane nodes. */
   readonly prices: Readonly<Record<string, number>>;
   readonly currency: string;
+  readonly priceDoubts: readonly string[];
   /** The hourly price of one control plane machine, or of a managed control plane. */
   readonly controlPlanePrice: number | undefined;
   /** False for a managed control plane. */
@@ -51,7 +53,8 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis
   const { model } = compiled;
   const [problems, place] = [new Problems(), { document: given.parsed.document, at: ["spec"] }];
   const priceWarnings: string[] = [];
-  const opened = withPrices(given, place, problems, (line) => priceWarnings.push(line));
+  const list = pricesOf(given, (line) => priceWarnings.push(line));
+  const opened = withPrices(given, place, problems, list);
   const { scenario } = opened.parsed;
   const { spec } = scenario;
   const choices = spec.plan?.layouts ?? {};
@@ -85,6 +88,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis
     sizes,
     prices,
     currency: spec.topology?.currency ?? "",
+    priceDoubts: list?.doubts ?? [],
     controlPlanePrice,
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,
@@ -98,12 +102,11 @@ function withPrices(
   opened: OpenedScenario<PlanOptions>,
   place: Place,
   problems: Problems,
-  warn: Warn,
+  list: PriceList | undefined,
 ): OpenedScenario<PlanOptions> {
   const { scenario } = opened.parsed;
   const own = poolsOf(scenario);
   if (own.length === 0) return opened;
-  const list = pricesOf(opened, warn);
   const priced = searchPools(
     withScenario(opened, { ...scenario, spec: { ...scenario.spec, plan: undefined } }),
     {},

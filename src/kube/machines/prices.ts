@@ -17,6 +17,8 @@ export interface PriceList {
   readonly prices: readonly Price[];
   /** The symbol or code of the currency, or "" if the file names none. */
   readonly currency: string;
+  /** The periods that are not certain, as phrases for a plan's list of assumptions. */
+  readonly doubts?: readonly string[];
   /** The columns that seem to hold committed prices. They are not read, because their terms are not known. */
   readonly commitmentColumns?: readonly string[];
 }

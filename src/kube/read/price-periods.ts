@@ -2,14 +2,15 @@
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { CURRENCY_IN_TEXT } from "../machines/currencies.js";
 
-export const CURRENCIES = new RegExp(CURRENCY_IN_TEXT, "gi");
+/** The French `heure` contains EUR. */
+export const CURRENCIES = new RegExp(`(?!(?<=h)eure)(?:${CURRENCY_IN_TEXT})`, "gi");
 export const PERIOD_EXPECTED = "expected a period: second, minute, hour, day, week, month or year";
 
 /** The length of each period in hours. `m` is missing, because it could mean a minute or a month. */
 const PERIODS: readonly (readonly [RegExp, number])[] = [
   [/^(?:s|secs?|seconds?)$/, 1 / 3600],
   [/^(?:mins?|minutes?)$/, 1 / 60],
-  [/^(?:h|hrs?|hours?|hourly|std|stunden?|stündlich|horas?|or[ae]|uur)$/, 1],
+  [/^(?:h|hrs?|hours?|hourly|std|stunden?|stündlich|heures?|horas?|ora|uur)$/, 1],
   [/^(?:d|days?|daily)$/, 24],
   [/^(?:wks?|weeks?|weekly)$/, 7 * 24],
   [

@@ -1,8 +1,8 @@
 /** Reads the user's CSV file of machine prices. */
 import { commonCurrency } from "../machines/currencies.js";
 import type { Price, PriceList } from "../machines/prices.js";
-import { firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
-import { hourlyPrices, type PriceCell } from "./price-amounts.js";
+import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
+import { hourlyPrices } from "./price-amounts.js";
 import { type PriceColumn, priceColumns } from "./price-columns.js";
 import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
 import { Problems } from "./problems.js";
@@ -21,11 +21,11 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
   const { onDemand = { name: "price", hours: "unstated", unitColumns: [] }, spot } = priceColumns(names);
   const table = { text, file, typeColumn, line, title: head.split(/\r\n|\n|\r/, line - 1).join("\n") };
   let reading = readColumns(table, onDemand, spot);
-  if (isTermMistakenForUnit(reading.list, onDemand))
-    reading = readColumns(table, { ...onDemand, unitColumns: [] }, spot && { ...spot, unitColumns: [] });
-  const error = reading.problems.list().find(({ severity }) => severity === "error");
+  const errors = reading.problems.list().filter(({ severity }) => severity === "error");
+  const [error] = errors;
   // Exports have further columns about spot machines, which must not make the on-demand prices unusable.
-  if (error !== undefined && spot !== undefined && wordsOf(spot.name).join() !== "spot") {
+  const isOnDemandValid = errors.every(({ path }) => path !== onDemand.name);
+  if (error !== undefined && isOnDemandValid && spot !== undefined && wordsOf(spot.name).join() !== "spot") {
     const without = readColumns(table, onDemand, undefined);
     const message = `the column "${spot.name}" is not used: ${error.message}`;
     without.problems.add({ ...error, path: "", message, severity: "warning" });
@@ -34,17 +34,6 @@ export function readPrices(text: string, file: string, problems: Problems): Pric
   for (const problem of reading.problems.list()) problems.add(problem);
   const commitmentColumns = names.filter((name) => COMMITMENT.test(name));
   return { ...reading.list, ...(commitmentColumns.length > 0 && { commitmentColumns }) };
-}
-
-/** No machine that can be a node costs less than this in an hour, in any currency. */
-const HOURLY_PRICE_MIN = 0.001;
-
-/** A column `period` that says `3 years` beside a price of 0.06 is the term of a contract. */
-function isTermMistakenForUnit({ prices }: PriceList, { unitColumns }: PriceColumn): boolean {
-  return (
-    unitColumns.some((name) => /period|interval/i.test(name)) &&
-    prices.some(({ capacityType, hourly }) => capacityType === "on-demand" && hourly < HOURLY_PRICE_MIN)
-  );
 }
 
 interface PriceTable {
@@ -71,23 +60,26 @@ function readColumns(
   const cells = rows.flatMap((row) =>
     columns
       .filter(({ name }) => !UNAVAILABLE.test(row.optionalText(name)))
-      .map((column) => ({ row, column })),
+      .map((column) => ({ row, column, type: row.text(typeColumn), currencies: currenciesOf(row, column) })),
   );
-  const doubted = new Set<PriceColumn>();
-  const amounts = hourlyPrices(cells, title, ({ row, column }, reason) => {
-    if (doubted.has(column)) return;
-    doubted.add(column);
-    const message = `${row.optionalText(column.name)} is read as the price of one machine for an hour, although ${reason}; a header such as "price per month" states the period`;
+  const doubts = new Map<PriceColumn, string>();
+  const amounts = hourlyPrices(cells, title, ({ row, column, type }, hours, reason) => {
+    if (doubts.has(column)) return;
+    const period = hours === 1 ? "an hour" : `${Number(hours.toPrecision(6))} hours`;
+    const doubt = `${row.optionalText(column.name)} is read as the price of one ${type} for ${period}, although ${reason}`;
+    doubts.set(column, doubt);
+    const remedy =
+      column.hours === "unstated" ? '; a header such as "price per month" states the period' : "";
+    const message = doubt + remedy;
     problems.add({ file, line: row.line, path: column.name, message, severity: "warning" });
   });
   const prices = new Map<string, Price>();
   let currency = "";
-  for (const [index, { row, column }] of cells.entries()) {
-    const type = row.text(typeColumn);
+  for (const [index, { row, column, type, currencies }] of cells.entries()) {
     const capacityType = column === spot ? "spot" : "on-demand";
     const location = row.optionalText("zone") || row.optionalText("region");
     const hourly = amounts[index] ?? 0;
-    for (const named of currenciesOf({ row, column })) {
+    for (const named of currencies) {
       const common = commonCurrency(currency, named);
       if (common === undefined)
         row.problem(column.name, `expected all prices in ${currency}, but this is in ${named}`);
@@ -101,7 +93,7 @@ function readColumns(
   }
   if (prices.size === 0 && !problems.hasErrors)
     problems.addFileError(file, "expected at least one row with a machine type and its price");
-  return { list: { prices: [...prices.values()], currency }, problems };
+  return { list: { prices: [...prices.values()], currency, doubts: [...doubts.values()] }, problems };
 }
 
 const COMMITMENT = /commit|reserv|savings|\bcud\b|\b[13] ?-?y(?:ea)?r?s?\b/i;
@@ -109,7 +101,7 @@ const COMMITMENT = /commit|reserv|savings|\bcud\b|\b[13] ?-?y(?:ea)?r?s?\b/i;
 const UNAVAILABLE = /^(?:|-|n\/?a|unavailable)$/i;
 
 /** Returns what the header, the cell, its unit and the column `currency` say about the currency of one price. */
-function currenciesOf({ row, column: { name, unitColumns } }: PriceCell): string[] {
+function currenciesOf(row: CsvRow, { name, unitColumns }: PriceColumn): string[] {
   const units = unitColumns
     .map((one) => row.optionalText(one))
     .filter((unit) => wordsOf(unit).length === 0 || periodHours(wordsOf(unit)) !== undefined);

@@ -62,7 +62,7 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
     alternatives: best ? [...unsearchedTexts(plan), ...alternativesOf(best, plan)] : [],
     changes: best && model ? changesFromToday(best, model, plan) : [],
     method: methodText(plan),
-    assumptions: assumptionsOf(plan),
+    assumptions: [...plan.basis.priceDoubts, ...assumptionsOf(plan)],
   };
 }
 

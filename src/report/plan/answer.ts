@@ -63,7 +63,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     why: isOfPools ? breakdownAnswer(plan.report, plan.terms) : undefined,
     usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
-    assumptions: isOfPools ? assumptionsOf(plan.report) : [],
+    assumptions: isOfPools ? assumptionsOf(plan.report) : (plan.report.assumptions ?? []),
   };
 }
 

@@ -78,6 +78,8 @@ describe("a price file", () => {
     "type,price,term,month\nx,2,3 years,May",
     "type;price\nx;2,000",
     "type;price;Einheit\nx;1460;Monat",
+    "type;price;unité\nx;2;heure",
+    "type,price,period\nx,1460,month\nipv4,0.5,month",
     "type;price;Einheit\nx;2;Stunde",
     "type,price,warranty,hours\nx,2,3y,1",
     "type,price,unit_name\nx,1460,month",
@@ -133,6 +135,17 @@ describe("a price file", () => {
     ["type,price,unit\na,70/day,month\n", 'agrees with the period "/day"'],
     ["type,price,unit\na,70,month\nb,80,\n", "p.csv:3: price: expected a price with its period"],
     ["type,monthly,spot\na,70,20\n", 'other prices have the header "monthly"'],
+    ...["per month (net)", "quarter", "montly", "p.m."].map((unit) => [
+      `type,price,unit\na,70,${unit}`,
+      unit,
+    ]),
+    ["type,price,unit\nm6i.large,2.3,Tag", 'says "Tag"'],
+    ["type,price,unit\na,0.048,vCPU-hour", "a whole machine"],
+    ["type,price,unit\na,0.1,GB-Mo", "a whole machine"],
+    ["type,price,spot per month\na,70,20", "other prices have the header"],
+    ["type,price,hours\nm6i.large,70.08,730", 'a header such as "price per month"'],
+    ["type,hourly_price,unit\na,70,month", 'agrees with the header "hourly_price"'],
+    ['Monthly prices\ntype,price\na,"1,200"', "the title says"],
     ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
     ["type,price,unit\na,$70,EUR/month\n", "expected all prices in $, but this is in EUR"],
   ])("refuses %j", (text, message) => {
@@ -163,6 +176,21 @@ describe("a price file", () => {
     expect(problems.list()).toMatchObject([
       { severity: "warning", message: expect.stringContaining(message) },
     ]);
+  });
+
+  it.each([
+    ["type,price,period\nm6i.large,0.768,monthly", 0.768],
+    ["type,price,period\np4d.24xlarge,20.2,1 year", 20.2],
+    ["type,price,period,currency\nm6i.large,14,1 year,JPY", 14],
+    ["type,price,hours\np5.48xlarge,98,730", 98],
+    ["type,price,period\nx,7.3,monthly", 0.01],
+    ["type;price per month;Einheit\nx;73;Stück", 0.1],
+    ["type;price;Preiseinheit\nx;73/mo;1", 0.1],
+  ])("reads %j as %d an hour, and records the doubt", (text, hourly) => {
+    expect(readPrices(text, "p.csv", new Problems())).toMatchObject({
+      prices: [{ hourly }],
+      doubts: [expect.any(String)],
+    });
   });
 
   it("reports every invalid or conflicting price with its line", () => {
