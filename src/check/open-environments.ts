@@ -21,7 +21,14 @@ import { isInside } from "./repository/discovery/walk.js";
 import { isWorkloadKind, sourceFolder } from "./repository/environments.js";
 import { hasMixedPaths } from "./repository/exclusions.js";
 import type { Checked, FixedSources } from "./repository/fixes/at-source.js";
-import { type ChartOptions, chartOfOptions, isAmong, ownPathsOf } from "./repository/given-sources.js";
+import {
+  type ChartOptions,
+  chartOfOptions,
+  type GivenSource,
+  isAmong,
+  ownPathsOf,
+} from "./repository/given-sources.js";
+import { withNeededPlaceholders } from "./repository/listed-placeholders.js";
 import { plainRenderer } from "./repository/render/plain.js";
 import { type RenderedRepository, renderRepository } from "./repository/repository.js";
 import type { EditedTexts, Environment, Release, Render } from "./repository/types.js";
@@ -134,25 +141,25 @@ export async function openEnvironments(
         source.kind === "manifests" && source.files.every((file) => inputs.map(normalised).includes(file));
       return (isNamed ? readNamed : checkout.render)(source, new Map([...edited, ...own]));
     };
+    const completed: GivenSource[] = [];
+    for (const one of given)
+      completed.push({ ...one, source: await withNeededPlaceholders(one.source, render, warn) });
     const repository = await renderRepository({
       checkout,
       scanned,
       folders,
       inputs: inputs.map(normalised),
-      given,
+      given: completed,
+      // A listed source outside the checked paths may deploy what is not listed.
+      searches: given.length === 0 || (isPartial && accountsForAll),
       name,
       render,
       accountsForAll,
       dividesEnvironments: excludesFromAll(config),
-      isProductionChosen: config.production !== undefined || (options.environment ?? []).length > 0,
+      isProductionChosen:
+        (config.production !== undefined && given.length === 0) || (options.environment ?? []).length > 0,
     });
     options.signal?.throwIfAborted();
-    if (isPartial && accountsForAll && !repository.isComplete) {
-      // A listed source outside the checked paths may deploy the rest, so the sources are searched for.
-      checkout.close();
-      const sources = config.sources.filter((one) => !given.includes(one));
-      return openEnvironments(paths, from, { ...options, config: { ...config, sources } });
-    }
     const others = accountsForAll ? unreadIn(repository, scanned, inputs, checkout.from) : repository.unused;
     const ownPaths = repository.isComplete ? inputs.map(normalised) : given.flatMap(ownPathsOf);
     const environments = inputsOf(repository, [...others, ...links], paths, { ...options, isPartial });

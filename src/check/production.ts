@@ -34,11 +34,7 @@ export function withProduction<One extends Environment>(
     if (known.some((name) => namePattern(pattern).test(name))) return [];
     const field = `spec.production[${index}]`;
     // A mistyped name would take an environment out of the verdict.
-    const isRedundant =
-      index > 0 &&
-      production[0]?.pattern === "*" &&
-      production.slice(0, index).every((one) => !one.excludes || !one.pattern.includes("*"));
-    if (!excludes && !isRedundant)
+    if (!excludes && !(isPartial && production[0]?.pattern === "*"))
       return unknownValue(`${file}:${line}: ${field}`, `one of ${known.join(", ")}`, pattern, known).lines;
     if (!isPartial)
       warn(

@@ -199,7 +199,7 @@ export async function checkOnce(
         workloads: results.flatMap(({ workloads }) => workloads),
         unchecked: results.flatMap(({ unchecked }) => unchecked),
       };
-      const lacksImportantSubject = staleImportance(settings, all).length > 0;
+      const lacksImportantSubject = staleImportance(written.settings, all).length > 0;
       const byName = new Map(results.map((result, index) => [names[index] ?? "", result]));
       const baselines = baseline && baselinesFor(baseline, byName, existing);
       const parts = opened.environments.flatMap((environment) => {

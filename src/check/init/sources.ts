@@ -9,7 +9,9 @@ import { expandPaths } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
 import type { WrittenSource } from "../../scenario/schema/check-sources.js";
 import { valuesFilesIn } from "../repository/discovery/chart-roots.js";
+import { environmentOfPath } from "../repository/discovery/names.js";
 import { isOtherJson, normalised } from "../repository/discovery/scan.js";
+import { hasOtherStage } from "../repository/discovery/stages.js";
 import { commonFolder } from "../repository/discovery/walk.js";
 import { sourceFolder } from "../repository/environments.js";
 import { rootOf } from "../repository/fixes/verify.js";
@@ -119,5 +121,13 @@ function patternsFor(files: readonly string[], { folder, inputs, from }: Surroun
   const matched = expandPaths(patterns, from, new Problems()).map(normalised);
   // The top of a repository gets the settings of all kinds of tools.
   const isOwn = posix.relative(folder, common) !== "" && isAmong({ paths: [common] }, inputs);
-  return isOwn && isDeepEqual(sortTexts(matched), sortTexts([...files])) ? patterns : files;
+  // Beside dev.yaml, a later file is most likely for another environment.
+  const isNamedAfterStage = files.some(
+    (file) =>
+      environmentOfPath(file) !== environmentOfPath(posix.dirname(file)) ||
+      hasOtherStage(posix.basename(file)),
+  );
+  return isOwn && !isNamedAfterStage && isDeepEqual(sortTexts(matched), sortTexts([...files]))
+    ? patterns
+    : files;
 }

@@ -38,8 +38,8 @@ production:`;
 const IMPORTANCE = `# The long outage of a critical Service, or of one that it calls, fails the check. Add each new Service.
 # The last entry that matches counts, so { of: service/NAMESPACE/*, level: auxiliary } at the end changes many.`;
 
-const SOURCES = `# What is rendered and checked. A source that is missing here makes the verdict WARN, and a new one stops --base.
-# To leave a source out, give it an environment that is not production.
+const SOURCES = `# What is rendered and checked. A source that is missing here is not checked; with the gate above, it makes
+# the verdict WARN, and a new one stops --base. To leave a source out, give it an environment that is not production.
 sources:`;
 
 export function settingsText(guesses: Guesses): string {

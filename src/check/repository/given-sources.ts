@@ -1,26 +1,20 @@
 /** The sources that the user names, in seatrial.yaml or with Helm's options. They replace the search for sources. */
 import { posix } from "node:path";
 import { fail } from "../../base/assert.js";
-import { mappingAt, valueAt } from "../../base/units/plain-data.js";
-import { listText } from "../../base/words.js";
-import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
-import { Field, formatPath } from "../../kube/read/field.js";
+import { BadInput } from "../../experiments/input/bad-input.js";
+import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { expandPaths } from "../../kube/read/files.js";
-import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isKustomization } from "../../kube/read/unrendered-sources.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
-import { withoutValue } from "../../remedies/manifests/edits.js";
 import type { WrittenSource } from "../../scenario/schema/check-sources.js";
 import { isLinkOut } from "./checkout.js";
 import { parseValues } from "./deployers/context.js";
 import { chartDefaults } from "./discovery/chart-roots.js";
 import { normalised, type Scan } from "./discovery/scan.js";
 import { isInside } from "./discovery/walk.js";
-import { entriesBelow } from "./fixes/data.js";
 import type { Checkout } from "./in-memory.js";
-import { PLACEHOLDER } from "./render/placeholders.js";
 import type { Source, Values } from "./types.js";
 
 export interface GivenSource {
@@ -78,48 +72,16 @@ export function listedSources(
         field.at("values").list()[position]?.problem("expected a values file that exists");
       return { type: "file", file: pathOf(file) };
     });
-    const real = [posix.join(path, "values.yaml"), ...(entry.values ?? []).map(pathOf)];
-    const set =
-      entry.set &&
-      withNeededPlaceholders(entry.set, real, from, (message) =>
-        problems.add({
-          file: document.file,
-          line: field.at("set").line(),
-          path: `spec.sources[${index}].set`,
-          message,
-          severity: "warning",
-        }),
-      );
     const writtenIn = { document, path: ["spec", "sources", index, "set"] };
     const source: Source = {
       kind: "chart",
       chart: repository === undefined ? path : { repository, name: chart, ...(version && { version }) },
       release: entry.release ?? (repository === undefined ? chartDefaults(path, from).release : chart),
       namespace: entry.namespace ?? "default",
-      values: set === undefined ? files : [...files, { type: "inline", data: set, writtenIn }],
+      values: entry.set === undefined ? files : [...files, { type: "inline", data: entry.set, writtenIn }],
     };
     return { environment, paths: [path], source };
   });
-}
-
-/** A placeholder gives way to a value in one of the files. The others may decide a finding, and get a warning. */
-function withNeededPlaceholders(
-  set: Mapping,
-  files: readonly string[],
-  from: FileSource,
-  warn: Warn,
-): Mapping {
-  const paths = entriesBelow(set).flatMap(({ path, value }) => (value === PLACEHOLDER ? [path] : []));
-  if (paths.length === 0) return set;
-  const layers = files.map((file) => parseValues(from.readFile(file) ?? ""));
-  const needed = paths.filter(
-    (path) => (layers.map((data) => valueAt(data, path)).findLast((one) => one !== undefined) ?? "") === "",
-  );
-  if (needed.length > 0)
-    warn(
-      `a placeholder stands in for ${listText(needed.map(formatPath))}; give the real value, or any other text for a secret`,
-    );
-  return mappingAt(paths.filter((path) => !needed.includes(path)).reduce<unknown>(withoutValue, set));
 }
 
 /** Whether the paths on the command line cover a listed source. */

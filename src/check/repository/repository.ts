@@ -7,7 +7,7 @@ import { discover, filesOfRelease } from "./discovery/discover.js";
 import { type MissedProduction, missedProduction } from "./discovery/missed-production.js";
 import type { Scan } from "./discovery/scan.js";
 import { withoutTestData } from "./discovery/test-data.js";
-import { remarkOn, unlistedSources, unusedFiles } from "./discovery/unused.js";
+import { remarkOn, unlistedSources, unusedFiles, unusedPart } from "./discovery/unused.js";
 import { isInside } from "./discovery/walk.js";
 import { environmentsOf, sourcePath } from "./environments.js";
 import { exclusionFinder, withExclusions } from "./exclusions.js";
@@ -23,8 +23,9 @@ export interface RepositoryOptions {
   readonly folders: readonly string[];
   /** The paths on the command line. */
   readonly inputs: readonly string[];
-  /** If there are any, nothing else is rendered. */
   readonly given: readonly GivenSource[];
+  /** Whether further sources are searched for in what the given ones do not use. */
+  readonly searches: boolean;
   /** The name of the environment for what follows no convention. */
   readonly name: string;
   readonly render: Render;
@@ -60,22 +61,18 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const treeOf = (id: string, source: Source, edited?: EditedTexts): Promise<Tree> =>
     expand({ id, source }, (one) => render(one, edited), files);
   const { kept, skipped } = withoutTestData(scanned, folders);
-  const trees =
-    given.length === 0
-      ? await discover(kept, from, (source) => treeOf(rootName(source, root), source))
-      : await Promise.all(
-          given.map(async ({ source, environment }, index) => ({
-            ...(await treeOf(`${index} ${rootName(source, root)}`, source)),
-            environment,
-          })),
-        );
-  const blocked = trees.flatMap((tree) => tree.blocked);
-  const read = new Set(trees.flatMap(({ releases }) => releases.flatMap(filesOfRelease)));
-  // The paths of seatrial.yaml and those of the command line can name one file in different ways.
-  const fromRoot = new Set([...read].map((file) => posix.relative(root, file)));
-  const isUsed = (file: string): boolean =>
-    fromRoot.has(posix.relative(root, file)) ||
-    blocked.some(({ paths = [] }) => paths.some((path) => isInside(file, path)));
+  const listed = await Promise.all(
+    given.map(async ({ source, environment }, index) => ({
+      ...(await treeOf(`${index} ${rootName(source, root)}`, source)),
+      environment,
+    })),
+  );
+  const rest = unusedPart(kept, usageOf(listed, root).isUsed);
+  const found = options.searches
+    ? await discover(rest, from, (source) => treeOf(rootName(source, root), source))
+    : [];
+  const trees = [...listed, ...found];
+  const { blocked, read, isUsed } = usageOf(trees, root);
   const renderEdited = async (edited: EditedTexts): Promise<Map<string, Release>> => {
     const lists = trees.map(async ({ releases }) => {
       const [first] = releases;
@@ -104,12 +101,11 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
   const isDivided = given.length === 0 || options.dividesEnvironments;
   const stated = new Set(trees.flatMap((tree) => (tree.environment === undefined ? [] : tree.releases)));
   const unused = accountsForAll ? [...unusedFiles(kept, trees, isUsed, from).map(marked), ...testData] : [];
-  const unlisted =
-    given.length === 0
-      ? []
-      : unlistedSources(accountsForAll ? kept : scanned, isUsed, from)
-          .filter(({ subject }) => !unused.some((one) => one.subject === subject))
-          .map((one) => ({ ...one, affectsVerdict: accountsForAll }));
+  const unlisted = options.searches
+    ? []
+    : unlistedSources(accountsForAll ? rest : unusedPart(scanned, isUsed), from)
+        .filter(({ subject }) => !unused.some((one) => one.subject === subject))
+        .map((one) => ({ ...one, affectsVerdict: accountsForAll }));
   return {
     missedProduction: missed,
     environments: isDivided
@@ -124,6 +120,17 @@ export async function renderRepository(options: RepositoryOptions): Promise<Rend
     testData: skipped,
     unused: [...unlisted, ...unused],
   };
+}
+
+function usageOf(trees: readonly Tree[], root: string) {
+  const blocked = trees.flatMap((tree) => tree.blocked);
+  const read = new Set(trees.flatMap(({ releases }) => releases.flatMap(filesOfRelease)));
+  // The paths of seatrial.yaml and those of the command line can name one file in different ways.
+  const fromRoot = new Set([...read].map((file) => posix.relative(root, file)));
+  const isUsed = (file: string): boolean =>
+    fromRoot.has(posix.relative(root, file)) ||
+    blocked.some(({ paths = [] }) => paths.some((path) => isInside(file, path)));
+  return { blocked, read, isUsed };
 }
 
 function rootName(source: Source, root: string): string {

@@ -68,6 +68,7 @@ it("notices when the repository outgrows its settings", async () => {
     code: 1,
     stderr: expect.stringContaining("any finding may be about it"),
   });
+  expect(await workspace.inFolder("check", "envs/prod", "--no-fixes")).toMatchObject({ code: 1 });
 
   workspace.write("envs/oslo/app.yaml", app("web"));
   const refused = {

@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { present } from "../../../src/base/assert.js";
+import { valueAt } from "../../../src/base/units/plain-data.js";
 import { guessSettings } from "../../../src/check/init/guess.js";
 import { settingsText } from "../../../src/check/init/text.js";
+import { withNeededPlaceholders } from "../../../src/check/repository/listed-placeholders.js";
+import type { Render } from "../../../src/check/repository/types.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { configText } from "../../report/check/results.js";
 import { app, chart, type Files, object, opened } from "../repository/in-memory.js";
@@ -90,6 +94,7 @@ describe("check --init", () => {
 
   const STARTS: Record<string, Files> = {
     overlays: OVERLAYS,
+    "a file for dev": { ...OVERLAYS, "pay/dev.yaml": app("pay", 1, "dev") },
     "Argo CD": ARGO,
     "Argo CD for dev": { ...OVERLAYS, "argo/dev.yaml": argo("envs/dev") },
     manifests: { "envs/dev/a.yaml": app("a"), "envs/prod/a.yaml": app("a", 2) },
@@ -99,6 +104,7 @@ describe("check --init", () => {
     "an Application for production": { ...folder("envs/prod-us"), "argo/us.yaml": argo("envs/prod-us") },
     "an Application without a stage": { ...folder("shop"), "argo/shop.yaml": argo("shop") },
     "a kustomization": { "envs/prod/kustomization.yaml": "resources: [../../extra]", ...folder("extra") },
+    "a file for production": { "pay/prod.yaml": app("pay") },
     "a file": { "envs/prod/b.yml": app("b") },
   };
 
@@ -128,12 +134,51 @@ describe("check --init", () => {
   it("lets a placeholder give way to a real value", async () => {
     const source = "{ chart: web, set: { store: seatrial-placeholder, host: seatrial-placeholder } }";
     const { environments } = await opened({
-      ...chart("web", 'store: sqlite\nhost: ""'),
+      ...chart("web"),
       "seatrial.yaml": configText(`  sources: [${source}]`),
     });
-    expect(environments[0]?.releases[0]?.source).toHaveProperty("values.0.data", {
-      host: "seatrial-placeholder",
+    const needsHost: Render = async (one) => ({
+      documents: [],
+      files: new Set(),
+      gaps: [],
+      ...(valueAt(one, ["values", 0, "data", "host"]) === undefined && { failure: "no host" }),
     });
+    const warnings: string[] = [];
+    const listed = present(environments[0]?.releases[0], "a release").source;
+    const completed = await withNeededPlaceholders(listed, needsHost, (line) => warnings.push(line));
+    expect(completed).toHaveProperty("values.0.data", { host: "seatrial-placeholder" });
+    expect(warnings).toEqual([
+      expect.stringContaining("seatrial.yaml:4: warning: a placeholder stands in for host;"),
+    ]);
+  });
+
+  it("keeps the listed values of a chart if only its folder is checked", async () => {
+    const sources = "[{ chart: deploy/web, values: [big.yaml] }, { kustomization: other }]";
+    const files = {
+      ...chart("deploy/web"),
+      ...folder("other"),
+      "big.yaml": "replicas: 3",
+      "deploy/new.yaml": app("new"),
+    };
+    const settings = { "seatrial.yaml": configText(`  gate: intent\n  sources: ${sources}`) };
+    const found = await opened({ ...files, ...settings }, {}, ["deploy"]);
+    expect(Object.values(found.sources).flat().sort()).toEqual(["deploy/new.yaml", "deploy/web big.yaml"]);
+  });
+
+  it("refuses production that has lost its sources", async () => {
+    const { text } = await guessed(OVERLAYS);
+    const edited = text.replace(/- kustomization: envs.helsinki\n.*/, "");
+    await expect(judged({ ...OVERLAYS, "seatrial.yaml": edited })).rejects.toThrow(/spec.production\[1\]/);
+  });
+
+  it("still says that values for production are unused", async () => {
+    const { files } = await guessed({
+      ...chart("web"),
+      "web/values-prod.yaml": "replicas: 2",
+      "a.yaml": argo("web"),
+    });
+    const { environments } = await opened(files);
+    expect(environments[0]?.input.unread?.some(({ isOfProduction }) => isOfProduction)).toBe(true);
   });
 
   it("lets a user check one folder outside production", async () => {

@@ -75,18 +75,19 @@ export function unusedFiles(
   ];
 }
 
-export function unlistedSources(
-  { charts, kustomizations, manifests }: Scan,
-  isUsed: IsUsed,
-  from: FileSource,
-): Unchecked[] {
-  const folders = [
-    ...charts.filter(({ folder }) => !isUsed(posix.join(folder, "Chart.yaml"))),
-    ...kustomizations.filter(({ files: [definition = ""] }) => !isUsed(definition)),
-  ];
+export function unusedPart(scanned: Scan, isUsed: IsUsed): Scan {
+  return {
+    ...scanned,
+    charts: scanned.charts.filter(({ folder }) => !isUsed(posix.join(folder, "Chart.yaml"))),
+    kustomizations: scanned.kustomizations.filter(({ files: [definition = ""] }) => !isUsed(definition)),
+    manifests: scanned.manifests.filter((file) => !isUsed(file)),
+  };
+}
+
+export function unlistedSources({ charts, kustomizations, manifests }: Scan, from: FileSource): Unchecked[] {
   return [
-    ...folders.map(({ folder }) => folder),
-    ...manifests.filter((file) => !isUsed(file) && !isOtherJson(file, from)),
+    ...[...charts, ...kustomizations].map(({ folder }) => folder),
+    ...manifests.filter((file) => !isOtherJson(file, from)),
   ].map((path) =>
     remarkOn(path, "it is not one of the listed sources; spec.sources in seatrial.yaml changes that"),
   );
