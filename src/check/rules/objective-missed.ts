@@ -38,7 +38,7 @@ function missedObjectives(outcomes: AllOutcomes): Detected<Symptom>[] {
   );
 }
 
-/** Finds the Services that recover too slowly for the objective of `owner`, which is they or one that depends on them. */
+/** Finds the Services that recover too slowly for an objective. Its `owner` is that Service or one of its dependents. */
 export function objectiveMisses({
   observations,
   objectives,
