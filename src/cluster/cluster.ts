@@ -271,7 +271,17 @@ export class Cluster extends ClusterBase<ClusterStore> {
     assert(model.clusters === undefined, "the model of several clusters is simulated by a ClusterSet");
     const store = new ClusterStore();
     applyInitialObjects(store, model);
+    if (model.started) store.replay(model.started.writes);
     return store;
+  }
+
+  /** See {@link Component.takeOver}. */
+  takeOver(warm: Cluster): boolean {
+    return (
+      this.store.takeOver(warm.store) &&
+      this.components.takeOver(warm.components) &&
+      this.recorder.takeOver(warm.recorder)
+    );
   }
 
   override run(): void {

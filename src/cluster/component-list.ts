@@ -2,6 +2,7 @@
 import { assert, fail } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import type { Replication, SeriesTable } from "../base/metrics/replication.js";
+import { everyPair } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import type { IdleHandlers } from "../engine/idle-timers.js";
 import type { Handler, Handlers } from "../engine/simulation.js";
@@ -44,6 +45,13 @@ export class ComponentList {
 
   start(): void {
     for (const component of this.#components) component.start?.();
+  }
+
+  takeOver(warm: ComponentList): boolean {
+    const [own = [], others = []] = [this, warm].map((list) =>
+      list.#components.filter((one) => one.takeOver),
+    );
+    return everyPair(own, others, (component, other) => component.takeOver?.(other) === true);
   }
 
   failureBegan(failure: number, targets: readonly FailureTarget[]): void {

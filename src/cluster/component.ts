@@ -26,6 +26,11 @@ export interface Component {
   readonly idleHandlers?: IdleHandlers<EventName>;
   /** Called at time 0, after all components have been built. */
   start?(): void;
+  /**
+   * Called at the end of a shared warm-up (warm-up.ts). It copies what the component remembers of the start of the pods
+   * from `warm`, its counterpart in the run that has simulated it. It returns false if that state cannot be copied.
+   */
+  takeOver?(warm: this): boolean;
 
   /** Called before a failure is injected. `failure` is its index in the model. */
   failureBegan?(failure: number, targets: readonly FailureTarget[]): void;

@@ -14,6 +14,7 @@ import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, streamsForRun } from "./under-policy.js";
+import type { WarmUp } from "./warm-up.js";
 
 /** The one cluster of a run, or the set of its clusters. */
 export type Simulated = Cluster | ClusterSet;
@@ -46,7 +47,10 @@ export function tablesOf(simulated: Simulated, model: Model, replication: number
   );
 }
 
-/** Like {@link simulate}, but returns the final state, for callers that need more than the tables. */
+/**
+ * Like {@link simulate}, but returns the final state, for callers that need more than the tables. `warmUp` is that of
+ * the replication's round, and saves simulating it again.
+ */
 export function runModel(
   model: Model,
   policy: PolicyModel,
@@ -54,8 +58,10 @@ export function runModel(
   options: RunOptions = {},
   registry: ReadonlyMap<string, PluginFactory> = registryWith(),
   onProgress?: (fraction: number) => void,
+  warmUp?: WarmUp,
 ): Simulated {
-  const simulated = createRun(model, policy, replication, options, registry);
+  const warm = warmUp?.start(model, replication, options);
+  const simulated = warm ?? createRun(model, policy, replication, options, registry);
   if (options.checkInvariants === true) {
     const invariants: { check(): void }[] = clustersIn(simulated).map(invariantsOf);
     if (simulated instanceof ClusterSet)
@@ -67,7 +73,7 @@ export function runModel(
     });
   }
   simulated.sim.reportProgress(onProgress);
-  simulated.start();
+  if (warm === undefined) simulated.start();
   simulated.run();
   return simulated;
 }

@@ -27,6 +27,13 @@ export class DelaySequence {
     this.#bitsOf = bitsOf;
   }
 
+  /** Continues with the random number that `other` would use next. */
+  takeOver(other: DelaySequence): void {
+    this.#first = other.#first + other.#taken;
+    this.#taken = 0;
+    this.#variate = undefined;
+  }
+
   /** Returns the next delay in whole µs, at least 0. */
   nextUs(variate: Variate): Micros {
     if (this.#taken === BATCH_SIZE || variate !== this.#variate) this.#compute(variate);

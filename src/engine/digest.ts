@@ -40,6 +40,11 @@ export class RunDigest {
     const low = Math.imul(this.#low ^ value ^ this.#high, 0xc2b2ae35);
     this.#low = (low << 15) | (low >>> 17);
   }
+
+  takeOver(other: RunDigest): void {
+    this.#high = other.#high;
+    this.#low = other.#low;
+  }
 }
 
 /**

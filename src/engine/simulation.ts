@@ -127,6 +127,14 @@ export class Simulation<Name extends string> {
     return this.#list.nextTimeExcept(ignored);
   }
 
+  /** Removes all scheduled events, and returns them in order. The run cannot continue afterwards. */
+  drain(): { readonly name: Name; readonly atUs: Micros }[] {
+    return Array.from({ length: this.#list.size }, () => {
+      this.#list.pop(this.#popped);
+      return { name: this.#names[this.#popped.kind] as Name, atUs: this.#popped.time };
+    });
+  }
+
   /** Whether an event of another kind, in any part, is still due at the current time. */
   isDueNowBesides(name: Name): boolean {
     return (

@@ -25,6 +25,14 @@ export class SeriesRecorder {
     this.#integrals = columns.map(() => []);
   }
 
+  /** Replaces what has been recorded by a copy of `other`, if that has the same grid. */
+  takeOver(other: SeriesRecorder): void {
+    if (other.#intervalUs !== this.#intervalUs) return;
+    this.#values.set(other.#values);
+    this.#changedUs.set(other.#changedUs);
+    for (const [column, integrals] of other.#integrals.entries()) this.#integrals[column] = [...integrals];
+  }
+
   /** Sets the column's value from `atUs` on. The times of one column must not decrease. */
   set(column: number, atUs: Micros, value: number): void {
     assert(column >= 0 && column < this.#values.length, `no column ${column} in the series`);

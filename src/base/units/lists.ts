@@ -65,3 +65,12 @@ export function countBelow(ascending: readonly number[], end: number): number {
   }
   return low;
 }
+
+/** Whether the lists have the same length, and each pair of items at one index passes the test. */
+export function everyPair<Item>(
+  first: readonly Item[],
+  second: readonly Item[],
+  test: (a: Item, b: Item) => boolean,
+): boolean {
+  return first.length === second.length && first.every((item, index) => test(item, second[index] as Item));
+}

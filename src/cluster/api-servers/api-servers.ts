@@ -52,6 +52,11 @@ export class ApiServers implements Api {
     this.#roundTrips = new RoundTrips(core, this.#servers, this.#watches, this.#log);
   }
 
+  takeOver(warm: ApiServers): boolean {
+    if (warm.#history) this.#log.takeOverHistory(warm.#history);
+    return true;
+  }
+
   /**
    * Assigns the initial etcd member of each server and the initial server of each centre. Called before the
    * run.

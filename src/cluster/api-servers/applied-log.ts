@@ -36,6 +36,12 @@ export class AppliedLog {
     this.#history = history;
   }
 
+  /** The writes of a shared warm-up precede every entry of this log. */
+  takeOverHistory(warm: StoreHistory): void {
+    this.#history?.takeOver(warm);
+    this.#writtenAfter.fill(warm.length);
+  }
+
   /** Registers a request that is about to be proposed to Raft, and returns its proposal id. */
   register(request: Request): number {
     const data = this.#nextProposalId++;

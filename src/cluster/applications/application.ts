@@ -97,6 +97,16 @@ export class Application {
     this.#client = hasLabels ? core.api.client(model.name, () => this.#labellingCentre(), 0, 0) : undefined;
   }
 
+  takeOver(warm: Application): boolean {
+    return (
+      this.labelled?.id === warm.labelled?.id &&
+      this.members.takeOver(warm.members) &&
+      this.#leadership.takeOver(warm.#leadership) &&
+      this.#replication.takeOver(warm.#replication) &&
+      (warm.#shards === undefined || this.#shards?.takeOver(warm.#shards) === true)
+    );
+  }
+
   /** When {@link update} must be called even if nothing else changes. */
   get nextUs(): Micros {
     return Math.min(

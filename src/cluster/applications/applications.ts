@@ -10,6 +10,7 @@
 import { present } from "../../base/assert.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Measurement } from "../../base/metrics/metric-table.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { clusterNames, clusterOfCentre } from "../../topology/topology.js";
 import type { ClusterCore, RoleLabels } from "../core.js";
@@ -104,6 +105,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       for (const entry of this.#concerned(pod)) this.#update(entry);
       for (const listener of this.#servingListeners) listener(pod);
     });
+  }
+
+  takeOver(warm: Applications): boolean {
+    return everyPair(this.all, warm.all, (own, other) => own.takeOver(other));
   }
 
   get all(): Application[] {

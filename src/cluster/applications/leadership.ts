@@ -51,6 +51,11 @@ export class Leadership {
     this.#rivals = rivals;
   }
 
+  takeOver(warm: Leadership): boolean {
+    this.#installedUs = warm.#installedUs;
+    return this.leader?.pod.id === warm.leader?.pod.id && this.#phase === warm.#phase;
+  }
+
   /** When {@link update} must be called even if nothing else changes. */
   get nextUs(): Micros {
     return Math.min(this.#phaseEndsUs, this.isInOffice ? this.#stepsDownUs : Infinity);

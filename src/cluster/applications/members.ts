@@ -5,6 +5,7 @@
  * docs/src/replica_cluster.md).
  */
 import { present } from "../../base/assert.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { meanDelayUs } from "../../topology/routing.js";
 import type { ClusterCore } from "../core.js";
@@ -22,7 +23,7 @@ export interface Member extends Copy {
   readonly holdsData: boolean;
   readonly canLead: boolean;
   /** A random number that breaks ties in elections. */
-  readonly rank: number;
+  rank: number;
   pod: PodRecord;
   /** The node on which it last ran, or -1. */
   node: number;
@@ -77,6 +78,15 @@ export class Members {
     this.primary = this.votersOf({ cluster });
     if (model.acrossClusters?.mode === "none")
       for (const one of instances) if (one.cluster !== cluster) this.separate.add(one.cluster);
+  }
+
+  takeOver(warm: Members): boolean {
+    return everyPair(this.all, warm.all, (own, other) => {
+      own.rank = other.rank;
+      own.positionUs = other.positionUs;
+      own.syncedUs = other.syncedUs;
+      return own.pod.id === other.pod.id && own.needsRebuild === other.needsRebuild;
+    });
   }
 
   add(pod: PodRecord, role: Role): void {

@@ -3,6 +3,7 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import { everyPair } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { type DataLoss, dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
@@ -53,6 +54,19 @@ export class Replication {
     this.log = new WriteLog(core.model.warmUpUs);
     this.transfers = new Transfers(core, model, members, this.log, shares);
     this.#backup = { positionUs: -(model.recovery?.backup?.everyUs ?? Infinity) };
+  }
+
+  takeOver(warm: Replication): boolean {
+    this.log.takeOver(warm.log);
+    this.#backup.positionUs = warm.#backup.positionUs;
+    this.#resumesUs = warm.#resumesUs;
+    const isSame = (own: Member, other: Member): boolean => own.pod.id === other.pod.id;
+    return (
+      warm.#losses.length === 0 &&
+      this.log.isWritable === warm.log.isWritable &&
+      everyPair(this.#receiving, warm.#receiving, isSame) &&
+      everyPair(this.#confirming, warm.#confirming, isSame)
+    );
   }
 
   /** Whether the leader has the replicas without which its configured mode acknowledges nothing. */

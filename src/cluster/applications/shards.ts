@@ -5,6 +5,7 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { dataLossMetrics, dataLossRows, withoutWrites } from "../results/data-loss.js";
@@ -56,6 +57,17 @@ export class Shards {
       const leadership = new Leadership(core, own, members, this.#electionIn(index), replication);
       return { pods, members, replication, leadership };
     });
+  }
+
+  takeOver(warm: Shards): boolean {
+    return everyPair(
+      this.#shards,
+      warm.#shards,
+      (own, other) =>
+        own.members.takeOver(other.members) &&
+        own.leadership.takeOver(other.leadership) &&
+        own.replication.takeOver(other.replication),
+    );
   }
 
   /** When {@link update} must be called even if nothing else changes. */

@@ -33,6 +33,12 @@ export class WriteLog {
     this.#warmUpUs = warmUpUs;
   }
 
+  takeOver(warm: WriteLog): void {
+    this.headUs = warm.headUs;
+    this.lastWriteUs = warm.lastWriteUs;
+    this.#advancedUs = warm.#advancedUs;
+  }
+
   get hasWrites(): boolean {
     return this.lastWriteUs >= 0;
   }

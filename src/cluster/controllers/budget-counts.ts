@@ -1,7 +1,4 @@
-/**
- * Counts the pods under each PodDisruptionBudget. The counts are updated on demand from the store's change
- * log, which avoids scanning all pods.
- */
+/** Counts the pods under each PodDisruptionBudget. The counts follow the store's changes, which avoids scanning all pods. */
 import { type NamespacedSelector, SelectorIndex } from "../../kube/api/selector-index.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import type { PodDisruptionBudgetRecord, PodRecord } from "../store/records.js";
@@ -25,20 +22,16 @@ export interface CountedBudget extends NamespacedSelector {
 }
 
 export class BudgetCounts {
-  readonly #store: ClusterStore;
   readonly #budgets: readonly CountedBudget[];
   readonly #index: SelectorIndex;
   /** The flags with which each pod is currently counted, by pod id. */
   readonly #counted: number[] = [];
-  /** The number of store changes processed so far. */
-  #processed = 0;
 
   /**
    * The store must already contain all PodDisruptionBudgets, because budgets that are added later are not
    * tracked.
    */
   constructor(store: ClusterStore) {
-    this.#store = store;
     this.#budgets = store.podDisruptionBudgets.map((record) => ({
       record,
       namespace: record.namespace,
@@ -49,30 +42,25 @@ export class BudgetCounts {
       ofStatefulSets: new Map(),
     }));
     this.#index = new SelectorIndex(this.#budgets);
+    if (this.#budgets.length === 0) return;
+    for (const pod of store.livePods) this.#update(pod);
+    store.listen((change) => {
+      if ("pod" in change) this.#update(change.pod);
+    });
   }
 
   /** Returns all budgets with current counts, in id order. */
   all(): readonly Readonly<CountedBudget>[] {
-    this.#catchUp();
     return this.#budgets;
   }
 
   /** Returns the budgets that select the pod, with current counts. */
   of(pod: PodRecord): readonly Readonly<CountedBudget>[] {
-    this.#catchUp();
     return this.#selecting(pod);
   }
 
   #selecting({ namespace, template }: PodRecord): CountedBudget[] {
     return this.#index.matching(namespace, template.labels).map((id) => this.#budgets[id] as CountedBudget);
-  }
-
-  #catchUp(): void {
-    if (this.#budgets.length === 0) return;
-    for (const { changes } = this.#store; this.#processed < changes.length; this.#processed++) {
-      const change = changes[this.#processed];
-      if (change !== undefined && "pod" in change) this.#update(change.pod);
-    }
   }
 
   #update(pod: PodRecord): void {

@@ -29,6 +29,7 @@ export class ControllerLoop {
     this.queue = queues.create(name, sync, options);
     this.client = core.api.client(name, () => this.#centre, clientQps, clientBurst);
     this.events = new EventRecorder(this.client);
+    queues.eventRecorders.push(this.events);
     this.expectations = new Expectations(() => core.sim.now);
   }
 

@@ -69,6 +69,10 @@ export class ControllerManager implements LeaderCallbacks {
     }, NAME);
   }
 
+  takeOver(warm: ControllerManager): boolean {
+    return this.centre === warm.centre && this.#process(0).set.queues.takeOver(warm.#process(0).set.queues);
+  }
+
   /** The centre of the leading process, or -1. */
   get centre(): number {
     return this.#leader?.centre ?? -1;

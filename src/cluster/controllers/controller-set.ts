@@ -58,5 +58,5 @@ export function createControllerSet(core: ClusterCore, shared: SharedParts, grac
   ];
   const handlers = { ...nodeLifecycle.handlers, ...eviction.handlers, ...podGc.handlers, ...queues.handlers };
   const idleHandlers = { ...nodeLifecycle.idleHandlers, ...podGc.idleHandlers };
-  return { controllers, handlers, idleHandlers, nodeLifecycle };
+  return { controllers, handlers, idleHandlers, nodeLifecycle, queues };
 }

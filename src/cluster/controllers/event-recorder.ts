@@ -15,12 +15,16 @@ const WAITING_MAX = 1_000;
 
 export class EventRecorder {
   readonly #client: ApiClient;
-  readonly #sent = new Map<number, number>();
+  #sent = new Map<number, number>();
   #waiting = 0;
   #sending = false;
 
   constructor(client: ApiClient) {
     this.#client = client;
+  }
+
+  takeOver(warm: EventRecorder): void {
+    this.#sent = new Map(warm.#sent);
   }
 
   /** Records one Event about the object. */

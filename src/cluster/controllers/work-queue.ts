@@ -5,10 +5,11 @@
  * rate limiter. {@link WorkQueues} handles the simulation events of all queues.
  */
 import { assert, fail } from "../../base/assert.js";
-import { dropFirst } from "../../base/units/lists.js";
+import { dropFirst, everyPair } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import type { ClusterCore } from "../core.js";
+import type { EventRecorder } from "./event-recorder.js";
 
 /** The back-off of workqueue.DefaultControllerRateLimiter: 5 ms, doubling up to 1000 s. */
 const BACKOFF_BASE_US = 5 * MILLISECOND;
@@ -35,9 +36,16 @@ export type Sync = (key: number, done: (ok: boolean) => void) => void;
 export class WorkQueues {
   readonly #core: ClusterCore;
   readonly #queues: WorkQueue[] = [];
+  /** Those of the queues' controllers. */
+  readonly eventRecorders: EventRecorder[] = [];
 
   constructor(core: ClusterCore) {
     this.#core = core;
+  }
+
+  takeOver(warm: WorkQueues): boolean {
+    for (const [index, other] of warm.eventRecorders.entries()) this.eventRecorders[index]?.takeOver(other);
+    return everyPair(this.#queues, warm.#queues, (own, other) => own.takeOver(other));
   }
 
   /** Creates a queue, which is initially stopped. */
@@ -101,6 +109,12 @@ export class WorkQueue {
     this.#sync = sync;
     this.#backoffBaseUs = options.backoffBaseUs ?? BACKOFF_BASE_US;
     this.#workers = options.workers ?? WORKERS;
+  }
+
+  /** Copies the syncs that are due later, such as the check of a progress deadline. It refuses those in back-off. */
+  takeOver(warm: WorkQueue): boolean {
+    for (const [key, atUs] of warm.#delayed) this.addAfter(key, atUs - this.#core.sim.now);
+    return [...warm.#delayed.keys()].every((key) => warm.#keys.get(key) === undefined);
   }
 
   /** Empties the queue and starts accepting keys. */

@@ -94,6 +94,11 @@ export class CallProbes {
     });
   }
 
+  /** The probes of an adopted pod have another phase. */
+  takeOver(): boolean {
+    return false;
+  }
+
   readonly handlers = {
     "call-probe": (subject: number) => {
       const probe = this.#due.get(subject);

@@ -96,7 +96,7 @@ export class EntryPointChain {
    * point changes.
    */
   readonly #entries = new Map<number, readonly CentreFraction[]>();
-  readonly #descriptions = new Map<EntryPoint, string>();
+  #descriptions = new Map<string, string>();
   /** The position of the last proxy before the pods, or -1. It alone retries the requests that fail at a pod. */
   readonly #lastProxy: number;
   readonly #retries: ProxyRetries | undefined;
@@ -159,6 +159,12 @@ export class EntryPointChain {
         if (entryPoint instanceof DnsEntryPoint) entryPoint.checkService();
       },
     };
+  }
+
+  /** Refuses if the start of the pods has left a host or a target out of rotation. */
+  takeOver(warm: EntryPointChain): boolean {
+    this.#descriptions = new Map(warm.#descriptions);
+    return this.#views.observedDownCount === warm.#views.observedDownCount;
   }
 
   readonly handlers: {
@@ -496,8 +502,9 @@ export class EntryPointChain {
     const { entryPoint, model, cluster } = instance;
     this.#refreshBefore(position);
     const description = `${entryPoint.description}${cluster ? ` in cluster ${cluster.name}` : ""}`;
-    const isNew = this.#descriptions.get(entryPoint) !== description;
-    this.#descriptions.set(entryPoint, description);
+    const key = `${position} ${cluster?.name}`;
+    const isNew = this.#descriptions.get(key) !== description;
+    this.#descriptions.set(key, description);
     this.#core.observer.entryPoint(model.name, isNew ? description : "", change);
     for (const listener of this.#listeners) listener();
   }

@@ -9,6 +9,7 @@
  * idle period is computed instead of simulated (`etcd/idle-fast-forward.ts`, `etcd/steady-partition.ts`).
  */
 import { present } from "../../base/assert.js";
+import { everyPair } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
 import { type NestedSimulation, Simulation } from "../../engine/simulation.js";
 import { SlotTable } from "../../engine/slots.js";
@@ -145,6 +146,20 @@ export class EtcdMembers implements Etcd, NestedSimulation {
       copyPaths();
       this.#scheduleWakeUp();
     });
+  }
+
+  /** The log stays without the entries of the warm-up, which every member has applied. */
+  takeOver(warm: EtcdMembers): boolean {
+    this.#catchUp();
+    warm.#catchUp();
+    this.#scheduleWakeUp();
+    return (
+      this.#tcp.takeOver(warm.#tcp) &&
+      everyPair(this.#group.members, warm.#group.members, (own, other) => {
+        if (other.server) own.server?.takeOver(other.server);
+        return own.term === other.term && own.role === other.role;
+      })
+    );
   }
 
   /**

@@ -99,6 +99,10 @@ export class Kubelets {
     core.api.onAvailability(() => this.#listWaiting());
   }
 
+  takeOver(warm: Kubelets): boolean {
+    return this.#workers.takeOver(warm.#workers);
+  }
+
   readonly addresses: PodAddresses;
   readonly handlers: PodWorkers["handlers"] &
     Readonly<

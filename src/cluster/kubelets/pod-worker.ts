@@ -55,7 +55,7 @@ const NO_PROBE_OUTCOME: ProbeOutcome = {
 export class PodWorker {
   readonly pod: PodRecord;
   readonly status: PodStatus;
-  readonly admittedUs: Micros;
+  admittedUs: Micros;
   stage: Stage = "starting";
   /**
    * Each of the pod's timers carries this number and is ignored if it differs, so changing it cancels the
@@ -102,6 +102,15 @@ export class PodWorker {
     this.generation = generation;
     this.startedUs = -1;
     this.sidecarsReadyUs = 0;
+  }
+
+  /** The times set the phases of the probes, and decide whether a crash resets the back-off. */
+  takeOver(warm: PodWorker): boolean {
+    this.admittedUs = warm.admittedUs;
+    this.startedUs = warm.startedUs;
+    this.sidecarsReadyUs = warm.sidecarsReadyUs;
+    this.probes = warm.probes;
+    return this.starts === warm.starts && this.listening === warm.listening && this.stage === warm.stage;
   }
 }
 

@@ -88,6 +88,13 @@ export class PodWorkers {
     };
   }
 
+  takeOver(warm: PodWorkers): boolean {
+    return this.#core.store.pods.every(({ id }) => {
+      const other = warm.#workers.find(id);
+      return other !== undefined && this.#workers.find(id)?.takeOver(other) === true;
+    });
+  }
+
   readonly handlers: StatusManager["handlers"] &
     Readonly<Record<PodTimer, (pod: number, generation: number) => void>>;
 

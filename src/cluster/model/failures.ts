@@ -31,6 +31,8 @@ export interface FailureModel extends FailureParameters {
   readonly separateRuns?: true;
   /** The number of equivalent nodes or racks for which this failure stands, if there are several. */
   readonly standsFor?: number;
+  /** Set if the target was sampled from this many different nodes or racks, of which the others are not tried. */
+  readonly sampleOf?: number;
   /**
    * If the target depends on where the pods were placed: the one that replaces `targets` in each round of turns, by
    * the name of the policy.

@@ -23,6 +23,7 @@ import type { DeschedulerPolicy } from "../isolation/rules/descheduler/policy.js
 import type { IsolationModel } from "../isolation/rules/model.js";
 import type { DiskModel } from "../load/rules/disk-model.js";
 import type { LoadModel } from "../load/rules/model.js";
+import type { TimedWrite } from "../store/writes.js";
 import type { ClusterModel } from "./clusters.js";
 import type { ControlPlaneModel, SchedulerSettings } from "./control-plane.js";
 import type { DataModel } from "./data.js";
@@ -66,6 +67,8 @@ export interface Model {
   readonly objects: readonly KubernetesObject[];
   /** The node ids on which the scheduler first tries the first pods of a workload, by the workload's name. */
   readonly placement?: ReadonlyMap<string, readonly number[]>;
+  /** Set if the run begins with the pods that another run has started (warm-up.ts). */
+  readonly started?: StartedObjects;
   readonly arrivals: readonly ArrivalModel[];
   readonly rollouts: readonly RolloutModel[];
   readonly traffic: readonly TrafficModel[];
@@ -103,6 +106,13 @@ export interface Model {
   readonly clusters?: readonly ClusterModel[];
   /** Set in the model of one of several clusters: its index. The other centres carry only its network traffic. */
   readonly cluster?: number;
+}
+
+export interface StartedObjects {
+  /** What was written to the API after `objects` had been applied. */
+  readonly writes: readonly TimedWrite[];
+  /** The storage objects with their bindings. */
+  readonly volumes: readonly KubernetesObject[];
 }
 
 export interface DeschedulerModel extends DeschedulerPolicy {

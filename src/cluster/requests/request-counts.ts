@@ -38,9 +38,9 @@ export class RequestCounts {
   readonly #warmUpUs: Micros;
   readonly #failures: RecentFailures;
   readonly #configuredRate: number;
-  readonly #atUs: Micros[] = [];
-  readonly #successRates: number[] = [];
-  readonly #outcomes: Writable<OutcomeCounts>[] = [];
+  #atUs: Micros[] = [];
+  #successRates: number[] = [];
+  #outcomes: Writable<OutcomeCounts>[] = [];
   readonly #rows: Writable<CauseRow>[] = [];
   /** The latest row of each cause. */
   readonly #latestRows = new Map<string, Writable<CauseRow>>();
@@ -52,6 +52,14 @@ export class RequestCounts {
     this.#totals = { of, sent: 0, answered: 0, failed: 0, waiting: 0 };
     this.#configuredRate = configuredRate;
     this.#warmUpUs = warmUpUs;
+  }
+
+  takeOver(warm: RequestCounts): boolean {
+    if (this.#successRates.at(-1) !== warm.#successRates.at(-1)) return false;
+    this.#atUs = [...warm.#atUs];
+    this.#successRates = [...warm.#successRates];
+    this.#outcomes = warm.#outcomes.map((counts) => ({ ...counts }));
+    return true;
   }
 
   get totals(): RequestTotals {

@@ -78,7 +78,7 @@ export class Conditions {
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #recovery: RecoveryTracker;
-  readonly #rows: ConditionRow[] = [];
+  #rows: ConditionRow[] = [];
   /** Since when and why etcd has no leader; undefined if it has one or has never had one. */
   #leaderless: { readonly sinceUs: Micros; reason: Reason } | undefined;
   #hadLeader = false;
@@ -102,6 +102,11 @@ export class Conditions {
     this.#store = store;
     this.#recovery = recovery;
     this.problems = new PodProblems(model, store);
+  }
+
+  takeOver(warm: Conditions): boolean {
+    this.#rows = [...warm.#rows];
+    return this.#reported.size + warm.#reported.size === 0;
   }
 
   leader(of: LeaderOf, holder: number, now: Micros): void {

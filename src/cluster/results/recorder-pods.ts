@@ -17,7 +17,7 @@ export class PodOutcomes {
   readonly #model: Model;
   readonly #store: ClusterStore;
   /** The number of scheduling attempts, by pod id. */
-  readonly #attempts: number[] = [];
+  #attempts: number[] = [];
   /** The pods that were created after the warm-up and then bound. Pods that name their node are not among them. */
   readonly #bound: PodRecord[] = [];
   readonly #waits = new Quantiles();
@@ -28,6 +28,10 @@ export class PodOutcomes {
   constructor(model: Model, store: ClusterStore) {
     this.#model = model;
     this.#store = store;
+  }
+
+  takeOver(warm: PodOutcomes): void {
+    this.#attempts = warm.#attempts.slice();
   }
 
   attempt({ id }: PodRecord): void {

@@ -3,7 +3,7 @@
  * of events.csv.
  */
 
-import { assert } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import type { EventKind } from "../../base/metrics/event-kinds.js";
 import type { EventRow } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
@@ -63,13 +63,18 @@ export class TransitionLog {
   readonly #store: ClusterStore;
   readonly #digest = new RunDigest();
   /** undefined if the event log is not kept. */
-  readonly #events: EventRow[] | undefined;
+  #events: EventRow[] | undefined;
 
   constructor(model: Model, store: ClusterStore, keepEvents: boolean) {
     assert(model.topology.centres.length < CENTRES_END, "there are fewer than 1,000 centres");
     this.#model = model;
     this.#store = store;
     this.#events = keepEvents ? [] : undefined;
+  }
+
+  takeOver(warm: TransitionLog): void {
+    this.#digest.takeOver(warm.#digest);
+    this.#events &&= [...present(warm.#events, "the warm-up has kept its events")];
   }
 
   pod(transition: PodTransition, pod: PodRecord, now: Micros): void {

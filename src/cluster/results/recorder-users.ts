@@ -1,6 +1,7 @@
 /** Derives the results about user requests, by Service and by backing workload, from the request counts. */
 import type { CauseRow, RequestTotals } from "../../base/metrics/causes.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { AutoscalerNotes } from "../requests/autoscaler-notes.js";
 import type { RequestCounts } from "../requests/request-counts.js";
@@ -42,6 +43,10 @@ export class SuccessRates {
         counts: requests.countsOf(id),
       };
     });
+  }
+
+  takeOver(warm: SuccessRates): boolean {
+    return everyPair(this.#services, warm.#services, (own, other) => own.counts.takeOver(other.counts));
   }
 
   /** The names of the services, in the order of their columns in the time series. */

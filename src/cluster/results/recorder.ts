@@ -117,6 +117,15 @@ export class ClusterRecorder implements Observer {
     store.listen((change) => this.#onChange(change));
   }
 
+  /** Copies the records of a shared warm-up, so that the results cover the whole run. */
+  takeOver(warm: ClusterRecorder): boolean {
+    this.#log.takeOver(warm.#log);
+    this.#pods.takeOver(warm.#pods);
+    this.#usage.takeOver(warm.#usage);
+    this.#causes.takeOver(warm.#causes);
+    return this.#users.takeOver(warm.#users) && this.#conditions.takeOver(warm.#conditions);
+  }
+
   /**
    * Registers a listener that is called when the containers of a pod actually start (1) or stop (-1),
    * whatever the pod's status in the API says.

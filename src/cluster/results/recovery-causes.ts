@@ -100,6 +100,12 @@ export class RecoveryCauses {
     this.#store = store;
   }
 
+  takeOver(warm: RecoveryCauses): void {
+    this.#lastRoutingChange = warm.#lastRoutingChange;
+    for (const [service, sync] of warm.#synced) this.#synced.set(service, sync);
+    for (const [service, atUs] of warm.#failedOverUs) this.#failedOverUs.set(service, atUs);
+  }
+
   /** Records when a service's EndpointSlices got this list of pods. */
   published(pods: readonly number[], now: Micros): void {
     this.#published.set(pods, now);

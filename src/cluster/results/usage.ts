@@ -73,6 +73,10 @@ export class Usage {
     this.#add(NODES, 0, model.topology.nodes.length);
   }
 
+  takeOver(warm: Usage): void {
+    this.#series.takeOver(warm.#series);
+  }
+
   podPending(now: Micros, delta: 1 | -1): void {
     this.#add(PENDING, now, delta);
   }

@@ -13,6 +13,10 @@ export class InitialPlacement {
     this.#remaining = new Map([...placement].map(([workload, nodes]) => [workload, nodes.toReversed()]));
   }
 
+  takeOver(warm: InitialPlacement): void {
+    for (const [workload, nodes] of warm.#remaining) this.#remaining.set(workload, [...nodes]);
+  }
+
   static of({ placement }: Model): InitialPlacement | undefined {
     return placement && new InitialPlacement(placement);
   }

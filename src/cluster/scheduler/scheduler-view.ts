@@ -5,6 +5,7 @@
  */
 
 import { assert, present } from "../../base/assert.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -147,6 +148,19 @@ export class SchedulerView {
           });
     for (const pod of store.livePods) if (!unobserved.has(pod.id)) this.#podAdded(pod);
     jobs.settle();
+  }
+
+  /** The devices and GPU cards of a pod depend on the order of scheduling, and pod groups remember their attempts. */
+  takeOver(warm: SchedulerView): boolean {
+    for (const { id, template } of this.#core.store.livePods) {
+      const [own, other] = [this.#infos.get(id), warm.#infos.get(id)];
+      if (!own || !other || own.shape.gpus > 0 || own.shape.podGroup || template.spec.resourceClaims)
+        return false;
+      own.startTimeUs = other.startTimeUs;
+    }
+    return everyPair([...this.#frameworks.values()], [...warm.#frameworks.values()], (own, other) =>
+      own.takeOver(other),
+    );
   }
 
   /** Returns the framework of the profile that the pod's `schedulerName` selects. */

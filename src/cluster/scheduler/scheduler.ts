@@ -93,7 +93,7 @@ export class Scheduler {
     cpuMilliOf: SchedulerSetup["cpuMilliOf"] = () => undefined,
   ) {
     this.#core = core;
-    const volumes = VolumeTable.of(core.model.objects);
+    const volumes = VolumeTable.of(core.model.started?.volumes ?? core.model.objects);
     bindImmediateClaims(volumes, () => provisionerNodes(core));
     this.#deviceUsage = new DeviceUsage(core.model.warmUpUs);
     const { warnings } = this;
@@ -110,6 +110,11 @@ export class Scheduler {
       if (this.#inbox.paused) this.#inbox.runOrQueue(() => this.#onChange(change));
       else this.#onChange(change);
     }, "kube-scheduler");
+  }
+
+  takeOver(warm: Scheduler): boolean {
+    if (warm.#setup.placement) this.#setup.placement?.takeOver(warm.#setup.placement);
+    return warm.#view !== undefined && this.#view?.takeOver(warm.#view) === true;
   }
 
   #onChange(change: ApiChange): void {

@@ -6,19 +6,23 @@ import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import { applyInitialObjects } from "./initial-objects.js";
 import { ClusterStore } from "./store.js";
-import type { ApiWrite } from "./writes.js";
+import type { ApiWrite, TimedWrite } from "./writes.js";
 
 type Step =
-  | { readonly atUs: Micros; readonly write: ApiWrite }
+  | TimedWrite
   /** A rollback by an etcd restore, to the state after the first `backTo` entries of this history. */
   | { readonly atUs: Micros; readonly backTo: number; readonly poweredNodes: ReadonlySet<number> };
 
 export class StoreHistory {
   readonly #model: Model;
-  readonly #steps: Step[] = [];
+  #steps: Step[] = [];
 
   constructor(model: Model) {
     this.#model = model;
+  }
+
+  takeOver(warm: StoreHistory): void {
+    this.#steps = [...warm.#steps];
   }
 
   /**

@@ -32,7 +32,7 @@ import { restoreObjects } from "./restore.js";
 import { ServiceStorage } from "./services.js";
 import { recordAt, StoreTables } from "./tables.js";
 import { WorkloadStorage } from "./workloads.js";
-import type { ApiChange, ApiWrite, ApplyOutcome, ChangeListener, NewPod } from "./writes.js";
+import type { ApiChange, ApiWrite, ApplyOutcome, ChangeListener, NewPod, TimedWrite } from "./writes.js";
 
 export class ClusterStore {
   readonly #tables = new StoreTables();
@@ -48,6 +48,7 @@ export class ClusterStore {
   readonly #podNumbers = new Map<string, number[]>();
   #budgetCounts: BudgetCounts | undefined;
   #isRestoring = false;
+  #writes: TimedWrite[] | undefined;
 
   readonly faults = new PodFaults();
   readonly pods: readonly PodRecord[] = this.#tables.pods;
@@ -124,8 +125,36 @@ export class ClusterStore {
     return number;
   }
 
+  /** Returns a list to which every successful write is added from now on. */
+  recordWrites(): readonly TimedWrite[] {
+    this.#writes = [];
+    return this.#writes;
+  }
+
+  /** Fills the store with the writes of a warm-up. No watcher sees them, because each lists the objects when it starts. */
+  replay(writes: readonly TimedWrite[]): void {
+    for (const { write, atUs } of writes)
+      assert(this.apply(write, atUs) === "ok", "a write of the warm-up succeeds again");
+    this.#log.changes.length = 0;
+    // Until `takeOver`, the real time would lie in the future, and no controller would count the pod as available.
+    for (const pod of this.tablesToFill().pods) if (pod.ready) pod.readyChangedUs = Number.MIN_SAFE_INTEGER;
+  }
+
+  takeOver(warm: ClusterStore): boolean {
+    if (this.revision > 0) return false;
+    for (const pod of this.#tables.pods) pod.readyChangedUs = warm.pod(pod.id).readyChangedUs;
+    for (const [owner, next] of warm.#podNumbers) this.#podNumbers.set(owner, next.slice());
+    return true;
+  }
+
   /** Applies a committed operation at time `now`. A rejected operation changes nothing. */
   apply(operation: ApiWrite, now: Micros): ApplyOutcome {
+    const outcome = this.#dispatch(operation, now);
+    if (outcome === "ok") this.#writes?.push({ atUs: now, write: operation });
+    return outcome;
+  }
+
+  #dispatch(operation: ApiWrite, now: Micros): ApplyOutcome {
     switch (operation.type) {
       case "createPod":
         return this.#pods.create(operation.pod, now);

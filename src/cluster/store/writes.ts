@@ -230,3 +230,8 @@ export type ApplyOutcome = "ok" | "notFound" | "conflict" | "forbidden";
  * used for results, invariant checks and indexes.
  */
 export type ChangeListener = (change: ApiChange) => void;
+
+export interface TimedWrite {
+  readonly atUs: Micros;
+  readonly write: ApiWrite;
+}

@@ -38,6 +38,10 @@ export class DelayedViews {
     this.#event = event;
   }
 
+  get observedDownCount(): number {
+    return this.#views.filter(({ isObservedUp }) => !isObservedUp).length;
+  }
+
   /**
    * Adds a view that starts as `isUp`, and returns its index. `onChange` is called when the observed state
    * changes, with the time of the real change.

@@ -126,6 +126,10 @@ export class Traffic {
     };
   }
 
+  takeOver(warm: Traffic): boolean {
+    return warm.entryPoints === undefined || this.entryPoints?.takeOver(warm.entryPoints) === true;
+  }
+
   readonly handlers: Readonly<Record<"diagnose-requests" | "connections-expire" | "mesh-view", () => void>> &
     UserEntries["handlers"] &
     EntryPointChain["handlers"] &

@@ -175,6 +175,10 @@ export class Server implements RaftLoopHost, PeerUpcalls {
     this.defragmentation = new Defragmentation(group, this);
   }
 
+  takeOver(warm: Server): void {
+    this.#fsyncs.takeOver(warm.#fsyncs);
+  }
+
   /** Dials the peers, starts the raft loop and announces the member's start through the log. */
   start(): void {
     for (const id of membersOf(this.configuration)) this.#addPeer(id);

@@ -121,6 +121,11 @@ export class TcpEndpoint implements Socket {
     this.#epoch = kernel.generation();
   }
 
+  takeOver(warm: TcpEndpoint): boolean {
+    this.#window.takeOver(warm.#window);
+    return this.path.from === warm.path.from && this.path.to === warm.path.to;
+  }
+
   get peer(): TcpEndpoint {
     assert(this.#peer !== undefined, "the endpoint has no peer");
     return this.#peer;

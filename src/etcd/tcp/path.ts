@@ -51,6 +51,12 @@ export class TcpPath {
     this.set(model);
   }
 
+  /** On a path that loses packets, the state of a connection depends on all its earlier traffic. */
+  takeOver(warm: TcpPath): boolean {
+    this.#delays.takeOver(warm.#delays);
+    return this.loss === 0;
+  }
+
   set(model: PathModel): void {
     this.loss = model.loss;
     this.#variate = model.oneWayUs;

@@ -10,6 +10,7 @@
  * retransmission are in endpoint.ts.
  */
 import { assert, present } from "../../base/assert.js";
+import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { RandomStreams } from "../../engine/random.js";
 import type { EtcdClock, EtcdHandlers } from "../events.js";
@@ -82,6 +83,16 @@ export class TcpNetwork implements Network {
       "tcp-arrive": (endpoint, epoch) => endpoints[endpoint]?.arrive(epoch),
       "tcp-timer": (subject, generation) => this.#handleTimer(subject, generation),
     };
+  }
+
+  /** Continues the random delays and the congestion windows of an idle network with the same connections. */
+  takeOver(warm: TcpNetwork): boolean {
+    return (
+      everyPair(this.#paths, warm.#paths, (own, other) => own.takeOver(other)) &&
+      everyPair(this.#connections.endpoints, warm.#connections.endpoints, (own, other) =>
+        own && other ? own.takeOver(other) : own === other,
+      )
+    );
   }
 
   // Operations of processes.

@@ -170,4 +170,12 @@ export class SendWindow {
     this.#roundStartUs = nowUs;
     this.#usedInRound = 0;
   }
+
+  takeOver(warm: SendWindow): void {
+    this.#size = warm.#size;
+    this.#roundStartUs = warm.#roundStartUs;
+    this.#usedInRound = warm.#usedInRound;
+    this.#lastSentUs = warm.#lastSentUs;
+    this.#sends = warm.#sends;
+  }
 }

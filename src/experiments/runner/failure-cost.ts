@@ -82,7 +82,7 @@ export function withFailureCost(results: Replication, ended: EndedSimulation): R
   const cycleUs = mean(timeToFailureUs) + mean(repairUs);
   const failureCost = {
     failure: failure.name,
-    targets: failure.standsFor ?? 1,
+    targets: failure.standsFor ?? failure.sampleOf ?? 1,
     timesPerYear: YEAR / cycleUs,
     inEffect: Math.min(1, (mean(repairUs) + RETURN_US) / cycleUs),
     leftOut: injected.filter((one) => one !== failure).map(({ name }) => name),

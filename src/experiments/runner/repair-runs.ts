@@ -13,7 +13,9 @@ import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.js";
 import type { Simulated } from "../../cluster/simulate.js";
 import { runModel } from "../../cluster/simulate.js";
+import type { WarmUp } from "../../cluster/warm-up.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
+import { PerRound } from "./per-round.js";
 
 /** A cluster that has reached its horizon, and what it was built from. */
 export interface EndedSimulation {
@@ -22,6 +24,7 @@ export interface EndedSimulation {
   readonly policy: PolicyModel;
   readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly options: RunOptions;
+  readonly warmUp?: WarmUp | undefined;
 }
 
 interface Subject {
@@ -33,11 +36,8 @@ interface Subject {
   readonly intervalUs: Micros;
 }
 
-/** The runs without a failure, by policy and length. Rounds start in order, so only the latest one is kept. */
-const CONTROL_RUNS = new WeakMap<
-  Model,
-  { readonly round: number; readonly runs: Map<string, SeriesTable> }
->();
+/** The runs without a failure, by policy and length. */
+const CONTROL_RUNS = new PerRound<SeriesTable>();
 
 /** The times that the methods take are measured from the failure. The columns are named `service/namespace/name`. */
 export class RepairRuns {
@@ -58,13 +58,8 @@ export class RepairRuns {
     if (this.#isReference) return this.#simulate([], lengthUs);
     const { model, policy } = this.#ended;
     const { atUs, round, intervalUs } = this.#subject;
-    const known = CONTROL_RUNS.get(model);
-    const runs = known?.round === round ? known.runs : new Map<string, SeriesTable>();
-    CONTROL_RUNS.set(model, { round, runs });
     const key = `${policy.name}/${atUs + lengthUs}/${intervalUs}`;
-    const series = runs.get(key) ?? this.#simulate([], lengthUs);
-    runs.set(key, series);
-    return series;
+    return CONTROL_RUNS.get(model, round, key, () => this.#simulate([], lengthUs));
   }
 
   withRepair(repairUs: Micros, lengthUs: Micros): SeriesTable {
@@ -81,14 +76,16 @@ export class RepairRuns {
   }
 
   #simulate(failures: readonly FailureModel[], lengthUs: Micros): SeriesTable {
-    const { model, policy, registry } = this.#ended;
+    const { model, policy, registry, warmUp } = this.#ended;
     const { atUs, round } = this.#subject;
     const { recoveryThreshold, recoveryHoldUs } = model.metrics;
     const horizonUs = atUs + lengthUs;
     // Nothing but the success rates is read, so the other measurements are left out.
     const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: horizonUs };
     const changed = { ...model, failures, metrics, horizonUs, earlyEnd: undefined };
-    return this.#successRates(runModel(changed, policy, round, { audit: false }, registry));
+    return this.#successRates(
+      runModel(changed, policy, round, { audit: false }, registry, undefined, warmUp),
+    );
   }
 
   #successRates({ recorder, sim }: Simulated): SeriesTable {

@@ -170,6 +170,12 @@ export class SchedulingFramework {
     this.#batch = OpportunisticBatch.of(profile, registry, now);
   }
 
+  /** Continues the scan where `warm` has stopped. Returns false if a plugin remembers its earlier decisions. */
+  takeOver(warm: SchedulingFramework): boolean {
+    this.#nextStartIndex = warm.#nextStartIndex;
+    return this.#reserving.length === 0 && this.#context.jobs?.isFollowed !== true;
+  }
+
   /**
    * Runs one scheduling attempt. If it selects a node, the plugins' Reserve has run, and the caller must add
    * the pod to the cache (assume it). If preemption nominated a node, the caller must evict the victims,
