@@ -55,6 +55,8 @@ export interface Candidate {
 export interface TrialLoss extends Pick<Loss, "name" | "scope"> {
   readonly failure: FailureModel;
   readonly rounds: number;
+  /** The number of losses that are tried with the same nodes. */
+  readonly among?: number;
 }
 
 /** One candidate under one loss, or under none. */
@@ -112,9 +114,10 @@ export class LossSimulator {
         return isMachine(loss) ? { ...loss, rounds: machineRounds } : loss;
       });
       const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));
-      return [...groupedBy(all, ({ scope }) => scope).values()].flatMap((own) =>
+      const tried = [...groupedBy(all, ({ scope }) => scope).values()].flatMap((own) =>
         own.filter((loss, index) => !isMachine(loss) || index % Math.ceil(own.length / most) === 0),
       );
+      return tried.map((loss) => ({ ...loss, among: tried.length }));
     });
   }
 
@@ -128,7 +131,12 @@ export class LossSimulator {
       const label = `${loss ? `loss of ${loss.name}` : "no loss"}${isToday ? " today" : ""}`;
       const until = loss?.failure.targetByRound ? undefined : opened.options.until;
       const runs = await simulateCounts(
-        { ...compiled, model, replications: loss?.rounds ?? compiled.replications },
+        {
+          ...compiled,
+          model,
+          ...(loss?.among && { failureVariants: loss.among }),
+          replications: loss?.rounds ?? compiled.replications,
+        },
         objectives,
         { execution, folder: folder.path, journal, label, until },
       );

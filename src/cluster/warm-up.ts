@@ -70,7 +70,10 @@ export class WarmUp {
     };
   }
 
-  /** Simulates the warm-up of one round. Returns undefined if its state cannot be carried over to other runs. */
+  /**
+   * Simulates the warm-up of one round, which {@link canShareWarmUp} must allow. Returns undefined if its state cannot
+   * be carried over to other runs.
+   */
   static of(
     given: Model,
     policy: PolicyModel,
@@ -78,8 +81,6 @@ export class WarmUp {
     { events = false }: RunOptions,
     registry: ReadonlyMap<string, PluginFactory>,
   ): WarmUp | undefined {
-    // A policy file can keep any state.
-    if (policy.file !== undefined || !canShare(given)) return undefined;
     const model = { ...given, failures: [] };
     const create: CreateRun = (one, replication, options) =>
       new Cluster(
@@ -100,6 +101,10 @@ export class WarmUp {
     return trial && haveSameTimers(trial, cluster) ? warmUp : undefined;
   }
 
+  get podCount(): number {
+    return this.#cluster.store.pods.length;
+  }
+
   /** Returns a run of the model at the end of its warm-up, or undefined if a component refuses to take over. */
   start(model: Model, replication: number, options: RunOptions): Cluster | undefined {
     const cluster = this.#create({ ...model, ...this.#changes }, replication, options);
@@ -109,7 +114,9 @@ export class WarmUp {
   }
 }
 
-function canShare(model: Model): boolean {
+/** A policy file can keep any state, and the invariants of `--check` apply to the warm-up too. */
+export function canShareWarmUp(model: Model, { file }: PolicyModel, options: RunOptions): boolean {
+  if (file !== undefined || (options.reference ?? options.literal) || options.checkInvariants) return false;
   const { warmUpUs, failures, rollouts, arrivals, controlPlane, network, kubelet, autoscaling } = model;
   const changesUs = [
     ...failures.flatMap(({ occurrence }) =>

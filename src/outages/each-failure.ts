@@ -13,12 +13,15 @@ import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
+import { type Placement, placementOf } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
 
-/** With more failures, the table is too long to read, and the runs take hours on a cluster of that size. */
-const FAILURES_MAX = 200;
+/** With more different failures, only a selection of the nodes and racks is tried. */
+const EXHAUSTIVE_MAX = 200;
+/** This leaves room for each of 5,000 nodes and their racks, which is the size that Kubernetes supports. */
+const FAILURES_MAX = 10_000;
 const RUNS_PER_FAILURE = 3;
 
 /** `recompile` compiles the scenario again with another horizon. */
@@ -124,6 +127,8 @@ export interface TrialOptions {
   /** Whether the loss of a cluster is tried even if there is no other. */
   readonly losesOnlyCluster?: boolean;
   readonly omitsMachines?: boolean;
+  /** The number of different failures up to which all are tried. */
+  readonly exhaustiveMax?: number;
   /** If set, only these losses are tried, and there is no limit on their number. */
   readonly survive?: readonly Survival[];
 }
@@ -140,6 +145,7 @@ export async function failuresToTry(
     usesPublished = false,
     losesOnlyCluster = false,
     omitsMachines = false,
+    exhaustiveMax = EXHAUSTIVE_MAX,
     survive,
   }: TrialOptions,
 ): Promise<FailureModel[]> {
@@ -147,26 +153,38 @@ export async function failuresToTry(
   const lentTo = (failure: Subject): Rates[] =>
     lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
   const states: ClusterState[] = [];
-  const list = (): StandardFailure[] => {
-    const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
-    const all = standardFailures(
+  const placements: Placement[] = [];
+  const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
+  const listOf = (selectedBy?: readonly Placement[]): StandardFailure[] =>
+    standardFailures(
       model,
       states,
       ratesOfLoss,
       model.clusters !== undefined || losesOnlyCluster,
+      selectedBy,
+    ).filter((one) =>
+      survive ? isLossOf(one, survive, model) : one.isRedundant !== true || lentTo(one).length > 0,
     );
-    if (survive !== undefined) return all.filter((one) => isLossOf(one, survive, model));
-    const kept = all.filter((one) => one.isRedundant !== true || lentTo(one).length > 0);
+  const list = (): StandardFailure[] => {
+    const all = listOf();
+    if (survive !== undefined || all.length <= exhaustiveMax) return all;
+    const selected = listOf(placements);
+    const kept = selected.length < all.length ? selected : all;
     if (kept.length <= FAILURES_MAX) return kept;
     throw new BadInput([
       `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${kept.length} or more; choose some in spec.failures, with separateRuns: true`,
     ]);
   };
+  // Too many centres are refused before anything is simulated.
+  list();
   const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? !omitsMachines;
   for (const policy of needsStates ? policies : []) {
     const registry = await registryFor(policy);
     for (let round = 0; round < rounds; round++) {
-      states.push(stateOf(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry)));
+      const simulated = simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry);
+      const state = stateOf(simulated);
+      states.push(state);
+      if (survive === undefined) placements.push(placementOf(simulated, state));
       // A cluster with too many different nodes is refused before its other runs are simulated.
       if (states.length === 1) list();
     }

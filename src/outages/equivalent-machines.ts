@@ -95,12 +95,19 @@ function nthOfEach(lists: readonly (readonly Machine[])[], index: number): Machi
   return lists.map((machines) => present(machines[index], "every state has the same machines"));
 }
 
-/**
- * Describes each node without its pods, by id. A node is unlike all others if it hosts a part of the control plane or
- * an entry point, or if a manual action names it.
- */
+/** Describes each node without its pods, by id. */
 export function nodeKinds(model: Model): string[] {
-  const { topology, controlPlane, network, actors } = model;
+  const unique = specialNodes(model);
+  return model.topology.nodes.map(({ id, centre, labels, taints, allocatable, unschedulable }) => {
+    const { [LABEL_HOSTNAME]: _name, [LABEL_RACK]: _rack, ...others } = labels;
+    const size = Object.entries(allocatable).join();
+    return JSON.stringify(unique.has(id) ? id : [centre, others, taints, size, unschedulable]);
+  });
+}
+
+/** Returns the nodes that host a part of the control plane or an entry point, or that a manual action names. */
+export function specialNodes(model: Model): Set<number> {
+  const { controlPlane, network, actors } = model;
   // A step has the ids of its own cluster.
   const named = actors
     .flatMap(({ steps }) => steps)
@@ -110,12 +117,7 @@ export function nodeKinds(model: Model): string[] {
       return targets.flatMap((target) => (target.kind === "node" ? { node: firstNode + target.node } : []));
     });
   const special = [...(controlPlane.hosts ?? []), ...hostsOf(network.entryPoints), ...named];
-  const unique = new Set(special.map(({ node }) => node));
-  return topology.nodes.map(({ id, centre, labels, taints, allocatable, unschedulable }) => {
-    const { [LABEL_HOSTNAME]: _name, [LABEL_RACK]: _rack, ...others } = labels;
-    const size = Object.entries(allocatable).join();
-    return JSON.stringify(unique.has(id) ? id : [centre, others, taints, size, unschedulable]);
-  });
+  return new Set(special.flatMap(({ node }) => node ?? []));
 }
 
 export function stateOf(simulated: Simulated): ClusterState {

@@ -80,6 +80,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
     policy,
     failures: failures.sort(worseOutcomeFirst),
     ...(shared.length > 0 && { sharedFailures: shared }),
+    ...(sources.selection && { selection: sources.selection }),
     ...(yearly && { yearly: { ...yearly, ...(omitsClusterLoss && { omitsClusterLoss }) } }),
   };
 }

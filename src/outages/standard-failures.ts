@@ -14,6 +14,7 @@ import {
   type Machine,
   nodeKinds,
 } from "./equivalent-machines.js";
+import { type Placement, type Selection, selectMachines } from "./selected-machines.js";
 
 export type Rates = NonNullable<FailureModel["expected"]>;
 
@@ -25,19 +26,25 @@ export interface StandardFailure {
   /** If the target depends on the placement: the one for each state. */
   readonly byState?: readonly FailureTarget[];
   readonly standsFor?: number;
+  readonly sampleOf?: number;
   /** Set if another failure has the same effect, so that this one matters only if it has rates of its own. */
   readonly isRedundant?: boolean;
 }
 
 /** The longest list of workloads in the name of a failure. */
 const WORKLOADS_NAMED_MAX = 2;
+const MACHINES_NAMED_MAX = 3;
 
-/** Machines are merged only if `ratesOf` gives the same rates for their loss. Without `states`, they are left out. */
+/**
+ * Machines are merged only if `ratesOf` gives the same rates for their loss. Without `states`, they are left out. With
+ * `placements`, which has one for each state, only a selection of them is listed.
+ */
 export function standardFailures(
   model: Model,
   states: readonly ClusterState[],
   ratesOf: (target: FailureTarget) => readonly Rates[],
   losesClusters = model.clusters !== undefined,
+  placements?: readonly Placement[],
 ): StandardFailure[] {
   const { sites, centres, racks } = model.topology;
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
@@ -53,6 +60,14 @@ export function standardFailures(
     const keyOf = (one: Machine): string =>
       JSON.stringify([sortTexts(one.nodes.map((node) => kinds[node] ?? "")), ratesOf(one.target)]);
     if (states.length === 0) return [];
+    if (placements !== undefined) {
+      const groupOf = ({ target, nodes: [first = -1] }: Machine): string => {
+        const node = model.topology.nodes[first];
+        return JSON.stringify([node?.centre, target.kind === "node" && node?.pool, ratesOf(target)]);
+      };
+      const existing = machines.filter((one) => one.nodes.some((id) => states.some((state) => state[id])));
+      return selectMachines(existing, placements, groupOf).map(selectedFailure);
+    }
     return [...groupedBy(machines, keyOf).values()].flatMap((alike) =>
       chooseMachines(alike, states).map((choice) => machineFailure(choice, model)),
     );
@@ -115,5 +130,18 @@ function machineFailure({ machines, standsFor, workloads }: Choice, { topology }
     name: `${subject} lost${standsFor > 1 ? ` (${standsFor})` : ""}`,
     byState: machines.map((one) => one.target),
     ...(standsFor > 1 && { standsFor }),
+  };
+}
+
+function selectedFailure({ machines, sampleOf }: Selection): StandardFailure {
+  const { target } = present(machines[0], "there is at least one state");
+  const names = [...new Set(machines.map(({ name }) => name))];
+  const named = names.length > MACHINES_NAMED_MAX ? [names[0], "another"] : names;
+  return {
+    name: `${placeText(target.kind, named.join(" or "))} lost${sampleOf > 1 ? ` (1 of ${sampleOf})` : ""}`,
+    kind: "power",
+    targets: [target],
+    ...(names.length > 1 && { byState: machines.map((one) => one.target) }),
+    ...(sampleOf > 1 && { sampleOf }),
   };
 }

@@ -13,6 +13,7 @@ import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
+import type { MachinesTried } from "./types.js";
 
 export interface TrialFacts {
   readonly horizonUs: Micros;
@@ -31,6 +32,7 @@ export interface TrialFacts {
   readonly runbooks?: readonly string[];
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly failures?: readonly FailureFacts[];
+  readonly selection?: readonly MachinesTried[];
 }
 
 /** A runbook with a step that can itself cause an outage or lose data. */
@@ -68,7 +70,20 @@ export function trialFactsOf(model: Model): TrialFacts {
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     failures: failureFactsOf(model),
+    ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
   };
+}
+
+/** A machine has one failure for each of its entries with rates. */
+function machinesTried({ failures }: Model): MachinesTried[] {
+  return (["node", "rack"] as const).flatMap((kind) => {
+    const losses = failures.filter(
+      (one) => one.kind === "power" && one.targets.length === 1 && one.targets[0]?.kind === kind,
+    );
+    const sizes = new Map(losses.map(({ targets, sampleOf = 1 }) => [JSON.stringify(targets), sampleOf]));
+    const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+    return sizes.size < total ? { kind, tried: sizes.size, total } : [];
+  });
 }
 
 /** At a fixed time, these steps are ordinary work, unless they turn out to end an outage. */

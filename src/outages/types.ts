@@ -198,12 +198,21 @@ export interface FailureOutcome extends RecoveryRow {
   readonly rows: readonly RecoveryRow[];
 }
 
+/** How many nodes or racks each round has tried. */
+export interface MachinesTried {
+  readonly kind: "node" | "rack";
+  readonly tried: number;
+  readonly total: number;
+}
+
 export interface RecoveryTable {
   readonly policy: string;
   /** The worst comes first. */
   readonly failures: readonly FailureOutcome[];
   /** If the failures take turns: those without `separateRuns`, which are part of every row. */
   readonly sharedFailures?: readonly string[];
+  /** Set if `--each-failure` has tried only a selection of the nodes or racks. */
+  readonly selection?: readonly MachinesTried[];
   /** It is undefined unless a failure has rates and a Service has traffic. */
   readonly yearly?: YearlyAvailability;
 }

@@ -147,8 +147,20 @@ export function yearlyCell({ downtimePerYear }: Pick<RecoveryRow, "downtimePerYe
   return downtimePerYear === undefined ? NOT_MEASURED : downtimeText(downtimePerYear);
 }
 
+/** Returns no sentence if every node and rack was tried. */
+export function selectionSentences({ selection }: Pick<RecoveryTable, "selection">, ofLayout = ""): string[] {
+  if (selection === undefined) return [];
+  const counts = selection.map(({ kind, tried, total }) => `${tried} of ${counted(total, kind)}`);
+  return [
+    `Tried ${listText(counts)}${ofLayout}: those of the stores, the worst for each workload, and a sample.`,
+  ];
+}
+
 /** Returns the expected availability of the worst Service, followed by what it leaves out. It is empty without rates. */
-export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): string[] {
+export function yearlySentences({
+  yearly,
+  selection,
+}: Pick<RecoveryTable, "yearly" | "selection">): string[] {
   const worst = yearly?.services[0];
   if (yearly === undefined || worst === undefined) return [];
   const { services, overlapSeconds, notIncluded, extrapolatedAfterSeconds } = yearly;
@@ -159,6 +171,7 @@ export function yearlySentences({ yearly }: Pick<RecoveryTable, "yearly">): stri
     uncertain?.downtime.certainty === "unsettled" && "An outage had not settled; raise the horizon.",
     extrapolatedAfterSeconds !== undefined &&
       `Outages of over ${roundedText(extrapolatedAfterSeconds)} are assumed to last until the repair.`,
+    selection !== undefined && "The machines that were not tried are estimated from a random sample.",
     overlapSeconds >= 1 && `Overlapping failures could add up to ${roundedText(overlapSeconds)}.`,
     notIncluded.length > 0 && `Not included: ${listText(notIncluded, 2)}.`,
     failing.failingAnyway >= FAILING_SHOWN_MIN &&

@@ -227,7 +227,12 @@ function layoutsPlan(
       const { model } = scenario;
       if (failure === undefined) return { kind: "commitLatency", model };
       const failures = model.failures.slice(failure.index, failure.index + 1);
-      return { kind: "clusterSummary", ...scenario, model: { ...model, failures } };
+      return {
+        kind: "clusterSummary",
+        ...scenario,
+        model: { ...model, failures },
+        failureVariants: model.failures.length,
+      };
     },
     runs(variant) {
       const { scenario, failure } = lookUp(variant);

@@ -4,10 +4,12 @@ export function isMapping(value: unknown): value is Readonly<Record<string, unkn
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Compares plain data deeply, ignoring the order of keys. */
+/** Compares plain data deeply, ignoring the order of an object's keys. */
 export function isDeepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (isCollection(a) || isCollection(b))
+    return isCollection(a) && isCollection(b) && isDeepEqual([...a], [...b]);
   const keys = Object.keys(a);
   return (
     keys.length === Object.keys(b).length &&
@@ -15,6 +17,10 @@ export function isDeepEqual(a: unknown, b: unknown): boolean {
       (key) => Object.hasOwn(b, key) && isDeepEqual(a[key as keyof typeof a], b[key as keyof typeof b]),
     )
   );
+}
+
+function isCollection(value: object): value is Iterable<unknown> {
+  return value instanceof Map || value instanceof Set;
 }
 
 /** Follows keys and list indices. Returns undefined if a step does not exist. */

@@ -204,6 +204,8 @@ export interface ScenarioModel {
    * set.
    */
   readonly eventsOf?: number;
+  /** Set if each failure is a variant of its own: how many of them follow each other, and can share their warm-ups. */
+  readonly failureVariants?: number;
   /** The number that the user asked for, if `replications` was rounded up for failures with `separateRuns`. */
   readonly wantedReplications?: number;
   /** What the scenario and its compilation assumed. The simulation does not read it. */

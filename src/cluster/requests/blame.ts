@@ -29,8 +29,11 @@ export class Blame {
   }
 
   add(cause: Cause, weight: number): void {
+    this.#add(keyOf(cause), cause, weight);
+  }
+
+  #add(key: string, cause: Cause, weight: number): void {
     if (weight <= 0) return;
-    const key = keyOf(cause);
     const part = this.#parts.get(key);
     if (part === undefined) this.#parts.set(key, { cause, weight });
     else part.weight += weight;
@@ -39,8 +42,10 @@ export class Blame {
 
   /** Adds the causes of `other`, scaled so that they weigh `weight` together. `change` rewrites each cause. */
   addAll(other: Blame, weight: number, change: (cause: Cause) => Cause = (cause) => cause): void {
-    for (const part of other.#parts.values())
-      this.add(change(part.cause), (weight * part.weight) / other.#total);
+    for (const [key, part] of other.#parts) {
+      const cause = change(part.cause);
+      this.#add(cause === part.cause ? key : keyOf(cause), cause, (weight * part.weight) / other.#total);
+    }
   }
 
   some(matches: (cause: Cause) => boolean): boolean {

@@ -311,6 +311,17 @@ export class PathDiagnosis {
 
   /** Explains the failures of a pod's calls. */
   ofCalls(pod: PodRecord, centre: number): Blame {
+    // In a cycle of calls, an answer depends on how far the search has got.
+    const { discovery } = this.#outcomes;
+    if (discovery === undefined || this.#core.model.discovery?.hasCycle)
+      return this.#searchCalls(pod, centre);
+    const key = `calls/${discovery.callerGroupOf(pod, centre)}`;
+    const blame = this.#known.get(key) ?? this.#searchCalls(pod, centre);
+    this.#known.set(key, blame);
+    return blame;
+  }
+
+  #searchCalls(pod: PodRecord, centre: number): Blame {
     const blame = new Blame();
     for (const { service, reason, fraction } of this.#outcomes.discovery?.failingCalls(pod, centre) ?? []) {
       const node = dependsOnNode(this.#core.store.service(service).routing) ? pod.node : -1;

@@ -6,6 +6,7 @@ import type { EntryPointChain } from "../entry-points/entry-point-chain.js";
 import { Blame } from "../requests/blame.js";
 import type { PathDiagnosis } from "../requests/path-diagnosis.js";
 import type { Requests } from "../requests/requests.js";
+import { withCallees } from "../results/dependencies.js";
 import { type Clients, USERS } from "./clients.js";
 import { FAILURE_RATE_MIN, type Flow, type Flows } from "./flows.js";
 import type { UserEntries } from "./user-entry.js";
@@ -25,6 +26,7 @@ export class FlowDiagnosis {
   readonly #lackingPods = new Map<number, ReadonlySet<string> | "any">();
   /** For each member of an application, the workloads of all its members and operators. */
   readonly #applications = new Map<string, readonly string[]>();
+  readonly #called = new Map<string, readonly string[]>();
   /** Whether an endpoint can outlast its pod's readiness: under publishNotReadyAddresses, or in an application. */
   readonly #keepsDeadEndpoints: boolean;
 
@@ -93,10 +95,36 @@ export class FlowDiagnosis {
 
   /** The state of a called Service also depends on pods that the causes do not name. */
   #decidingWorkloads(service: number, blame: Blame): ReadonlySet<string> | "any" {
-    if (blame.some(({ via }) => via !== undefined)) return "any";
-    const blamed = [...blame.parts.values()].map(({ cause }) => cause.object);
-    const own = [...this.#requests.workloadsOf(service), ...blamed];
+    const { mesh, clusters } = this.#core.model;
+    const causes = [...blame.parts.values()].map(({ cause }) => cause);
+    const vias = new Set(causes.flatMap(({ via }) => via ?? []));
+    if (vias.size > 0 && (mesh ?? clusters) !== undefined) return "any";
+    const own = [
+      ...this.#requests.workloadsOf(service),
+      ...causes.map(({ object }) => object),
+      ...[...vias].flatMap((via) => this.#workloadsFrom(via)),
+    ];
     return new Set(own.flatMap((workload) => this.#applications.get(workload) ?? workload));
+  }
+
+  /** Returns the workloads behind `service/NAMESPACE/NAME`, and all that they call. */
+  #workloadsFrom(subject: string): readonly string[] {
+    let workloads = this.#called.get(subject);
+    if (workloads === undefined) {
+      const { model, store } = this.#core;
+      const named = store.services.filter(
+        ({ namespace, name }) => `service/${namespace}/${name}` === subject,
+      );
+      workloads = [
+        ...withCallees(
+          model,
+          store,
+          named.flatMap(({ id }) => this.#requests.workloadsOf(id)),
+        ),
+      ];
+      this.#called.set(subject, workloads);
+    }
+    return workloads;
   }
 
   /** Whether a check of the Service would withdraw the centre, while another cluster answers every request. */

@@ -17,6 +17,7 @@ import {
   resultCell,
   rpoCell,
   rtoCell,
+  selectionSentences,
   storeNames,
   yearlyCell,
   yearlySentences,
@@ -102,7 +103,7 @@ export function recoveryOf(input: ReportInput, remarks: readonly string[] = []):
     shown: shown.map(({ policy, outcome, label }) => linesOf(policy, outcome, label)),
     hidden: hiddenText(hidden, isComparison ? "row" : "failure"),
     scope: Math.max(...runs) > 1 ? `worst of ${rangeText(runs, "run")}` : "",
-    yearly: yearlyText(tables),
+    yearly: [...selectionSentences(tables[0] ?? {}), yearlyText(tables)].join(" ").trim(),
     remarks,
     notes: [
       ...(tables.length > 1 && outcomes.length > tables.length

@@ -29,7 +29,7 @@ import {
   shortfallOf,
   timeParts,
 } from "../layouts.js";
-import { availabilityText, horizonText, METRIC_NAMES } from "../recovery-text.js";
+import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.js";
 import { chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
 
 const CLAUSES: Readonly<Record<Shortfall, string>> = {
@@ -66,6 +66,9 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     choiceSentence(ranking),
     ...assumedCapacitySentences(ranking),
     ...lessTestedSentences(ranking),
+    ...ranked.flatMap(({ name, cells }) =>
+      selectionSentences(cells[0]?.result.recovery?.[0] ?? {}, ` of ${name}`),
+    ),
     ...avoidSentences(ranking),
     ...unknownCostSentences(ranking),
     ...[horizonText(outcomes)].filter(Boolean),

@@ -12,7 +12,7 @@ import { withCourses } from "../course-text.js";
 import { disasterCaveats } from "../disaster-text.js";
 import { wasTriedInVain } from "../improvement-text.js";
 import { rankingTable } from "../ranking-table.js";
-import { yearlySentences } from "../recovery-text.js";
+import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import {
   assumptionsText,
@@ -93,6 +93,7 @@ export function summaryParagraphs(
   const caveats = [
     [whole(0, showAll ? [] : prose(unmodelledSentences(summary.unmodelled ?? [])))],
     [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
+    [whole(0, prose(selectionSentences(table ?? {})))],
   ];
   // The tables and causes of the baseline would distract from the choice.
   if (summary.choice !== undefined && !showAll) {

@@ -125,10 +125,10 @@ describe("the failures of --each-failure", () => {
     ]);
   });
 
-  it("are refused if there are more than 200 different ones", async () => {
-    const zones = Array.from({ length: 21 }, (_, zone) => `{ name: z${zone}, ${pool(1)} }`);
+  it("are refused if there are more than 10,000 different ones", async () => {
+    const zones = Array.from({ length: 141 }, (_, zone) => `{ name: z${zone}, ${pool(1)} }`);
     await expect(compiledFrom(scenario(`{ regions: [{ name: eu, zones: [${zones}] }] }`))).rejects.toThrow(
-      "expected at most 200 different failures, got 274",
+      "expected at most 10000 different failures, got 10153",
     );
   });
 

@@ -7,6 +7,8 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import type { LabelSelector } from "../../../src/kube/api/metadata.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import { compileLabelSelector } from "../../../src/kube/api/selectors.js";
+import { app, company } from "../../outages/company.js";
+import { unstartedCluster } from "../scenarios.js";
 import { deployment, Harness, metadata, statefulSet } from "../workload-harness.js";
 
 const SELECTORS: readonly (LabelSelector | undefined)[] = [
@@ -67,4 +69,15 @@ it.each([0, 1, 2])("budget counts always equal those of a full scan (seed %i)", 
   }
   expect(healthy).toBeGreaterThan(500);
   expect(store.replicaSets.length).toBeGreaterThan(4);
+});
+
+it("budgets count their pods with an ideal control plane too, which keeps no log of changes", () => {
+  const spec = { minAvailable: 1, selector: { matchLabels: { app: "web" } } };
+  const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "web" }, spec };
+  const cluster = unstartedCluster(
+    company(1, [...app("web", 3), budget], { controlPlane: { mode: "ideal" } }),
+  );
+  cluster.start();
+  cluster.run();
+  expect(cluster.store.budgetCounts.all()).toMatchObject([{ healthy: 3 }]);
 });

@@ -1,0 +1,35 @@
+import { expect } from "vitest";
+import type { Replication } from "../../src/base/metrics/replication.js";
+import type { Model, PolicyModel } from "../../src/cluster/model/model.js";
+import { runModel, tablesOf } from "../../src/cluster/simulate.js";
+import { canShareWarmUp, WarmUp } from "../../src/cluster/warm-up.js";
+import { registryWith } from "../../src/policies/registry.js";
+
+const OPTIONS = { events: true };
+
+export function warmUpOf(model: Model, policy: PolicyModel): WarmUp | undefined {
+  return canShareWarmUp(model, policy, OPTIONS)
+    ? WarmUp.of(model, policy, 0, OPTIONS, registryWith())
+    : undefined;
+}
+
+/** Compares every table, event and digest with those of a run that has its own warm-up. */
+export function expectSameRun(
+  model: Model,
+  policy: PolicyModel,
+  warmUp: WarmUp | undefined,
+  label = "",
+): void {
+  const runFrom = (start?: WarmUp): Replication =>
+    tablesOf(runModel(model, policy, 0, OPTIONS, registryWith(), undefined, start), model, 0);
+  const [shared, full] = [runFrom(warmUp), runFrom()];
+  expect(shared.steps, label).toBeLessThan(full.steps);
+  expect(comparable(shared), label).toEqual(comparable(full));
+}
+
+/** Sums over the pods are formed in another order, which can change their last bits. */
+function comparable({ steps: _, etcdSteps: __, ...run }: Replication): unknown {
+  const rounded = (_key: string, value: unknown) =>
+    typeof value === "number" ? Number(value.toFixed(6)) : value;
+  return JSON.parse(JSON.stringify(run, rounded));
+}
