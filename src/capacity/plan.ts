@@ -115,7 +115,7 @@ export class Planner {
     let answer = this.#known.get(point.join());
     if (answer === undefined) {
       answer = this.cluster.answer({ ...this.task.now, ...counts }, this.#lastFailedLoss);
-      this.#lastFailedLoss = answer.lost ?? this.#lastFailedLoss;
+      this.#lastFailedLoss = answer.duringDrain?.lost ?? answer.lost ?? this.#lastFailedLoss;
       const broken = this.brokenRule(counts);
       if (answer.fits && broken !== undefined) answer = { ...answer, fits: false, rule: broken };
       this.#known.set(point.join(), answer);

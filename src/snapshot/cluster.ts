@@ -64,6 +64,12 @@ interface LiveNode {
   readonly compiled: CompiledNode;
 }
 
+/**
+ * Up to this number of scheduling attempts times nodes and pods, it is faster to check each node than to build the
+ * indexes of the fast scan. The break-even was measured on plans with up to 200 pods and 70 nodes.
+ */
+const UNINDEXED_WORK_MAX = 2_000;
+
 export function podKey({ metadata }: Pick<Pod, "metadata">): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
@@ -109,6 +115,7 @@ export class PlacementCluster {
     nodeIds: ReadonlyMap<string, number>,
     volumes: VolumeTable | undefined,
     priorityClasses: readonly PriorityClass[],
+    referenceScan = false,
   ) {
     this.priorityClasses = priorityClasses;
     this.#options = options;
@@ -142,6 +149,7 @@ export class PlacementCluster {
           jobs: this.jobs,
           queuePlugins,
           streams,
+          referenceScan,
           podDisruptionBudgets: () => this.#budgets,
         }),
     );
@@ -168,8 +176,9 @@ export class PlacementCluster {
   /**
    * Returns a copy on which changes can be tried out. Changes to the copy's nodes and pods do not affect this
    * cluster. The two share their volume table, unless a pod has an ephemeral volume, whose claim goes with the pod.
+   * `attempts` is about how many pods will be scheduled on the copy. It affects only the speed.
    */
-  copy(): PlacementCluster {
+  copy(attempts = Number.POSITIVE_INFINITY): PlacementCluster {
     const { resources } = this.cache;
     const isEphemeral = ({ info }: PlacedPod) => info.shape.volumes.some(({ kind }) => kind === "ephemeral");
     const hasOwnVolumes = this.#volumes !== undefined && [...this.pods].some(isEphemeral);
@@ -182,6 +191,7 @@ export class PlacementCluster {
       this.#nodeIds,
       hasOwnVolumes ? VolumeTable.of(this.#volumes.objects) : this.#volumes,
       this.priorityClasses,
+      attempts * (this.#nodes.size + this.#pods.size) <= UNINDEXED_WORK_MAX,
     );
     copy.#podIds = this.#podIds;
     copy.cache.gpuCards.continueFrom(this.cache.gpuCards);

@@ -56,6 +56,12 @@ export function permanentRefusals(placed: PlacementCluster, objects: readonly Ku
   return [...new Set(pods.filter(isDrained).flatMap((pod) => budgets.refusal(pod) ?? []))];
 }
 
+/** Counts the pods that are Pending or on these nodes. */
+export function podsToPlace({ pods }: PlacementCluster, nodes: readonly string[]): number {
+  const emptied = new Set(nodes);
+  return [...pods].filter(({ node }) => node === undefined || emptied.has(node)).length;
+}
+
 export interface Drain {
   /** The cluster when the drain has ended or can go no further. */
   readonly cluster: PlacementCluster;
@@ -69,7 +75,7 @@ export function drainOf(
   objects: readonly KubernetesObject[],
   nodes: readonly string[],
 ): Drain {
-  const cluster = placed.copy();
+  const cluster = placed.copy(podsToPlace(placed, nodes));
   const pods = [...placed.pods];
   const budgets = budgetsOf(
     objects,

@@ -35,7 +35,7 @@ import { scheduleAfterChanges } from "../schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
-import { drainOf, drainSets, permanentRefusals } from "./drains.js";
+import { drainOf, drainSets, permanentRefusals, podsToPlace } from "./drains.js";
 import {
   type Exposure,
   exposuresOf,
@@ -352,7 +352,7 @@ export class PlanCluster {
     drained: readonly string[] = [],
     order = pendingInCluster,
   ): PlacementCluster {
-    const cluster = placed.copy();
+    const cluster = placed.copy(podsToPlace(placed, [...nodes, ...drained]));
     this.#displace(cluster, nodes, drained);
     keepingBarePods(cluster, () => schedulePending(cluster, order(cluster)));
     return cluster;
