@@ -24,6 +24,9 @@ export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProg
   readonly onFindings?: ((results: readonly CheckResult[]) => void) | undefined;
 }
 
+/** Searches for the fixes of some environments. Returns all environments, with the fixes that are known so far. */
+export type FindFixes = (wanted: readonly EnvironmentInput[]) => Promise<CheckedInput[]>;
+
 /**
  * The findings of all environments come before any fix. With several environments, the files of each are in a folder of
  * its own, and only whole ones count as progress.
@@ -31,7 +34,7 @@ export interface EnvironmentsOptions extends Omit<CheckOptions, "skip" | "onProg
 export async function checkEnvironments(
   environments: readonly EnvironmentInput[],
   { skip, onProgress, onFindings, ...options }: EnvironmentsOptions,
-): Promise<CheckedInput[]> {
+): Promise<FindFixes> {
   const isOnly = environments.length === 1;
   // Environments have many workloads in common, and those are simulated once.
   const shared = {
@@ -51,11 +54,12 @@ export async function checkEnvironments(
       omittedPath(`environment ${name}`, `it cannot be simulated: ${error.lines[0]}`),
     ]);
   };
-  const results: CheckResult[] = [];
+  const checked: CheckedInput[] = [];
+  const showFindings = () => onFindings?.(checked.map(({ output }) => output.result));
   const folders = new Set<string>();
   // Production keeps its folders when examples are set apart from it.
   const topLevel = isUndivided(environments) && environments.find(({ isProduction }) => isProduction);
-  const finishers: (() => Promise<CheckedInput>)[] = [];
+  const finishers = new Map<EnvironmentInput, () => Promise<void>>();
   for (const [index, environment] of environments.entries()) {
     if (!isOnly) onProgress?.("environments", index, environments.length);
     const { name, input, hasWorkload } = environment;
@@ -68,23 +72,24 @@ export async function checkEnvironments(
     const started = hasWorkload
       ? await startCheck(input, own).catch((error: unknown) => refused(error, environment))
       : nothingChecked(input, []);
-    results.push(started.result);
-    finishers.push(async () => {
+    checked.push({ ...environment, output: withoutFixes(started.result) });
+    finishers.set(environment, async () => {
       const output =
         "finish" in started
           ? await started.finish().catch((error: unknown) => refused(error, environment))
           : started;
-      return { ...environment, output: folder === "" ? output : inFolder(output, folder) };
+      checked[index] = { ...environment, output: folder === "" ? output : inFolder(output, folder) };
     });
   }
-  onFindings?.(results);
-  const checked: CheckedInput[] = [];
-  for (const finish of finishers) {
-    if (!isOnly) onProgress?.("fixes", checked.length, environments.length);
-    checked.push(await finish());
-  }
-  onFindings?.(checked.map(({ output }) => output.result));
-  return checked;
+  showFindings();
+  return async (wanted) => {
+    for (const [index, environment] of wanted.entries()) {
+      if (!isOnly) onProgress?.("fixes", index, wanted.length);
+      await finishers.get(environment)?.();
+    }
+    showFindings();
+    return [...checked];
+  };
 }
 
 /** File systems differ in the characters that they allow, and some ignore case. */
@@ -124,8 +129,21 @@ function inFolder(output: CheckOutput, folder: string): CheckOutput {
 function nothingChecked({ name, unread = [] }: CheckInput, gaps: readonly Unchecked[]): CheckOutput {
   const trials = Object.fromEntries(TRIAL_KINDS.map((kind) => [kind, 0])) as Record<TrialKind, number>;
   const unchecked = [...gaps, ...unread];
+  return withoutFixes({
+    name,
+    findings: [],
+    services: [],
+    workloads: [],
+    unchecked,
+    trials,
+    runs: 0,
+    assumptions: [],
+  });
+}
+
+function withoutFixes(result: CheckResult): CheckOutput {
   return {
-    result: { name, findings: [], services: [], workloads: [], unchecked, trials, runs: 0, assumptions: [] },
+    result,
     files: [],
     edits: [],
     fields: new Map(),

@@ -59,6 +59,7 @@ export async function checkWith(
     onWarning,
     onSetAside: terminal.err,
     openBase,
+    skipsOtherFixes: true,
     known: options.cache ? userTrialCache() : undefined,
     ...(options.quiet !== true && observers(options, terminal, afterVerdict)),
   });

@@ -5,6 +5,7 @@ import { type CheckReview, type FailOn, productionOf } from "../../base/check/re
 import { annotatedAcceptances } from "../../check/annotations.js";
 import type { CheckConfig } from "../../check/config.js";
 import { baselinesFor, newlyRendered, withFormerEnvironments } from "../../check/environment-baselines.js";
+import { fixEnvironments } from "../../check/environment-fixes.js";
 import { checkEnvironments, type EnvironmentsOptions } from "../../check/environments.js";
 import { diffText } from "../../check/fixes/diff.js";
 import { planEdits, plannedFiles, writeEdits } from "../../check/fixes/edited-files.js";
@@ -53,6 +54,8 @@ export interface CheckManifestsOptions
   readonly unsafeFixes?: boolean;
   /** Returns the lines that `fix` would change, and writes nothing, not even the results. */
   readonly diff?: boolean;
+  /** With `diff`, lets the findings outside production go without fixes and source lines, which is faster. */
+  readonly skipsOtherFixes?: boolean;
   readonly onWarning?: Warn;
   /** Called once the findings are known, and again when fixes arrive. Their lines are those of the rendered manifests. */
   readonly onFindings?: ((review: CheckReview) => void) | undefined;
@@ -229,7 +232,7 @@ export async function checkOnce(
         warnings: [...new Set([...warnings, ...unused])],
       };
     };
-    const checked = await checkEnvironments(opened.environments, {
+    const findFixes = await checkEnvironments(opened.environments, {
       out,
       runner: {
         workers,
@@ -245,11 +248,13 @@ export async function checkOnce(
       ...(onProgress && { onProgress }),
       onFindings: onFindings && ((results) => onFindings(reviewOf(results))),
     });
-    const byName = new Map(checked.map(({ name, output }) => [name, output]));
-    // A baseline needs no lines, and tracing them takes further renders.
-    const sources = options.isBase
-      ? undefined
-      : await opened.fixAtSource?.(byName, options.unsafeFixes === true);
+    const { checked, sources } = await fixEnvironments(opened.environments, {
+      findFixes,
+      // A baseline needs no lines, and tracing them takes further renders.
+      fixAtSource: (outputs) =>
+        options.isBase ? undefined : opened.fixAtSource?.(outputs, options.unsafeFixes === true),
+      skipsOthers: options.diff === true && options.skipsOtherFixes === true,
+    });
     await deliverSignals();
     signal?.throwIfAborted();
     const outputs = checked.map(({ output }) => output);
