@@ -230,7 +230,7 @@ export async function openScenarioExperiment(
   const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   if (options.tryFixes === true) checkTryFixes(file, scenario, options);
-  const plan = scenarioPlan(withReportOptions(scenario), runs, (run, { policyIndex }) => {
+  const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
       checkMeasured(primary, run.metrics);
     return renderRun(run, replication);
@@ -286,8 +286,15 @@ function checkTryFixes(
 }
 
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */
-function withReportOptions(scenario: ScenarioModel): ScenarioModel {
-  return { ...scenario, options: { ...scenario.options, playback: true, controlRun: true } };
+function withReportOptions(scenario: ScenarioModel, options: ExperimentInputOptions): ScenarioModel {
+  const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
+  return { ...scenario, options: { ...scenario.options, playback, controlRun: true } };
+}
+
+/** The single pods of a log would be nine tenths of its report, and say nothing about the waits unless something fails. */
+function isPlainJobLog({ arrivals, traffic, failures }: Model): boolean {
+  const isLog = arrivals.some(({ classes }) => classes.some(({ logged }) => logged !== undefined));
+  return isLog && traffic.length === 0 && failures.length === 0;
 }
 
 /** Applies `--replication` and `--events`. */

@@ -51,6 +51,8 @@ export function openFolder(
   const named = policies.filter((policy) => policy !== ALL_POLICIES);
   return openExperiment(layouts ?? [path], {
     defaultPolicies: policies.includes(ALL_POLICIES) ? "all" : "first",
+    // Failures are injected on the map, so a job log needs it too.
+    playback: true,
     ...(named.length > 0 && { policy: named }),
     ...(horizonUs !== undefined && { horizon: horizonUs }),
     ...(runs !== "" && { replications: Number(runs) }),

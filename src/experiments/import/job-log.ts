@@ -84,10 +84,18 @@ export class JobLog {
         `a job that is larger than the machine is left out (${counted(this.#oversizedCount, "row")}); raise --nodes, --cpu or --memory`,
       this.#unestimatedCount > 0 &&
         `a job has no requested time, so policies plan with its actual run time (${counted(this.#unestimatedCount, "row")})`,
-      pods > MANY_PODS &&
-        `${pods} pods need several gigabytes; with --nodes 1, each job is one pod and starts at the same time`,
+      pods > MANY_PODS && `${pods} pods need several gigabytes`,
     ];
     return warnings.flatMap((text) => (text === false ? [] : `warning: ${text}`));
+  }
+
+  /** Returns the flags that give the same waits with one pod for each job, unless nodes can strand capacity. */
+  singleNodeFlags(nodesForLoad: number): string | undefined {
+    const { nodes, cpus } = this.machine(nodesForLoad);
+    const { cpu, memory } = this.#options;
+    if (memory !== undefined || !Number.isInteger(cpus)) return undefined;
+    const keepsSize = cpu === undefined && nodes * cpus === this.#processors;
+    return keepsSize ? "--nodes 1" : `--nodes 1 --cpu ${nodes * cpus}`;
   }
 
   get #processors(): number | undefined {

@@ -43,6 +43,8 @@ export interface ImportedTrace {
   readonly scenarioFile: string;
   readonly tasks: number;
   readonly pods: number;
+  /** The flags with which a job log has the same waits and fewer pods, if there are any. */
+  readonly fasterFlags?: string;
 }
 
 /** `patterns` lists the paths or glob patterns of the trace's files, in order. Throws {@link BadInput}. */
@@ -117,7 +119,14 @@ export async function importTrace(
     ? jobLogScenario(frame, log.machine(frame.nodes), table.firstSeconds, options)
     : scenarioText(format, machine, frame);
   const [scenario = ""] = writeFiles(out, [{ path: "scenario.yaml", text }], force);
-  return { tasksFile: join(out, TASKS_FILE), scenarioFile: scenario, tasks: table.count, pods: table.pods };
+  const fasterFlags = table.pods > table.count && log?.singleNodeFlags(frame.nodes);
+  return {
+    tasksFile: join(out, TASKS_FILE),
+    scenarioFile: scenario,
+    tasks: table.count,
+    pods: table.pods,
+    ...(fasterFlags && { fasterFlags }),
+  };
 }
 
 async function readerOf(

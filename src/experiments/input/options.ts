@@ -41,6 +41,8 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly replication?: number;
   /** The replication whose timeline is written to events.csv. */
   readonly events?: number;
+  /** Whether a scenario's runs are recorded for the report's replay. By default they are, except for a job log. */
+  readonly playback?: boolean;
   /** Also simulates the remedies for the diagnosed causes. It needs a scenario with failures, and one policy. */
   readonly tryFixes?: boolean;
   /**

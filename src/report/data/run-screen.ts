@@ -16,7 +16,7 @@ import type { RunId, RunTimeline, TimelineData } from "./timeline-types.js";
 
 export interface RunScreenData {
   readonly timeline: TimelineData;
-  /** The worst run comes first. It is empty if no run was recorded, as in a shard of an older version. */
+  /** The worst run comes first. It is empty if no run was recorded, as for a job log. */
   readonly runs: readonly ShownRun[];
 }
 

@@ -159,7 +159,7 @@ async function convertTrace(
   options: TraceImportOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const { tasksFile, scenarioFile, tasks, pods } = await importTrace(format, files, options, {
+  const { tasksFile, scenarioFile, tasks, pods, fasterFlags } = await importTrace(format, files, options, {
     warn: warningsTo(terminal),
     onProgress: (file, bytes) => terminal.status(`${file}: ${(bytes / 2 ** 20).toFixed(0)} MiB read`),
   });
@@ -168,6 +168,10 @@ async function convertTrace(
   terminal.out(
     `${counted(tasks, format.isJobLog ? "job" : "task")}, ${counted(pods, "pod")}; next: ${commandFor(terminal, ["compare", scenarioFile])}`,
   );
+  if (fasterFlags !== undefined) {
+    terminal.out(`An import with ${fasterFlags} runs faster, because each job is one pod.`);
+    terminal.out("The waits are the same, unless you add failures or other policies.");
+  }
   return EXIT.success;
 }
 
