@@ -4,6 +4,8 @@ import { join, resolve } from "node:path";
 
 export interface CommandTime {
   readonly cpuUs: number;
+  /** The CPU time until the first output. */
+  readonly answerUs: number;
   readonly wallUs: number;
   /** The largest resident set. */
   readonly peakBytes: number;
@@ -14,7 +16,12 @@ export interface CommandTime {
 const REPORT_CPU_TIME = `
   import { writeSync } from "node:fs";
   import { isMainThread } from "node:worker_threads";
-  if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.resourceUsage())));`;
+  let answer;
+  if (isMainThread) {
+    const write = process.stdout.write.bind(process.stdout);
+    process.stdout.write = (...parts) => ((answer ??= process.cpuUsage()), write(...parts));
+    process.on("exit", () => writeSync(3, JSON.stringify([process.resourceUsage(), answer ?? process.cpuUsage()])));
+  }`;
 
 /** The built checkout that `--against` names. */
 export function otherCheckout(): string | undefined {
@@ -38,6 +45,15 @@ export function timeCommand(checkout: string, args: readonly string[], cacheFold
   const wallUs = (performance.now() - startedAt) * 1000;
   const [, stdout, stderr, usage] = output;
   if (status === null || status > 1) throw new Error(`seatrial ${args.join(" ")} failed: ${stderr}`);
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(usage ?? "") as NodeJS.ResourceUsage;
-  return { cpuUs: userCPUTime + systemCPUTime, wallUs, peakBytes: maxRSS * 1024, stdout: stdout ?? "" };
+  const [{ userCPUTime, systemCPUTime, maxRSS }, answer] = JSON.parse(usage ?? "") as [
+    NodeJS.ResourceUsage,
+    NodeJS.CpuUsage,
+  ];
+  return {
+    cpuUs: userCPUTime + systemCPUTime,
+    answerUs: answer.user + answer.system,
+    wallUs,
+    peakBytes: maxRSS * 1024,
+    stdout: stdout ?? "",
+  };
 }

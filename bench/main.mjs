@@ -3,7 +3,7 @@
  *
  * Most benchmarks print both absolute values and ratios to a baseline measured in the same run. The ratios
  * are comparable between machines. `--rounds` applies only to the `workers` benchmark, which needs many
- * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check` and
+ * rounds to resolve a small difference. `--against` names a built checkout of another version, which `check`, `jobs` and
  * `studies` measure too. The benchmarks run as compiled modules from `build`.
  */
 import { writeFileSync } from "node:fs";
@@ -28,6 +28,7 @@ const ALL = [
   "queues",
   "check",
   "studies",
+  "jobs",
   "plan",
   "page",
 ];

@@ -5,17 +5,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { commandIn, measureAgainst } from "./against.js";
 import { manifestsWith } from "./check-input.js";
-import { type CommandTime, otherCheckout, timeCommand } from "./command.js";
-import { median } from "./measure.js";
 import { NODE_FAILURES, quietCluster } from "./quiet-cluster.js";
-import { measurements } from "./report.js";
 
-const ROUNDS = process.argv.includes("small") ? 1 : 3;
 const BANK = ["run", "bench/bank.yaml", "--each-failure", "--replications", "1"];
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-const other = otherCheckout();
 try {
   const commands = {
     "bank --each-failure": BANK,
@@ -24,41 +20,10 @@ try {
     "check, 30 Services": ["check", write("services.yaml", manifestsWith(30))],
     "npm start": ["compare", "scenarios/production-centre-lost/scenario.yaml"],
   };
-  for (const [title, args] of Object.entries(commands)) measure(title, args);
+  for (const [title, args] of Object.entries(commands))
+    measureAgainst("studies", title, commandIn(folder, args));
 } finally {
   rmSync(folder, { recursive: true });
-}
-
-function measure(title: string, args: readonly string[]): void {
-  const time = (checkout: string): CommandTime => {
-    // A new folder keeps the cache of `check` empty.
-    const own = mkdtempSync(join(folder, "run-"));
-    return timeCommand(checkout, [...args, "--out", join(own, "results")], join(own, "cache"));
-  };
-  const rounds = Array.from({ length: ROUNDS }, () => ({ own: time("."), others: other && time(other) }));
-  const own = mediansOf(rounds.map((round) => round.own));
-  const others = other === undefined ? undefined : mediansOf(rounds.flatMap((round) => round.others || []));
-  measurements.push({
-    bench: "studies",
-    of: { command: title, clock: "whole run" },
-    medianUs: { this: own.cpuUs, ...(others && { other: others.cpuUs }) },
-    rounds: ROUNDS,
-    counters: {},
-    agrees: true,
-  });
-  const ratios =
-    others &&
-    `; ${(own.cpuUs / others.cpuUs).toFixed(2)} times the CPU time and ` +
-      `${(own.peakBytes / others.peakBytes).toFixed(2)} times the memory of the other checkout`;
-  const megabytes = Math.round(own.peakBytes / 1e6);
-  console.log(`${title.padEnd(20)} ${(own.cpuUs / 1e6).toFixed(1)} s of CPU, ${megabytes} MB${ratios ?? ""}`);
-}
-
-function mediansOf(times: readonly CommandTime[]): Pick<CommandTime, "cpuUs" | "peakBytes"> {
-  return {
-    cpuUs: median(times.map(({ cpuUs }) => cpuUs)),
-    peakBytes: median(times.map(({ peakBytes }) => peakBytes)),
-  };
 }
 
 function writeMonth(): string {

@@ -80,7 +80,8 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
     policy,
     failures: failures.sort(worseOutcomeFirst),
     ...(shared.length > 0 && { sharedFailures: shared }),
-    ...(sources.selection && { selection: sources.selection }),
+    // A stopped experiment has not tried them all.
+    ...(sources.selection && failures.length >= separateFailures.length && { selection: sources.selection }),
     ...(yearly && { yearly: { ...yearly, ...(omitsClusterLoss && { omitsClusterLoss }) } }),
   };
 }
