@@ -5,8 +5,8 @@ import { roundOf } from "../../cluster/under-policy.js";
 import { canShareWarmUp, WarmUp } from "../../cluster/warm-up.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 
-/** With fewer failures, each worker would simulate a warm-up for only one or two runs. */
-const FAILURES_MIN = 4;
+/** With fewer failures, each worker would simulate a warm-up for a single run. */
+const FAILURES_MIN = 3;
 /** The warm-ups of other rounds are dropped beyond these limits. Each holds a whole cluster. */
 const [KEPT_MAX, KEPT_PODS_MAX] = [64, 20_000];
 
