@@ -2,7 +2,7 @@
 FROM node:24-slim AS build
 WORKDIR /opt/seatrial
 COPY . .
-RUN npm ci --no-audit --no-fund && npm prune --omit=dev --ignore-scripts
+RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build && npm prune --omit=dev --ignore-scripts
 # The files keep the permissions of the clone, which may let only their owner read them.
 RUN chmod -R a+rX package.json LICENSE scenarios
 

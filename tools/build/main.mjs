@@ -1,17 +1,14 @@
-/** Writes `dist`, the published part of the package: bundles and type declarations. It runs after `tsc` has written `build`. */
-import { writeFileSync } from "node:fs";
+/** Writes `dist`, the published part of the package. Without `--light`, it needs the declarations that `tsc` writes to `build`. */
 import { fileURLToPath } from "node:url";
 import { publish } from "./publish.mjs";
 import { STAGING } from "./staging.mjs";
 
+const isLight = process.argv.includes("--light");
 await Promise.all([
   import("./bundle-command.mjs"),
   import("./bundle-report.mjs"),
   import("./bundle-browser.mjs"),
-  import("./declarations.mjs"),
+  import(isLight ? "./source-types.mjs" : "./declarations.mjs"),
 ]);
-await import("./opening-result.mjs");
+if (!isLight) await import("./opening-result.mjs");
 publish(STAGING, fileURLToPath(new URL("../../dist", import.meta.url)));
-
-// test/build.ts reads this file's modification time to see whether the build is current.
-writeFileSync(new URL("../../build/finished", import.meta.url), `${new Date().toISOString()}\n`);

@@ -94,6 +94,8 @@ function buildCopy(): void {
   // A fault need not be well typed.
   execFileSync("node_modules/.bin/tsc", ["-p", "tsconfig.build.json", "--noCheck"], { stdio: "inherit" });
   execFileSync(process.execPath, ["tools/build/main.mjs"], { stdio: "inherit" });
+  // Without this mark, the tests would build again (tools/build/on-demand.mjs).
+  writeFileSync("build/finished", "");
 }
 
 function describe({ path, line, original, faulty }: PlantedFault): string {
