@@ -9,7 +9,7 @@ import type { MultiPoolReport } from "../../src/capacity/multi-pool.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";
 
-const CASES = Number(process.env.SEATRIAL_CASES ?? 16);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 8);
 const MONTHS = 4;
 const NODES_MAX = 7;
 

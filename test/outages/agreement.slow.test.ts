@@ -52,7 +52,7 @@ function pendingIn(outcomes: readonly FailureOutcome[], workloads: readonly stri
   );
 }
 
-describe.each(seeds(3))("a generated cluster (seed %s)", (seed) => {
+describe.each(seeds(1))("a generated cluster (seed %s)", (seed) => {
   const { scenario, manifests, survive, movable } = generateOutageScenario(seed);
   const file = join(workspace.folder, workspace.write(`${seed}/scenario.yaml`, JSON.stringify(scenario)));
 

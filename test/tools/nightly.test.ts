@@ -17,6 +17,15 @@ describe("the nightly script", () => {
     expect(output).toMatch(/FAILED {2}first .*\npassed {2}second .*\n1 passed, 1 failed\nfirst\n$/);
   });
 
+  it("selects a group or one of its parts, and gives the parts consecutive seeds", () => {
+    const output = evaluated(`
+      import { nightlySteps, stepsNamed } from "./tools/nightly/steps.mjs";
+      const steps = nightlySteps("7");
+      for (const name of ["combinations", "combinations/2", "combi"])
+        console.log(stepsNamed(steps, name).map((step) => steps[step].env.SEATRIAL_SEED).join());`);
+    expect(output).toBe("7,507,1007,1507\n507\n\n");
+  });
+
   it("names only scripts and files that exist, because vitest ignores a missing file beside another one", () => {
     const steps: Record<string, { args: string[] }> = JSON.parse(
       evaluated(

@@ -1,4 +1,7 @@
-/** The checks that are too slow for CI: the fuzzers, the slowest comparisons, and seeded tests with many more seeds. */
+/**
+ * The checks that are too slow for CI: the fuzzers, the slowest comparisons, and seeded tests with many more seeds.
+ * A step should take at most 15 minutes on two cores, so a longer check is divided into steps called GROUP/PART.
+ */
 
 const script = (name, ...args) => ({ args: ["run", "--silent", name, "--", ...args] });
 const tests = (env, ...files) => ({
@@ -17,6 +20,8 @@ const tests = (env, ...files) => ({
 
 /** Returns the arguments of npm and the variables for each step. `seed` selects the inputs that are new in each run. */
 export function nightlySteps(seed) {
+  const differential = (...files) => tests({ SEATRIAL_DIFFERENTIAL_RUNS: "20" }, ...files);
+  const check = (...files) => tests({ SEATRIAL_SEED: seed, SEATRIAL_CHECK_SEEDS: "40" }, ...files);
   return {
     statistics: script("validate:statistics"),
     "entry-points": script("validate:entry-points", "--known-misses", "tools/recordings/front-doors"),
@@ -27,7 +32,11 @@ export function nightlySteps(seed) {
     ),
     "brute-force": tests({ SEATRIAL_CASES: "50" }, "capacity/brute-force.slow"),
     "scheduler-verdicts": tests({ SEATRIAL_CASES: "1000" }, "scenario/scheduler-verdicts.slow"),
-    months: tests({ SEATRIAL_CASES: "60" }, "capacity/months-property.slow"),
+    months: tests(
+      { SEATRIAL_CASES: "60" },
+      "capacity/months-property.slow",
+      "capacity/months-brute-force.slow",
+    ),
     plans: tests(
       { SEATRIAL_CASES: "200" },
       "capacity/optimality.slow",
@@ -36,28 +45,42 @@ export function nightlySteps(seed) {
     ),
     calls: tests({ SEATRIAL_CASES: "2" }, "cluster/load/calls-reference.slow"),
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
-    "cluster-fuzzer": tests({ SEATRIAL_FUZZ_RUNS: "500" }, "cluster/fuzz/invariants.slow"),
-    differential: tests(
-      { SEATRIAL_DIFFERENTIAL_RUNS: "20" },
-      "policies/fast/full-cluster-differential.slow",
+    designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
+    "cluster-fuzzer": tests(
+      { SEATRIAL_FUZZ_RUNS: "500" },
+      "cluster/fuzz/invariants.slow",
+      "cluster/fuzz/autoscaling.slow",
+    ),
+    "differential/scoring": differential("policies/fast/full-cluster-differential.slow"),
+    "differential/others": differential(
       "policies/fast/preemption-differential.slow",
       "cluster/autoscaling/elasticity-differential.slow",
     ),
-    check: tests(
-      { SEATRIAL_SEED: seed, SEATRIAL_CHECK_SEEDS: "40" },
-      "check/weaknesses.slow",
-      "check/pruning.slow",
-      "check/gate.slow",
-      "outages/agreement.slow",
-      "check/unchecked.slow",
-      "app/cli/secrets.slow",
-    ),
+    "check/findings": check("check/weaknesses.slow", "check/pruning.slow", "check/unchecked.slow"),
+    "check/agreement": check("check/gate.slow", "outages/agreement.slow"),
+    "check/secrets": check("app/cli/secrets.slow"),
     "all-scenarios": tests({ SEATRIAL_SCENARIOS: "all" }, "app/web/page.slow", "app/cli/determinism.slow"),
-    // The two longest steps come last, so that a failure of another step shows early.
-    combinations: tests(
-      { SEATRIAL_COMBINATIONS: "2000", SEATRIAL_SEED: seed },
-      "cluster/fuzz/combinations.slow",
+    // The two longest groups come last, so that a failure of another step shows early.
+    ...parts("combinations", { count: 4, size: 500, firstSeed: Number(seed) }, (first, size) =>
+      tests({ SEATRIAL_COMBINATIONS: size, SEATRIAL_SEED: first }, "cluster/fuzz/combinations.slow"),
     ),
-    "etcd-fuzzer": script("fuzz:etcd", "--runs", "50000"),
+    ...parts("etcd-fuzzer", { count: 5, size: 10_000, firstSeed: 1 }, (first, size) =>
+      script("fuzz:etcd", "--seed", first, "--runs", size),
+    ),
   };
+}
+
+/** Returns the names of the steps that the name of a step or of a group selects. */
+export function stepsNamed(steps, name) {
+  return Object.keys(steps).filter((step) => step === name || step.startsWith(`${name}/`));
+}
+
+/** Divides consecutive seeds among the steps of a group. */
+function parts(group, { count, size, firstSeed }, stepOf) {
+  return Object.fromEntries(
+    Array.from({ length: count }, (_, index) => [
+      `${group}/${index + 1}`,
+      stepOf(String(firstSeed + index * size), String(size)),
+    ]),
+  );
 }

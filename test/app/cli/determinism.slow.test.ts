@@ -17,9 +17,9 @@ import { ROOT, Workspace } from "./harness.js";
 const FLAGSHIP = "production-centre-lost";
 /** These write the optional files. */
 const ALWAYS = [FLAGSHIP, "gpu-teams", "isolation-eight-ways"];
-/** `npm run nightly` sets SEATRIAL_SCENARIOS=all. Otherwise every second scenario runs, besides those above. */
+/** `npm run nightly` sets SEATRIAL_SCENARIOS=all. Otherwise every fourth scenario runs, besides those above. */
 const SCENARIOS = shippedScenarios(ROOT).filter(
-  (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 2 === 0 || ALWAYS.includes(name),
+  (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 4 === 0 || ALWAYS.includes(name),
 );
 
 /** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is expensive to simulate, and has risen twice by then. */

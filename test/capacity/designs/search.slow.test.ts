@@ -18,8 +18,8 @@ import { CITY, type Company, REMOTE_MS, rpo, rto, searchOf, TIMES } from "./supp
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-/** `SEATRIAL_DESIGNS=20` tries more companies. */
-const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_DESIGNS ?? 2) }, (_, seed) => seed);
+/** `SEATRIAL_DESIGNS=10` tries more companies, as `npm run nightly` does. */
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_DESIGNS ?? 1) }, (_, seed) => seed);
 const LAST = LAST_STAGE;
 
 function generated(seed: number): Company {

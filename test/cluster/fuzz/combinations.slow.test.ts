@@ -16,7 +16,9 @@ import { miscountedWrites } from "./combinations/acknowledged-writes.js";
 import { type Combination, combinationOf, FEATURES } from "./combinations/features.js";
 import { PROPERTIES } from "./combinations/properties.js";
 
-const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 60);
+const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 200);
+/** By default, a seed is skipped if all its features have already occurred. */
+const RUNS_EVERY_SEED = process.env.SEATRIAL_COMBINATIONS !== undefined;
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 const CHECKS_INVARIANTS = process.env.SEATRIAL_CHECK === "1";
 /** Only this many failing scenarios are reduced, because each takes one run per feature. */
@@ -24,11 +26,15 @@ const REDUCED_MAX = 10;
 
 describe("random combinations of features", () => {
   it(
-    `break no property in ${COUNT} scenarios from seed ${FIRST_SEED} on`,
+    `break no property in up to ${COUNT} scenarios from seed ${FIRST_SEED} on`,
     async () => {
       const failed: string[] = [];
+      const seen = new Set<string>();
       for (let seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
-        const fault = faultOf(combinationOf(seed));
+        const combination = combinationOf(seed);
+        if (!RUNS_EVERY_SEED && combination.features.every((name) => seen.has(name))) continue;
+        for (const name of combination.features) seen.add(name);
+        const fault = faultOf(combination);
         if (fault !== undefined) {
           const details = failed.length < REDUCED_MAX ? ` (${reduceAndSave(seed, fault)})` : "";
           failed.push(`seed ${seed}: ${fault}${details}`);

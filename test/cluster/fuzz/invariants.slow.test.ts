@@ -17,7 +17,7 @@ import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-sce
  */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
 const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
-const TIMES_MIN = 6;
+const TIMES_MIN = RUNS_EVERY_SEED ? 6 : 2;
 /** After a webhook has rejected its pods for minutes, a ReplicaSet waits up to 1,000 s. The pods then have to start. */
 const CREATION_BACKOFF_US = 18 * MINUTE;
 
