@@ -1,12 +1,11 @@
 /**
- * `count-tests.mjs REPORT FAILURES TIMES` prints the numbers of passed, failed and skipped tests and of failed suites
- * in a vitest JSON report. It names the skipped tests on stderr, appends the names of the failed ones to FAILURES, and
- * appends the duration of each file to TIMES.
+ * `count-tests.mjs REPORT FAILURES` prints the numbers of passed, failed and skipped tests and of failed suites
+ * in a vitest JSON report. It names the skipped tests on stderr, and appends the names of the failed ones to FAILURES.
  */
 import { appendFileSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 
-const [reportFile, failuresFile, timesFile] = process.argv.slice(2);
+const [reportFile, failuresFile] = process.argv.slice(2);
 const report = JSON.parse(readFileSync(reportFile, "utf8"));
 const skipped = report.testResults
   .flatMap((file) => file.assertionResults)
@@ -18,10 +17,6 @@ for (const file of report.testResults.filter(({ status }) => status === "failed"
   const names = tests.length > 0 ? tests.map(({ fullName }) => fullName) : [file.message.split("\n")[0]];
   for (const name of names)
     appendFileSync(failuresFile, `ci: failed: ${relative(".", file.name)}: ${name}\n`);
-}
-for (const { name, startTime, endTime } of report.testResults) {
-  const seconds = String(Math.round((endTime - startTime) / 1000));
-  appendFileSync(timesFile, `${seconds.padStart(6)}  ${relative(".", name)}\n`);
 }
 console.log(
   `${report.numPassedTests} ${report.numFailedTests} ${skipped.length} ${report.numFailedTestSuites}`,

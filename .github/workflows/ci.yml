@@ -26,6 +26,12 @@ jobs:
       # With micromamba on the PATH, the script installs etcd, Kubernetes, Helm, kustomize and actionlint.
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
+      - name: Keep the times of the steps and test files
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: ci-times
+          path: results/ci
 
   quick-tests:
     runs-on: ubuntu-24.04
