@@ -26,7 +26,7 @@ import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type UsageReport, usageReport } from "./measured-use.js";
 import { type GrowthAnswer, growthAnswer } from "./months/growth.js";
-import { type MonthlyPlan, planMonths } from "./months/plan-months.js";
+import { type GrowthCase, type MonthlyPlan, planMonths, rangePlanner } from "./months/plan-months.js";
 import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
@@ -122,6 +122,7 @@ export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
   folder: PlanFolder,
   execution: PlanExecution,
+  onMainPlan?: (plan: MultiPoolPlan) => void,
 ): Promise<MultiPoolPlan> {
   const { options } = opened;
   const { name } = opened.parsed.scenario.metadata;
@@ -146,6 +147,12 @@ export async function planMultiPool(
   const planner = new Planner(setup.cluster, { ...setup.task, proceed: () => proceed() });
   const timeline = projection && new Timeline(planner, setup.model, projection);
   const isMonthly = projection?.months !== undefined;
+  const planRange =
+    timeline &&
+    isMonthly &&
+    options.range !== undefined &&
+    rangePlanner({ timeline, pools: supply, length: projection.months }, options.range);
+  if (planRange) execution.onPhase?.("Planning the months");
   const now = planner.answer({});
   const first = await (isMonthly ? planner.search(CONTEXT_EFFORT) : planner.search(1, { proceed }));
   if (isStopped() && first.counts === null) throw new PlanStopped(folder.path);
@@ -204,7 +211,7 @@ export async function planMultiPool(
     : search.counts !== null && report.settled;
   const hasFile = isFeasible && !isStopped();
   const breakdown = hasFile ? explained(report, planner, timeline) : undefined;
-  return {
+  const plan: MultiPoolPlan = {
     kind: "multiPool",
     isFeasible,
     folder: folder.path,
@@ -216,6 +223,25 @@ export async function planMultiPool(
       ? await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution)
       : undefined,
   };
+  if (!planRange || report.byMonth === undefined) return plan;
+  onMainPlan?.(plan);
+  return withRange(plan, report.byMonth, planRange, execution);
+}
+
+/** If it is interrupted, the months of the main plan remain as a partial result. */
+async function withRange(
+  plan: MultiPoolPlan,
+  byMonth: MonthlyPlan,
+  planRange: () => Promise<GrowthCase[]>,
+  execution: PlanExecution,
+): Promise<MultiPoolPlan> {
+  const { report } = plan;
+  execution.onPhase?.("Planning for less and more growth");
+  const range = await planRange();
+  await deliverSignals();
+  return isAborted(execution)
+    ? { ...plan, report: { ...report, stopped: true }, planned: undefined }
+    : { ...plan, report: { ...report, byMonth: { ...byMonth, range } } };
 }
 
 /** A plan by month explains its peak among the months that get their nodes in time. */
@@ -285,12 +311,7 @@ async function overTime(
   const { months } = timeline.projection;
   if (months === undefined) return { growth: growthAnswer(timeline, counts, setup) };
   try {
-    const byMonth = await planMonths(
-      { timeline, pools, length: months },
-      setup,
-      input,
-      setup.opened.options.range,
-    );
+    const byMonth = await planMonths({ timeline, pools, length: months }, setup, input);
     if (setup.sizing.measured === undefined) return { byMonth };
     const planner = new Planner(setup.resized({ usage: undefined }), timeline.today.task);
     const byRequests = new Timeline(planner, setup.model, timeline.projection);

@@ -19,6 +19,11 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
   readonly stoppedText?: string;
 };
 
+export interface CapacityExecution extends PlanExecution {
+  /** With `range`: called with the plan for the given growth, before the others are made and its files are written. */
+  readonly onMainPlan?: (plan: CapacityPlan) => void;
+}
+
 /**
  * Finds the fewest nodes that meet a scenario's objectives. `file` is a scenario or a cluster snapshot. Throws
  * `BadInput` for invalid input, and `PlanStopped` if the search cannot finish. `save` is called while the
@@ -27,7 +32,7 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
 export function findPlan(
   file: string,
   options: PlanOptions,
-  execution: PlanExecution,
+  execution: CapacityExecution,
   save?: (plan: CapacityPlan, folder: ResultsFolder) => void,
 ): Promise<CapacityPlan> {
   return withPlanFolder({ file, options, execution }, async (folder) => {
@@ -50,7 +55,7 @@ async function planIn(
   folder: PlanFolder,
   file: string,
   options: PlanOptions,
-  execution: PlanExecution,
+  execution: CapacityExecution,
 ): Promise<CapacityPlan> {
   const warn = (line: string): void => execution.onWarning?.(line);
   const converted = scenarioOfSnapshot(file, folder, warn);
@@ -60,9 +65,16 @@ async function planIn(
   if (isMultiPool) warnOfUnusedPool(given, warn);
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
   const opened = pooled ? await withTimeToStart(pooled) : given;
-  const search = isMultiPool ? planMultiPool : planSinglePool;
-  const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() => search(opened, folder, execution));
-  return { ...found, kubernetesVersion: versionOf(opened.parsed.scenario.spec, options) };
+  const withVersion = (plan: SinglePoolPlan | MultiPoolPlan): CapacityPlan => ({
+    ...plan,
+    kubernetesVersion: versionOf(opened.parsed.scenario.spec, options),
+  });
+  const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() =>
+    isMultiPool
+      ? planMultiPool(opened, folder, execution, (main) => execution.onMainPlan?.(withVersion(main)))
+      : planSinglePool(opened, folder, execution),
+  );
+  return withVersion(found);
 }
 
 /** These options change or count the replicas of a workload, which differ between clusters. */

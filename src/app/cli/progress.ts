@@ -1,4 +1,4 @@
-/** The progress line on a terminal. */
+/** The progress line on a terminal, and the lines that replace it in a log. */
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Terminal } from "./terminal.js";
@@ -25,6 +25,35 @@ export function progressLine(terminal: Terminal, label: string): (progress: Prog
     terminal.status(
       `${label}: ${percent}${runs}, ${formatMs(elapsedMs)} elapsed, about ${formatMs(remainingMs)} left`,
     );
+  };
+}
+
+/** A log gets at most one line of progress in this time, so a quick command writes none. */
+const LOG_INTERVAL_MS = 10_000;
+
+export interface PhaseProgress {
+  begin(phase: string): void;
+  /** Shows that the phase goes on. It does nothing before the first phase. */
+  advance(detail?: string): void;
+}
+
+/** Shows which phase of a long search is running: in the status line, or from time to time in a log. */
+export function phaseProgress(terminal: Terminal): PhaseProgress {
+  const startedMs = Date.now();
+  let loggedMs = startedMs;
+  let current: string | undefined;
+  return {
+    begin: (phase) => {
+      current = phase;
+      terminal.status(`${phase} …`);
+    },
+    advance: (detail) => {
+      if (terminal.isLog !== true || current === undefined || Date.now() - loggedMs < LOG_INTERVAL_MS) return;
+      loggedMs = Date.now();
+      terminal.err(
+        `${current}: ${detail === undefined ? "" : `${detail}, `}${formatMs(loggedMs - startedMs)} elapsed`,
+      );
+    },
   };
 }
 

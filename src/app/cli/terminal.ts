@@ -17,6 +17,8 @@ export interface Terminal {
   err(text: string): void;
   /** Replaces the status line on standard error. Does nothing if that is not a terminal. */
   status(text: string): void;
+  /** Whether standard error is a file or a pipe, which shows no status line. */
+  readonly isLog?: boolean;
   /**
    * Replaces the lines above the status line with those that `linesFor` fits into the window. Other output takes their
    * place. It exists only if both streams are terminals, because a pager must have the screen to itself.
@@ -96,6 +98,7 @@ export function processTerminal(
       );
       shown = true;
     },
+    isLog: !stderr.isTTY,
     preview: stdout.isTTY && stderr.isTTY && process.env.TERM !== "dumb" ? preview : undefined,
     // The window may be resized between two checks of `--watch`.
     get width() {

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { selects } from "../../base/failures/failure-selectors.js";
 import { VERSION } from "../../base/version.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
-import { type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
+import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
 import { withUnwritten } from "../../experiments/input/files.js";
@@ -21,7 +21,7 @@ import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
 export function planDesign(
   file: string,
   options: PlanOptions,
-  execution: PlanExecution,
+  execution: DesignExecution,
 ): Promise<DesignPlan> {
   return findDesign(file, options, execution, (plan) => prepareFiles(plan, execution));
 }

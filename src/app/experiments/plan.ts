@@ -2,9 +2,9 @@
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
-import { type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
+import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import type { PlanOptions } from "../../capacity/plan-options.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
@@ -18,7 +18,7 @@ import { reportFile } from "./report-page.js";
 export function planCapacity(
   file: string,
   options: PlanOptions,
-  execution: PlanExecution,
+  execution: CapacityExecution,
 ): Promise<CapacityPlan> {
   return findPlan(file, options, execution, writePlan);
 }

@@ -1,5 +1,10 @@
 /** Says from its trials why a design does not pass. */
-import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
+import {
+  DATA_METRICS,
+  evaluateObjectives,
+  isUntested,
+  type Verdict,
+} from "../../experiments/runner/objectives.js";
 import type { Outage } from "../../outages/survivals.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/plan-cluster.js";
@@ -35,6 +40,26 @@ export function missedObjectives(misses: readonly Miss[]): number {
 
 export function isMissed(objective: number, misses: readonly Miss[]): boolean {
   return misses.some((miss) => "objective" in miss && miss.objective === objective);
+}
+
+/** The names of the failures under which the nodes are too few. */
+export function shortFailures(misses: readonly Miss[]): Miss["failure"][] {
+  return misses.flatMap(({ kind, failure }) => (kind === "pending" || kind === "capacity" ? [failure] : []));
+}
+
+/** The misses that more nodes do not change. */
+export function lastingMisses(misses: readonly Miss[], bounds: Bounds): Miss[] {
+  const short = shortFailures(misses);
+  return misses.filter((miss) => {
+    if (miss.kind !== "objective") return miss.kind === "unreplaced";
+    const metric = bounds[miss.objective]?.metric ?? "";
+    // Pods that are still Pending did not delay a recovery that has happened.
+    return (
+      DATA_METRICS.includes(metric) ||
+      (metric === "rto" && miss.value !== null) ||
+      !short.includes(miss.failure)
+    );
+  });
 }
 
 /** The verdicts on one objective. A failure that did not affect its subject gives none. */

@@ -60,6 +60,16 @@ export interface DesignPlan {
   readonly planned: PlannedDesign | undefined;
 }
 
+/** The answer, which is final before the other designs are compared with it. */
+export interface ChosenDesign extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested"> {
+  readonly best: Assessment;
+}
+
+export interface DesignExecution extends PlanExecution {
+  /** Called as soon as the answer is confirmed. It is not called if no design passes. */
+  readonly onChosen?: (chosen: ChosenDesign) => void;
+}
+
 /** The options of a plan for node counts that change the workloads or the machines, or that ask a further question. */
 const REFUSED_OPTIONS = SEARCH_OPTIONS.filter(
   (option) => option !== "survive" && option !== "prices" && option !== "currency",
@@ -72,7 +82,7 @@ const REFUSED_OPTIONS = SEARCH_OPTIONS.filter(
 export async function findDesign(
   file: string,
   options: PlanOptions,
-  execution: PlanExecution,
+  execution: DesignExecution,
   prepareFiles?: (plan: DesignPlan) => Promise<(folder: ResultsFolder) => void>,
 ): Promise<DesignPlan> {
   const refused = [
@@ -100,7 +110,7 @@ export async function findDesign(
     };
     const sizer = new Sizer(basis, proceed);
     const searchFor = (goal: Goal) => new DesignSearch(basis, goal, sizer, runner);
-    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder.path));
+    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder.path, execution));
     const plan = { ...found, runs: runner.runs };
     const write = await prepareFiles?.(plan);
     await proceed();
@@ -114,12 +124,23 @@ async function planFor(
   objectives: readonly ObjectiveInput[],
   searchFor: (goal: Goal) => DesignSearch,
   folder: string,
+  { onPhase, onChosen }: DesignExecution,
 ): Promise<Omit<DesignPlan, "runs">> {
-  const today = await capacityToday(basis, searchFor(goalOf(basis, objectives, 1)));
+  onPhase?.("Searching for the cheapest design");
+  const forFullLoad = searchFor(goalOf(basis, objectives, 1));
+  const today = await capacityToday(basis, forFullLoad);
   const stated = basis.choices.capacity === undefined ? undefined : fractionOf(basis.choices.capacity);
   const goal = goalOf(basis, objectives, stated ?? (today?.isDefault ? today.fraction : 1));
-  const search = searchFor(goal);
+  const search = goal.capacity === 1 ? forFullLoad : searchFor(goal);
   const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
+  const planned =
+    best?.nodes &&
+    (await plannedDesign(scenarioOf(best.design, best.nodes, basis, goal), basis, goal, folder));
+  const untested = compileObjectives(
+    objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
+  );
+  if (best) onChosen?.({ basis, goal, designs: all, untested, best });
+  onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
     const others = goal.source === "objectives" ? goal.inputs.toSpliced(index, 1) : [];
     const other = goalOf(basis, others, goal.capacity);
@@ -136,14 +157,9 @@ async function planFor(
   const tradeOffs = best ? await tradeOffsOf(search, best, searchWithout) : [];
   const found = best ? [] : await conflictIn(search, searchWithout);
   const stricter = tradeOffs.flatMap((one) => one.stricter?.assessment ?? []);
+  onPhase?.("Comparing the layouts");
   const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter]);
   const conflict = best ? [] : await explained(found, search, { designs, shown });
-  const planned =
-    best?.nodes &&
-    (await plannedDesign(scenarioOf(best.design, best.nodes, basis, goal), basis, goal, folder));
-  const untested = compileObjectives(
-    objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
-  );
   return {
     basis,
     goal,
@@ -193,7 +209,7 @@ async function comparedByLayout(
     const designs = search.designs.filter((design) => design.layout === layout);
     const own = await search.cheapest(goal.objectives, COMPARED_STAGE, { designs });
     own.all.forEach(note);
-    const chosen = own.best ?? nearestOf(own.all);
+    const chosen = own.best ?? (await nearestOf(own.all, search));
     if (chosen === undefined) continue;
     const assessment =
       chosen.design === best?.design
@@ -236,7 +252,10 @@ async function capacityToday(
 }
 
 /** Of designs that fail: the one that misses the fewest objectives, and got furthest. */
-function nearestOf(failed: readonly Assessment[]): Assessment | undefined {
+async function nearestOf(
+  failed: readonly Assessment[],
+  search: DesignSearch,
+): Promise<Assessment | undefined> {
   const costs: ((one: Assessment) => number)[] = [
     ({ stage }) => Number(stage === undefined),
     ({ misses }) => missedObjectives(misses),
@@ -244,11 +263,17 @@ function nearestOf(failed: readonly Assessment[]): Assessment | undefined {
     ({ design }) => Number(design.addsNodes),
     ({ price }) => price,
   ];
-  return choose(
+  const [nearest] = choose(
     failed,
     [],
     costs.map((cost) => ({ merit: "objectives", cost })),
-  ).chosen[0];
+  ).chosen;
+  if (nearest?.stage === undefined || nearest.untried.length === 0) return nearest;
+  // Untried failures can only add misses, so only the design that leads needs them.
+  return nearestOf(
+    failed.with(failed.indexOf(nearest), await search.completed(nearest, nearest.stage)),
+    search,
+  );
 }
 
 async function modelOf(

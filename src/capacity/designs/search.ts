@@ -6,12 +6,17 @@
  * still be the cheapest, so the first one to finish all its steps is the answer. An assessment does not depend on that
  * of any other design, so the result is the same as if all of them were finished. A later search with other bounds
  * also uses the trials of the earlier ones.
+ *
+ * Within a stage, the failure that rejected the most similar design is tried first, and the others are left out if it
+ * rejects this one too. The stages keep their order, because an earlier one can add nodes, with which the same failure
+ * may end differently.
  */
 import { present } from "../../base/assert.js";
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { controlPlanePricePerHour } from "../../cluster/model/prices.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import type { Scenario } from "../../scenario/schema/scenario.js";
 import { currentCounts } from "../pools.js";
 import { certainMisses } from "./arithmetic.js";
 import type { Basis } from "./basis.js";
@@ -19,10 +24,11 @@ import { candidatesOf, type Omission } from "./candidates.js";
 import { type Design, type Nodes, TODAY } from "./design.js";
 import { controlPlanes, scenarioOf } from "./design-scenario.js";
 import type { Goal } from "./goal.js";
-import { type Bounds, type Miss, missesIn, unmeasured } from "./misses.js";
+import { type Bounds, lastingMisses, type Miss, missesIn, shortFailures, unmeasured } from "./misses.js";
+import { Rejections } from "./rejections.js";
 import type { Sizer } from "./sizes.js";
 import type { Trial } from "./trial.js";
-import { STAGES, type Stage, type TrialRunner } from "./trial-runner.js";
+import { STAGES, type Stage, type TrialCase, type TrialRunner } from "./trial-runner.js";
 
 /** What is known about a design. */
 export interface Assessment {
@@ -35,6 +41,8 @@ export interface Assessment {
   /** The last stage that was simulated. */
   readonly stage: Stage | undefined;
   readonly trials: readonly Trial[];
+  /** The failures of that stage that were left out, because another had rejected the design. */
+  readonly untried: readonly ClassifiedFailure[];
   readonly misses: readonly Miss[];
 }
 
@@ -44,11 +52,18 @@ export interface SearchResult {
   readonly all: readonly Assessment[];
 }
 
-/** One size of a design, with the trials of the stages that it has been through. */
+/** One size of a design, with the stages that it has begun. */
 interface Attempt {
+  readonly design: Design;
   readonly nodes: Nodes;
-  readonly stages: Trial[][];
+  readonly scenario: Scenario;
+  readonly stages: (readonly TrialCase[])[];
 }
+
+/** A design that passes this many suspected failures of a stage gets the others in one batch. */
+const SUSPECTS_MAX = 2;
+/** The number of waiting designs from which a trial may fill a batch. */
+const WAITING_MAX = 2;
 
 /** How often a design gets more nodes, because a run leaves pods Pending that the placement had a node for. */
 const RAISES_MAX = 10;
@@ -61,6 +76,8 @@ export class DesignSearch {
   readonly #sizer: Sizer;
   readonly #runner: TrialRunner;
   readonly #attempts = new Map<string, Attempt>();
+  readonly #trials = new Map<TrialCase, Trial>();
+  readonly #rejections = new Rejections();
 
   constructor(basis: Basis, goal: Goal, sizer: Sizer, runner: TrialRunner) {
     this.goal = goal;
@@ -76,23 +93,25 @@ export class DesignSearch {
     last: Stage,
     { designs = this.designs, below = Infinity } = {},
   ): Promise<SearchResult> {
+    let waiting: readonly Design[] = [];
     const entries = designs.map((design) => ({
-      steps: this.#steps(design, bounds, last, true),
+      steps: this.#steps(design, bounds, last, () => waiting),
       known: open(design, 0),
     }));
     for (;;) {
-      const [next] = entries
+      const [next, ...others] = entries
         .filter(({ known }) => known.result !== "fails" && known.price < below)
         .sort((a, b) => a.known.price - b.known.price);
       if (next === undefined || next.known.result === "passes")
         return { best: next?.known, all: entries.map(({ known }) => known) };
+      waiting = others.slice(0, WAITING_MAX).map(({ known }) => known.design);
       next.known = (await next.steps.next()).value;
     }
   }
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
   async simulated(design: Design, bounds: Bounds, last: Stage): Promise<Assessment> {
-    const steps = this.#steps(design, bounds, last, false);
+    const steps = this.#steps(design, bounds, last);
     for (;;) {
       const { value, done } = await steps.next();
       if (done) return value;
@@ -101,8 +120,8 @@ export class DesignSearch {
 
   async trialsOfToday(last: Stage): Promise<readonly Trial[]> {
     const attempt = this.#attemptOf(TODAY, this.#nodesToday());
-    while (attempt.stages.length <= STAGES.indexOf(last)) await this.#advance(TODAY, attempt);
-    return attempt.stages.flat();
+    await this.#tryAll(attempt, last);
+    return this.#trialsOf(attempt.stages.flat());
   }
 
   /** Adds to a design that failed early what a table needs: its price, and its trials up to the stage `last`. */
@@ -114,8 +133,8 @@ export class DesignSearch {
       const nodes = known.nodes ?? (await this.#nodesOf(design));
       if ("obstacle" in nodes) return known;
       const attempt = this.#attemptOf(design, nodes);
-      while (attempt.stages.length <= STAGES.indexOf(last)) await this.#advance(design, attempt);
-      const tried = this.#assessmentOf(design, attempt, this.goal.objectives);
+      await this.#tryAll(attempt, last);
+      const tried = this.#assessmentOf(attempt, this.goal.objectives);
       // Arithmetic names the cause, and the trials only its effects.
       return {
         ...tried,
@@ -128,14 +147,15 @@ export class DesignSearch {
     }
   }
 
+  /** `waiting` returns the designs whose turn is next. Without it, no shortcut is taken. */
   async *#steps(
     design: Design,
     bounds: Bounds,
     last: Stage,
-    prunes: boolean,
+    waiting?: () => readonly Design[],
   ): AsyncGenerator<Assessment, Assessment> {
     const fails = (misses: readonly Miss[]): Assessment => ({ ...open(design, 0), result: "fails", misses });
-    const certain = prunes ? certainMisses(design, this.#basis, this.goal, bounds) : [];
+    const certain = waiting ? certainMisses(design, this.#basis, this.goal, bounds) : [];
     if (certain.length > 0) return fails(certain);
     try {
       if (design.layout !== "today")
@@ -149,12 +169,7 @@ export class DesignSearch {
       const shortages: string[] = [];
       for (;;) {
         yield { ...open(design, this.#priceOf(design, nodes)), nodes };
-        const attempt = this.#attemptOf(design, nodes);
-        let known = this.#assessmentOf(design, attempt, bounds);
-        while (known.misses.length === 0 && attempt.stages.length <= STAGES.indexOf(last)) {
-          await this.#advance(design, attempt);
-          known = this.#assessmentOf(design, attempt, bounds);
-        }
+        const known = await this.#decide(this.#attemptOf(design, nodes), bounds, last, waiting?.());
         const short = shortages.length < RAISES_MAX && this.#shortage(known, bounds);
         if (!short) return known;
         const times = shortages.filter((name) => name === short.failure.name).length;
@@ -180,26 +195,105 @@ export class DesignSearch {
 
   #attemptOf(design: Design, nodes: Nodes): Attempt {
     const key = JSON.stringify([this.designs.indexOf(design), nodes]);
-    const attempt = this.#attempts.get(key) ?? { nodes, stages: [] };
+    const attempt = this.#attempts.get(key) ?? {
+      design,
+      nodes,
+      scenario: scenarioOf(design, nodes, this.#basis, this.goal),
+      stages: [],
+    };
     this.#attempts.set(key, attempt);
     return attempt;
   }
 
-  async #advance(design: Design, { nodes, stages }: Attempt): Promise<void> {
-    const stage = present(STAGES[stages.length], "there is a further stage");
-    const label = `design ${this.designs.indexOf(design) + 1} of ${this.designs.length}`;
-    stages.push(
-      await this.#runner.run(scenarioOf(design, nodes, this.#basis, this.goal), this.goal, stage, label),
-    );
+  /** Simulates one size of a design until it has failed a stage, or has passed the stage `last`. */
+  async #decide(
+    attempt: Attempt,
+    bounds: Bounds,
+    last: Stage,
+    waiting?: readonly Design[],
+  ): Promise<Assessment> {
+    for (;;) {
+      const known = this.#assessmentOf(attempt, bounds);
+      const failure = rejectingFailure(known, bounds);
+      if (waiting && known.stage && failure !== undefined) {
+        this.#rejections.add(attempt.design, known.stage, failure);
+        return known;
+      }
+      if (known.untried.length > 0) {
+        const own = waiting ? this.#nextCases(attempt) : this.#untried(attempt);
+        await this.#run(attempt, await this.#filled(own, waiting ?? [], bounds));
+      } else if (known.misses.length > 0 || attempt.stages.length > STAGES.indexOf(last)) return known;
+      else await this.#beginStage(attempt);
+    }
   }
 
-  #assessmentOf(design: Design, { nodes, stages }: Attempt, bounds: Bounds): Assessment {
-    const trials = stages.flat();
+  #nextCases(attempt: Attempt): TrialCase[] {
+    const untried = this.#untried(attempt);
+    const tried = this.#trialsOf(attempt.stages.at(-1) ?? []);
+    const suspect = tried.length < SUSPECTS_MAX && this.#rejections.suspect(attempt.design, untried);
+    return suspect ? [suspect] : untried;
+  }
+
+  /**
+   * An odd number of trials would leave a worker idle, so a waiting design adds one from its first stage, which it
+   * needs in any case. The number of workers must play no part, because the journal relies on the order of the trials.
+   */
+  async #filled(own: TrialCase[], waiting: readonly Design[], bounds: Bounds): Promise<TrialCase[]> {
+    if (own.length % 2 === 0) return own;
+    for (const design of waiting) {
+      try {
+        const nodes = await this.#nodesOf(design);
+        if ("obstacle" in nodes) continue;
+        const attempt = this.#attemptOf(design, nodes);
+        if (attempt.stages.length === 0) await this.#beginStage(attempt);
+        const [next] = attempt.stages.length === 1 ? this.#nextCases(attempt) : [];
+        if (next && rejectingFailure(this.#assessmentOf(attempt, bounds), bounds) === undefined)
+          return [...own, next];
+      } catch (error) {
+        // The design reports the error when its turn comes.
+        if (!(error instanceof BadInput)) throw error;
+      }
+    }
+    return own;
+  }
+
+  /** No result is needed in between, so the failures of all stages up to `last` are one batch. */
+  async #tryAll(attempt: Attempt, last: Stage): Promise<void> {
+    while (attempt.stages.length <= STAGES.indexOf(last)) await this.#beginStage(attempt);
+    await this.#run(attempt, this.#untried(attempt));
+  }
+
+  async #beginStage({ scenario, stages }: Attempt): Promise<void> {
+    const stage = present(STAGES[stages.length], "there is a further stage");
+    stages.push(await this.#runner.casesOf({ scenario, goal: this.goal, stage }));
+  }
+
+  async #run({ design }: Attempt, cases: readonly TrialCase[]): Promise<void> {
+    const label = `design ${this.designs.indexOf(design) + 1} of ${this.designs.length}`;
+    const trials = await this.#runner.run(cases, label);
+    for (const [index, one] of cases.entries())
+      this.#trials.set(one, present(trials[index], "every case has a trial"));
+  }
+
+  #trialsOf(cases: readonly TrialCase[]): Trial[] {
+    return cases.flatMap((one) => this.#trials.get(one) ?? []);
+  }
+
+  #untried({ stages }: Attempt): TrialCase[] {
+    return stages.flat().filter((one) => !this.#trials.has(one));
+  }
+
+  #assessmentOf(attempt: Attempt, bounds: Bounds): Assessment {
+    const { design, nodes, stages } = attempt;
+    const trials = this.#trialsOf(stages.flat());
+    const untried = this.#untried(attempt).map(({ failure }) => failure);
     const misses = [
       ...trials.flatMap((trial) => missesIn(trial, this.#basis, this.goal, bounds)),
-      ...(stages.length > STAGES.indexOf("machines") ? unmeasured(trials, bounds) : []),
+      ...(untried.length === 0 && stages.length > STAGES.indexOf("machines")
+        ? unmeasured(trials, bounds)
+        : []),
     ];
-    const result = misses.length > 0 ? "fails" : "passes";
+    const result = misses.length > 0 ? "fails" : untried.length > 0 ? "open" : "passes";
     return {
       design,
       result,
@@ -207,26 +301,15 @@ export class DesignSearch {
       nodes,
       stage: STAGES[stages.length - 1],
       trials,
+      untried,
       misses,
     };
   }
 
   /** Returns a trial to add nodes for, unless the design also fails in a way that more nodes do not change. */
   #shortage({ design, trials, misses }: Assessment, bounds: Bounds): Trial | undefined {
-    const short = misses.flatMap(({ kind, failure }) =>
-      kind === "pending" || kind === "capacity" ? [failure] : [],
-    );
-    const isLasting = (miss: Miss): boolean => {
-      if (miss.kind !== "objective") return miss.kind === "unreplaced";
-      const metric = bounds[miss.objective]?.metric ?? "";
-      // Pods that are still Pending did not delay a recovery that has happened.
-      return (
-        DATA_METRICS.includes(metric) ||
-        (metric === "rto" && miss.value !== null) ||
-        !short.includes(miss.failure)
-      );
-    };
-    if (design.layout === "today" || misses.some(isLasting)) return undefined;
+    if (design.layout === "today" || lastingMisses(misses, bounds).length > 0) return undefined;
+    const short = shortFailures(misses);
     return trials.find(({ failure, findings }) => findings.left.length > 0 && short.includes(failure.name));
   }
 
@@ -245,6 +328,21 @@ export class DesignSearch {
   }
 }
 
+/** Returns a failure that rejects the design whatever the untried ones show. Further runs of it could still show a shortage. */
+function rejectingFailure({ misses, untried }: Assessment, bounds: Bounds): string | undefined {
+  return lastingMisses(misses, bounds).find(({ failure }) => !untried.some(({ name }) => name === failure))
+    ?.failure;
+}
+
 function open(design: Design, price: number): Assessment {
-  return { design, result: "open", price, nodes: undefined, stage: undefined, trials: [], misses: [] };
+  return {
+    design,
+    result: "open",
+    price,
+    nodes: undefined,
+    stage: undefined,
+    trials: [],
+    untried: [],
+    misses: [],
+  };
 }

@@ -17,7 +17,7 @@ import { type PlanExecution, PlanStopped } from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, isAmong } from "./goal.js";
-import { type Trial, trialOf } from "./trial.js";
+import { NO_FAILURE, type Trial, trialOf } from "./trial.js";
 
 type FailureGroup = "none" | "centres" | "sites" | "network" | "machines";
 
@@ -47,6 +47,21 @@ export function roundsOf({ opened }: Pick<Basis, "opened">): number {
   return opened.options.replications ?? ROUNDS;
 }
 
+/** A scenario in one stage of its trials. */
+interface StagedScenario {
+  readonly scenario: Scenario;
+  readonly goal: Goal;
+  readonly stage: Stage;
+}
+
+/** What one trial simulates. */
+export interface TrialCase extends StagedScenario {
+  readonly failure: ClassifiedFailure;
+}
+
+/** Enough for the designs that are being tried. Keeping those of all designs would take too much memory. */
+const COMPILED_MAX = 8;
+
 export class TrialRunner {
   /** The number of runs so far, including those that the journal had. */
   runs = 0;
@@ -57,6 +72,7 @@ export class TrialRunner {
   readonly #ended: ReadonlyMap<number, EndedRun<Trial>>;
   /** The search is deterministic, so the number of a trial identifies it in the journal. */
   #trials = 0;
+  #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
   constructor(basis: Basis, execution: PlanExecution, folder: string, journal: Journal<Trial>) {
     this.#basis = basis;
@@ -66,10 +82,31 @@ export class TrialRunner {
     this.#ended = new Map(journal.ended.map((run) => [run.variant, run]));
   }
 
+  /** Returns one case for each failure of the stage. Throws `BadInput` if the scenario is invalid. */
+  async casesOf(staged: StagedScenario): Promise<TrialCase[]> {
+    const { goal, stage } = staged;
+    if (roundsIn(stage, this.#basis, goal).length === 0) return [];
+    const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
+    const { model } = await this.#compile(staged);
+    const due = model.failures
+      .map((failure) => classifyFailure(failure, model.topology))
+      .filter((failure) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
+    return [...(groups.includes("none") ? [NO_FAILURE] : []), ...due].map((failure) => ({
+      ...staged,
+      failure,
+    }));
+  }
+
   /** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the design. */
-  async run(scenario: Scenario, goal: Goal, stage: Stage, label: string): Promise<Trial[]> {
-    const rounds = roundsIn(stage, this.#basis, goal);
-    const cases = rounds.length === 0 ? [] : await this.#cases(scenario, goal, stage, rounds);
+  async run(batch: readonly TrialCase[], label: string): Promise<Trial[]> {
+    const cases: (TrialCase & { own: ScenarioModel; rounds: RunIndex[] })[] = [];
+    for (const one of batch)
+      cases.push({
+        ...one,
+        own: await this.#modelOf(one),
+        rounds: roundsIn(one.stage, this.#basis, one.goal),
+      });
+    const caseOf = (variant: number) => present(cases[variant], "a run has a failure");
     const first = this.#trials;
     this.#trials += cases.length;
     const trials = cases.map((_, index) => {
@@ -79,10 +116,10 @@ export class TrialRunner {
     const ended = cases.map((): EndedRun<Replication>[] => []);
     const plan: RunPlan<"cluster", Replication> = {
       variantCount: cases.length,
-      simulation: (variant) => ({ kind: "cluster", ...present(cases[variant], "a run has a failure") }),
-      runs: (variant) => (this.#ended.has(first + variant) ? [] : rounds),
+      simulation: (variant) => ({ kind: "cluster", ...caseOf(variant).own }),
+      runs: (variant) => (this.#ended.has(first + variant) ? [] : caseOf(variant).rounds),
       keep: (run) => run,
-      endsWorkers: cases.some(({ policies }) => policies.some(({ file }) => file !== undefined)),
+      endsWorkers: cases.some(({ own }) => own.policies.some(({ file }) => file !== undefined)),
     };
     const { workers, workerHeapMiB, signal, onSimulating, onFailedRuns } = this.#execution;
     const onProgress = cases.length === 0 ? undefined : onSimulating?.(label);
@@ -93,7 +130,8 @@ export class TrialRunner {
       ...(signal && { signal }),
       onProgress: (progress, run) => {
         onProgress?.({ ...progress, outcome: scenarioOutcome(run) });
-        const [own, runs] = [present(cases[run.variant], "a run has a failure"), ended[run.variant] ?? []];
+        const { own, rounds, scenario, goal } = caseOf(run.variant);
+        const runs = ended[run.variant] ?? [];
         if (runs.push(run) < rounds.length) return;
         const result = resultOf(own, runs.sort((a, b) => a.replication - b.replication).map(scenarioOutcome));
         hasFailed ||= result.failed.length > 0;
@@ -104,40 +142,39 @@ export class TrialRunner {
       },
     });
     if (hasFailed || signal?.aborted === true) throw new PlanStopped(this.#folder);
-    this.runs += cases.length * rounds.length;
+    for (const { rounds } of cases) this.runs += rounds.length;
     return trials.map((trial) => present(trial, "every trial has ended"));
   }
 
-  /** Returns one scenario for each failure of the stage. */
-  async #cases(
-    scenario: Scenario,
-    { tested }: Goal,
-    stage: Stage,
-    rounds: readonly RunIndex[],
-  ): Promise<ScenarioModel[]> {
+  async #modelOf(one: TrialCase): Promise<ScenarioModel> {
+    const compiled = await this.#compile(one);
+    const failure = compiled.model.failures.find(({ name }) => name === one.failure.name);
+    const failures = one.failure === NO_FAILURE ? [] : [present(failure, "the case is from this scenario")];
+    return { ...compiled, model: { ...compiled.model, failures } };
+  }
+
+  async #compile({ scenario, goal, stage }: StagedScenario): Promise<ScenarioModel> {
     const { opened, model: today } = this.#basis;
+    const { tested } = goal;
     const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
-    const replications = (rounds.at(-1)?.replication ?? 0) + 1;
+    const replications = (roundsIn(stage, this.#basis, goal).at(-1)?.replication ?? 0) + 1;
     const seed = (stage === "newSeed" || stage === "othersNewSeed") && { seed: `${today.seed}-1` };
-    const { compiled } = await compileWithFailures({
-      ...withScenario(opened, scenario),
-      options: { ...opened.options, eachFailure: true, replications, ...seed },
+    const scope = {
       isComparedWithClusters: tested.includes("anyCluster"),
       omitsMachines:
         !groups.includes("machines") || !(tested.includes("anyNode") || tested.includes("anyRack")),
+    };
+    const key = JSON.stringify([replications, seed, scope]);
+    const known = this.#compiled.find((one) => one.scenario === scenario && one.key === key);
+    if (known !== undefined) return known.compiled;
+    const { compiled: all } = await compileWithFailures({
+      ...withScenario(opened, scenario),
+      options: { ...opened.options, eachFailure: true, replications, ...seed },
+      ...scope,
     });
-    const { model } = compiled;
-    const options = { ...compiled.options, pendingReasons: true };
-    const due = model.failures.filter((failure) => {
-      const classified = classifyFailure(failure, model.topology);
-      return isAmong(tested, classified) && groups.includes(groupOf(classified));
-    });
-    return [...(groups.includes("none") ? [[]] : []), ...due.map((failure) => [failure])].map((failures) => ({
-      ...compiled,
-      replications,
-      options,
-      model: { ...model, failures },
-    }));
+    const compiled = { ...all, replications, options: { ...all.options, pendingReasons: true } };
+    this.#compiled = [{ scenario, key, compiled }, ...this.#compiled].slice(0, COMPILED_MAX);
+    return compiled;
   }
 }
 

@@ -68,12 +68,11 @@ export interface MonthlyPlan extends Omit<Confirmation, "steps" | "failure">, Sc
   readonly costsIfKept?: readonly number[];
 }
 
-/** `simulator` is undefined for a plan by placement only. `range` is the fraction by which growth may be off. */
+/** `simulator` is undefined for a plan by placement only. */
 export async function planMonths(
   asked: Months,
   { model, opened }: PlanSetup,
   simulator?: SimulatorSetup,
-  range?: number,
 ): Promise<MonthlyPlan> {
   const { timeline, pools, length } = asked;
   const { today, projection } = timeline;
@@ -114,16 +113,28 @@ export async function planMonths(
     orders: ordersWithReasons(asked, steps),
     commitments: costs.commitments,
     ...(short ? { obstacle: failure ?? short.obstacle() ?? short.largestFailure() } : bound && { bound }),
-    ...(range && { range: [await growthCase(asked, -range), await growthCase(asked, range)] }),
     ...(replacesIn !== undefined && { replacesIn }),
     ...costsIfKept(asked, months),
     ...confirmation,
   };
 }
 
-async function growthCase({ timeline, pools, length }: Months, change: number): Promise<GrowthCase> {
-  const changed = timeline.with(withGrowthChanged(timeline.projection, change));
-  const { steps } = await cheapestSchedule({ timeline: changed, pools, length });
+/**
+ * Returns the function that plans for less and for more growth. `range` is the fraction by which growth may be off. It
+ * throws `BadInput` at once if that is too much growth, so that no plan is printed before the error.
+ */
+export function rangePlanner({ timeline, ...asked }: Months, range: number): () => Promise<GrowthCase[]> {
+  const changed = (change: number): Months => ({
+    ...asked,
+    timeline: timeline.with(withGrowthChanged(timeline.projection, change)),
+  });
+  const [lower, higher] = [changed(-range), changed(range)];
+  return async () => [await growthCase(lower, -range), await growthCase(higher, range)];
+}
+
+async function growthCase(asked: Months, change: number): Promise<GrowthCase> {
+  const { pools } = asked;
+  const { steps } = await cheapestSchedule(asked);
   const { months: costs, commitments } = costsOf(pools, steps);
   const months = steps.map(({ counts, missing }, index) => ({
     nodes: workersIn(pools, counts),

@@ -7,7 +7,7 @@ import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import { isAmong, recoversHome } from "../../capacity/designs/goal.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import type { Alternative, Conflicting } from "../../capacity/designs/trade-offs.js";
 import { isIntact } from "../../capacity/designs/trial.js";
@@ -54,7 +54,7 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   const { best, shown } = plan;
   const model = shown.find(({ assessment }) => assessment === best)?.model;
   return {
-    verdict: best ? [choiceText(best, plan)] : conflictTexts(plan),
+    verdict: best ? [choiceText({ ...plan, best })] : conflictTexts(plan),
     warnings: warningsOf(plan),
     table: designTable(plan),
     reasons: reasonsOf(plan),
@@ -67,13 +67,14 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
 }
 
 /** For example `meets every objective`. */
-export function claimText({ goal, basis, untested }: DesignPlan): string {
+export function claimText({ goal, basis, untested }: Omit<ChosenDesign, "best">): string {
   return goal.objectives.length > 0 && untested.length === 0
     ? "meets every objective"
     : `survives ${selectorsText(goal.tested, basis.model.terms)}`;
 }
 
-function choiceText(best: Assessment, plan: DesignPlan): string {
+export function choiceText(plan: ChosenDesign): string {
+  const { best } = plan;
   const price = `${moneyText(monthly(best), plan)} a month`;
   return `The cheapest of ${countText(plan.designs.length, "design")} that ${claimText(plan)} is ${designPhrase(best.design, plan)}: ${price}.`;
 }

@@ -125,10 +125,12 @@ export function designTable(plan: DesignPlan): TextTable {
 
 /** The columns of `designs.csv`, and the keys of a design in `plan.json`. */
 export function designRow(one: Assessment, plan: DesignPlan) {
-  const { design, result, nodes, trials, misses } = one;
+  const { design, result, nodes, trials, untried, misses } = one;
   const listed = (counts: Counts = {}): string =>
     countsText(Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)));
-  const worstOf = (has: FailureColumn["has"]): number | null => {
+  const worstOf = (has: (trial: Pick<Trial, "failure">) => boolean): number | null => {
+    // The slowest recovery could be from a failure that was left out.
+    if (untried.some((failure) => has({ failure }))) return null;
     const seconds = recoveryIn(one, { title: "", has }, plan);
     return seconds === undefined || seconds === Infinity ? null : seconds;
   };

@@ -1,8 +1,8 @@
 /** The terminal output of `seatrial plan --layouts`. */
 import { fittedTableLines, type TextTable } from "../../base/text-table.js";
 import { countText } from "../../base/words.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { designAnswer } from "../designs/answer.js";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
+import { choiceText, designAnswer } from "../designs/answer.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { assumptionLines, paragraphLines } from "./plan.js";
 import { fittedLines, growing, type Section, whole } from "./screen.js";
@@ -37,15 +37,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
   ];
   const confirmation = plan.planned && [{ text: "Confirm it:", command: plan.planned.command }];
   return fittedLines([
-    [
-      whole(
-        0,
-        styledLines(
-          verdict.flatMap((text) => wrapped(text, WIDTH)),
-          "bold",
-        ),
-      ),
-    ],
+    [whole(0, verdictLines(verdict))],
     [sentences(RANKS.warnings, warnings)],
     [tableSection(table)],
     [
@@ -65,6 +57,18 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
       whole(0, [...paragraphLines(confirmation ?? [], program), `Report: ${plan.folder}/${REPORT_FILE}`]),
     ],
   ]);
+}
+
+/** The lines with which {@link designLines} begins. */
+export function chosenLines(chosen: ChosenDesign): Line[] {
+  return verdictLines([choiceText(chosen)]);
+}
+
+function verdictLines(verdict: readonly string[]): Line[] {
+  return styledLines(
+    verdict.flatMap((text) => wrapped(text, WIDTH)),
+    "bold",
+  );
 }
 
 /** The rows that can be left out return from the cheapest, as far as there is space. */

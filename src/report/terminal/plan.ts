@@ -9,11 +9,11 @@ import type { BestSoFar } from "../../capacity/plan-options.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";
-import { type PlanTable, planAnswer } from "../plan/answer.js";
+import { type PlanAnswer, type PlanTable, planAnswer } from "../plan/answer.js";
 import { gapText } from "../plan/words.js";
 import { REPORT_FILE } from "../report-file-name.js";
-import { fittedLines, growing, type Section, whole } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
+import { fittedLines, growing, type Paragraph, SCREEN_LINES, type Section, whole } from "./screen.js";
+import { joinedSections, type Line, styledLines } from "./styles.js";
 import { versionLine } from "./version.js";
 import { commandLines, headedBlocks, wrapped } from "./wrap.js";
 
@@ -34,16 +34,32 @@ const RANKS = {
   table: [0, 1, 1, 3, 6, 8, 8],
 };
 const ROWS_PER_FORM = 4;
+/** The answer of `--range` has an empty line, up to three of text as a rule, and four of a table. */
+const RANGE_LINES = 8;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
-  const { verdict, warnings, table, checks, reasons, usage, why, ...rest } = planAnswer(plan);
-  const { range, budget, context, questions, assumptions } = rest;
+  const answer = planAnswer(plan);
+  return fittedLines([...paragraphsOf(answer, program), [whole(0, footerLines(plan))]]);
+}
+
+/** The first part of the output of `--range`. It leaves space on the screen for {@link rangeLines}. */
+export function mainPlanLines(plan: CapacityPlan, program?: string): Line[] {
+  const max = SCREEN_LINES - RANGE_LINES - rangeLines(plan, program).length;
+  return fittedLines(paragraphsOf({ ...planAnswer(plan), checks: [] }, program), max);
+}
+
+/** The second part, which also has the lines that name files, because those are written last. */
+export function rangeLines(plan: CapacityPlan, program?: string): Line[] {
+  const { range, checks } = planAnswer(plan);
+  const notes = [range ? [range] : [], checks].map((some) => paragraphLines(some, program));
+  return ["", ...joinedSections([...notes, footerLines(plan)])];
+}
+
+function paragraphsOf(answer: PlanAnswer, program: string | undefined): Paragraph[] {
+  const { verdict, warnings, table, checks, reasons, usage, why, ...rest } = answer;
+  const { budget, context, questions, assumptions } = rest;
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
     growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
-  const months =
-    plan.kind === "multiPool" && plan.report.byMonth
-      ? ` (also ${PLAN_FILES.orders} and ${PLAN_FILES.months})`
-      : "";
   const sections = [
     whole(
       0,
@@ -56,7 +72,6 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
       usage === undefined ? RANKS.warnings : [0, 0, ...RANKS.warnings],
       warnings.map((text) => ({ text })),
     ),
-    range === undefined ? [] : whole(0, paragraphLines([range], program)),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
     notes(
@@ -69,9 +84,16 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
     notes(RANKS.context, context),
     ...questions.map((block) => notes(RANKS.question, block.notes)),
     growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count)),
-    whole(0, [versionLine(plan.kubernetesVersion), `Report: ${plan.folder}/${REPORT_FILE}${months}`]),
   ];
-  return fittedLines(sections.map((section) => [section]));
+  return sections.map((section) => [section]);
+}
+
+function footerLines(plan: CapacityPlan): Line[] {
+  const months =
+    plan.kind === "multiPool" && plan.report.byMonth
+      ? ` (also ${PLAN_FILES.orders} and ${PLAN_FILES.months})`
+      : "";
+  return [versionLine(plan.kubernetesVersion), `Report: ${plan.folder}/${REPORT_FILE}${months}`];
 }
 
 export function searchHeading(

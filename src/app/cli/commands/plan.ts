@@ -7,7 +7,14 @@ import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
-import { bestSoFarLine, evaluationLine, planLines, searchHeading } from "../../../report/terminal/plan.js";
+import {
+  bestSoFarLine,
+  evaluationLine,
+  mainPlanLines,
+  planLines,
+  rangeLines,
+  searchHeading,
+} from "../../../report/terminal/plan.js";
 import { storedValue } from "../../../scenario/spellings.js";
 import { planCapacity, planJson } from "../../experiments/plan.js";
 import { EXIT } from "../exit.js";
@@ -23,7 +30,7 @@ import {
   wholeNumber,
 } from "../options.js";
 import type { Run } from "../program.js";
-import { progressLine } from "../progress.js";
+import { type PhaseProgress, phaseProgress, progressLine } from "../progress.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
@@ -236,26 +243,21 @@ function parseUtilisation(text: string): number {
 async function plan(file: string, flags: Flags, terminal: Terminal): Promise<number> {
   const { policy, layouts, ...rest } = flags;
   const options = policy === undefined ? rest : { ...rest, policy: [policy] };
-  const isSilent = flags.quiet === true || flags.json === true;
+  const isSilent = !printsText(flags);
+  const phases = phaseProgress(terminal);
   return interruptible(async ({ signal }) => {
     try {
       const execution: PlanExecution = {
         ...poolOf(flags),
         signal,
-        onSearching: searchProgress(terminal, isSilent),
+        onSearching: searchProgress(terminal, isSilent, phases),
         onFailedRuns: (failed) => reportFailures(failed, terminal),
         onSetAside: terminal.err,
         onWriteError: (line) => terminal.err(line),
-        ...(flags.quiet === true ? {} : { onSimulating: (label) => progressLine(terminal, label) }),
+        ...(flags.quiet === true ? {} : simulationProgress(terminal, phases)),
         ...(isSilent ? {} : searchOutput(terminal)),
       };
-      if (layouts === true) return await planLayouts(file, options, execution, terminal);
-      const found = await planCapacity(file, options, execution);
-      if (flags.json === true) terminal.out(planJson(found));
-      else if (!isSilent) terminal.styled(planLines(found, terminal.program));
-      if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
-      await openReport(flags, join(found.folder, REPORT_FILE), terminal);
-      return found.isFeasible ? EXIT.success : EXIT.missed;
+      return await (layouts === true ? planLayouts : planNodes)(file, options, execution, terminal);
     } catch (error) {
       if (!(error instanceof PlanStopped)) throw error;
       terminal.err(error.message);
@@ -264,27 +266,77 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
   });
 }
 
+async function planNodes(
+  file: string,
+  options: PlanOptions & Omit<Flags, "policy">,
+  execution: PlanExecution,
+  terminal: Terminal,
+): Promise<number> {
+  let remainingLines = planLines;
+  const found = await planCapacity(file, options, {
+    ...execution,
+    onMainPlan: (main) => {
+      if (printsText(options)) terminal.styled(mainPlanLines(main, terminal.program));
+      remainingLines = rangeLines;
+    },
+  });
+  if (options.json === true) terminal.out(planJson(found));
+  if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
+  if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
+  await openReport(options, join(found.folder, REPORT_FILE), terminal);
+  return found.isFeasible ? EXIT.success : EXIT.missed;
+}
+
 async function planLayouts(
   file: string,
   options: PlanOptions & Omit<Flags, "policy">,
   execution: PlanExecution,
   terminal: Terminal,
 ): Promise<number> {
-  const [{ designJson, planDesign }, { designLines }] = await Promise.all([
+  const [{ designJson, planDesign }, { chosenLines, designLines }] = await Promise.all([
     import("../../experiments/plan-design.js"),
     import("../../../report/terminal/designs.js"),
   ]);
-  const found = await planDesign(file, options, execution);
+  let printedCount = 0;
+  const found = await planDesign(file, options, {
+    ...execution,
+    onChosen: (chosen) => {
+      const lines = chosenLines(chosen);
+      if (printsText(options)) terminal.styled(lines);
+      printedCount = lines.length;
+    },
+  });
   if (options.json === true) terminal.out(designJson(found));
-  else if (options.quiet !== true) terminal.styled(designLines(found, terminal.program));
+  if (printsText(options)) terminal.styled(designLines(found, terminal.program).slice(printedCount));
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
   return found.best === undefined ? EXIT.missed : EXIT.success;
+}
+
+function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {
+  return quiet !== true && json !== true;
+}
+
+function simulationProgress(terminal: Terminal, phases: PhaseProgress): Partial<PlanExecution> {
+  return {
+    onPhase: phases.begin,
+    onSimulating: (label) => {
+      const show = progressLine(terminal, label);
+      return (progress) => {
+        show(progress);
+        phases.advance(label);
+      };
+    },
+  };
 }
 
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
 const QUIET_MS = 3_000;
 
-function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanExecution["onSearching"]> {
+function searchProgress(
+  terminal: Terminal,
+  isSilent: boolean,
+  phases: PhaseProgress,
+): NonNullable<PlanExecution["onSearching"]> {
   const startedMs = Date.now();
   let printed = "";
   return async (best) => {
@@ -293,6 +345,7 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
       terminal.err(line);
       printed = line;
     }
+    phases.advance();
     // Placement is synchronous, so Ctrl-C is delivered only if the event loop gets a turn.
     await setImmediate();
   };
