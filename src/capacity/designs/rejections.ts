@@ -1,5 +1,4 @@
 /** Remembers which failures have rejected designs, because a similar design is likely to fail in the same way. */
-import { least } from "d3-array";
 import type { Design } from "./design.js";
 import type { Stage, TrialCase } from "./trial-runner.js";
 
@@ -27,7 +26,7 @@ export class Rejections {
       const found = cases.find((one) => one.stage === stage && one.failure.name === failure);
       return found ? { found, differences: own.filter((one, index) => one !== choices[index]).length } : [];
     });
-    return least(suspects, ({ differences }) => differences)?.found;
+    return suspects.sort((a, b) => a.differences - b.differences)[0]?.found;
   }
 }
 

@@ -235,11 +235,11 @@ export class DesignSearch {
   }
 
   /**
-   * An odd number of trials would leave a worker idle, so a waiting design adds one from its first stage, which it
-   * needs in any case. The number of workers must play no part, because the journal relies on the order of the trials.
+   * An odd number of runs would leave a worker idle, so a waiting design adds a trial from its first stage, which it
+   * needs in its turn. The number of workers must play no part, because the journal relies on the order of the trials.
    */
   async #filled(own: TrialCase[], waiting: readonly Design[], bounds: Bounds): Promise<TrialCase[]> {
-    if (own.length % 2 === 0) return own;
+    if (own.flatMap(({ rounds }) => rounds).length % 2 === 0) return own;
     for (const design of waiting) {
       try {
         const nodes = await this.#nodesOf(design);

@@ -57,6 +57,7 @@ interface StagedScenario {
 /** What one trial simulates. */
 export interface TrialCase extends StagedScenario {
   readonly failure: ClassifiedFailure;
+  readonly rounds: readonly RunIndex[];
 }
 
 /** Enough for the designs that are being tried. Keeping those of all designs would take too much memory. */
@@ -85,27 +86,21 @@ export class TrialRunner {
   /** Returns one case for each failure of the stage. Throws `BadInput` if the scenario is invalid. */
   async casesOf(staged: StagedScenario): Promise<TrialCase[]> {
     const { goal, stage } = staged;
-    if (roundsIn(stage, this.#basis, goal).length === 0) return [];
+    const rounds = roundsIn(stage, this.#basis, goal);
+    if (rounds.length === 0) return [];
     const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
     const due = model.failures
       .map((failure) => classifyFailure(failure, model.topology))
       .filter((failure) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
-    return [...(groups.includes("none") ? [NO_FAILURE] : []), ...due].map((failure) => ({
-      ...staged,
-      failure,
-    }));
+    const failures = groups.includes("none") ? [NO_FAILURE, ...due] : due;
+    return failures.map((failure) => ({ ...staged, failure, rounds }));
   }
 
   /** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the design. */
   async run(batch: readonly TrialCase[], label: string): Promise<Trial[]> {
-    const cases: (TrialCase & { own: ScenarioModel; rounds: RunIndex[] })[] = [];
-    for (const one of batch)
-      cases.push({
-        ...one,
-        own: await this.#modelOf(one),
-        rounds: roundsIn(one.stage, this.#basis, one.goal),
-      });
+    const cases: (TrialCase & { own: ScenarioModel })[] = [];
+    for (const one of batch) cases.push({ ...one, own: await this.#modelOf(one) });
     const caseOf = (variant: number) => present(cases[variant], "a run has a failure");
     const first = this.#trials;
     this.#trials += cases.length;

@@ -1,0 +1,69 @@
+/** `seatrial plan` prints its answer before it turns to the side questions of `--layouts` and `--range`. */
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { main } from "../../../src/app/cli/program.js";
+import { planCapacity } from "../../../src/app/experiments/plan.js";
+import { plainText } from "../../../src/report/terminal/styles.js";
+import { CITY, rpo, scenarioOfCompany } from "../../capacity/designs/support.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const COMPANY = { objectives: [rpo("1d", CITY)], layouts: { only: ["homeOnly"] } };
+const FILE = join(workspace.folder, workspace.write("shop.yaml", scenarioOfCompany(COMPANY)));
+
+/** Returns the standard output before and after the start of a phase. */
+async function outputAround(phase: string, flags: string) {
+  const lines: string[] = [];
+  let count = 0;
+  await main(["plan", FILE, "--workers=0", "--out", join(workspace.folder, "out"), ...flags.split(" ")], {
+    out: (text) => lines.push(text),
+    styled: (styled) => lines.push(...styled.map(plainText)),
+    err: () => {},
+    status: (text) => {
+      if (text.startsWith(phase)) count = lines.length;
+    },
+    width: 80,
+  });
+  return { before: lines.slice(0, count).join("\n"), after: lines.slice(count).join("\n"), lines };
+}
+
+describe.each([
+  ["--layouts --replications 1", "Pricing other objectives", "The cheapest of", "STRICTER"],
+  ["--growth 20% --months 2 --range 25% --no-simulate", "Planning for less", "Keep 6", "25 % higher"],
+])("plan %s", (flags, phase, answer, side) => {
+  it("prints the answer first and once, and names files only when they are written", async () => {
+    const { before, after, lines } = await outputAround(phase, flags);
+    expect(before).toContain(answer);
+    expect(before).not.toMatch(/planned\.yaml|report\.html/);
+    expect(after).not.toContain(answer);
+    for (const text of [side, "planned.yaml", "report.html"]) expect(after).toContain(text);
+    expect(lines.length).toBeLessThanOrEqual(40);
+  });
+
+  it("prints one document with --json, and nothing with --quiet", async () => {
+    const { lines } = await outputAround(phase, `${flags} --json`);
+    expect(lines).toEqual([workspace.read("out/plan.json").trim()]);
+    expect((await outputAround(phase, `${flags} --quiet`)).lines).toEqual([]);
+  });
+});
+
+it("keeps the months that it has printed if it is stopped during --range", async () => {
+  const controller = new AbortController();
+  const options = {
+    growth: 0.2,
+    months: 2,
+    range: 0.25,
+    simulate: false,
+    out: join(workspace.folder, "part"),
+  };
+  await planCapacity(FILE, options, {
+    workers: 0,
+    signal: controller.signal,
+    onMainPlan: () => controller.abort(),
+  });
+  const { stopped, byMonth } = JSON.parse(workspace.read("part/plan.json"));
+  expect([stopped, byMonth.months.length, byMonth.range]).toEqual([true, 3, undefined]);
+  expect(workspace.has("part/planned.yaml")).toBe(false);
+});
