@@ -45,6 +45,8 @@ export function nightlySteps(seed) {
     ),
     calls: tests({ SEATRIAL_CASES: "2" }, "cluster/load/calls-reference.slow"),
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
+    "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
+    "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(
       { SEATRIAL_FUZZ_RUNS: "500" },

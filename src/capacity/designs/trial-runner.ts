@@ -111,7 +111,11 @@ export class TrialRunner {
     const ended = cases.map((): EndedRun<Replication>[] => []);
     const plan: RunPlan<"cluster", Replication> = {
       variantCount: cases.length,
-      simulation: (variant) => ({ kind: "cluster", ...caseOf(variant).own }),
+      simulation: (variant) => {
+        const { own, scenario } = caseOf(variant);
+        const failureVariants = cases.filter((one) => one.scenario === scenario).length;
+        return { kind: "cluster", ...own, failureVariants };
+      },
       runs: (variant) => (this.#ended.has(first + variant) ? [] : caseOf(variant).rounds),
       keep: (run) => run,
       endsWorkers: cases.some(({ own }) => own.policies.some(({ file }) => file !== undefined)),
