@@ -18,6 +18,7 @@ const shims = join(root, "src/app/web/shims");
 /** Patterns of import paths, each with the shim that replaces the module. */
 const SHIMS = [
   [/^node:path$/, "path.ts"],
+  [/^node:zlib$/, "zlib.ts"],
   [/^node:(?:crypto|os|url|util|v8)$/, "node.ts"],
   [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],

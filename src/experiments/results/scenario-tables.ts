@@ -21,7 +21,7 @@ import {
 } from "./columns.js";
 import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
 import { JOBS_FILE, jobTables } from "./job-table.js";
-import { byRuns, type WritableRun } from "./run-table.js";
+import { byRuns, chunksOf, type WritableRun } from "./run-table.js";
 
 export const QUEUES_FILE = "queues.csv";
 export const RUNBOOKS_FILE = "runbooks.csv";
@@ -427,8 +427,7 @@ function timeseriesTable(replications: readonly WritableRun[]): Table {
       const indices = columns.map((column) => series.columns.indexOf(column));
       // A run's preformatted CSV can be reused only if the run has the same columns as the table, in the same
       // order.
-      if ("csv" in run && indices.every((index, position) => index === position))
-        yield* run.csv.get(file) ?? [];
+      if ("csv" in run && indices.every((index, position) => index === position)) yield* chunksOf(run, file);
       else {
         yield* series.rows.map((row, index) => [
           run.policy,
