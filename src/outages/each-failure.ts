@@ -6,7 +6,7 @@ import { HOUR, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
-import { simulatedUntil } from "../cluster/simulate.js";
+import { type Simulated, simulatedUntil } from "../cluster/simulate.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
@@ -152,45 +152,34 @@ export async function failuresToTry(
   const lenders = groupedBy(model.failures, keyOf);
   const lentTo = (failure: Subject): Rates[] =>
     lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
-  const states: ClusterState[] = [];
-  const placements: Placement[] = [];
-  const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
-  const listOf = (selectedBy?: readonly Placement[]): StandardFailure[] =>
-    standardFailures(
-      model,
-      states,
-      ratesOfLoss,
-      model.clusters !== undefined || losesOnlyCluster,
-      selectedBy,
-    ).filter((one) =>
+  const listOf = (states: readonly ClusterState[], placements?: readonly Placement[]): StandardFailure[] => {
+    const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
+    const losesClusters = model.clusters !== undefined || losesOnlyCluster;
+    return standardFailures(model, states, ratesOfLoss, losesClusters, placements).filter((one) =>
       survive ? isLossOf(one, survive, model) : one.isRedundant !== true || lentTo(one).length > 0,
     );
-  const list = (): StandardFailure[] => {
-    const all = listOf();
-    if (survive !== undefined || all.length <= exhaustiveMax) return all;
-    const selected = listOf(placements);
-    const kept = selected.length < all.length ? selected : all;
-    if (kept.length <= FAILURES_MAX) return kept;
-    throw new BadInput([
-      `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${kept.length} or more; choose some in spec.failures, with separateRuns: true`,
-    ]);
+  };
+  const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? !omitsMachines;
+  const ofEachRun = async <Value>(read: (simulated: Simulated) => Value): Promise<Value[]> => {
+    const values: Value[] = [];
+    for (const policy of needsStates ? policies : []) {
+      const registry = await registryFor(policy);
+      for (let round = 0; round < rounds; round++)
+        values.push(read(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry)));
+    }
+    return values;
   };
   // Too many centres are refused before anything is simulated.
-  list();
-  const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? !omitsMachines;
-  for (const policy of needsStates ? policies : []) {
-    const registry = await registryFor(policy);
-    for (let round = 0; round < rounds; round++) {
-      const simulated = simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry);
-      const state = stateOf(simulated);
-      states.push(state);
-      if (survive === undefined) placements.push(placementOf(simulated, state));
-      // A cluster with too many different nodes is refused before its other runs are simulated.
-      if (states.length === 1) list();
-    }
+  if (survive === undefined) checkCount(listOf([]));
+  const states = await ofEachRun(stateOf);
+  let standard = listOf(states);
+  if (survive === undefined && standard.length > exhaustiveMax) {
+    const selected = listOf(states, await ofEachRun(placementOf));
+    if (selected.length < standard.length) standard = selected;
+    checkCount(standard);
   }
   const uses = new Map<string, number>();
-  return list().flatMap(({ name, byState, isRedundant: _, ...failure }) => {
+  return standard.flatMap(({ name, byState, isRedundant: _, ...failure }) => {
     const lent = lentTo(failure);
     const published = usesPublished ? publishedRates(failure) : undefined;
     // Two entries for one target are two causes of its failure, and each has a row.
@@ -208,6 +197,13 @@ export async function failuresToTry(
       };
     });
   });
+}
+
+function checkCount({ length }: readonly StandardFailure[]): void {
+  if (length <= FAILURES_MAX) return;
+  throw new BadInput([
+    `--each-failure: expected at most ${FAILURES_MAX} different failures, got ${length} or more; choose some in spec.failures, with separateRuns: true`,
+  ]);
 }
 
 function isLossOf(

@@ -1,25 +1,25 @@
 /**
  * Selects the nodes or racks to fail if there are too many different ones to try them all.
  *
- * For the worst case, each run tries the machines that have the most of something (node-stakes.ts), and all that are
- * unique. These cost more downtime than the others, so each counts only for itself. The others are divided into
+ * For the worst case, each run tries the machines that do the most harm of some kind (loss-screening.ts), and all that
+ * are unique. These cost more downtime than the others, so each counts only for itself. The others are divided into
  * blocks, and one random machine counts for each block, which is an unbiased estimate of their sum.
  */
-import { greatest, sum } from "d3-array";
+import { greatest, range } from "d3-array";
 import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Simulated } from "../cluster/simulate.js";
 import type { RandomStream } from "../engine/random.js";
-import { type ClusterState, type Machine, specialNodes } from "./equivalent-machines.js";
-import { addTo, type Stakes, stakesOf } from "./node-stakes.js";
+import { type Machine, specialNodes, stateOf } from "./equivalent-machines.js";
+import { type Harm, lossScreening } from "./loss-screening.js";
 
 /** The number of blocks, which groups share by their size. Each has at least one. */
 const SAMPLE_SIZE = 15;
 
 /** One run just before the failure. */
 export interface Placement {
-  /** By node id. */
-  readonly stakes: readonly Stakes[];
+  /** By the ids of a machine's nodes, joined with commas. */
+  readonly harms: ReadonlyMap<string, Harm>;
   /** The nodes that have a member of a store, or another part that no other node stands for. */
   readonly unique: ReadonlySet<number>;
   readonly random: RandomStream;
@@ -32,19 +32,32 @@ export interface Selection {
   readonly sampleOf: number;
 }
 
-export function placementOf(simulated: Simulated, state: ClusterState): Placement {
+/** The run must not continue afterwards. */
+export function placementOf(simulated: Simulated): Placement {
   const { model, streams, store } = simulated.core;
   const stores = new Set([
     ...(model.data ?? []).map(({ of }) => of),
     ...(model.applications ?? []).flatMap(({ members }) => members.map(({ workload }) => workload)),
   ]);
   const members = [
-    ...state.flatMap((node, id) => (node?.hasIdentity ? id : [])),
+    ...stateOf(simulated).flatMap((node, id) => (node?.hasIdentity ? id : [])),
     ...[...store.livePods].flatMap(({ workload, node }) => (stores.has(workload) ? node : [])),
   ];
+  const unique = new Set([...specialNodes(model), ...members]);
+  const nodes = model.topology.nodes.filter(({ isAdded }) => !isAdded);
+  const machines = [
+    ...nodes.map((node) => [node]),
+    ...groupedBy(
+      nodes.filter(({ rack }) => rack >= 0),
+      ({ rack }) => rack,
+    ).values(),
+  ]
+    .map((inside) => inside.map(({ id }) => id))
+    .filter((ids) => !ids.some((id) => unique.has(id)));
+  const screen = lossScreening(simulated);
   return {
-    stakes: stakesOf(simulated),
-    unique: new Set([...specialNodes(model), ...members]),
+    harms: new Map(machines.map((ids) => [ids.join(), screen(ids)])),
+    unique,
     random: streams.stream("each-failure/sample"),
   };
 }
@@ -60,33 +73,38 @@ export function selectMachines(
     const count = Math.max(...needed.map((own) => group.filter((one) => own.has(one)).length));
     // A machine that all runs need has the same position in each, and so a row of its own.
     const always = new Set(group.filter((one) => needed.every((own) => own.has(one))));
-    const orders = placements.map(({ stakes, random }, run) => {
+    const orders = placements.map(({ harms, random }, run) => {
       const rank = (one: Machine): number => (needed[run]?.has(one) ? 1 : 0);
-      const trafficOf = ({ nodes }: Machine): number => sum(nodes, (node) => stakes[node]?.traffic);
+      const failingOf = ({ nodes }: Machine): number => harms.get(nodes.join())?.failing ?? 0;
       const others = group.filter((one) => !always.has(one));
       // Blocks of similar machines make the estimate more precise.
-      others.sort((a, b) => rank(b) - rank(a) || trafficOf(b) - trafficOf(a));
-      return { order: [...always, ...others], random };
+      others.sort((a, b) => rank(b) - rank(a) || failingOf(b) - failingOf(a));
+      const order = [...always, ...others];
+      return { order, random, harmfulEnd: order.findLastIndex((one) => failingOf(one) > 0) + 1 };
     });
-    const rest = group.length - count;
-    const blocks = Math.min(rest, Math.ceil((SAMPLE_SIZE * group.length) / machines.length));
-    const startOf = (row: number): number =>
-      row <= count ? row : count + Math.floor(((row - count) * rest) / blocks);
-    return Array.from({ length: count + blocks }, (_, row) => {
-      const sampleOf = startOf(row + 1) - startOf(row);
-      const chosen = orders.map(({ order, random }) => order[startOf(row) + random.below(sampleOf)]);
+    // One harmful machine in a block of harmless ones would make the estimate far too low or too high.
+    const harmfulEnd = Math.max(count, ...orders.map((one) => one.harmfulEnd));
+    const share = Math.ceil((SAMPLE_SIZE * group.length) / machines.length);
+    const harmful = blockStarts(count, harmfulEnd, share);
+    const harmless = blockStarts(harmfulEnd, group.length, Math.max(1, share - harmful.length));
+    const starts = [...range(count), ...harmful, ...harmless];
+    return starts.map((start, row) => {
+      const sampleOf = (starts[row + 1] ?? group.length) - start;
+      const chosen = orders.map(({ order, random }) => order[start + random.below(sampleOf)]);
       return { machines: chosen.map((one) => present(one, "a block lies within its group")), sampleOf };
     });
   });
 }
 
+function blockStarts(from: number, to: number, blocksMax: number): number[] {
+  const blocks = Math.min(to - from, blocksMax);
+  return range(blocks).map((block) => from + Math.floor((block * (to - from)) / blocks));
+}
+
 /** Among machines with equal amounts, the fullest is the worst, because its pods compete for the free capacity. */
-function neededIn(machines: readonly Machine[], { stakes, unique }: Placement): Set<Machine> {
+function neededIn(machines: readonly Machine[], { harms, unique }: Placement): Set<Machine> {
   const holdings = machines.flatMap((machine) => {
-    const own = machine.nodes.flatMap((node) => stakes[node] ?? []);
-    const amounts = new Map<string, number>();
-    for (const one of own) for (const [key, amount] of one.amounts) addTo(amounts, key, amount);
-    const load = sum(own, (one) => one.load);
+    const { amounts = [], load = 0 } = harms.get(machine.nodes.join()) ?? {};
     return Array.from(amounts, ([key, amount]) => ({ machine, key, amount, load }));
   });
   const worst = [...groupedBy(holdings, ({ key }) => key).values()].flatMap(

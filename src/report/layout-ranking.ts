@@ -116,9 +116,9 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
 
 /**
  * The standard failures name each cluster, so layouts with other clusters would share none of these. The worst of each
- * layout takes their place, under one name.
+ * layout takes their place, under one name. So it is with nodes and racks if a layout has only a selection of them.
  */
-export function withWorstClusterLoss(view: LayoutsView): LayoutsView {
+export function withWorstLosses(view: LayoutsView): LayoutsView {
   if (view.isEachFailure !== true) return view;
   const harmsOf = (cell: LayoutCell): number[] => [
     Number(isMissedIn(cell)),
@@ -129,16 +129,22 @@ export function withWorstClusterLoss(view: LayoutsView): LayoutsView {
     harmsOf(b)
       .map((harm, index) => harm - (harmsOf(a)[index] ?? 0))
       .find(Boolean) ?? 0;
+  const isSelected = view.layouts.some(({ cells }) => cells[0]?.result.recovery?.[0]?.selection);
   const layouts = view.layouts.map((layout) => {
-    // A loss with rates is part of the yearly downtime, which needs all of them.
-    const losses = layout.cells.filter(
-      (cell) => outcomeOf(cell)?.class === "anyCluster" && !worstYear(layout, [cell.failure]),
+    const ofClass = (name: FailureClass) => layout.cells.filter((cell) => outcomeOf(cell)?.class === name);
+    const groups = {
+      // A loss with rates is part of the yearly downtime, which needs all of them.
+      "a cluster lost": ofClass("anyCluster").filter((cell) => !worstYear(layout, [cell.failure])),
+      ...(isSelected && { "a rack lost": ofClass("anyRack"), "a node lost": ofClass("anyNode") }),
+    };
+    const worst = Object.entries(groups).flatMap(([failure, losses]) =>
+      losses
+        .toSorted(worseFirst)
+        .slice(0, 1)
+        .map((cell) => ({ ...cell, failure, worstOf: losses })),
     );
-    const worst = losses
-      .toSorted(worseFirst)
-      .slice(0, 1)
-      .map((cell) => ({ ...cell, failure: "a cluster lost" }));
-    return { ...layout, cells: [...worst, ...layout.cells.filter((cell) => !losses.includes(cell))] };
+    const merged = new Set(Object.values(groups).flat());
+    return { ...layout, cells: [...worst, ...layout.cells.filter((cell) => !merged.has(cell))] };
   });
   return { ...view, layouts };
 }
@@ -344,9 +350,10 @@ function rate(
 }
 
 function worstYear({ cells }: LayoutView, failures?: readonly string[]): ServiceYear | undefined {
-  const runs = cells.flatMap(({ failure, result }) =>
-    failures?.includes(failure) === false ? [] : result.runs,
-  );
+  const runs = cells
+    .filter(({ failure }) => failures?.includes(failure) !== false)
+    .flatMap((cell) => cell.worstOf ?? cell)
+    .flatMap(({ result }) => result.runs);
   return yearlyAvailability(runs)?.services[0];
 }
 

@@ -62,6 +62,8 @@ export interface LayoutView {
 export interface LayoutCell {
   readonly failure: string;
   readonly result: ReportInput;
+  /** Set if the cell is the worst of several, which all count in the yearly downtime. */
+  readonly worstOf?: readonly LayoutCell[];
   /** Whether users can move to a second cluster. */
   readonly hasStandby?: boolean;
 }

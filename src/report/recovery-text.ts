@@ -147,13 +147,18 @@ export function yearlyCell({ downtimePerYear }: Pick<RecoveryRow, "downtimePerYe
   return downtimePerYear === undefined ? NOT_MEASURED : downtimeText(downtimePerYear);
 }
 
-/** Returns no sentence if every node and rack was tried. */
-export function selectionSentences({ selection }: Pick<RecoveryTable, "selection">, ofLayout = ""): string[] {
-  if (selection === undefined) return [];
-  const counts = selection.map(({ kind, tried, total }) => `${tried} of ${counted(total, kind)}`);
-  return [
-    `Tried ${listText(counts)}${ofLayout}: those of the stores, the worst for each workload, and a sample.`,
-  ];
+/** Returns no sentence if every node and rack was tried. `name` is that of a layout. */
+export function selectionSentences(
+  ...tables: (Pick<RecoveryTable, "selection"> & { readonly name?: string })[]
+): string[] {
+  const counts = tables.flatMap(({ selection = [], name }) =>
+    selection.map(
+      ({ kind, tried, total }) => `${tried} of ${counted(total, kind)}${name ? ` in ${name}` : ""}`,
+    ),
+  );
+  return counts.length === 0
+    ? []
+    : [`Tried ${listText(counts)}; the others were only screened, and looked no worse.`];
 }
 
 /** Returns the expected availability of the worst Service, followed by what it leaves out. It is empty without rates. */

@@ -104,6 +104,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
+    "outages/loss-screening.ts",
+    "outages/selected-machines.ts",
     "experiments/statistics/statistics.ts",
     "capacity/months",
     "report/plan",
@@ -186,6 +188,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "check/repository/render/archive.ts",
     "experiments/execution/job/packed-inputs.ts",
     "experiments/import/streams.ts",
+    "experiments/results/rendered-runs.ts",
+    "experiments/results/run-table.ts",
     "experiments/runner/records.ts",
   ],
   "node:stream": ["experiments/import/streams.ts"],

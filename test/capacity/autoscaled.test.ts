@@ -5,7 +5,7 @@ import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planReport } from "../../src/report/data/plan.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
-import { planLines } from "../../src/report/terminal/plan.js";
+import { mainPlanLines, rangeLines } from "../../src/report/terminal/plan.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
@@ -169,7 +169,7 @@ describe("the top of a plan by month", () => {
     const { plan } = await planOf(8, options());
     const expected =
       /Before month 2, raise the maxReplicas of default\/web from 16 to 20\..*25 % less or more/s;
-    expect(JSON.stringify(planLines(plan).slice(0, 8))).toMatch(expected);
+    expect(JSON.stringify([mainPlanLines(plan).slice(0, 8), rangeLines(plan)])).toMatch(expected);
     expect(
       planReport(plan)
         .checks.map(({ text }) => text)

@@ -62,11 +62,12 @@ describe("a shared warm-up", () => {
     ["the policy remembers its decisions", () => company(1, WEB, { policies: ["RoundRobin"] })],
     ["pods have queues", () => company(1, WEB, {}, { load: [{ of: "deployment/default/web", cpu: "5ms" }] })],
     [
-      "a proxy has ejected its servers",
-      () =>
-        company(1, WEB, {
-          network: { entryPoints: [{ name: "lb", kind: "nginx", ejection: { for: "5m" } }] },
-        }),
+      "a timer of the start is still running",
+      () => {
+        const metadata = { name: "task", annotations: { "seatrial.dev/duration": "5m" } };
+        const spec = { containers: [{ name: "main", image: "task:1" }] };
+        return company(1, [...WEB, { apiVersion: "v1", kind: "Pod", metadata, spec }]);
+      },
     ],
   ])("is not used if %s", (_, scenarioOf) => {
     const scenario = scenarioOf();

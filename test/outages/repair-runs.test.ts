@@ -18,11 +18,11 @@ const SCALE = { name: "scale", do: [{ scale: { of: "deployment/default/app", rep
 afterEach(() => vi.restoreAllMocks());
 
 async function measured(scenario: ScenarioModel, reference: boolean) {
-  const start = vi.spyOn(Cluster.prototype, "start");
-  start.mockClear();
+  const simulate = vi.spyOn(Cluster.prototype, "run");
+  simulate.mockClear();
   const runs = await runsOf({ ...scenario, options: { events: true, reference } });
   const results = runs.map(({ steps: _, etcdSteps: _etcd, ...run }) => run);
-  return { results, simulations: start.mock.calls.length };
+  return { results, simulations: simulate.mock.calls.length };
 }
 
 describe("the runs for the yearly downtime", () => {

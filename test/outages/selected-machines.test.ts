@@ -9,7 +9,7 @@ import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.j
 import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
 import { failuresToTry } from "../../src/outages/each-failure.js";
 import type { Machine } from "../../src/outages/equivalent-machines.js";
-import { type Stakes, stakesOf } from "../../src/outages/node-stakes.js";
+import { type Harm, lossScreening } from "../../src/outages/loss-screening.js";
 import { type Placement, selectMachines } from "../../src/outages/selected-machines.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import { registryWith } from "../../src/policies/registry.js";
@@ -20,14 +20,14 @@ const NODES = range(100).map(
   (node): Machine => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),
 );
 
-function placement(stakesAt: (node: number) => Partial<Stakes>, unique: number[] = [], seed = 0): Placement {
+function placement(harmAt: (node: number) => Partial<Harm>, unique: number[] = [], seed = 0): Placement {
   return {
-    stakes: range(NODES.length).map((node) => ({
-      amounts: new Map(),
-      load: 0,
-      traffic: 0,
-      ...stakesAt(node),
-    })),
+    harms: new Map(
+      range(NODES.length).map((node) => [
+        `${node}`,
+        { amounts: new Map(), load: 0, failing: 0, ...harmAt(node) },
+      ]),
+    ),
     unique: new Set(unique),
     random: new RandomStreams(`${seed}`).stream("sample"),
   };
@@ -42,8 +42,8 @@ describe("the selection of machines", () => {
   const pods = (count: number) => new Map([["web", count]]);
 
   it("has the unique nodes, and the fullest of those with the most pods of a workload", () => {
-    const stakesAt = (load: number) => ({ amounts: pods([20, 30, 25].includes(load) ? 2 : 1), load });
-    expect(certainOf(NODES, placement(stakesAt, [7, 8]))).toEqual(["7", "8", "30"]);
+    const harmAt = (load: number) => ({ amounts: pods([20, 30, 25].includes(load) ? 2 : 1), load });
+    expect(certainOf(NODES, placement(harmAt, [7, 8]))).toEqual(["7", "8", "30"]);
   });
 
   it("follows each placement, and gives a node that all of them need one row", () => {
@@ -53,19 +53,6 @@ describe("the selection of machines", () => {
       "5,40",
       "0,41",
     ]);
-  });
-
-  it("adds up the pods of a rack", () => {
-    const racks = range(50).map(
-      (rack): Machine => ({ target: { kind: "rack", rack }, name: `r${rack}`, nodes: [rack, rack + 50] }),
-    );
-    const counts: Record<number, number> = { 3: 3, 10: 2, 60: 2 };
-    expect(
-      certainOf(
-        racks,
-        placement((node) => ({ amounts: pods(counts[node] ?? 0) })),
-      ),
-    ).toEqual(["r10"]);
   });
 
   it("estimates a sum over all machines without bias, although it prefers the costly ones", () => {
@@ -81,39 +68,81 @@ describe("the selection of machines", () => {
   });
 });
 
-describe("the stakes of a node", () => {
-  const stakesIn = ({ model, policies }: ScenarioModel) =>
-    stakesOf(simulatedUntil(model, present(policies[0], "a policy"), 0, MINUTE, registryWith()));
-  const spread = (whenUnsatisfiable: string) => ({
-    topologySpreadConstraints: [
-      {
-        maxSkew: 1,
-        topologyKey: "topology.kubernetes.io/zone",
-        whenUnsatisfiable,
-        labelSelector: { matchLabels: { app: "web" } },
-      },
-    ],
+describe("the screening of a loss", () => {
+  const screeningOf = ({ model, policies }: ScenarioModel) =>
+    lossScreening(simulatedUntil(model, present(policies[0], "a policy"), 0, MINUTE, registryWith()));
+  const on = (name: string, ...nodes: string[]) => ({ of: `deployment/default/${name}`, nodes });
+  const unplaced = ({ amounts }: Harm): string[] =>
+    [...amounts.keys()].flatMap((key) => /^unplaced .*\/(\w+)/.exec(key)?.[1] ?? []).sort();
+
+  it.each([
+    "default",
+    "EasyBackfill",
+  ])("finds both pods that compete for one free place, under %s", (policy) => {
+    const objects = [...app("api", 1, { cpu: 3.5 }), ...app("search", 1, { cpu: 3.5 }), ...app("small", 9)];
+    const placement = [
+      on("api", "a-w-0"),
+      on("search", "a-w-0"),
+      on("small", ...Array(5).fill("b-w-0"), ...Array(4).fill("c-w-0")),
+    ];
+    const screen = screeningOf(company(1, objects, { policies: [policy] }, { placement }));
+    expect([0, 1, 2, 0].map((node) => unplaced(screen([node])))).toEqual([
+      ["api", "search"],
+      [],
+      [],
+      ["api", "search"],
+    ]);
+  });
+
+  it("counts the free capacity that is lost with a rack", () => {
+    const screen = screeningOf(
+      company(
+        2,
+        app("api", 5, { cpu: 6 }),
+        {},
+        { placement: [on("api", "a-w-0", "b-w-0", "b-w-1", "c-w-0", "c-w-1")] },
+      ),
+    );
+    expect([[0], [0, 1]].map(screen).map(unplaced)).toEqual([[], ["api"]]);
+  });
+
+  it("finds the victim of a replacement", () => {
+    const high = {
+      apiVersion: "scheduling.k8s.io/v1",
+      kind: "PriorityClass",
+      metadata: { name: "high" },
+      value: 10,
+    };
+    const objects = [
+      high,
+      ...app("api", 1, { cpu: 6, pod: { priorityClassName: "high" } }),
+      ...app("batch", 2, { cpu: 6 }),
+    ];
+    const placement = [on("api", "a-w-0"), on("batch", "b-w-0", "c-w-0")];
+    expect(unplaced(screeningOf(company(1, objects, {}, { placement }))([0]))).toEqual(["batch"]);
   });
 
   it.each([
-    ["a soft constraint", { pod: spread("ScheduleAnyway") }, 1],
-    ["a hard constraint", { pod: spread("DoNotSchedule") }, 3],
-    ["requests that stay in their zone", { service: { trafficDistribution: "PreferClose" } }, 3],
-  ])("tell the centres apart if that matters, with %s", (_, settings, places) => {
-    const keys = stakesIn(company(2, app("web", 6, settings))).flatMap(({ amounts }) => [...amounts.keys()]);
-    expect(new Set(keys.filter((key) => key.startsWith("deployment/"))).size).toBe(places);
-  });
-
-  it("add up the parts of a request path", () => {
+    [0, 1 / 2],
+    [2, 1 / 8],
+  ])("follows a call with %i retries", (retries, failing) => {
     const workload = {
       defaultTraffic: undefined,
       traffic: [{ service: "default/web", from: { city: "5/s" } }],
-      calls: [{ from: "deployment/default/web", to: "default/api", fraction: 0.2 }],
+      calls: [{ from: "deployment/default/web", to: "default/api", retries }],
+      placement: [on("web", "a-w-0"), on("api", "b-w-0", "c-w-0")],
     };
-    const [first] = stakesIn(
-      company(1, [...app("web", 3), ...app("api", 3), ...app("unused", 3)], {}, workload),
-    );
-    expect(first?.traffic).toBeCloseTo(1.2 / 3);
+    const screen = screeningOf(company(1, [...app("web", 1), ...app("api", 2)], {}, workload));
+    expect([0, 1, 2].map((node) => screen([node]).failing)).toEqual([1, failing, failing]);
+  });
+
+  it.each([
+    [{}, 1],
+    [{ trafficDistribution: "PreferClose" }, 3],
+  ])("tells the centres apart only if requests stay in them: %o", (service, places) => {
+    const screen = screeningOf(company(1, app("web", 3, { service })));
+    const keys = [0, 1, 2].flatMap((node) => [...screen([node]).amounts.keys()]);
+    expect(new Set(keys.filter((key) => key.startsWith("lost"))).size).toBe(places);
   });
 });
 
@@ -128,7 +157,7 @@ it("a cluster with over 200 different failures gets a selection, which counts fo
   const model = { ...scenario.model, failures };
   expect(selectionSentences(trialFactsOf(model))).toMatchInlineSnapshot(`
     [
-      "Tried 37 of 210 nodes and 44 of 72 racks: those of the stores, the worst for each workload, and a sample.",
+      "Tried 35 of 210 nodes and 43 of 72 racks; the others were only screened, and looked no worse.",
     ]
   `);
   expect(failures.filter(({ targets: [one] }) => one?.kind !== "node" && one?.kind !== "rack")).toHaveLength(

@@ -41,10 +41,10 @@ async function searchesIn(files: Files) {
     const plan = scenarioPlan(scenario.compiled, planRuns(1, scenario.compiled.replications), (run) => run);
     const outcomes = await runPlan(plan, { workers: 0 });
     const search = async (screens: boolean) => {
-      const start = vi.spyOn(Cluster.prototype, "start");
+      const simulate = vi.spyOn(Cluster.prototype, "run");
       const improvements = await tryFixes(opened, scenario, outcomes, { workers: 0 }, screens);
-      const runs = start.mock.calls.length;
-      start.mockRestore();
+      const runs = simulate.mock.calls.length;
+      simulate.mockRestore();
       return { ...improvements, runs };
     };
     return { screened: await search(true), reference: await search(false) };

@@ -67,7 +67,10 @@ describe("a build on demand", () => {
   });
 
   it("precedes every npm script that runs a built file", () => {
-    const scripts: Record<string, string> = JSON.parse(readFileSync("package.json", "utf8")).scripts;
+    // `npm start` also runs in an installed package, which has no build tools.
+    const { start: _, ...scripts }: Record<string, string> = JSON.parse(
+      readFileSync("package.json", "utf8"),
+    ).scripts;
     for (const script of Object.values(scripts).filter((text) => / (build|dist)\//.test(text)))
       expect(script).toMatch(/^node tools\/build\/ensure\.mjs /);
   });

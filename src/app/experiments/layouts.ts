@@ -34,7 +34,7 @@ import { recoveryTable } from "../../outages/recovery-table.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
-import { withWorstClusterLoss } from "../../report/layout-ranking.js";
+import { withWorstLosses } from "../../report/layout-ranking.js";
 import { sketchOf } from "../../report/layout-sketch.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -84,7 +84,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       isExhaustive: "published-rates" in inputs.overrides,
       layouts: evaluated.map(({ view: layout }) => layout),
     };
-    const view = withWorstClusterLoss(all);
+    const view = withWorstLosses(all);
     const verdicts = evaluated.flatMap((layout) => layout.verdicts);
     const complete = outcomes.every(({ status }) => status === "done");
     // Layouts usually share their manifests.

@@ -9,6 +9,7 @@ import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdMap } from "../../engine/id-map.js";
 import { isTerminal } from "../../kube/api/pods.js";
+import type { Taint } from "../../kube/api/tolerations.js";
 import { userOf } from "../../kube/api/workloads.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
 import { SchedulingFramework } from "../../policies/framework/framework.js";
@@ -170,6 +171,14 @@ export class SchedulerView {
     return framework;
   }
 
+  /** Returns the pod if the cache has it on its node, and one of the profiles would schedule it. */
+  placedPod({ id, node }: PodRecord): PodInfo | undefined {
+    const info = this.#infos.get(id);
+    return info && this.#cached.get(id) === node && this.#frameworks.has(info.shape.schedulerName)
+      ? info
+      : undefined;
+  }
+
   /** Applies a watch event. */
   onChange(change: ApiChange): void {
     const { sim } = this.#core;
@@ -277,7 +286,7 @@ export class SchedulerView {
   }
 
   #addNode(id: number): CompiledNode {
-    const node = this.#compileNode(id);
+    const node = this.compileNode(id);
     this.cache.addNode(node);
     this.#nodes[id] = node;
     return node;
@@ -294,7 +303,7 @@ export class SchedulerView {
   #nodeTaints(id: number): void {
     const before = this.#nodes[id];
     if (before === undefined) return;
-    const node = this.#compileNode(id);
+    const node = this.compileNode(id);
     this.cache.updateNode(node);
     this.#nodes[id] = node;
     if (isTaintEvent(before.info, node.info))
@@ -373,7 +382,7 @@ export class SchedulerView {
     return info;
   }
 
-  #compileNode(id: number): CompiledNode {
+  compileNode(id: number, addedTaints?: readonly Taint[]): CompiledNode {
     const { store, model } = this.#core;
     const node = present(model.topology.nodes[id], `node ${id} exists`);
     const record = store.node(id);
@@ -381,7 +390,7 @@ export class SchedulerView {
       {
         name: node.name,
         labels: node.labels,
-        taints: record.taints,
+        taints: addedTaints ? [...record.taints, ...addedTaints] : record.taints,
         unschedulable: record.unschedulable,
         allocatable: node.allocatable,
         images: [],

@@ -31,6 +31,7 @@ import { ClusterDevices } from "./cluster-devices.js";
 import { DeviceUsage } from "./device-usage.js";
 import { InitialPlacement } from "./initial-placement.js";
 import { JobQueue } from "./job-queue.js";
+import { rehearseLoss } from "./loss-rehearsal.js";
 import { ObstacleFinder } from "./obstacles.js";
 import { type PodAwaitingPermit, PodsAwaitingPermit } from "./pods-awaiting-permit.js";
 import { Preemptions } from "./preemptions.js";
@@ -196,6 +197,11 @@ export class Scheduler {
     if (this.#centre !== centre || this.#view === undefined) return;
     this.#inbox.resume();
     this.#client.resume();
+  }
+
+  /** See {@link rehearseLoss}. Without a leader, no pod finds a node. */
+  rehearseLoss(nodes: readonly number[], pods: readonly PodRecord[]): readonly PodRecord[] {
+    return this.#view === undefined ? pods : rehearseLoss(this.#view, this.#core.store, nodes, pods);
   }
 
   /** The claims and volumes with their current bindings. */

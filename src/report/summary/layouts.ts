@@ -66,9 +66,7 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     choiceSentence(ranking),
     ...assumedCapacitySentences(ranking),
     ...lessTestedSentences(ranking),
-    ...ranked.flatMap(({ name, cells }) =>
-      selectionSentences(cells[0]?.result.recovery?.[0] ?? {}, ` of ${name}`),
-    ),
+    ...selectionSentences(...ranked.map(({ name, cells }) => ({ ...cells[0]?.result.recovery?.[0], name }))),
     ...avoidSentences(ranking),
     ...unknownCostSentences(ranking),
     ...[horizonText(outcomes)].filter(Boolean),

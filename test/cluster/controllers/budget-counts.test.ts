@@ -75,7 +75,12 @@ it("budgets count their pods with an ideal control plane too, which keeps no log
   const spec = { minAvailable: 1, selector: { matchLabels: { app: "web" } } };
   const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "web" }, spec };
   const cluster = unstartedCluster(
-    company(1, [...app("web", 3), budget], { controlPlane: { mode: "ideal" } }),
+    company(
+      1,
+      [...app("web", 3), budget],
+      { controlPlane: { mode: "ideal" } },
+      { defaultTraffic: undefined },
+    ),
   );
   cluster.start();
   cluster.run();

@@ -1,0 +1,41 @@
+import { afterAll, expect, it } from "vitest";
+import { app } from "../../outages/company.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** No two nodes are equivalent, because each has a label of its own. */
+function layout(name: string, replicas: number): string {
+  const nodes = Array.from({ length: 210 }, (_, index) => ({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: `n${index}`, labels: { serial: `${index}`, "topology.kubernetes.io/zone": "a" } },
+    status: { allocatable: { cpu: "8", memory: "32Gi", pods: "110" } },
+  }));
+  const spec = {
+    seed: name,
+    warmUp: "1m",
+    horizon: "12m",
+    replications: 1,
+    controlPlane: { managed: true },
+    workload: { objects: [...nodes, ...app("web", replicas)], defaultTraffic: { rate: "10/s" } },
+    failures: [{ kind: "power", scope: { eachNode: true }, timeToFailure: "1y", timeToRepair: "1h" }],
+  };
+  const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name }, spec };
+  return workspace.write(`${name}.yaml`, JSON.stringify(scenario));
+}
+
+it("layouts with different selections of nodes are compared by their worst node, and by the downtime of all", async () => {
+  const { stdout } = await workspace.inFolder(
+    "compare",
+    layout("one", 1),
+    layout("two", 2),
+    "--each-failure",
+  );
+  expect(stdout).toMatch(/^Choose two/);
+  expect(stdout).toMatch(/Tried \d\d of 210 nodes in two and \d\d of 210 nodes in one/);
+  expect(stdout).toMatch(/^a node lost +[45]\ds +5m \d\ds$/m);
+  // Each of two nodes fails once a year, and takes half of the requests with it until it is NotReady.
+  expect(stdout).toMatch(/^downtime per year +[45]\ds +5m \d\ds$/m);
+});
