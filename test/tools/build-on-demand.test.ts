@@ -87,5 +87,12 @@ it.each([
   [false, { npm_config_local_prefix: ".." }],
   [false, { _PACOTE_NO_PREPARE_: "git+file:///seatrial" }],
 ])("prepare builds for use in the clone: %s with %o", (expected, env) => {
-  expect(isUsedInPlace(".", { npm_command: "install", npm_config_local_prefix: ".", ...env })).toBe(expected);
+  const clone = mkdtempSync(join(tmpdir(), "seatrial-clone-"));
+  const isLight = () =>
+    isUsedInPlace(clone, { npm_command: "install", npm_config_local_prefix: clone, ...env });
+  expect(isLight()).toBe(expected);
+  mkdirSync(join(clone, "build"));
+  writeFileSync(join(clone, "build/finished"), "");
+  expect(isLight(), "after a complete build").toBe(false);
+  rmSync(clone, { recursive: true });
 });

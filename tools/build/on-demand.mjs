@@ -54,6 +54,8 @@ export function isUsedInPlace(root, env) {
   const prefix = env.npm_config_local_prefix ?? "";
   return (
     ["ci", "install", "link"].includes(env.npm_command) &&
+    // A project that is linked to this clone may rely on the types of an earlier complete build.
+    !existsSync(join(root, "build/finished")) &&
     env.npm_config_global !== "true" &&
     env.npm_config_location !== "global" &&
     env._PACOTE_NO_PREPARE_ === undefined &&

@@ -236,7 +236,7 @@ export class DesignSearch {
 
   /**
    * An odd number of runs would leave a worker idle, so a waiting design adds a trial from its first stage, which it
-   * needs in its turn. The number of workers must play no part, because the journal relies on the order of the trials.
+   * needs in its turn. The number of workers must play no part, because the results count the runs.
    */
   async #filled(own: TrialCase[], waiting: readonly Design[], bounds: Bounds): Promise<TrialCase[]> {
     if (own.flatMap(({ rounds }) => rounds).length % 2 === 0) return own;

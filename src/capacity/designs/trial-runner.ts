@@ -7,6 +7,7 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { entityNumber } from "../../engine/random.js";
 import { resultOf, scenarioOutcome } from "../../experiments/runner/experiment.js";
 import { type Journal, type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experiments/runner/runs.js";
@@ -71,8 +72,6 @@ export class TrialRunner {
   readonly #folder: string;
   readonly #journal: Journal<Trial>;
   readonly #ended: ReadonlyMap<number, EndedRun<Trial>>;
-  /** The search is deterministic, so the number of a trial identifies it in the journal. */
-  #trials = 0;
   #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
   constructor(basis: Basis, execution: PlanExecution, folder: string, journal: Journal<Trial>) {
@@ -99,13 +98,11 @@ export class TrialRunner {
 
   /** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the design. */
   async run(batch: readonly TrialCase[], label: string): Promise<Trial[]> {
-    const cases: (TrialCase & { own: ScenarioModel })[] = [];
-    for (const one of batch) cases.push({ ...one, own: await this.#modelOf(one) });
+    const cases: (TrialCase & { own: ScenarioModel; id: number })[] = [];
+    for (const one of batch) cases.push({ ...one, own: await this.#modelOf(one), id: idOf(one) });
     const caseOf = (variant: number) => present(cases[variant], "a run has a failure");
-    const first = this.#trials;
-    this.#trials += cases.length;
-    const trials = cases.map((_, index) => {
-      const stored = this.#ended.get(first + index);
+    const trials = cases.map(({ id }) => {
+      const stored = this.#ended.get(id);
       return stored?.status === "done" ? stored.read() : undefined;
     });
     const ended = cases.map((): EndedRun<Replication>[] => []);
@@ -116,7 +113,7 @@ export class TrialRunner {
         const failureVariants = cases.filter((one) => one.scenario === scenario).length;
         return { kind: "cluster", ...own, failureVariants };
       },
-      runs: (variant) => (this.#ended.has(first + variant) ? [] : caseOf(variant).rounds),
+      runs: (variant) => (this.#ended.has(caseOf(variant).id) ? [] : caseOf(variant).rounds),
       keep: (run) => run,
       endsWorkers: cases.some(({ own }) => own.policies.some(({ file }) => file !== undefined)),
     };
@@ -129,7 +126,7 @@ export class TrialRunner {
       ...(signal && { signal }),
       onProgress: (progress, run) => {
         onProgress?.({ ...progress, outcome: scenarioOutcome(run) });
-        const { own, rounds, scenario, goal } = caseOf(run.variant);
+        const { own, rounds, scenario, goal, id } = caseOf(run.variant);
         const runs = ended[run.variant] ?? [];
         if (runs.push(run) < rounds.length) return;
         const result = resultOf(own, runs.sort((a, b) => a.replication - b.replication).map(scenarioOutcome));
@@ -137,7 +134,7 @@ export class TrialRunner {
         if (result.failed.length > 0) return onFailedRuns?.(result.failed);
         const trial = trialOf(own, result, scenario, this.#basis, goal);
         trials[run.variant] = trial;
-        this.#journal.add(heldRun({ variant: first + run.variant, policyIndex: 0, replication: 0 }, trial));
+        this.#journal.add(heldRun({ variant: id, policyIndex: 0, replication: 0 }, trial));
       },
     });
     if (hasFailed || signal?.aborted === true) throw new PlanStopped(this.#folder);
@@ -190,4 +187,9 @@ function groupOf({ classes }: ClassifiedFailure): FailureGroup {
   if (classes.includes("anyCentre")) return "centres";
   if (classes.includes("anySite") || classes.includes("anyCluster")) return "sites";
   return classes.includes("anyLink") || classes.includes("anyIsolation") ? "network" : "machines";
+}
+
+/** Identifies a trial in the journal, whatever the order of the search. */
+function idOf({ scenario, goal, stage, failure }: TrialCase): number {
+  return entityNumber(JSON.stringify([scenario, goal, stage, failure.name]));
 }

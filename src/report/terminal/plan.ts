@@ -42,16 +42,20 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
   return fittedLines([...paragraphsOf(answer, program), [whole(0, footerLines(plan))]]);
 }
 
-/** The first part of the output of `--range`. It leaves space on the screen for {@link rangeLines}. */
+/** The first part of the output of `--range`, with how the plan was confirmed. It leaves space on the screen for {@link rangeLines}. */
 export function mainPlanLines(plan: CapacityPlan, program?: string): Line[] {
   const max = SCREEN_LINES - RANGE_LINES - rangeLines(plan, program).length;
-  return fittedLines(paragraphsOf({ ...planAnswer(plan), checks: [] }, program), max);
+  const answer = planAnswer(plan);
+  const checks = answer.checks.slice(0, plan.isFeasible ? 1 : 0);
+  return fittedLines(paragraphsOf({ ...answer, checks }, program), max);
 }
 
 /** The second part, which also has the lines that name files, because those are written last. */
 export function rangeLines(plan: CapacityPlan, program?: string): Line[] {
   const { range, checks } = planAnswer(plan);
-  const notes = [range ? [range] : [], checks].map((some) => paragraphLines(some, program));
+  const notes = [range ? [range] : [], checks.slice(plan.isFeasible ? 1 : 0)].map((some) =>
+    paragraphLines(some, program),
+  );
   return ["", ...joinedSections([...notes, footerLines(plan)])];
 }
 

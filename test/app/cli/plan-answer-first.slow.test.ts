@@ -67,3 +67,11 @@ it("keeps the months that it has printed if it is stopped during --range", async
   expect([stopped, byMonth.months.length, byMonth.range]).toEqual([true, 3, undefined]);
   expect(workspace.has("part/planned.yaml")).toBe(false);
 });
+
+it("says with the main plan whether it was simulated", async () => {
+  const { before, after } = await outputAround(
+    "Planning for less",
+    "--growth 20% --months 2 --range 25% --no-simulate",
+  );
+  expect([before, after].map((text) => text.includes("placement only"))).toEqual([true, false]);
+});

@@ -19,7 +19,7 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 /** `SEATRIAL_DESIGNS=10` tries more companies, as `npm run nightly` does. */
-const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_DESIGNS ?? 1) }, (_, seed) => seed);
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_DESIGNS ?? 1) }, (_, index) => index + 1);
 const LAST = LAST_STAGE;
 
 function generated(seed: number): Company {

@@ -1,0 +1,23 @@
+import { afterAll, expect, it } from "vitest";
+import type { Trial } from "../../../src/capacity/designs/trial.js";
+import { TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
+import type { EndedRun } from "../../../src/experiments/runner/runs.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { rto, searchOf } from "./support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+it("a resumed search finds its trials in the journal, also if it asks for them in another order", async () => {
+  const { basis, goal, runner } = await searchOf(workspace, { objectives: [rto("5m", "anyCentre")] });
+  const cases = await runner.casesOf({ scenario: basis.opened.parsed.scenario, goal, stage: "centres" });
+  const ended: EndedRun<Trial>[] = [];
+  const add = (run: EndedRun<Trial>): EndedRun<Trial> => {
+    ended.push(run);
+    return run;
+  };
+  const resumed = () => new TrialRunner(basis, { workers: 0 }, workspace.folder, { ended, add });
+  const trials = await resumed().run(cases, "");
+  expect(await resumed().run(cases.toReversed(), "")).toEqual(trials.toReversed());
+  expect(ended).toHaveLength(4);
+});
