@@ -160,12 +160,16 @@ export async function failuresToTry(
     );
   };
   const needsStates = survive?.some((one) => one === "anyNode" || one === "anyRack") ?? !omitsMachines;
-  const ofEachRun = async <Value>(read: (simulated: Simulated) => Value): Promise<Value[]> => {
+  const ofEachRun = async <Value>(
+    read: (simulated: Simulated, policy: string) => Value,
+  ): Promise<Value[]> => {
     const values: Value[] = [];
     for (const policy of needsStates ? policies : []) {
       const registry = await registryFor(policy);
       for (let round = 0; round < rounds; round++)
-        values.push(read(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry)));
+        values.push(
+          read(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry), policy.name),
+        );
     }
     return values;
   };

@@ -7,9 +7,11 @@ import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { isActive } from "../cluster/controllers/pods.js";
 import { clusterOfNode, clustersOf } from "../cluster/model/clusters.js";
+import type { NetworkState } from "../cluster/network/network.js";
 import { clustersIn, type Simulated } from "../cluster/simulate.js";
 import type { PodRecord } from "../cluster/store/records.js";
 import { FAILURE_RATE_MIN } from "../cluster/traffic/flows.js";
+import type { Traffic } from "../cluster/traffic/traffic.js";
 import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
 
 export interface Harm {
@@ -26,9 +28,10 @@ export interface Harm {
 
 /** Returns a function that screens the loss of nodes in one centre. The run must not continue afterwards. */
 export function lossScreening(simulated: Simulated): (nodes: readonly number[]) => Harm {
-  const { core, store } = simulated;
+  const { core, store, traffic } = simulated;
   const { model } = core;
   const sizeOf = sizesAmong([...store.livePods]);
+  const usualRates = new Map(traffic.services.map((service) => [service, traffic.successRate(service)]));
   // Requests that stay in a centre can overload the pods that are left there, which the request paths do not show.
   const isLocal =
     (model.mesh ?? model.clusters) !== undefined ||
@@ -41,9 +44,9 @@ export function lossScreening(simulated: Simulated): (nodes: readonly number[]) 
     const cluster = present(clustersIn(simulated)[index], "a node belongs to a cluster");
     const own = nodes.map((node) => node - offsets.node);
     const pods = own.flatMap((node) => [...cluster.store.node(node).pods].filter(isActive));
-    for (const node of own) cluster.network.isolateNode(node);
-    const amounts = failingRequests(simulated, nodes);
-    for (const node of own) cluster.network.rejoinNode(node);
+    const amounts = pods.some(({ services }) => services.length > 0)
+      ? failingRequests(traffic, usualRates, cluster.network, own)
+      : new Map<string, number>();
     const failing = sum(amounts.values());
     const count = (some: readonly PodRecord[], keyOf: (pod: PodRecord) => string): void => {
       for (const [key, { length }] of groupedBy(some, keyOf))
@@ -51,6 +54,7 @@ export function lossScreening(simulated: Simulated): (nodes: readonly number[]) 
     };
     const place = isLocal ? model.topology.nodes[first]?.centre : "";
     count(pods, ({ workload, revision, ready }) => `lost ${workload} ${revision} ${ready} ${place}`);
+    count(pods, () => "lost");
     const replaced = pods
       .filter(({ owner }) => owner.kind === "ReplicaSet" || owner.kind === "Job")
       .sort((a, b) => sizeOf(a) - sizeOf(b));
@@ -67,20 +71,32 @@ export function lossScreening(simulated: Simulated): (nodes: readonly number[]) 
   };
 }
 
-/** Returns the fraction of each Service's requests that fails only because the nodes are off the network. */
-function failingRequests({ store, traffic }: Simulated, nodes: readonly number[]): Map<string, number> {
-  const { discovery, mesh } = traffic.outcomes;
-  const served = nodes.flatMap((node) => [...store.node(node).pods].flatMap(({ services }) => services));
-  const routed = [...new Set(served)].flatMap((service) => [service, ...(mesh?.sourcesOf(service) ?? [])]);
-  const affected = new Set(routed.flatMap((service) => [service, ...(discovery?.callersOf(service) ?? [])]));
-  discovery?.invalidate();
+/** Returns the fractions of each Service's requests that fail because the nodes leave the network. */
+function failingRequests(
+  traffic: Traffic,
+  usualRates: ReadonlyMap<number, number>,
+  network: NetworkState,
+  nodes: readonly number[],
+): Map<string, number> {
   const fractions = new Map<string, number>();
-  for (const service of affected) {
-    const flow = traffic.flows.byService.get(service);
-    const fraction = flow ? flow.successRate - traffic.clients.computeSuccessRate(service, flow) : 0;
-    // Rounding lets equal losses tie.
-    if (fraction > FAILURE_RATE_MIN) fractions.set(`failing ${service}`, Number(fraction.toPrecision(6)));
-  }
+  const measure = (kind: string, rateOf: (service: number) => number): void => {
+    for (const [service, usual] of usualRates) {
+      const fraction = usual - rateOf(service);
+      // Rounding lets equal losses tie.
+      if (fraction > FAILURE_RATE_MIN) fractions.set(`${kind} ${service}`, Number(fraction.toPrecision(6)));
+    }
+  };
+  for (const node of nodes) network.isolateNode(node);
+  traffic.networkChanged();
+  measure("failing", (service) => traffic.successRate(service));
+  for (const node of nodes) network.rejoinNode(node);
+  const { hung, discovery } = traffic.outcomes;
+  if (!hung.isAnyHung) return fractions;
+  // Keep-alive connections hang for much longer than the other requests fail. They are all that is left of the loss now.
+  traffic.entryPoints?.networkChanged();
+  discovery?.invalidate();
+  measure("hanging", (service) => traffic.clients.computeSuccessRate(service, traffic.flows.of(service)));
+  hung.refresh();
   return fractions;
 }
 

@@ -5,7 +5,7 @@
  * are unique. These cost more downtime than the others, so each counts only for itself. The others are divided into
  * blocks, and one random machine counts for each block, which is an unbiased estimate of their sum.
  */
-import { greatest, range } from "d3-array";
+import { greatest, range, sum } from "d3-array";
 import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Simulated } from "../cluster/simulate.js";
@@ -18,6 +18,7 @@ const SAMPLE_SIZE = 15;
 
 /** One run just before the failure. */
 export interface Placement {
+  readonly policy: string;
   /** By the ids of a machine's nodes, joined with commas. */
   readonly harms: ReadonlyMap<string, Harm>;
   /** The nodes that have a member of a store, or another part that no other node stands for. */
@@ -33,7 +34,7 @@ export interface Selection {
 }
 
 /** The run must not continue afterwards. */
-export function placementOf(simulated: Simulated): Placement {
+export function placementOf(simulated: Simulated, policy: string): Placement {
   const { model, streams, store } = simulated.core;
   const stores = new Set([
     ...(model.data ?? []).map(({ of }) => of),
@@ -56,6 +57,7 @@ export function placementOf(simulated: Simulated): Placement {
     .filter((ids) => !ids.some((id) => unique.has(id)));
   const screen = lossScreening(simulated);
   return {
+    policy,
     harms: new Map(machines.map((ids) => [ids.join(), screen(ids)])),
     unique,
     random: streams.stream("each-failure/sample"),
@@ -68,7 +70,14 @@ export function selectMachines(
   placements: readonly Placement[],
   groupOf: (machine: Machine) => string,
 ): Selection[] {
-  const needed = placements.map((placement) => neededIn(machines, placement));
+  // An objective can bound the mean of a row, so the machines that are worst on average are tried in every round.
+  const steady = [...groupedBy(placements, ({ policy }) => policy).values()].flatMap((own) =>
+    worstIn(machines, own),
+  );
+  const needed = placements.map((placement) => {
+    const unique = machines.filter(({ nodes }) => nodes.some((node) => placement.unique.has(node)));
+    return new Set([...unique, ...steady, ...worstIn(machines, [placement])]);
+  });
   return [...groupedBy(machines, groupOf).values()].flatMap((group) => {
     const count = Math.max(...needed.map((own) => group.filter((one) => own.has(one)).length));
     // A machine that all runs need has the same position in each, and so a row of its own.
@@ -101,14 +110,29 @@ function blockStarts(from: number, to: number, blocksMax: number): number[] {
   return range(blocks).map((block) => from + Math.floor((block * (to - from)) / blocks));
 }
 
-/** Among machines with equal amounts, the fullest is the worst, because its pods compete for the free capacity. */
-function neededIn(machines: readonly Machine[], { harms, unique }: Placement): Set<Machine> {
+/**
+ * Returns the machine with the most of each kind of harm, summed over the placements. Ties go to the one that fails the
+ * most requests, and then to the fullest.
+ */
+function worstIn(machines: readonly Machine[], placements: readonly Placement[]): Machine[] {
   const holdings = machines.flatMap((machine) => {
-    const { amounts = [], load = 0 } = harms.get(machine.nodes.join()) ?? {};
-    return Array.from(amounts, ([key, amount]) => ({ machine, key, amount, load }));
+    const own = placements.flatMap(({ harms }) => harms.get(machine.nodes.join()) ?? []);
+    const [failing, load] = [sum(own, (harm) => harm.failing), sum(own, (harm) => harm.load)];
+    const byKind = groupedBy(
+      own.flatMap(({ amounts }) => [...amounts]),
+      ([kind]) => kind,
+    );
+    return Array.from(byKind, ([kind, all]) => ({
+      machine,
+      kind,
+      amount: sum(all, ([, one]) => one),
+      failing,
+      load,
+    }));
   });
-  const worst = [...groupedBy(holdings, ({ key }) => key).values()].flatMap(
-    (holders) => greatest(holders, (a, b) => a.amount - b.amount || a.load - b.load)?.machine ?? [],
+  return [...groupedBy(holdings, ({ kind }) => kind).values()].flatMap(
+    (holders) =>
+      greatest(holders, (a, b) => a.amount - b.amount || a.failing - b.failing || a.load - b.load)?.machine ??
+      [],
   );
-  return new Set([...machines.filter(({ nodes }) => nodes.some((node) => unique.has(node))), ...worst]);
 }

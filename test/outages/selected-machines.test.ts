@@ -22,6 +22,7 @@ const NODES = range(100).map(
 
 function placement(harmAt: (node: number) => Partial<Harm>, unique: number[] = [], seed = 0): Placement {
   return {
+    policy: "default",
     harms: new Map(
       range(NODES.length).map((node) => [
         `${node}`,
@@ -53,6 +54,13 @@ describe("the selection of machines", () => {
       "5,40",
       "0,41",
     ]);
+  });
+
+  it("gives the node that is worst on average a row of its own", () => {
+    const rounds = [10, 20].map((worst) =>
+      placement((node) => ({ amounts: pods(node === worst ? 3 : node === 50 ? 2 : 0) })),
+    );
+    expect(certainOf(NODES, ...rounds)).toEqual(["50,50", "10,20"]);
   });
 
   it("estimates a sum over all machines without bias, although it prefers the costly ones", () => {
@@ -106,6 +114,34 @@ describe("the screening of a loss", () => {
     expect([[0], [0, 1]].map(screen).map(unplaced)).toEqual([[], ["api"]]);
   });
 
+  it("adds the requests that fail at an ingress, and counts all lost pods", () => {
+    const network = { entryPoints: [{ name: "in", kind: "ingress", workload: "deployment/default/proxy" }] };
+    const workload = {
+      defaultTraffic: undefined,
+      traffic: [{ service: "default/web", from: { city: "5/s" } }],
+      placement: [on("proxy", "a-w-0", "b-w-0"), on("web", "c-w-0"), on("idle", "a-w-0")],
+    };
+    const screen = screeningOf(
+      company(1, [...app("proxy", 2), ...app("web", 1), ...app("idle", 1)], { network }, workload),
+    );
+    expect(
+      [0, 1, 2].map((node) => screen([node])).map(({ failing, amounts }) => [failing, amounts.get("lost")]),
+    ).toEqual([
+      [0.5, 2],
+      [0.5, 1],
+      [1, 1],
+    ]);
+  });
+
+  it("tells the connections that hang from the requests that fail until the node is NotReady", () => {
+    const workload = {
+      calls: [{ from: "deployment/default/web", to: "default/api", keepAliveFraction: 0.5 }],
+      placement: [on("web", "a-w-0"), on("api", "b-w-0", "c-w-0")],
+    };
+    const screen = screeningOf(company(1, [...app("web", 1), ...app("api", 2)], {}, workload));
+    expect([1, 0, 2].map((node) => screen([node]).amounts.get("hanging 0"))).toEqual([0.25, undefined, 0.25]);
+  });
+
   it("finds the victim of a replacement", () => {
     const high = {
       apiVersion: "scheduling.k8s.io/v1",
@@ -142,7 +178,7 @@ describe("the screening of a loss", () => {
   ])("tells the centres apart only if requests stay in them: %o", (service, places) => {
     const screen = screeningOf(company(1, app("web", 3, { service })));
     const keys = [0, 1, 2].flatMap((node) => [...screen([node]).amounts.keys()]);
-    expect(new Set(keys.filter((key) => key.startsWith("lost"))).size).toBe(places);
+    expect(new Set(keys.filter((key) => key.startsWith("lost "))).size).toBe(places);
   });
 });
 

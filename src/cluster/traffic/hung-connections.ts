@@ -61,6 +61,10 @@ export class HungConnections {
     return Math.min(1, totalOf(this.of(service, centre, from)));
   }
 
+  get isAnyHung(): boolean {
+    return [...this.#pools.values()].some(({ hung }) => hung.length > 0);
+  }
+
   /** Whether clients give up some connections now. The node may have come back in the meantime. */
   get areExpiring(): boolean {
     const { now } = this.#core.sim;
