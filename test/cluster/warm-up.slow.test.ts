@@ -1,4 +1,6 @@
 /** SEATRIAL_CASES sets the number of scenarios, and SEATRIAL_SEED the first seed. */
+
+import { range } from "d3-array";
 import { expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
@@ -10,6 +12,8 @@ import { expectSameRun, warmUpOf } from "./warm-up-support.js";
 
 const COUNT = Number(process.env.SEATRIAL_CASES ?? 50);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
+/** Its warm-up ends with no success rate of a call in the cache. */
+const CACHED_CALLS_SEED = 90_047;
 
 /** With all features, few scenarios could share their warm-up. Each keeps one of these, which rule that out today. */
 const OBSTACLES = [
@@ -22,7 +26,7 @@ it(
   `a shared warm-up changes no result in ${COUNT} random scenarios from seed ${FIRST_SEED} on`,
   async () => {
     let compared = 0;
-    for (let seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
+    for (const seed of [CACHED_CALLS_SEED, ...range(FIRST_SEED, FIRST_SEED + COUNT)]) {
       const { files } = combinationOf(seed, OBSTACLES.toSpliced(seed % OBSTACLES.length, 1));
       const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
       const policy = present(policies[0], "a scenario has a policy");

@@ -121,6 +121,17 @@ export class Discovery {
     this.#dependants = this.#findDependants();
   }
 
+  /** While a failure stops one pod after another, the cached rates decide at which of them a success rate falls. */
+  takeOver(warm: Discovery): void {
+    this.#discardRates(ALL);
+    this.#isCycleSolved = warm.#isCycleSolved;
+    for (const [index, { successRates }] of this.calls.entries())
+      Object.assign(successRates, warm.calls[index]?.successRates);
+    for (const [workload, { rates = [] }] of this.#dependencies)
+      Object.assign(rates, warm.#dependencies.get(workload)?.rates);
+    for (const [key, rate] of warm.#successRatesByNode) this.#successRatesByNode.set(key, rate);
+  }
+
   /** Schedules the creation of Services and the NetworkPolicy changes. Called before the run starts. */
   start(): void {
     const { sim } = this.#core;

@@ -127,6 +127,7 @@ export class Traffic {
   }
 
   takeOver(warm: Traffic): boolean {
+    if (warm.outcomes.discovery) this.outcomes.discovery?.takeOver(warm.outcomes.discovery);
     return warm.entryPoints === undefined || this.entryPoints?.takeOver(warm.entryPoints) === true;
   }
 
