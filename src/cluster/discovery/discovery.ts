@@ -125,6 +125,7 @@ export class Discovery {
   takeOver(warm: Discovery): void {
     this.#discardRates(ALL);
     this.#isCycleSolved = warm.#isCycleSolved;
+    for (const [group, rate] of warm.#ratesInCycle) this.#ratesInCycle.set(group, rate);
     for (const [index, { successRates }] of this.calls.entries())
       Object.assign(successRates, warm.calls[index]?.successRates);
     for (const [workload, { rates = [] }] of this.#dependencies)
