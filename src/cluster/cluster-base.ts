@@ -22,6 +22,7 @@ import { withTimeToFinish } from "./finish-jobs.js";
 import type { Actors } from "./manual-actions/actors.js";
 import type { Membership } from "./membership.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
+import type { PairedRuns } from "./paired-runs.js";
 import { withDatabaseCauses } from "./results/conditions-leaders.js";
 import { withCallees } from "./results/dependencies.js";
 import type { ClusterRecorder } from "./results/recorder.js";
@@ -129,7 +130,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   }
 
   /** Adds the steps of runbooks to the breakdowns of the recovery times. */
-  protected withRunbooks(tables: Replication): Replication {
+  protected withRunbooks(tables: Replication, _paired: PairedRuns | undefined): Replication {
     const neededBy = (workload: string) => withCallees(this.model, this.store, [workload]);
     return { ...tables, failures: withRunbookStages(tables, neededBy) };
   }

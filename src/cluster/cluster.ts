@@ -57,6 +57,7 @@ import { Reroutings } from "./network/reroutings.js";
 import { externalLocation } from "./network/rules/locations.js";
 import { Instances } from "./nodes/instances.js";
 import { NodeLeases } from "./nodes/leases.js";
+import type { PairedRuns } from "./paired-runs.js";
 import { PlaybackRecorder } from "./playback/playback-recorder.js";
 import { KueueController } from "./queues/kueue-controller.js";
 import { createRecorder } from "./results/create-recorder.js";
@@ -295,8 +296,8 @@ export class Cluster extends ClusterBase<ClusterStore> {
    * Returns the result tables of the run. Call it once, after the simulation has reached its end time (the
    * horizon).
    */
-  results(replication: number): Replication {
-    const results = this.withRunbooks({ ...this.tables(replication), etcdSteps: this.etcd.steps });
+  results(replication: number, paired?: PairedRuns): Replication {
+    const results = this.withRunbooks({ ...this.tables(replication), etcdSteps: this.etcd.steps }, paired);
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

@@ -12,8 +12,9 @@ import { Invariants } from "./invariants/invariants.js";
 import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
+import type { PairedRuns, RunChange } from "./paired-runs.js";
 import { randomnessOf } from "./results/randomness.js";
-import { modelForRun, streamsForRun } from "./under-policy.js";
+import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
 import type { WarmUp } from "./warm-up.js";
 
 /** The one cluster of a run, or the set of its clusters. */
@@ -33,12 +34,17 @@ export function simulate(
   onProgress?: (fraction: number) => void,
 ): Replication {
   const cluster = runModel(model, policy, replication, options, registry, onProgress);
-  return tablesOf(cluster, model, replication);
+  return tablesOf(cluster, model, replication, pairedRunsOf(model, policy, replication, registry));
 }
 
 /** Returns the results of what {@link runModel} has simulated. Call it once. */
-export function tablesOf(simulated: Simulated, model: Model, replication: number): Replication {
-  const tables = simulated.results(replication);
+export function tablesOf(
+  simulated: Simulated,
+  model: Model,
+  replication: number,
+  paired?: PairedRuns,
+): Replication {
+  const tables = simulated.results(replication, paired);
   const randomness = randomnessOf(model, simulated.core.streams.used());
   const run = { ...tables, facts: { ...tables.facts, randomness } };
   return withInconsistencyWarnings(
@@ -76,6 +82,29 @@ export function runModel(
   if (warm === undefined) simulated.start();
   simulated.run();
   return simulated;
+}
+
+export function pairedRunsOf(
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+  registry: ReadonlyMap<string, PluginFactory>,
+  warmUp?: WarmUp,
+): PairedRuns {
+  const simulate = (change: RunChange, untilUs: Micros): Simulated => {
+    const { failures } = modelForRun(model, policy, replication);
+    const { recoveryThreshold, recoveryHoldUs } = model.metrics;
+    const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: untilUs };
+    const changed = { ...model, failures, metrics, ...change };
+    const [round, options] = [roundOf(model, replication), { audit: false }];
+    const warm = change.seed === undefined ? warmUp?.start(changed, round, options) : undefined;
+    const simulated = warm ?? createRun(changed, policy, round, options, registry);
+    if (warm === undefined) simulated.start();
+    simulated.sim.run(untilUs);
+    simulated.endNow();
+    return simulated;
+  };
+  return { simulate };
 }
 
 /** Simulates one replication up to `atUs`, and leaves it unfinished. */

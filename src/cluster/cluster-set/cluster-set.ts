@@ -28,6 +28,7 @@ import { Actors } from "../manual-actions/actors.js";
 import { Monitoring } from "../manual-actions/monitoring.js";
 import type { Model } from "../model/model.js";
 import { Reroutings } from "../network/reroutings.js";
+import type { PairedRuns } from "../paired-runs.js";
 import { PlaybackRecorder } from "../playback/playback-recorder.js";
 import { createRecorder } from "../results/create-recorder.js";
 import { DataItems } from "../results/data-items.js";
@@ -163,13 +164,13 @@ export class ClusterSet extends ClusterBase<SetStore> {
   }
 
   /** Returns the result tables of the run. Call it once, after the simulation has reached its end time. */
-  results(replication: number): Replication {
+  results(replication: number, paired?: PairedRuns): Replication {
     for (const { copies } of this.members.all) copies.refresh();
     const own = this.members.all.map(({ name, cluster }) => ({
       name,
       run: withEtcdWriteLatency(cluster.results(replication), cluster.core.model),
     }));
-    const results = this.withRunbooks(withClusterResults(this.tables(replication), own));
+    const results = this.withRunbooks(withClusterResults(this.tables(replication), own), paired);
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 }

@@ -20,6 +20,7 @@ import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
 import { cronJobsByJob } from "../model/workload.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
+import type { UserRecord } from "../paired-runs.js";
 import type { ControlPlaneChanges } from "../playback/control-plane-changes.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { Losses } from "../requests/pod-losses.js";
@@ -232,6 +233,16 @@ export class ClusterRecorder implements Observer {
       steps,
       warnings,
     };
+  }
+
+  /** Returns only what the users saw. Call it in place of `finish`. */
+  users(): UserRecord {
+    this.#users.finishCounting(this.#model.horizonUs);
+    const histories = Array.from(
+      this.histories(),
+      ([name, history]) => [`service/${name}`, history] as const,
+    );
+    return { histories: new Map(histories), causes: this.#users.causes() };
   }
 
   /** Returns the success rate over time of each Service, by `namespace/name`. */

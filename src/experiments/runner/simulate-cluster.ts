@@ -1,7 +1,7 @@
 import { present } from "../../base/assert.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
-import { runModel, tablesOf } from "../../cluster/simulate.js";
+import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { withControlRun } from "./control-run.js";
@@ -24,7 +24,12 @@ export async function simulateCluster(
     const { model } = scenario;
     const warmUp = sharedWarmUp(scenario, policy, replication, options, registry);
     const cluster = runModel(model, policy, replication, options, registry, onProgress, warmUp);
-    const run = tablesOf(cluster, model, replication);
+    const run = tablesOf(
+      cluster,
+      model,
+      replication,
+      pairedRunsOf(model, policy, replication, registry, warmUp),
+    );
     const ended = { model, policy, registry, cluster, options, warmUp };
     return withFailureCost(withControlRun(run, ended), ended);
   }).finally(() => {

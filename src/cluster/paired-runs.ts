@@ -1,0 +1,26 @@
+/**
+ * Simulates a run again with one change and the same random numbers. The two runs are identical until the change takes
+ * effect, so their difference shows what a failure or a runbook did.
+ *
+ * From then on, their short delays differ as those of two seeds do, because such random numbers depend on the time.
+ */
+import type { CauseRow } from "../base/metrics/causes.js";
+import type { Micros } from "../base/units/time.js";
+import type { Model } from "./model/model.js";
+import type { SuccessHistory } from "./requests/success-history.js";
+import type { Simulated } from "./simulate.js";
+
+/** It replaces these fields of the run's own model, which has only one of the failures with `separateRuns`. */
+export type RunChange = Partial<Pick<Model, "failures" | "actors" | "seed">>;
+
+/** What the users saw in a run. */
+export interface UserRecord {
+  /** By `service/NAMESPACE/NAME`. */
+  readonly histories: ReadonlyMap<string, SuccessHistory>;
+  readonly causes: readonly CauseRow[];
+}
+
+export interface PairedRuns {
+  /** Returns the changed run, which has ended at `untilUs`. Read either its `results` or its `recorder.users`, once. */
+  simulate(change: RunChange, untilUs: Micros): Simulated;
+}
