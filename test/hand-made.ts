@@ -211,15 +211,15 @@ export function valuesOf(
 
 /**
  * Returns the history of a Service with 10 requests per second in a run of 1000s. Each step has the second from which a
- * success rate holds, and optionally the fraction of the failed requests that no failure caused.
+ * success rate holds.
  */
-export function successHistory(...steps: readonly (readonly [number, number, number?])[]): SuccessHistory {
+export function successHistory(...steps: readonly (readonly [number, number])[]): SuccessHistory {
   return {
     atUs: steps.map(([at]) => seconds(at)),
     successRates: steps.map(([, rate]) => rate),
-    outcomes: steps.map(([at, rate, independent = 0], index) => {
+    outcomes: steps.map(([at, rate], index) => {
       const ended = 10 * ((steps[index + 1]?.[0] ?? 1000) - at);
-      return { ended, failed: ended * (1 - rate), independent: ended * (1 - rate) * independent };
+      return { ended, failed: ended * (1 - rate) };
     }),
     countedFromUs: 0,
     ratePerSecond: 10,

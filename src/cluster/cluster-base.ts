@@ -101,7 +101,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
   }
 
   /** Returns the tables of the recorder and of the components. */
-  protected tables(replication: number): Replication {
+  protected tables(replication: number, paired: PairedRuns | undefined): Replication {
     const { model, policy, components, sim } = this;
     const { runs: runbooks, pending } = this.actors;
     const run = this.recorder.finish(
@@ -111,7 +111,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
       sim.steps,
       components.warnings(),
       this.options.pendingReasons,
-      runbooks,
+      paired,
     );
     const end = (model.finishJobs ?? model.earlyEnd) && {
       endUs: model.horizonUs,

@@ -297,7 +297,10 @@ export class Cluster extends ClusterBase<ClusterStore> {
    * horizon).
    */
   results(replication: number, paired?: PairedRuns): Replication {
-    const results = this.withRunbooks({ ...this.tables(replication), etcdSteps: this.etcd.steps }, paired);
+    const results = this.withRunbooks(
+      { ...this.tables(replication, paired), etcdSteps: this.etcd.steps },
+      paired,
+    );
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 

@@ -34,7 +34,7 @@ export function simulate(
   onProgress?: (fraction: number) => void,
 ): Replication {
   const cluster = runModel(model, policy, replication, options, registry, onProgress);
-  return tablesOf(cluster, model, replication, pairedRunsOf(model, policy, replication, registry));
+  return tablesOf(cluster, model, replication, pairedRunsOf(model, policy, replication, options, registry));
 }
 
 /** Returns the results of what {@link runModel} has simulated. Call it once. */
@@ -88,23 +88,27 @@ export function pairedRunsOf(
   model: Model,
   policy: PolicyModel,
   replication: number,
+  { reference = false }: RunOptions,
   registry: ReadonlyMap<string, PluginFactory>,
   warmUp?: WarmUp,
 ): PairedRuns {
   const simulate = (change: RunChange, untilUs: Micros): Simulated => {
     const { failures } = modelForRun(model, policy, replication);
-    const { recoveryThreshold, recoveryHoldUs } = model.metrics;
-    const metrics = { recoveryThreshold, recoveryHoldUs, seriesIntervalUs: untilUs };
-    const changed = { ...model, failures, metrics, ...change };
+    const metrics = { ...model.metrics, seriesIntervalUs: untilUs };
+    // Components plan for the horizon, so an earlier one would change the run. With `finishJobs`, it ends the arrivals.
+    const horizonUs = model.finishJobs ? model.horizonUs : Math.max(model.horizonUs, untilUs);
+    const changed = { ...model, failures, metrics, horizonUs, ...change };
     const [round, options] = [roundOf(model, replication), { audit: false }];
-    const warm = change.seed === undefined ? warmUp?.start(changed, round, options) : undefined;
+    const warm = changed.seed === model.seed ? warmUp?.start(changed, round, options) : undefined;
     const simulated = warm ?? createRun(changed, policy, round, options, registry);
     if (warm === undefined) simulated.start();
     simulated.sim.run(untilUs);
     simulated.endNow();
     return simulated;
   };
-  return { simulate };
+  const withoutFailures = (untilUs: Micros, seed = model.seed) =>
+    simulate({ failures: [], seed }, untilUs).recorder.users();
+  return { simulate, withoutFailures, isReference: reference };
 }
 
 /** Simulates one replication up to `atUs`, and leaves it unfinished. */

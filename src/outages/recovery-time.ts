@@ -35,6 +35,7 @@ export type OutageRun = Pick<
   | "unfelt"
   | "conditions"
   | "causes"
+  | "outages"
   | "backends"
   | "facts"
   | "runbooks"
@@ -47,7 +48,7 @@ export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repa
 
 /** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
 export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
-  const { censored, preShare, minShare, outageAfterUs } = row;
+  const { censored, preShare, minShare, outageAfterUs, isUnattributed } = row;
   const rtoUs = row.rtoUs ?? row.rtoAtLeastUs ?? 0;
   return (
     row.services?.find((service) => service.of === of) ?? {
@@ -57,6 +58,7 @@ export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
       preShare,
       minShare,
       ...(outageAfterUs !== undefined && { outageAfterUs }),
+      ...(isUnattributed && { isUnattributed }),
     }
   );
 }
@@ -69,11 +71,15 @@ export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failu
   );
 }
 
-/** Whether the Service served nothing when the first failure began. */
+/** Whether the failures tested nothing, because the Service was down anyway. */
 export function wasDownBefore(run: OutageRun, service: string): boolean {
   const atUs = firstFailureUs(run);
-  const first = rowsOf(run, service).filter((row) => row.atUs === atUs);
-  if (first.length > 0) return first.every((row) => isDown(recoveryIn(row, service).preShare));
+  const rows = rowsOf(run, service).map((row) => ({ row, ...recoveryIn(row, service) }));
+  const down = rows.filter(({ preShare }) => isDown(preShare));
+  // A failure that takes no pod must not hide the RTO of another.
+  if (rows.some(({ preShare, rtoUs }) => rtoUs > 0 && !isDown(preShare)))
+    return down.some(({ row }) => row.atUs === atUs && (row.capacity?.lostPods ?? 0) > 0);
+  if (rows.length > 0) return down.length > 0;
   const last = lastOutage(run, service);
   return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
 }
@@ -92,11 +98,11 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
     // A harmless failure just before the end of the run is censored at 0.
     return timeOf(rtoUs, rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs));
   });
-  // A lasting outage can also follow from a failure that is not its main cause, and that the metric therefore leaves out.
-  const last = lastOutage(run, service);
-  const atUs = firstFailureUs(run);
-  const isByFailure = run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
-  if (last !== undefined && last.fromUs >= atUs && isByFailure && times.every(({ censored }) => !censored))
+  // In a run that version 0.4.0 or earlier stored, the rows can lack a lasting outage that follows from a failure.
+  const last = run.outages === undefined ? lastOutage(run, service) : undefined;
+  const isByFailure =
+    last && run.causes?.some(({ of, ongoing, failure }) => of === service && ongoing && failure);
+  if (isByFailure && last.fromUs >= firstFailureUs(run) && times.every(({ censored }) => !censored))
     return timeOf((run.endUs ?? facts.horizonUs) - last.fromUs, "none");
   return times.sort(slowerFirst)[0] ?? timeOf(0, "automatic");
 }

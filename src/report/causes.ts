@@ -2,7 +2,7 @@
 
 import { present } from "../base/assert.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
-import { type CauseRow, EFFECTS } from "../base/metrics/causes.js";
+import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.js";
 import { amountText } from "../base/metrics/metric-text.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
@@ -10,7 +10,7 @@ import { durationText } from "../base/units/duration-text.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
 import { diagnose } from "../outages/diagnosis/diagnose.js";
-import { failedIn, largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
+import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
 import { chainText, withCluster } from "../outages/diagnosis/root-text.js";
 import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
 import { adviceFor } from "../remedies/advice.js";

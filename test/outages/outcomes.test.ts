@@ -251,7 +251,7 @@ describe("an outage that lasts at the end of the run", () => {
     [100, "outage", { value: 900, censored: true }, 0.25],
     [99, "outage", { value: 50, censored: false }, 0.5],
     [700, undefined, { value: 50, censored: false }, 0.5],
-  ])("since %ds, with the failure %s among its causes, overrides an earlier recovery: %j", (from, failure, expected, failing) => {
+  ])("since %ds, with the failure %s among its causes, overrides an earlier recovery in a stored run: %j", (from, failure, expected, failing) => {
     const conditions = [conditionRow(SERVICE, "unanswered", from, null, { amount: 0.25 })];
     const run = runOf({ minShare: 0.5 }, { conditions, ...ongoing("overloaded", from, { failure }) });
     const rto = recoveryTimeOf(run, SERVICE, SETTLED);
@@ -273,6 +273,12 @@ describe("a Service was down before the failure", () => {
       { failures: [failureRow(), { ...down, atUs: seconds(200) }] },
       false,
     ],
+    [
+      "if a harmless failure came first",
+      { failures: [failureRow({ rtoUs: 0 }), { ...down, atUs: seconds(200) }] },
+      true,
+    ],
+    ["not if a bystander found it down", { failures: [down, failureRow({ atUs: seconds(200) })] }, false],
     ["if it has no row, and answers nothing since earlier", { backends: {}, ...unanswered(99, 1) }, true],
     ["not if that began with the failure", { backends: {}, ...unanswered(100, 1) }, false],
     ["not if it answers a part", { backends: {}, ...unanswered(99, 0.9) }, false],

@@ -17,7 +17,11 @@ const COUNT = Number(process.env.SEATRIAL_CASES ?? 5);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 
 function successRatesOf({ recorder }: Cluster): unknown {
-  return Array.from(recorder.histories(), ([name, { atUs, successRates }]) => ({ name, atUs, successRates }));
+  return Array.from(recorder.serviceHistories(), ([name, { atUs, successRates }]) => ({
+    name,
+    atUs,
+    successRates,
+  }));
 }
 
 it("gives a continued run the success rates of a longer one", () => {

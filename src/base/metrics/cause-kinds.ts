@@ -24,16 +24,6 @@ export interface CauseKind {
   anywhere?(words: CauseWords): string;
   /** The setting that decides how much harm the cause does, unless the diagnosis finds a deeper one. */
   readonly setting?: Setting;
-  /**
-   * True if the cause arises from demand or from a planned change. Its failed requests then do not count
-   * towards the recovery from an injected failure that happens to occur at the same time.
-   */
-  readonly isIndependent?: true;
-  /**
-   * True if the cause is not traced to a failure, but names whichever one is in effect. It then starts a later outage
-   * of that failure only while lost pods are missing or the control plane has no leader, or shortly after the repair.
-   */
-  readonly isCircumstantial?: true;
 }
 
 /** The kubelet probes pods from their own node, so probes do not cross the degraded network. */
@@ -92,43 +82,36 @@ export const CAUSE_KINDS = {
     sentence: ({ detail }) => `users' requests entered at ${detail}, which was down`,
     anywhere: () => "users kept entering the cluster where it was down",
     setting: "network.entryFailover",
-    isCircumstantial: true,
   },
   noCentreLeft: {
     description:
       "Every centre that the clients could use was without power (detail: the one that they used).",
     sentence: ({ detail }) => `clients had nowhere else to go when ${detail} was down`,
     anywhere: () => "every location that clients could use was down",
-    isCircumstantial: true,
   },
   noHealthyCentre: {
     description:
       "Every centre had failed the health checks of a DNS name, which gave no address or that of a centre that was down, although another centre could serve.",
     sentence: ({ object }) => `${object} found no healthy location, although one could serve`,
     setting: "whenAllUnhealthy",
-    isCircumstantial: true,
   },
   manualFailback: {
     description: "The only healthy centres of a DNS name were waiting for a manual failback.",
     sentence: ({ object }) => `${object} kept users from a healthy location that waited for its failback`,
     setting: "failback",
-    isCircumstantial: true,
   },
   entryPoint: {
     description: "An entry point had no working host or backend, or still used one that was down.",
     sentence: ({ object }) => `${object} was down or sent requests to a target that was down`,
-    isCircumstantial: true,
   },
   ejected: {
     description: "A proxy's passive health checks still kept working backends out of rotation.",
     sentence: ({ object }) =>
       `after earlier errors, the proxy kept the working backends of ${object} out of rotation`,
-    isCircumstantial: true,
   },
   deadTarget: {
     description: "A load balancer still used a node, or the address of a zone, that was down.",
     sentence: ({ object }) => `${object} kept sending requests to a node or zone that was down`,
-    isCircumstantial: true,
   },
   nodeWithoutPod: {
     description:
@@ -143,7 +126,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `terminating pods of ${object} exited before load balancer ${detail} had stopped sending to them`,
     setting: "lifecycle.preStop",
-    isIndependent: true,
   },
   pendingTarget: {
     description:
@@ -151,7 +133,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `load balancer ${detail} had not started to use the Ready pods of ${object}`,
     setting: "readinessGates",
-    isCircumstantial: true,
   },
   zoneWithoutTarget: {
     description:
@@ -159,12 +140,10 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `clients still used load balancer ${detail} in a zone where ${object} had no target`,
     setting: "load_balancing.cross_zone.enabled",
-    isCircumstantial: true,
   },
   entryPointCapacity: {
     description: "The hosts of an entry point received more requests than they can forward.",
     sentence: ({ object }) => `${object} received more requests than its hosts can forward`,
-    isCircumstantial: true,
   },
 
   // Containers
@@ -177,19 +156,16 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `the ${detail} of ${object} killed its containers before they had started`,
     setting: "startupProbe",
-    isIndependent: true,
   },
   livenessKill: {
     description: "Overloaded pods failed their liveness probe and were restarted.",
     sentence: ({ object }) => `overloaded pods of ${object} failed their livenessProbe and were restarted`,
     setting: "livenessProbe",
-    isIndependent: true,
   },
   readinessFailed: {
     description: "Overloaded pods failed their readiness probe and left the endpoints.",
     sentence: ({ object }) => `overloaded pods of ${object} failed their readinessProbe and were not Ready`,
     setting: "readinessProbe",
-    isIndependent: true,
   },
   readinessDependency: {
     description:
@@ -214,34 +190,28 @@ export const CAUSE_KINDS = {
     description: "The kernel killed containers for lack of memory (detail: whose memory ran out).",
     sentence: ({ object, detail }) => `containers of ${object} were OOM-killed at ${detail}`,
     setting: "resources.limits.memory",
-    isIndependent: true,
   },
   memoryEviction: {
     description: "The kubelet evicted pods because their node was short of memory.",
     sentence: ({ object }) => `the kubelet evicted pods of ${object} under memory pressure`,
     setting: "resources.requests.memory",
-    isIndependent: true,
   },
   diskEviction: {
     description: "The kubelet evicted pods because the disk of their node was nearly full.",
     sentence: ({ object }) => `the kubelet evicted pods of ${object} under disk pressure`,
-    isIndependent: true,
   },
   storageLimit: {
     description: "The kubelet evicted pods that had written more than a limit allows (detail: the field).",
     sentence: ({ object, detail }) => `the kubelet evicted pods of ${object} that exceeded their ${detail}`,
-    isIndependent: true,
   },
   brokenVersion: {
     description: "A rollout installed a version that crashes or never responds (detail: its image).",
     sentence: ({ object, detail }) => `${object} ran a broken version${detail === "" ? "" : ` (${detail})`}`,
     setting: "readinessProbe",
-    isIndependent: true,
   },
   brokenPod: {
     description: "Pods were broken in the snapshot, or replaced such pods (detail: their state).",
     sentence: ({ object, detail }) => `pods of ${object} were ${detail}`,
-    isIndependent: true,
   },
   portConflict: {
     description: "Two containers of a pod listen on the same port, so the pod never becomes Ready.",
@@ -252,20 +222,17 @@ export const CAUSE_KINDS = {
     description: "Pods waited for an image because the registry was unreachable.",
     sentence: ({ object }) => `pods of ${object} could not pull their image from the unreachable registry`,
     setting: "image",
-    isCircumstantial: true,
   },
   imagePullAlways: {
     description: "The image was on the node, but `imagePullPolicy: Always` needs the unreachable registry.",
     sentence: ({ object }) =>
       `containers of ${object} could not start although their image was on the node: imagePullPolicy: Always needs the registry, which was unreachable`,
     setting: "imagePullPolicy",
-    isCircumstantial: true,
   },
   volume: {
     description: "Pods waited for a volume to be attached.",
     sentence: ({ object }) => `pods of ${object} waited for their volumes to be attached`,
     setting: "node.kubernetes.io/out-of-service",
-    isCircumstantial: true,
   },
   multiAttach: {
     description: "Pods could not start because a pod on another node used their ReadWriteOnce volume.",
@@ -282,25 +249,21 @@ export const CAUSE_KINDS = {
     description: "Pods without a readiness probe got requests before the application had started.",
     sentence: ({ object }) => `pods of ${object} got requests before they had started to listen`,
     setting: "readinessProbe",
-    isIndependent: true,
   },
   exitedEarly: {
     description: "Terminating pods exited before the proxies had removed them.",
     sentence: ({ object }) => `terminating pods of ${object} exited while they were still getting requests`,
     setting: "lifecycle.preStop",
-    isIndependent: true,
   },
 
   // Replicated applications
   noQuorum: {
     description: "Running members of an application refused requests because it had no quorum (detail: why).",
     sentence: ({ object, detail }) => `${object} had no quorum: ${detail}`,
-    isCircumstantial: true,
   },
   noPrimary: {
     description: "An application had no primary that accepted writes (detail: why).",
     sentence: ({ object, detail }) => `${object} had no primary that accepted writes: ${detail}`,
-    isCircumstantial: true,
   },
 
   // Scheduling and changes to workloads
@@ -320,25 +283,21 @@ export const CAUSE_KINDS = {
     description: "The scheduler preempted pods for pods of higher priority.",
     sentence: ({ object }) => `pods of ${object} were preempted by pods of higher priority`,
     setting: "priorityClassName",
-    isIndependent: true,
   },
   rollout: {
     description: "A rollout removed old pods before the new ones were Ready.",
     sentence: ({ object }) => `the rollout of ${object} removed old pods before new ones were Ready`,
     setting: "strategy",
-    isIndependent: true,
   },
   scaledDown: {
     description: "A manual action or an applied manifest lowered `replicas` (detail: both counts, and when).",
     sentence: ({ object, detail }) => `${object} was scaled ${detail}`,
     setting: "spec.replicas",
-    isIndependent: true,
   },
   noReplicas: {
     description: "The workload has `replicas: 0`.",
     sentence: ({ object }) => `${object} had 0 replicas`,
     setting: "spec.replicas",
-    isIndependent: true,
   },
   podDeleted: {
     description:
@@ -349,32 +308,27 @@ export const CAUSE_KINDS = {
     description: "A drain, alone or as part of an upgrade, evicted pods before others were Ready.",
     sentence: ({ object }) => `node drains evicted pods of ${object} before their replacements were Ready`,
     setting: "PodDisruptionBudget",
-    isIndependent: true,
   },
   consolidation: {
     description: "A node autoscaler evicted pods to remove their node (detail: the autoscaler).",
     sentence: ({ object, detail }) =>
       `${detail} evicted pods of ${object} to consolidate nodes, before their replacements were Ready`,
     setting: "PodDisruptionBudget",
-    isIndependent: true,
   },
   nodeExpired: {
     description: "Karpenter drained a node that had reached the `expireAfter` of its NodePool.",
     sentence: ({ object }) => `Karpenter drained an expired node with pods of ${object}`,
     setting: "expireAfter",
-    isIndependent: true,
   },
   nodeDrifted: {
     description: "Karpenter drained a node that no longer matched its NodePool or node class.",
     sentence: ({ object }) => `Karpenter drained a drifted node with pods of ${object}`,
     setting: "PodDisruptionBudget",
-    isIndependent: true,
   },
   descheduled: {
     description: "The descheduler evicted pods.",
     sentence: ({ object }) => `the descheduler evicted pods of ${object}`,
     setting: "PodDisruptionBudget",
-    isIndependent: true,
   },
 
   // Demand and routing
@@ -382,26 +336,20 @@ export const CAUSE_KINDS = {
     description: "Requests were refused or timed out because demand was too high for the pods.",
     sentence: ({ object }) => `the pods of ${object} got more requests than they could answer in time`,
     setting: "spec.replicas",
-    isIndependent: true,
-    isCircumstantial: true,
   },
   retryStorm: {
     description: "Retries kept pods overloaded that had enough capacity for the new requests alone.",
     sentence: ({ object }) =>
       `retries kept the pods of ${object} overloaded, although they could have carried the new requests`,
-    isIndependent: true,
   },
   slowResponse: {
     description: "Requests timed out on pods that had spare capacity.",
     sentence: ({ object }) => `responses of ${object} took longer than the clients' timeout`,
-    isIndependent: true,
   },
   slowDependency: {
     description:
       "Pods used up their concurrency on requests that waited for a blocking call (detail: the callee). The note says why the callee was slow.",
     sentence: ({ object, detail }) => `the pods of ${object} were tied up waiting for ${detail}`,
-    isIndependent: true,
-    isCircumstantial: true,
   },
   hotZone: {
     description:
@@ -409,8 +357,6 @@ export const CAUSE_KINDS = {
     sentence: ({ object, detail }) =>
       `the pods of ${object} were overloaded in ${detail} kept requests from the spare capacity elsewhere`,
     setting: "trafficDistribution",
-    isIndependent: true,
-    isCircumstantial: true,
   },
   localTrafficPolicy: {
     description: "A traffic policy of `Local` found no pod where the request arrived (detail: the field).",
@@ -427,30 +373,25 @@ export const CAUSE_KINDS = {
       "An Ingress, HTTPRoute or VirtualService has a backend that the proxies cannot use (detail: the route and the fault).",
     sentence: ({ detail }) => detail,
     setting: "backendRefs",
-    isIndependent: true,
   },
   staleEndpoints: {
     description: "Pods were Ready, but the EndpointSlices, the proxies or cached DNS answers lacked them.",
     sentence: ({ object }) => `the Ready pods of ${object} had not reached the proxies or DNS caches yet`,
-    isCircumstantial: true,
   },
   notReadyPublished: {
     description: "A Service with `publishNotReadyAddresses` kept pods as endpoints that were not Ready.",
     sentence: ({ object }) =>
       `${object} has publishNotReadyAddresses, so requests kept going to pods that were not Ready`,
     setting: "publishNotReadyAddresses",
-    isIndependent: true,
   },
   networkPolicy: {
     description: "A NetworkPolicy dropped the requests.",
     sentence: ({ object }) => `a NetworkPolicy blocked requests to ${object}`,
     setting: "NetworkPolicy",
-    isIndependent: true,
   },
   serviceMissing: {
     description: "The Service had not been created yet, or its callers had not learned of it.",
     sentence: ({ object }) => `${object} did not exist yet, or its callers had not learned of it`,
-    isIndependent: true,
   },
   unknown: {
     description: "The model cannot tell why these requests failed.",

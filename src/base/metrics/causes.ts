@@ -62,3 +62,20 @@ export interface RequestTotals {
   /** The requests that had no outcome yet when the run ended. */
   readonly waiting: number;
 }
+
+/** Cuts rows to a period, assuming that the requests of each row failed at a constant rate. */
+export function rowsWithin(
+  rows: readonly CauseRow[],
+  period: Pick<CauseRow, "fromUs" | "untilUs">,
+): CauseRow[] {
+  return rows.flatMap((row) => {
+    const [fromUs, untilUs] = [Math.max(row.fromUs, period.fromUs), Math.min(row.untilUs, period.untilUs)];
+    if (fromUs >= untilUs) return [];
+    const failedRequests = (row.failedRequests * (untilUs - fromUs)) / (row.untilUs - row.fromUs);
+    return [{ ...row, fromUs, untilUs, failedRequests }];
+  });
+}
+
+export function failedIn(rows: readonly CauseRow[]): number {
+  return rows.reduce((sum, { failedRequests }) => sum + failedRequests, 0);
+}

@@ -8,6 +8,7 @@ import type { Micros } from "../units/time.js";
 import type { CauseRow, RequestTotals } from "./causes.js";
 import type { ConditionRow } from "./conditions.js";
 import type { IsolationTables } from "./isolation.js";
+import type { OutageRow } from "./outages.js";
 import type { PendingReasons } from "./pending-reasons.js";
 import type { QueueRow } from "./queues.js";
 import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.js";
@@ -108,10 +109,12 @@ export interface FailureRow extends InjectedFailure {
   /** A lower bound on the recovery time, if the run ended before the workload recovered. */
   readonly rtoAtLeastUs?: Micros;
   /**
-   * Set if the failure's longest outage came after a recovery: the time from the fault to its start. The recovery time
+   * Set if the failure's longest outage does not count from the fault: the time until its start. The recovery time
    * counts from there, and `minShare` is that outage's.
    */
   readonly outageAfterUs?: Micros;
+  /** Set if no failure could be blamed for that outage. It then counts under the latest one before it. */
+  readonly isUnattributed?: true;
   readonly lostRequests: number;
   /** The success rate before the fault, from 0 to 1. */
   readonly preShare: number;
@@ -132,7 +135,7 @@ export function outageStartUs({
   return atUs + outageAfterUs;
 }
 
-export interface ServiceRecovery extends Pick<FailureRow, "outageAfterUs"> {
+export interface ServiceRecovery extends Pick<FailureRow, "outageAfterUs" | "isUnattributed"> {
   /** `service/NAMESPACE/NAME` */
   readonly of: string;
   /** The recovery time, or a lower bound on it if `censored` is set. */
@@ -318,6 +321,8 @@ export interface Replication {
   readonly requests?: readonly RequestTotals[];
   /** Why requests failed. Results stored by older versions lack them. */
   readonly causes?: readonly CauseRow[];
+  /** Results stored by older versions lack them. */
+  readonly outages?: readonly OutageRow[];
   /** The workloads behind each Service with traffic, by `service/NAMESPACE/NAME`. */
   readonly backends?: Readonly<Record<string, readonly string[]>>;
   /** These are in no CSV file. Results stored by older versions lack them. */

@@ -1,8 +1,8 @@
 /** Reads why requests failed in a part of a run. */
-import type { CauseRow } from "../../base/metrics/causes.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
-import { mainCause, rowsWithin } from "../../outages/diagnosis/main-cause.js";
+import { mainCause } from "../../outages/diagnosis/main-cause.js";
 import { causeText } from "../../outages/diagnosis/root-text.js";
 
 /** Returns the causes of a Service's failed requests between two times. */

@@ -170,7 +170,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
       name,
       run: withEtcdWriteLatency(cluster.results(replication), cluster.core.model),
     }));
-    const results = this.withRunbooks(withClusterResults(this.tables(replication), own), paired);
+    const results = this.withRunbooks(withClusterResults(this.tables(replication, paired), own), paired);
     return this.playback ? { ...results, recording: JSON.stringify(this.playback.recording()) } : results;
   }
 }

@@ -7,7 +7,7 @@ import { nodesOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import { Blame } from "../requests/blame.js";
 import type { Losses } from "../requests/pod-losses.js";
-import { RecentFailures } from "../requests/recent-failures.js";
+import { TracedFailures } from "../requests/traced-failures.js";
 import type { PodRecord } from "../store/records.js";
 import { type Member, originalOf } from "./member.js";
 import type { Members } from "./members.js";
@@ -15,14 +15,14 @@ import type { Members } from "./members.js";
 const ignore = (): void => undefined;
 
 export class SetLosses implements Losses {
-  readonly failures: RecentFailures;
+  readonly failures: TracedFailures;
   readonly #core: ClusterCore;
   readonly #members: Members;
 
   constructor(core: ClusterCore, members: Members) {
     this.#core = core;
     this.#members = members;
-    this.failures = new RecentFailures(core);
+    this.failures = new TracedFailures(core);
   }
 
   /** These reports come from inside a cluster, which has already noted them. */
@@ -44,6 +44,10 @@ export class SetLosses implements Losses {
     const atRisk = targetsAtRisk((failures[failure] as FailureModel).kind, targets);
     const nodes = new Set(atRisk.flatMap((target) => nodesOf(topology, target)));
     this.failures.begin(failure, occurrence, targets, nodes);
+  }
+
+  failureEnded(failure: number, occurrence: number): void {
+    this.failures.end(failure, occurrence);
   }
 
   /** The state of an application can explain an outage in any cluster. */
@@ -78,13 +82,8 @@ export class SetLosses implements Losses {
     return this.#members.all.reduce((sum, member) => sum + lossesOf(member).earlyExits(workload), 0);
   }
 
-  /** A cluster does not know of the failure elsewhere that has sent users to it. */
   #inCluster(cause: Cause, member: Member): Cause {
-    const { failures } = lossesOf(member);
-    const elsewhere = this.failures.find(
-      ({ name, nodes }) => nodes.size > 0 && !failures.nodesOf(name)?.size,
-    );
-    return { ...cause, cluster: member.name, failure: cause.failure ?? elsewhere?.name };
+    return { ...cause, cluster: member.name };
   }
 }
 

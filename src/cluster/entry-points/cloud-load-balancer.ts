@@ -97,11 +97,6 @@ export class CloudLoadBalancer implements EntryPoint {
       .map(({ fraction, centres }) => ({ fraction, reason: isPendingIn(centres) ? "pending" : "zone" }));
   }
 
-  deadNodes(service: number): readonly number[] {
-    const group = this.#byService.get(service)?.group;
-    return this.#model.centres.flatMap((centre) => group?.at(centre).deadNodes ?? []);
-  }
-
   groupsAt(service: number, centre: number): readonly EndpointGroup[] | undefined {
     return this.#byService.get(service)?.group.at(centre).groups;
   }

@@ -50,7 +50,7 @@ export type EntryLoss = {
       readonly service: number;
       readonly unused: number;
     }
-  | { readonly kind: "deadTarget"; readonly name: string; readonly nodes: readonly number[] }
+  | { readonly kind: "deadTarget"; readonly name: string }
   | ({
       readonly kind: "noTarget";
       readonly name: string;
@@ -225,8 +225,7 @@ export class EntryPointChain {
     const stranded = entryPoint instanceof DnsEntryPoint ? entryPoint.strandedUsers(centre) : undefined;
     const own = (): EntryLoss[] => {
       if (stranded !== undefined) return [{ ...stranded, name, service, centre: -1, fraction: lost }];
-      if (entryPoint instanceof CloudLoadBalancer)
-        return [{ kind: "deadTarget", name, nodes: entryPoint.deadNodes(target), fraction: lost }];
+      if (entryPoint instanceof CloudLoadBalancer) return [{ kind: "deadTarget", name, fraction: lost }];
       if (!isPowered && (position > 0 || entryPoint instanceof IngressEntryPoint))
         return [{ kind: "centre", centre, fraction: lost }];
       if (entryPoint instanceof IngressEntryPoint)

@@ -48,8 +48,6 @@ export interface CentreTargets {
   readonly inRotation: number;
   /** How many of those in rotation accept connections. */
   readonly upInRotation: number;
-  /** The nodes of those in rotation that are down. */
-  readonly deadNodes: readonly number[];
   readonly hasHealthy: boolean;
   /** Whether a working target is waiting to be registered or to pass its health checks. */
   readonly hasPending: boolean;
@@ -251,7 +249,6 @@ export class TargetGroup {
         !isHealthy(one) && this.#isListed(one.id) && this.#responseOf(one.id, one.node, centre) === "passes";
       return {
         inRotation: inRotation.length,
-        deadNodes: inRotation.flatMap(({ node }) => (this.#isUp(node) ? [] : node)),
         hasHealthy: healthy.length > 0,
         hasPending: targets.some(isPending),
         ...this.#podsBehind(up, centre),

@@ -10,7 +10,7 @@ import type { FailureModel } from "../model/failures.js";
  * The upper limit for a sampled time to failure or repair, which is longer than any run. Without it, a
  * heavy-tailed distribution could yield times that the clock cannot represent.
  */
-const NEVER_US = 2 ** 52;
+export const NEVER_US = 2 ** 52;
 
 /**
  * Each occurrence of a failure uses two random numbers. These are their indices in the failure's random

@@ -4,7 +4,6 @@
  * the path, by how many requests each would fail on its own. If only their sum is too slow, the slowest is blamed.
  * An instance caches its answers, so it is valid for one load step.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import type { ClusterCore } from "../core.js";
 import { Blame, inCluster } from "../requests/blame.js";
@@ -155,15 +154,7 @@ export class TimeoutDiagnosis {
   }
 
   #ofLink({ isLossy }: Hop, { workload: object, cluster = -1 }: PodRecord): Cause {
-    const failure = this.#parts.requests.losses.failures.find(({ kind }) =>
-      hasTrait(kind, "degradesNetwork"),
-    )?.name;
-    const cause = {
-      kind: isLossy ? "packetLoss" : "slowNetwork",
-      object,
-      effect: "direct",
-      failure,
-    } as const;
+    const cause = { kind: isLossy ? "packetLoss" : "slowNetwork", object, effect: "direct" } as const;
     return inCluster(cause, this.#parts.core.model.clusters?.[cluster]);
   }
 

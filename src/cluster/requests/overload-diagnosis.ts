@@ -42,7 +42,7 @@ export function whyOverloaded(core: ClusterCore, losses: Losses, overload: Overl
   const { offered, capacity, worst, isRetried, previous } = overload;
   const object = worst.pod.workload;
   const cluster = core.model.clusters?.[worst.pod.cluster ?? -1];
-  const demand = inCluster(whyDemandIsTooHigh(core, losses, overload), cluster);
+  const demand = inCluster(whyDemandIsTooHigh(core, overload), cluster);
   if (demand.kind === "slowResponse" && previous === undefined) return Blame.of(demand);
   const missing = losses.missing(object, "overload", core.model.topology.nodes[worst.pod.node]?.centre ?? -1);
   if (missing.total === 0) {
@@ -62,14 +62,13 @@ export function whyOverloaded(core: ClusterCore, losses: Losses, overload: Overl
   const isDueToDemand = ({ kind }: Cause): boolean =>
     kind === "starting" || kind === "notCreated" || (kind === "readinessFailed" && demand.kind === "hotZone");
   blame.addAll(missing, 1 - demandFraction, (cause) =>
-    isDueToDemand(cause) ? { ...demand, failure: cause.failure ?? demand.failure } : cause,
+    isDueToDemand(cause) ? { ...demand, failure: cause.failure } : cause,
   );
   return blame;
 }
 
 function whyDemandIsTooHigh(
   { model, store }: ClusterCore,
-  { failures }: Losses,
   { service, offered, capacity, worst }: Overload,
 ): Cause {
   const object = worst.pod.workload;
@@ -80,7 +79,7 @@ function whyDemandIsTooHigh(
     const { namespace, name } = store.service(worst.blockedBy);
     const detail = `Service ${namespace}/${name}`;
     const note = worst.whyCalleeIsSlow?.();
-    return { kind: "slowDependency", object, effect: "direct", detail, note, failure: failures.find()?.name };
+    return { kind: "slowDependency", object, effect: "direct", detail, note };
   }
   const { routing } = store.service(service);
   const setting = routing?.externalLocal
@@ -93,16 +92,7 @@ function whyDemandIsTooHigh(
     offered < capacity * Math.min(1, worst.utilisation - 0.1)
   ) {
     const centre = model.topology.centres[model.topology.nodes[worst.pod.node]?.centre ?? -1]?.name;
-    // A failure elsewhere can be the reason why users have moved to this centre.
-    const failure = failures.active(({ nodes }) => nodes.size > 0)?.name;
-    return { kind: "hotZone", object, effect: "direct", detail: `${centre}: ${setting}`, failure };
+    return { kind: "hotZone", object, effect: "direct", detail: `${centre}: ${setting}` };
   }
-  // A failure can keep an autoscaler from reacting, or bring the users of another cluster, so it cannot be ruled out.
-  const mayBeCause = (model.autoscaling?.horizontal ?? model.clusters) !== undefined;
-  return {
-    kind: "overloaded",
-    object,
-    effect: "direct",
-    failure: mayBeCause ? failures.active()?.name : undefined,
-  };
+  return { kind: "overloaded", object, effect: "direct" };
 }

@@ -3,7 +3,6 @@
  * (request-outcomes.ts) decides which requests fail, and this file names the cause of each. An instance caches its
  * answers, so it is valid for one instant.
  */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { CAUSES } from "../../base/metrics/conditions.js";
@@ -34,6 +33,7 @@ const AVOIDED_WEIGHT = 1e-6;
 const ENTRY_CAUSES = {
   capacity: "entryPointCapacity",
   down: "entryPoint",
+  deadTarget: "deadTarget",
 } as const;
 
 const PROBE_CAUSES: readonly CauseKindName[] = [
@@ -81,17 +81,14 @@ export class PathDiagnosis {
   }
 
   #ejected(service: number): Blame {
-    const failure = this.#losses.failures.find()?.name;
-    return Blame.of({ kind: "ejected", object: this.#nameOf(service), effect: "direct", failure });
+    return Blame.of({ kind: "ejected", object: this.#nameOf(service), effect: "direct" });
   }
 
   /** Explains the requests that hang in the keep-alive connections of some clients. */
   ofHung(service: number, centre: number, from: string): Blame {
     const blame = new Blame();
     for (const { pod, fraction } of this.#outcomes.hung.of(service, centre, from)) {
-      const failure =
-        this.#losses.failures.active(({ nodes }) => nodes.has(pod.node))?.name ??
-        this.#losses.failures.blameFor("partitionsNetwork", "stopsNodes");
+      const failure = this.#losses.failures.disrupting(pod.node)?.name;
       blame.add({ kind: "deadConnection", object: pod.workload, effect: "direct", failure }, fraction);
     }
     return this.#around(centre, blame);
@@ -104,14 +101,13 @@ export class PathDiagnosis {
   }
 
   #whyNoEntry(loss: EntryLoss, canFailOver: boolean): Blame {
-    const failure = this.#losses.failures.blameFor("stopsNodes", "partitionsNetwork");
     switch (loss.kind) {
       case "centre": {
         const { model, network } = this.#core;
         const { centres } = model.topology;
         const kind = canFailOver ? "entryFailover" : "noCentreLeft";
         const detail = centres[loss.centre]?.name;
-        const cause = { kind, object: `centre/${detail}`, effect: "direct", detail, failure } as const;
+        const cause = { kind, object: `centre/${detail}`, effect: "direct", detail } as const;
         // In a centre that has power, it is the cluster that is down.
         const lost = network.isCentrePowered(loss.centre) && clusterAround(model, loss.centre)?.name;
         return Blame.of(
@@ -138,7 +134,6 @@ export class PathDiagnosis {
             object,
             effect: "direct",
             detail: `every location of ${name}`,
-            failure,
           });
         // The name is not to blame for the requests that would have failed in that centre too.
         const causes = this.ofUsers(service, unused);
@@ -146,41 +141,16 @@ export class PathDiagnosis {
           causes.total > 0 ? 1 - this.#outcomes.successRateFrom(service, unused, this.#outcomes.users) : 0;
         const blame = new Blame();
         blame.addAll(causes, failing);
-        blame.add({ kind, object, effect: "direct", failure }, 1 - failing);
+        blame.add({ kind, object, effect: "direct" }, 1 - failing);
         return blame;
       }
-      case "deadTarget":
+      default:
         return Blame.of({
-          kind: "deadTarget",
+          kind: ENTRY_CAUSES[loss.kind],
           object: `entryPoint/${loss.name}`,
           effect: "direct",
-          // Without a dead node, the clients use the address of a zone that is down.
-          failure: loss.nodes.length === 0 ? failure : this.#failureOfNodes(loss.nodes),
         });
-      default: {
-        const kind = ENTRY_CAUSES[loss.kind];
-        const own =
-          loss.kind === "down" ? this.#failureOfEntryPoint(loss.name, loss.centre, failure) : failure;
-        return Blame.of({ kind, object: `entryPoint/${loss.name}`, effect: "direct", failure: own });
-      }
     }
-  }
-
-  /** An autoscaler removes nodes too, so a failure is to blame only if it took one of the dead nodes. */
-  #failureOfNodes(dead: readonly number[]): string | undefined {
-    return this.#losses.failures.find(({ nodes }) => dead.some((node) => nodes.has(node)))?.name;
-  }
-
-  /** `likely` is the failure to blame unless the kind of the entry point says more. */
-  #failureOfEntryPoint(name: string, centre: number, likely: string | undefined): string | undefined {
-    const { network, topology } = this.#core.model;
-    const { kind, hosts = [] } = network.entryPoints?.find((one) => one.name === name) ?? {};
-    if (kind === "nodePort")
-      return this.#failureOfNodes(topology.nodes.flatMap((node) => (node.centre === centre ? node.id : [])));
-    if (hosts.some(({ node }) => node >= 0)) return likely;
-    // Dedicated hosts that are down, or still booting after a repair, are not down because of a node's failure.
-    const ofHosts = this.#losses.failures.find((one) => one.isOnHosts && hasTrait(one.kind, "disruptsPods"));
-    return ofHosts?.name ?? likely;
   }
 
   #ofService(service: number, centre: number, client: Client): Blame {
@@ -203,12 +173,11 @@ export class PathDiagnosis {
     const path = this.#outcomes.walk(service, entry, client);
     if (path === "outside") {
       const { stores = [], fraction = 0 } = this.#outcomes.standbyGap(service, entry) ?? {};
-      const [failure, outage] = [this.#losses.failures.find()?.name, "noCopyThere"] as const;
+      const outage = "noCopyThere";
       const cause = {
         kind: "noPrimary",
         effect: "direct",
         detail: CAUSES[outage],
-        failure,
         facts: { outage },
       } as const;
       for (const object of stores) blame.add({ ...cause, object }, fraction / stores.length);
@@ -248,10 +217,9 @@ export class PathDiagnosis {
   /** Explains requests for which a load balancer had no target in rotation. */
   #whyNoTarget({ service, name, reason, centre }: Extract<EntryLoss, { kind: "noTarget" }>): Blame {
     const object = this.#nameOf(service);
-    const failure = this.#losses.failures.active()?.name;
     if (reason !== "none") {
       const kind = reason === "pending" ? "pendingTarget" : "zoneWithoutTarget";
-      return Blame.of({ kind, object, effect: "direct", detail: name, failure });
+      return Blame.of({ kind, object, effect: "direct", detail: name });
     }
     const { store, model } = this.#core;
     const blame = new Blame();
@@ -272,11 +240,10 @@ export class PathDiagnosis {
     if (fate === "denied") return { kind: "networkPolicy", object, effect: "direct" };
     if (fate !== "partitioned") return this.#whyListed(service, pod, centre);
     const detail = this.#core.model.topology.centres[entry]?.name;
-    const failure = this.#losses.failures.blameFor("partitionsNetwork");
-    const cause = { kind: "partition", object, effect: "direct", detail, failure } as const;
+    const cause = { kind: "partition", object, effect: "direct", detail } as const;
     // The container network can lack a route although the centres are connected.
     if (this.#core.network.connected(entry, centre)) return cause;
-    const isLinkDown = this.#losses.failures.find(({ name }) => name === failure)?.kind === "linkDown";
+    const { isLinkDown } = this.#losses.failures;
     return { ...cause, facts: { partition: partitionBetween(this.#core, entry, centre, isLinkDown) } };
   }
 
@@ -284,8 +251,7 @@ export class PathDiagnosis {
   #addServed(blame: Blame, entry: number, { pod, centre }: Endpoint, weight: number): void {
     const loss = this.#outcomes.routes.loss(entry, centre);
     if (loss > 0) {
-      const failure = this.#losses.failures.active(({ kind }) => hasTrait(kind, "degradesNetwork"))?.name;
-      blame.add({ kind: "packetLoss", object: pod.workload, effect: "direct", failure }, weight * loss);
+      blame.add({ kind: "packetLoss", object: pod.workload, effect: "direct" }, weight * loss);
     }
     const failing = 1 - this.#outcomes.callSuccessRate(pod, centre);
     if (failing > 0) blame.addAll(this.ofCalls(pod, centre), weight * (1 - loss) * failing);
@@ -430,8 +396,7 @@ export class PathDiagnosis {
       blame.addAll(missing, missing.total);
     }
     if (!isPublished && blame.total > 0) return blame;
-    const failure = this.#losses.failures.active()?.name;
-    return Blame.of({ kind: "staleEndpoints", object, effect: "direct", failure });
+    return Blame.of({ kind: "staleEndpoints", object, effect: "direct" });
   }
 
   /** Marks causes as found at another Service. The innermost Service of a chain of calls is kept. */

@@ -12,7 +12,7 @@ import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseFacts, Eviction } from "../../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
-import { CAUSES, type CauseName } from "../../base/metrics/conditions.js";
+import { CAUSES } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import type { PodProblem } from "../../base/metrics/state-facts.js";
 import { durationText } from "../../base/units/duration-text.js";
@@ -23,14 +23,14 @@ import { budgetLimitOf } from "../../kube/rules/disruption-budgets.js";
 import { CLUSTER_AUTOSCALER_REMOVAL, KARPENTER_REMOVAL } from "../autoscaling/node-removals.js";
 import { isActive } from "../controllers/pods.js";
 import type { ClusterCore } from "../core.js";
-import { nodesOf } from "../failures/failure-targets.js";
+import { nodesOf, podKey } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { ConditionFact } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
 import type { ApiChange } from "../store/writes.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import { Blame } from "./blame.js";
-import { type RecentFailure, RecentFailures } from "./recent-failures.js";
+import { type TracedFailure, TracedFailures } from "./traced-failures.js";
 import { isOutdated, scalableWorkloads } from "./workload-replicas.js";
 
 /** A cause without the parts that depend on the requests. */
@@ -55,15 +55,6 @@ const OBSTACLES_BY_CAUSE: Partial<Record<NonNullable<ConditionFact["cause"]>, Ca
   multiAttach: "multiAttach",
 };
 
-const PLANNED: readonly CauseKindName[] = [
-  "rollout",
-  "drain",
-  "consolidation",
-  "nodeExpired",
-  "nodeDrifted",
-  "descheduled",
-];
-
 interface Workload {
   /** Undefined for a kind of workload without `spec.replicas`. */
   readonly spec: { readonly replicas: number } | undefined;
@@ -79,7 +70,7 @@ interface Workload {
   /** By the key of their condition. */
   readonly obstacles: Map<string, Reason>;
   /** The latest failure that took all of the workload's pods. */
-  lostAll: { readonly failure: RecentFailure; readonly pods: number; readonly wanted: number } | undefined;
+  lostAll: { readonly failure: TracedFailure; readonly pods: number; readonly wanted: number } | undefined;
 }
 
 /** What is known about lost pods. With several clusters, `centre` selects the one whose pods are meant. */
@@ -90,12 +81,14 @@ export interface Losses extends Omit<PodLosses, "missing" | "applicationOutage" 
 }
 
 export class PodLosses {
-  readonly failures: RecentFailures;
+  readonly failures: TracedFailures;
   readonly #core: ClusterCore;
   readonly #serving: ServingPods;
   readonly #workloads = new Map<string, Workload>();
   /** Why a pod is out of service. A replacement starts with the reason of the pod that it replaces. */
   readonly #reasons = new WeakMap<PodRecord, Reason>();
+  /** The failures that are repaired, by the pods that have not returned from them. */
+  readonly #repaired = new WeakMap<PodRecord, TracedFailure>();
   /** Why the scheduler found no node for a pod. */
   readonly #pending = new WeakMap<PodRecord, Pick<Reason, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
@@ -109,7 +102,7 @@ export class PodLosses {
   constructor(core: ClusterCore, serving: ServingPods) {
     this.#core = core;
     this.#serving = serving;
-    this.failures = new RecentFailures(core);
+    this.failures = new TracedFailures(core);
     if (!hasUsers(core.model)) return;
     for (const spec of scalableWorkloads(core.store)) this.#workloads.set(spec.workload, newWorkload(spec));
     for (const pod of core.store.livePods) {
@@ -120,7 +113,7 @@ export class PodLosses {
     core.store.listen((change) => this.#apply(change));
     serving.onServing((pod) => {
       // A pod can restart so quickly that the API never shows it as not Ready.
-      if (pod.ready && serving.isServing(pod)) this.#reasons.delete(pod);
+      if (pod.ready && serving.isServing(pod)) this.#returned(pod);
     });
   }
 
@@ -132,6 +125,11 @@ export class PodLosses {
   /** `listener` is told of every {@link podFailed}, also for pods without a Service. */
   onProblem(listener: (pod: PodRecord, problem: PodProblem) => void): void {
     this.#problemListeners.push(listener);
+  }
+
+  #returned(pod: PodRecord): void {
+    this.#reasons.delete(pod);
+    this.#repaired.delete(pod);
   }
 
   #onChange(workload?: string): void {
@@ -175,7 +173,8 @@ export class PodLosses {
     const pods = [...nodes].flatMap((node) => [...(store.nodes[node]?.pods ?? [])].filter(isActive));
     for (const [name, lost] of groupedBy(pods, ({ workload }) => workload)) {
       const workload = this.#workloads.get(name);
-      if (workload?.active.size !== lost.length) continue;
+      const isNewLoss = lost.some(({ node }) => this.failures.disrupting(node) === begun);
+      if (workload?.active.size !== lost.length || !isNewLoss) continue;
       workload.lostAll = {
         failure: begun,
         pods: lost.length,
@@ -184,16 +183,24 @@ export class PodLosses {
     }
   }
 
+  failureEnded(failure: number, occurrence: number): void {
+    const ended = this.failures.end(failure, occurrence);
+    if (ended === undefined || !hasTrait(ended.kind, "disruptsPods")) return;
+    for (const node of ended.nodes)
+      for (const pod of this.#core.store.nodes[node]?.pods ?? [])
+        if (!this.#isAvailable(pod)) this.#repaired.set(pod, ended);
+  }
+
+  #isAvailable(pod: PodRecord): boolean {
+    return pod.ready && this.#serving.isServing(pod) && this.#core.network.nodeOnNetwork(pod.node);
+  }
+
   /** Takes note of a condition that keeps containers from starting, or of its end. Any other may explain an outage too. */
   condition(key: string, fact: ConditionFact | undefined): void {
     const kind = fact && ((fact.cause && OBSTACLES_BY_CAUSE[fact.cause]) ?? OBSTACLES[fact.condition]);
     if (fact !== undefined && kind !== undefined) {
       const workload = this.#workload(fact.of);
-      const failure =
-        kind === "noAddress" || kind === "multiAttach"
-          ? undefined
-          : this.failures.blameFor("stopsNodes", "partitionsNetwork");
-      if (workload.obstacles.get(key)?.kind !== kind) workload.obstacles.set(key, { kind, failure });
+      workload.obstacles.set(key, { kind });
       this.#obstacleOwners.set(key, workload);
     } else if (fact === undefined && this.#obstacleOwners.get(key)?.obstacles.delete(key) !== true) return;
     this.#onChange(kind === undefined ? undefined : fact?.of);
@@ -210,7 +217,7 @@ export class PodLosses {
   whyDead(pod: PodRecord, service?: number): Cause {
     const object = pod.workload;
     const isNodeUp = this.#core.network.nodeOnNetwork(pod.node);
-    const onNode = this.#nodeFailure(pod, isNodeUp ? "active" : "find");
+    const onNode = this.#nodeFailure(pod, isNodeUp ? "active" : "repaired");
     // During its notice, a spot instance still runs, and its pods end as they do in a drain.
     const isLost = onNode !== undefined && !(isNodeUp && onNode.kind === "spotInterruption");
     if (isLost) {
@@ -248,8 +255,7 @@ export class PodLosses {
     const add = (reason: Reason, pods: number): void => blame.add({ ...reason, object, effect }, pods);
     let available = 0;
     for (const pod of active) {
-      if (pod.ready && this.#serving.isServing(pod) && this.#core.network.nodeOnNetwork(pod.node))
-        available++;
+      if (this.#isAvailable(pod)) available++;
       else add(this.#whyUnavailable(pod), 1);
     }
     const wanted = spec?.replicas ?? active.size + unreplaced.length;
@@ -294,32 +300,13 @@ export class PodLosses {
   #outageAt(pod: PodRecord, service: number | undefined): Cause | undefined {
     const outage = this.#serving.applicationOutage?.(pod, service);
     if (outage === undefined) return undefined;
-    const isDueToFullEtcd = outage.cause === "noApiAccess" && this.#core.etcd.isFull;
-    const partition =
-      outage.cause === "membersCutOff"
-        ? this.failures.find(({ kind }) => hasTrait(kind, "partitionsNetwork"))
-        : undefined;
-    const failure = isDueToFullEtcd ? undefined : (partition ?? this.failures.find())?.name;
     return {
       kind: outage.condition,
       object: outage.of,
       effect: "direct",
       detail: CAUSES[outage.cause],
-      failure:
-        failure === undefined || this.#isChangingByPlan(pod.workload, outage.cause) ? undefined : failure,
       facts: { outage: outage.cause },
     };
-  }
-
-  /** Whether the workload lacks a pod because of a planned change such as a rollout, and none because of a failure. */
-  #isChangingByPlan(workload: string, outage: CauseName): boolean {
-    const missing = this.missing(workload, "noReadyPod");
-    // The members that a scale-down removed are not missing as replicas, but they still count for the quorum.
-    const hasShrunk = outage === "tooFewMembers" && this.#workload(workload).scaledDown !== undefined;
-    return (
-      (hasShrunk || missing.some(({ kind }) => PLANNED.includes(kind))) &&
-      !missing.some(({ failure }) => failure !== undefined)
-    );
   }
 
   #whyUnavailable(pod: PodRecord): Reason {
@@ -337,17 +324,16 @@ export class PodLosses {
     const fault = this.#core.store.faults.of(pod);
     if (fault !== undefined) return { kind: "brokenPod", detail: faultText(fault.reason) };
     if (isNodeUp && obstacle !== undefined && !this.#serving.isServing(pod)) return obstacle;
-    const onNode = this.#nodeFailure(pod, "find");
+    const onNode = this.#nodeFailure(pod, "repaired");
     if (isNodeUp) return known ?? onNode ?? { kind: "starting" };
     return onNode ?? known ?? { kind: "nodeFailure", detail: this.#nodeText(pod) };
   }
 
-  /** Returns the failure that took the pod's node down. `find` also considers recently repaired failures. */
-  #nodeFailure({ node, workload, boundUs }: PodRecord, search: "active" | "find"): Reason | undefined {
-    const failure = this.failures[search](
-      ({ nodes, kind, endedUs = boundUs }) =>
-        nodes.has(node) && boundUs <= endedUs && hasTrait(kind, "disruptsPods"),
-    );
+  /** Returns the failure that took the pod's node down. With `repaired`, it may be one that the pod has not returned from. */
+  #nodeFailure(pod: PodRecord, search: "active" | "repaired"): Reason | undefined {
+    const { node, workload } = pod;
+    const failure =
+      this.failures.disrupting(node) ?? (search === "active" ? undefined : this.#repaired.get(pod));
     if (failure === undefined) return undefined;
     if (failure.kind === "spotInterruption")
       return { kind: "spotInterruption", detail: failure.place, failure: failure.name };
@@ -365,20 +351,13 @@ export class PodLosses {
   }
 
   #failureOfProblem(pod: PodRecord, kind: CauseKindName): string | undefined {
-    if (kind === "crash") return this.failures.find(({ isOnPods }) => isOnPods)?.name;
+    const isTarget = (one: FailureTarget): boolean =>
+      one.kind === "podsOf" && [pod.workload, podKey(pod)].includes(one.workload);
+    if (kind === "crash") return this.failures.active(({ targets }) => targets.some(isTarget))?.name;
     // A failure is to blame for a broken version only if it took a healthy pod, which this one replaces.
-    if (kind === "brokenVersion")
-      return this.#replacesHealthy.has(pod) ? this.#reasons.get(pod)?.failure : undefined;
-    // If a failure has taken other pods of the workload, this pod most likely failed under their load.
-    return this.#failureBehind(pod.workload);
-  }
-
-  /** Returns an injected failure to which the workload has lost pods that are still missing. */
-  #failureBehind(workload: string): string | undefined {
-    if (this.#core.model.failures.length === 0) return undefined;
-    for (const { cause } of this.missing(workload, "overload").parts.values())
-      if (cause.failure !== undefined) return cause.failure;
-    return undefined;
+    return kind === "brokenVersion" && this.#replacesHealthy.has(pod)
+      ? this.#reasons.get(pod)?.failure
+      : undefined;
   }
 
   // ── Changes to the store ──
@@ -425,14 +404,14 @@ export class PodLosses {
     if (pod.ready) {
       this.#ready.add(pod);
       const known = this.#reasons.get(pod);
-      if (this.#serving.isServing(pod)) this.#reasons.delete(pod);
+      if (this.#serving.isServing(pod)) this.#returned(pod);
       // Without a readiness probe, a pod is Ready before it answers, or even if it never gets that far.
       else if (known?.kind !== "slowStartKilled" && known?.kind !== "brokenVersion")
         this.#reasons.set(pod, { kind: "starting", failure: known?.failure });
       return;
     }
     this.#ready.delete(pod);
-    const reason = this.#nodeProblem(pod) ?? this.#reasons.get(pod) ?? this.#nodeFailure(pod, "find");
+    const reason = this.#nodeProblem(pod) ?? this.#reasons.get(pod) ?? this.#nodeFailure(pod, "repaired");
     if (reason !== undefined) this.#reasons.set(pod, reason);
   }
 
@@ -440,12 +419,11 @@ export class PodLosses {
   #nodeProblem(pod: PodRecord): Reason | undefined {
     if (pod.node < 0) return undefined;
     const isNotReady = this.#core.store.node(pod.node).ready !== "True";
-    const onNode = this.#nodeFailure(pod, isNotReady ? "find" : "active");
+    const onNode = this.#nodeFailure(pod, isNotReady ? "repaired" : "active");
     if (onNode !== undefined || !isNotReady) return onNode;
     if (!this.#core.network.isNodePowered(pod.node))
       return { kind: "nodeFailure", detail: this.#nodeText(pod) };
-    const failure = this.failures.find(({ nodes }) => nodes.has(pod.node))?.name;
-    return { kind: "nodeNotReady", failure: failure ?? this.failures.blameFor("partitionsNetwork") };
+    return { kind: "nodeNotReady" };
   }
 
   #ended(pod: PodRecord, workload: Workload): void {
@@ -472,10 +450,8 @@ export class PodLosses {
 
   #whyEnded(pod: PodRecord, isSurplus: boolean): Reason {
     const { store } = this.#core;
-    if (pod.disruptionReason === "PreemptionByScheduler") {
-      const failure = this.failures.active(({ nodes }) => nodes.size > 0)?.name;
-      return { kind: "preempted", failure, facts: this.#reportedEviction(pod) };
-    }
+    if (pod.disruptionReason === "PreemptionByScheduler")
+      return { kind: "preempted", facts: this.#reportedEviction(pod) };
     const eviction = this.#evictions.get(pod);
     if (eviction?.by === "expiry" || eviction?.by === "drift") {
       const budgets = store.budgetCounts.of(pod).map(({ record }) => budgetLimitOf(record));
@@ -524,7 +500,9 @@ export class PodLosses {
       budgets.length === 0
         ? "no PodDisruptionBudget covers these pods"
         : `PodDisruptionBudget ${records.map(({ namespace, name }) => `${namespace}/${name}`).join(", ")} allowed the evictions`;
-    const failure = this.failures.active(({ nodes }) => nodes.has(pod.node))?.name;
+    const failure = this.failures.active(
+      ({ nodes, kind }) => nodes.has(pod.node) && hasTrait(kind, "isMaintenance"),
+    )?.name;
     return { kind: "drain", note, failure, facts: { replicas, eviction: { by: "drain", budgets } } };
   }
 

@@ -3,13 +3,12 @@
  * reports the outcomes of each span of time, together with the causes of the failures. The metrics, the lost
  * requests of each failure, the conditions and causes.csv are all derived from these counts, so they agree.
  */
-import { causeKind } from "../../base/metrics/cause-kinds.js";
-import type { Cause, CauseRow, RequestTotals } from "../../base/metrics/causes.js";
+import type { CauseRow, RequestTotals } from "../../base/metrics/causes.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Writable } from "../store/records.js";
 import { Blame } from "./blame.js";
-import type { RecentFailures } from "./recent-failures.js";
 import type { OutcomeCounts, SuccessHistory } from "./success-history.js";
+import type { TracedFailures } from "./traced-failures.js";
 
 /** A row of causes.csv continues across pauses of up to this length. */
 const PAUSE_MAX_US = 10 * SECOND;
@@ -36,7 +35,7 @@ export interface RequestSpan {
 export class RequestCounts {
   readonly #totals: Writable<RequestTotals>;
   readonly #warmUpUs: Micros;
-  readonly #failures: RecentFailures;
+  readonly #failures: TracedFailures;
   readonly #configuredRate: number;
   #atUs: Micros[] = [];
   #successRates: number[] = [];
@@ -47,7 +46,7 @@ export class RequestCounts {
   #untilUs: Micros = 0;
 
   /** `of` is `service/NAMESPACE/NAME`. */
-  constructor(of: string, configuredRate: number, warmUpUs: Micros, failures: RecentFailures) {
+  constructor(of: string, configuredRate: number, warmUpUs: Micros, failures: TracedFailures) {
     this.#failures = failures;
     this.#totals = { of, sent: 0, answered: 0, failed: 0, waiting: 0 };
     this.#configuredRate = configuredRate;
@@ -86,7 +85,7 @@ export class RequestCounts {
     const before = this.#successRates.at(-1) ?? 0;
     this.#atUs.push(now);
     this.#successRates.push(successRate);
-    this.#outcomes.push({ ended: 0, failed: 0, independent: 0 });
+    this.#outcomes.push({ ended: 0, failed: 0 });
     return before;
   }
 
@@ -98,22 +97,19 @@ export class RequestCounts {
     this.#totals.failed += failed;
     this.#totals.waiting = waiting;
     this.#untilUs = untilUs;
-    const independent = failed < REQUESTS_MIN ? 0 : this.#attribute(span);
+    if (failed >= REQUESTS_MIN) this.#attribute(span);
     const outcomes = this.#outcomes.at(-1);
     if (outcomes === undefined) return;
     outcomes.ended += answered + failed;
     outcomes.failed += failed;
-    outcomes.independent += independent;
   }
 
-  /** Adds the failed requests to the rows of their causes. Returns how many no injected failure explains. */
-  #attribute({ fromUs, untilUs, answered, failed, blame }: RequestSpan): number {
+  /** Adds the failed requests to the rows of their causes. */
+  #attribute({ fromUs, untilUs, answered, failed, blame }: RequestSpan): void {
     const { of } = this.#totals;
     const known = blame.total > 0 ? blame : Blame.of({ kind: "unknown", object: of, effect: "direct" });
-    let independent = 0;
     for (const [causeKey, { cause, weight }] of known.parts) {
       const failedRequests = (failed * weight) / known.total;
-      if (isIndependent(cause)) independent += failedRequests;
       const key = failedRequests < TRICKLE_FRACTION * (answered + failed) ? `${causeKey}\ntrickle` : causeKey;
       const latest = this.#latestRows.get(key);
       if (latest !== undefined && fromUs - latest.untilUs <= PAUSE_MAX_US) {
@@ -129,10 +125,5 @@ export class RequestCounts {
         this.#latestRows.set(key, row);
       }
     }
-    return independent;
   }
-}
-
-function isIndependent({ kind, failure }: Cause): boolean {
-  return failure === undefined && causeKind(kind).isIndependent === true;
 }

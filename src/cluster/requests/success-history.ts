@@ -5,8 +5,6 @@ import type { Micros } from "../../base/units/time.js";
 export interface OutcomeCounts {
   readonly ended: number;
   readonly failed: number;
-  /** The part of `failed` that is due to demand or a planned change, and not to an injected failure. */
-  readonly independent: number;
 }
 
 /** `successRates[i]` and `outcomes[i]` describe the period from `atUs[i]` until the next entry. */
@@ -24,8 +22,6 @@ export interface Interval {
   readonly fromUs: Micros;
   readonly toUs: Micros;
   readonly successRate: number;
-  /** The fraction of requests that failed for reasons that are independent of injected failures. */
-  readonly independentRate: number;
   readonly ended: number;
   readonly failed: number;
 }
@@ -44,13 +40,12 @@ export function* intervalsOf(
     const [from, to] = [Math.max(fromUs, startUs), Math.min(toUs, endUs)];
     if (to <= from) continue;
     const successRate = successRates[i] as number;
-    const { ended, failed, independent } = outcomes[i] as OutcomeCounts;
+    const { ended, failed } = outcomes[i] as OutcomeCounts;
     const part = countedUs(from, to) / Math.max(1, countedUs(startUs, endUs));
     yield {
       fromUs: from,
       toUs: to,
       successRate,
-      independentRate: failed > 0 ? ((1 - successRate) * independent) / failed : 0,
       ended: ended * part,
       failed: failed * part,
     };
@@ -84,19 +79,14 @@ export function mergeHistories(histories: readonly SuccessHistory[]): SuccessHis
   const outcomes: OutcomeCounts[] = [];
   const successRates = times.map((at) => {
     let answered = 0;
-    let independent = 0;
     histories.forEach((history, i) => {
       let cursor = cursors[i] as number;
       while (cursor + 1 < history.atUs.length && (history.atUs[cursor + 1] as number) <= at) cursor++;
       cursors[i] = cursor;
-      const successRate = history.successRates[cursor] ?? 0;
-      const own = history.outcomes[cursor];
-      answered += successRate * history.ratePerSecond;
-      if (own !== undefined && own.failed > 0)
-        independent += ((1 - successRate) * history.ratePerSecond * own.independent) / own.failed;
+      answered += (history.successRates[cursor] ?? 0) * history.ratePerSecond;
     });
     const successRate = ratePerSecond === 0 ? 0 : answered / ratePerSecond;
-    outcomes.push({ ended: 1, failed: 1 - successRate, independent: independent / (ratePerSecond || 1) });
+    outcomes.push({ ended: 1, failed: 1 - successRate });
     return successRate;
   });
   return { atUs: times, successRates, outcomes, countedFromUs: 0, ratePerSecond };

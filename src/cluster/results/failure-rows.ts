@@ -1,10 +1,8 @@
 /** Turns the tracked occurrences of failures into the rows of failures.csv, with their recovery breakdowns. */
 
+import { present } from "../../base/assert.js";
 import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { isDown } from "../../base/metrics/down.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -12,37 +10,26 @@ import {
   STAGES,
   type StageName,
 } from "../../base/metrics/replication.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
+import type { Suspect } from "../attribution/counterfactuals.js";
+import { RunBlame } from "../attribution/run-blame.js";
 import { nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
-import type { SuccessHistory } from "../requests/success-history.js";
-import { responsesTo, withLaterOutages } from "./later-outages.js";
+import type { PairedRuns, UserRecord } from "../paired-runs.js";
 import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
-import { recoveryAfterNotice } from "./recovery-after-notice.js";
 import type { FaultTimes } from "./recovery-causes.js";
-import {
-  differingRecoveries,
-  downSinceUs,
-  type Recovery,
-  recoveryOf,
-  type WorkloadHistory,
-  workloadHistory,
-} from "./recovery-time.js";
+import { differingRecoveries, NO_RECOVERY, recoveryOf } from "./recovery-time.js";
 import type { WorkloadLoss } from "./workload-loss.js";
 
 export interface RowContext {
   readonly model: Model;
   /** The longest node monitor grace period. */
   readonly longestGraceUs: Micros;
-  readonly horizonUs: Micros;
-  readonly causes: readonly CauseRow[];
-  readonly runbooks: readonly RunbookRun[];
-  readonly conditions: readonly ConditionRow[];
-  /** Returns the success rate over time of each Service with traffic that a workload backs. */
-  historiesOf(workload: string): ReadonlyMap<string, SuccessHistory>;
+  readonly record: UserRecord;
+  readonly paired: PairedRuns | undefined;
+  /** Returns the Services with traffic that a workload backs. */
+  servicesOf(workload: string): readonly string[];
   /** Splits the recovery time that users saw (`rtoUs`) into stages. */
   userBreakdownOf(workload: string, fault: FaultTimes, rtoUs: Micros): readonly StageSpan<UserStage>[];
   shortfallOf(loss: WorkloadLoss): number;
@@ -50,115 +37,81 @@ export interface RowContext {
 
 export function failureRows(
   occurrences: readonly Occurrence[],
-  {
-    model,
-    longestGraceUs,
-    horizonUs,
-    causes,
-    runbooks,
-    conditions,
-    historiesOf,
-    userBreakdownOf,
-    shortfallOf,
-  }: RowContext,
-): FailureRow[] {
-  const histories = new Map<string, WorkloadHistory | undefined>();
-  const historyOf = (workload: string): WorkloadHistory | undefined => {
-    if (!histories.has(workload))
-      histories.set(workload, workloadHistory([...historiesOf(workload).values()]));
-    return histories.get(workload);
-  };
-  const byFailure = groupedBy(causes, ({ failure }) => failure);
-  const byService = groupedBy(causes, ({ of }) => of);
-  const leaderless = conditions.filter(({ condition }) => condition === "noLeader");
-  const promotionDelaysUs = (model.applications ?? []).flatMap(
-    (one) => one.acrossClusters?.promoteAfterUs ?? [],
-  );
-  return occurrences.flatMap((open, index) => {
-    if (!hasTraitOf(model, open, "disruptsPods"))
-      for (const loss of open.workloads.values()) loss.excludeReadyPods();
-    // A drop in the success rate that begins after the next failure is attributed to this one only by its causes.
-    const nextUs = occurrences[index + 1]?.atUs ?? horizonUs;
-    const impactDeadlineUs = (faultUs: Micros): Micros =>
-      Math.min(nextUs, faultUs + longestGraceUs + SETTLE_US);
-    const noticeUs = model.failures[open.failure]?.spot?.noticeUs ?? 0;
+  context: RowContext,
+): { failures: FailureRow[]; blame: RunBlame } {
+  const { model, record, paired, longestGraceUs, shortfallOf } = context;
+  const all = occurrences.map((open) => {
     const leaders = controlPlaneMilestones(open);
-    const firstRecoveryIn = (history: WorkloadHistory): Recovery =>
-      recoveryAfterNotice(open.atUs + noticeUs < horizonUs ? noticeUs : 0, (delayUs) => {
-        const faultUs = open.atUs + delayUs;
-        return recoveryOf(history, faultUs, horizonUs, model.metrics, impactDeadlineUs(faultUs));
-      });
-    const injected = describeFailure(model, open);
-    const responsesUs = responsesTo(injected, runbooks, model.actors, promotionDelaysUs);
-    // An outage that no failure caused, such as that of a rollout, is in no other row. A failure that takes pods
-    // during it would go unmeasured, so the level to return to is the one before that outage.
-    const recoveryDuringOutage = (history: WorkloadHistory, services: readonly string[]) => {
-      const { atUs } = open;
-      const isInAnotherRow = services
-        .flatMap((of) => byService.get(of) ?? [])
-        .some(({ failure, fromUs, untilUs }) => failure !== undefined && fromUs < atUs && untilUs >= atUs);
-      const levelAtUs = isInAnotherRow ? undefined : downSinceUs(history, model.warmUpUs, atUs, horizonUs);
-      return levelAtUs === undefined
-        ? undefined
-        : recoveryOf(history, atUs, horizonUs, model.metrics, atUs, levelAtUs);
-    };
-    const harmed = new Set(byFailure.get(injected.failure)?.map(({ of }) => of));
-    const capacityOf = (loss: WorkloadLoss) =>
-      loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss));
-    return [...open.workloads].map(([workload, loss]) => {
-      const recoveryIn = (history: WorkloadHistory, services: readonly string[]): Recovery => {
-        let first = firstRecoveryIn(history);
-        if (isDown(first.preShare) && capacityOf(loss).lostPods > 0)
-          first = recoveryDuringOutage(history, services) ?? first;
-        if (!services.some((of) => harmed.has(of))) return first;
-        const aftermath = {
-          ...injected,
-          responsesUs,
-          leaderless: leaderless.filter(
-            ({ fromUs }) => fromUs >= open.atUs && fromUs <= open.atUs + SETTLE_US,
-          ),
-          causes: services.flatMap((of) => byService.get(of) ?? []).sort((a, b) => a.fromUs - b.fromUs),
-          replacedUs: ({ object }: CauseRow) =>
-            open.atUs + (capacityOf(open.workloads.get(object) ?? loss).fullUs ?? horizonUs),
-        };
-        return withLaterOutages(first, history, aftermath, horizonUs, model.metrics);
-      };
-      const history = historyOf(workload);
-      const recovery = history && recoveryIn(history, [...historiesOf(workload).keys()]);
-      const afterUs = recovery?.outageAfterUs ?? 0;
-      const services = differingRecoveries(historiesOf(workload), recoveryIn);
-      const stages = Object.fromEntries(
-        STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
-      ) as Record<StageName, Micros | null>;
-      stages.recovered = recovery?.rtoUs == null ? null : afterUs + recovery.rtoUs;
-      return {
-        ...injected,
-        workload,
-        stages,
-        rtoUs: recovery?.rtoUs ?? null,
-        censored: recovery !== undefined && recovery.censoredAtUs !== null,
-        ...(recovery === undefined || recovery.censoredAtUs === null
-          ? {}
-          : { rtoAtLeastUs: recovery.censoredAtUs }),
-        ...(afterUs > 0 && { outageAfterUs: afterUs }),
-        lostRequests: recovery?.lostRequests ?? 0,
-        preShare: recovery?.preShare ?? 0,
-        minShare: recovery?.minShare ?? 0,
-        ...(services && { services }),
-        users:
-          recovery?.rtoUs == null
-            ? []
-            : userBreakdownOf(
-                workload,
-                { ...open, leaders, milestonesOfPod: (pod) => loss.milestonesOfPod(pod) },
-                afterUs + recovery.rtoUs,
-              ).flatMap((span) =>
-                span.toUs > afterUs ? { ...span, fromUs: Math.max(afterUs, span.fromUs) } : [],
-              ),
-        capacity: capacityOf(loss),
-      };
+    const losses = Array.from(open.workloads, ([workload, loss]) => {
+      if (!hasTraitOf(model, open, "disruptsPods")) loss.excludeReadyPods();
+      return { workload, capacity: loss.capacity(leaders, loss.isRecovered ? 0 : shortfallOf(loss)) };
     });
+    const injected = describeFailure(model, open);
+    const { atUs, endedUs } = open;
+    const fullUs = losses.reduce((last, { capacity }) => Math.max(last, capacity.fullUs ?? Infinity), 0);
+    const suspect: Suspect = {
+      failure: injected.failure,
+      index: open.failure,
+      atUs,
+      overUs: Math.max(endedUs ?? Infinity, atUs + fullUs),
+      impactsUs: [atUs, atUs + (model.failures[open.failure]?.spot?.noticeUs ?? 0)],
+    };
+    return { open, injected, losses, suspect };
   });
+  const blame = new RunBlame(
+    model,
+    record,
+    all.map(({ suspect }) => suspect),
+    longestGraceUs + SETTLE_US,
+    paired,
+  );
+  const failures = all.flatMap(({ open, injected, losses, suspect }) =>
+    losses.map(({ workload, capacity }) => ({
+      ...injected,
+      workload,
+      ...userRecovery(open, suspect, workload, blame, context),
+      capacity,
+    })),
+  );
+  return { failures, blame };
+}
+
+function userRecovery(
+  open: Occurrence,
+  suspect: Suspect,
+  workload: string,
+  blame: RunBlame,
+  { servicesOf, userBreakdownOf }: RowContext,
+): Omit<FailureRow, keyof InjectedFailure | "workload" | "capacity"> {
+  const loss = present(open.workloads.get(workload), "the row is of a tracked workload");
+  const names = servicesOf(workload);
+  const recoveryIn = (...services: readonly string[]) =>
+    recoveryOf(blame.of(...services), suspect, blame.context.rules);
+  const byService = new Map(names.map((of) => [of, recoveryIn(of)]));
+  const [only = NO_RECOVERY] = byService.values();
+  const { censoredAtUs, ...recovery } = names.length > 1 ? recoveryIn(...names) : only;
+  const { rtoUs, outageAfterUs = 0 } = recovery;
+  const recoveredUs = rtoUs === null ? null : outageAfterUs + rtoUs;
+  const stages = Object.fromEntries(
+    STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
+  ) as Record<StageName, Micros | null>;
+  const services = differingRecoveries(byService);
+  const fault: FaultTimes = {
+    ...open,
+    leaders: controlPlaneMilestones(open),
+    milestonesOfPod: (pod) => loss.milestonesOfPod(pod),
+  };
+  return {
+    stages: { ...stages, recovered: recoveredUs },
+    ...recovery,
+    censored: censoredAtUs !== null,
+    ...(censoredAtUs !== null && { rtoAtLeastUs: censoredAtUs }),
+    lostRequests: [...byService.values()].reduce((sum, { lostRequests }) => sum + lostRequests, 0),
+    ...(services && { services }),
+    users: (recoveredUs === null ? [] : userBreakdownOf(workload, fault, recoveredUs)).flatMap((span) =>
+      span.toUs > outageAfterUs ? { ...span, fromUs: Math.max(outageAfterUs, span.fromUs) } : [],
+    ),
+  };
 }
 
 export function describeFailure(model: Model, open: Occurrence): InjectedFailure {

@@ -87,11 +87,9 @@ export class SuccessRates {
     return new Map(this.#services.map(({ name, counts }) => [name, counts.history]));
   }
 
-  /** Returns the success rate over time of each service that selects the workload's pods. */
-  historiesOf(workload: string): Map<string, SuccessHistory> {
-    return new Map(
-      this.#servicesBackedBy(workload).map(({ name, counts }) => [`service/${name}`, counts.history]),
-    );
+  /** Returns the services that select the workload's pods, as `service/namespace/name`. */
+  namesOf(workload: string): string[] {
+    return this.#servicesBackedBy(workload).map(({ name }) => `service/${name}`);
   }
 
   totals(): RequestTotals[] {

@@ -11,7 +11,6 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
-import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -20,11 +19,10 @@ import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
 import { cronJobsByJob } from "../model/workload.js";
 import type { ConditionFact, LeaderOf, Observer, PodTransition, SharedObserver } from "../observer.js";
-import type { UserRecord } from "../paired-runs.js";
+import type { PairedRuns, UserRecord } from "../paired-runs.js";
 import type { ControlPlaneChanges } from "../playback/control-plane-changes.js";
 import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { Losses } from "../requests/pod-losses.js";
-import type { SuccessHistory } from "../requests/success-history.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiChange } from "../store/writes.js";
@@ -178,20 +176,20 @@ export class ClusterRecorder implements Observer {
     steps: number,
     warnings: readonly string[],
     pendingReasons = false,
-    runbooks: readonly RunbookRun[] = [],
+    paired?: PairedRuns,
   ): Replication {
     const { horizonUs } = this.#model;
-    this.#users.finishCounting(horizonUs);
-    const causes = withFacts(this.#users.causes(), this.#model, this.#store, (failure) =>
+    const { failures, blame } = this.#recovery.rows({
+      record: this.users(),
+      paired,
+      servicesOf: (workload) => this.#users.namesOf(workload),
+      userBreakdownOf: (workload, fault, rtoUs) =>
+        this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
+    });
+    const causes = withFacts(blame.causes(), this.#model, this.#store, (failure) =>
       this.#losses.failures.nodesOf(failure),
     );
     const conditions = this.#conditions.rows(this.#users.histories());
-    const failures = this.#recovery.rows(
-      { causes, runbooks, conditions },
-      (workload) => this.#users.historiesOf(workload),
-      (workload, fault, rtoUs) => this.#causes.breakdown(this.#users.servicesOf(workload), fault, rtoUs),
-      horizonUs,
-    );
     const withoutImpact = this.#recovery.failuresWithoutImpact();
     const [pods, jobs] = [this.#pods.waits(), jobOutcomes(this.#model, this.#store)];
     const [podGroups, jobGroups] = [waitsBySubject(this.#model, pods), waitsBySubject(this.#model, jobs)];
@@ -225,6 +223,7 @@ export class ClusterRecorder implements Observer {
       ],
       requests: this.#users.totals(),
       causes,
+      outages: blame.outages(),
       pods: this.#pods.rows(pendingReasons),
       ...(jobs.length === 0 ? {} : { jobs: jobRows(this.#model, jobs) }),
       nodes: this.#usage.nodeRows(horizonUs),
@@ -238,16 +237,11 @@ export class ClusterRecorder implements Observer {
   /** Returns only what the users saw. Call it in place of `finish`. */
   users(): UserRecord {
     this.#users.finishCounting(this.#model.horizonUs);
-    const histories = Array.from(
-      this.histories(),
-      ([name, history]) => [`service/${name}`, history] as const,
-    );
-    return { histories: new Map(histories), causes: this.#users.causes() };
+    return { histories: this.serviceHistories(), causes: this.#users.causes() };
   }
 
-  /** Returns the success rate over time of each Service, by `namespace/name`. */
-  histories(): Map<string, SuccessHistory> {
-    return this.#users.histories();
+  serviceHistories(): UserRecord["histories"] {
+    return new Map(Array.from(this.#users.histories(), ([name, history]) => [`service/${name}`, history]));
   }
 
   #countMetrics(): Measurement[] {
@@ -603,7 +597,7 @@ export class ClusterRecorder implements Observer {
     } else {
       this.#recovery.end(failure, occurrence, now);
       this.#capacities.end(failure, occurrence);
-      this.#losses.failures.end(failure, occurrence);
+      this.#losses.failureEnded(failure, occurrence);
     }
     this.#log.failure(action, failure, occurrence, now);
     this.#playback?.failure(action, failure, occurrence, targets);

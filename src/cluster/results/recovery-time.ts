@@ -1,145 +1,57 @@
-/** Computes the recovery time (RTO) after a fault from the success rate of user requests. */
+/** Computes the recovery time (RTO) after a fault from the outages that count against it. */
 
 import { isDown } from "../../base/metrics/down.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type FailureRow, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
-import type { MetricsModel } from "../model/model.js";
-import {
-  type Interval,
-  intervalsOf,
-  mergeHistories,
-  type SuccessHistory,
-} from "../requests/success-history.js";
-
-/** The pre-fault level of a workload is its mean success rate over this period. */
-const PRE_FAULT_US = 30 * SECOND;
-
-/** The success rates of the Services that a workload backs, and their combination. */
-export interface WorkloadHistory {
-  readonly services: readonly SuccessHistory[];
-  readonly combined: SuccessHistory;
-}
-
-/** Returns undefined for a workload without traffic. */
-export function workloadHistory(services: readonly SuccessHistory[]): WorkloadHistory | undefined {
-  const [first] = services;
-  return first && { services, combined: services.length > 1 ? mergeHistories(services) : first };
-}
+import type { Suspect } from "../attribution/counterfactuals.js";
+import { isOngoing, levelBefore, lowestRate, type OutageRules } from "../attribution/outage-periods.js";
+import type { Charge, ServiceBlame } from "../attribution/service-blame.js";
 
 /** How one success rate recovered from a fault. */
-export interface Recovery {
-  /**
-   * The recovery time. It is null if the success rate had not recovered by the end of the run, or if the
-   * Service was down before the fault.
-   */
-  readonly rtoUs: Micros | null;
-  /**
-   * If the success rate had not recovered by the end of the run, a lower bound for the RTO: the time from the
-   * fault until the rate was last below the recovery threshold. Otherwise null.
-   */
+export interface Recovery
+  extends Pick<
+    FailureRow,
+    "rtoUs" | "outageAfterUs" | "isUnattributed" | "preShare" | "minShare" | "lostRequests"
+  > {
+  /** A lower bound for the RTO if the run ended before the recovery, and otherwise null. */
   readonly censoredAtUs: Micros | null;
-  /** Set if these values describe a later outage (later-outages.ts): the time from the fault to its start. */
-  readonly outageAfterUs?: Micros;
-  readonly preShare: number;
-  readonly minShare: number;
-  /**
-   * The requests that failed but would have succeeded at the pre-fault level, counted until the recovery or
-   * the horizon.
-   */
-  readonly lostRequests: number;
 }
 
-/**
- * Computes the RTO, which is the time from the fault until the success rate has recovered. To count as
- * recovered, the rate must stay at or above `recoveryThreshold` of its pre-fault level for `recoveryHoldUs`
- * before the run ends. If the Service was down before the fault, there is no level to return to and no RTO.
- *
- * A fault may affect users only later, when the control plane reacts to it. A first drop before
- * `impactDeadlineUs` is therefore attributed to the fault, and the healthy time before that drop does not
- * count as a recovery.
- *
- * Requests that begin to fail for independent reasons, such as a peak in demand or a rollout, are not held
- * against the fault. But once the fault has lowered the success rate, only the real rate can show a recovery.
- *
- * The level to return to is the one before `levelAtUs`.
- */
-export function recoveryOf(
-  { services, combined }: WorkloadHistory,
-  faultUs: Micros,
-  horizonUs: Micros,
-  metrics: MetricsModel,
-  impactDeadlineUs = faultUs,
-  levelAtUs = faultUs,
-): Recovery {
-  const before = levelBefore(combined, levelAtUs, horizonUs);
-  const preShare = before.successRate;
-  const threshold = metrics.recoveryThreshold * preShare;
-  let hasDropped = levelAtUs < faultUs && isDown(levelBefore(combined, faultUs, horizonUs).successRate);
-  const isBelow = (interval: Interval): boolean =>
-    (hasDropped ? interval.successRate : attributableRate(interval, before)) + 1e-12 < threshold;
-  const hasImpact = [...intervalsOf(combined, faultUs, impactDeadlineUs, horizonUs)].some(isBelow);
-  let since: Micros | null = faultUs;
-  let hasImpactBegun = !hasImpact;
-  let rtoUs: Micros | null = null;
-  let minShare = Number.POSITIVE_INFINITY;
-  let countedUntilUs = faultUs;
-  for (const interval of intervalsOf(combined, faultUs, horizonUs, horizonUs)) {
-    const { fromUs, toUs, successRate } = interval;
-    if (isBelow(interval)) {
-      since = null;
-      hasDropped = true;
-      hasImpactBegun = true;
-    } else if (hasImpactBegun) {
-      since ??= fromUs;
-      if (toUs - since >= metrics.recoveryHoldUs) {
-        rtoUs = since - faultUs;
-        break;
-      }
-    }
-    minShare = Math.min(minShare, isBelow(interval) ? successRate : attributableRate(interval, before));
-    countedUntilUs = toUs;
+/** A failure tests nothing if the workload has no traffic, or was down anyway. */
+export const NO_RECOVERY: Recovery = {
+  rtoUs: null,
+  censoredAtUs: null,
+  lostRequests: 0,
+  preShare: 0,
+  minShare: 0,
+};
+
+/** The RTO of a failure is the length of its longest outage. */
+export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageRules): Recovery {
+  const [{ history }, { atUs }, charges] = [blame.own, suspect, blame.chargesOf(suspect)];
+  const level = levelBefore(history, atUs);
+  const last = charges.at(-1);
+  if (last === undefined) {
+    if (isDown(level) || isDown(levelBefore(history, atUs, 1))) return NO_RECOVERY;
+    const time = isOngoing({ untilUs: atUs }, rules) ? { censoredAtUs: 0 } : { rtoUs: 0 };
+    return { ...NO_RECOVERY, ...time, preShare: level, minShare: level };
   }
-  const atLeastUs = since === null ? horizonUs - faultUs : since - faultUs;
+  const lengthOf = ({ fromUs, untilUs }: Charge): Micros => untilUs - fromUs;
+  const longest = charges.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+  const shown = last.untilUs === rules.horizonUs ? last : longest;
+  const isCensored = isOngoing(shown, rules);
   return {
-    rtoUs: isDown(preShare) ? null : rtoUs,
-    censoredAtUs: rtoUs === null && !isDown(preShare) ? atLeastUs : null,
-    preShare,
-    minShare: Number.isFinite(minShare) ? minShare : preShare,
-    lostRequests: services.reduce(
-      (sum, one) =>
-        sum + lostRequests(one, levelBefore(one, levelAtUs, horizonUs), faultUs, countedUntilUs, horizonUs),
-      0,
-    ),
+    rtoUs: isCensored ? null : lengthOf(longest),
+    censoredAtUs: isCensored ? lengthOf(longest) : null,
+    ...(shown.fromUs > atUs && { outageAfterUs: shown.fromUs - atUs }),
+    ...(shown.isUnattributed && { isUnattributed: true }),
+    lostRequests: charges.reduce((sum, { lostRequests }) => sum + lostRequests, 0),
+    // A failure that prolongs a total outage is measured against a healthy Service.
+    preShare: isDown(level) ? 1 : level,
+    minShare: lowestRate(history, shown),
   };
-}
-
-/** Returns when a Service that is down at `nowUs` went down, or undefined if it has not been up since `fromUs`. */
-export function downSinceUs(
-  { combined }: WorkloadHistory,
-  fromUs: Micros,
-  nowUs: Micros,
-  horizonUs: Micros,
-): Micros | undefined {
-  return [...intervalsOf(combined, fromUs, nowUs, horizonUs)].findLast(
-    ({ successRate }) => !isDown(successRate),
-  )?.toUs;
-}
-
-/** Yields the start of each interval of a period in which the success rate is too low for the level before `levelAtUs`. */
-export function* dropsIn(
-  { combined }: WorkloadHistory,
-  { fromUs, untilUs }: { readonly fromUs: Micros; readonly untilUs: Micros },
-  levelAtUs: Micros,
-  horizonUs: Micros,
-  { recoveryThreshold }: MetricsModel,
-): Generator<Micros> {
-  const before = levelBefore(combined, levelAtUs, horizonUs);
-  if (isDown(before.successRate)) return;
-  for (const interval of intervalsOf(combined, fromUs, untilUs, horizonUs))
-    if (attributableRate(interval, before) + 1e-12 < recoveryThreshold * before.successRate)
-      yield interval.fromUs;
 }
 
 /**
@@ -147,60 +59,16 @@ export function* dropsIn(
  * for replicas, for example, can stay down long after the one for its primary has recovered.
  */
 export function differingRecoveries(
-  histories: ReadonlyMap<string, SuccessHistory>,
-  recoveryIn: (history: WorkloadHistory, services: readonly string[]) => Recovery,
+  recoveries: ReadonlyMap<string, Recovery>,
 ): ServiceRecovery[] | undefined {
-  if (histories.size < 2) return undefined;
-  const all = [...histories].map(([of, history]) => {
-    const { rtoUs, censoredAtUs, outageAfterUs, preShare, minShare } = recoveryIn(
-      { services: [history], combined: history },
-      [of],
-    );
-    return {
-      of,
-      rtoUs: rtoUs ?? censoredAtUs ?? 0,
-      censored: censoredAtUs !== null,
-      preShare,
-      minShare,
-      ...(outageAfterUs !== undefined && { outageAfterUs }),
-    };
-  });
+  const all = Array.from(recoveries, ([of, { rtoUs, censoredAtUs, lostRequests: _lost, ...rest }]) => ({
+    of,
+    rtoUs: rtoUs ?? censoredAtUs ?? 0,
+    censored: censoredAtUs !== null,
+    ...rest,
+  }));
   const differs = all.some(({ rtoUs, minShare }) => rtoUs !== all[0]?.rtoUs || minShare !== all[0]?.minShare);
   return differs ? all : undefined;
-}
-
-type Level = Pick<Interval, "successRate" | "independentRate">;
-
-/** Returns the mean rates over the period before a fault. */
-function levelBefore(history: SuccessHistory, faultUs: Micros, horizonUs: Micros): Level {
-  let [succeededUs, independentUs, lengthUs] = [0, 0, 0];
-  for (const interval of intervalsOf(history, Math.max(0, faultUs - PRE_FAULT_US), faultUs, horizonUs)) {
-    const us = interval.toUs - interval.fromUs;
-    succeededUs += interval.successRate * us;
-    independentUs += interval.independentRate * us;
-    lengthUs += us;
-  }
-  return { successRate: succeededUs / (lengthUs || 1), independentRate: independentUs / (lengthUs || 1) };
-}
-
-/** Returns the success rate as it would be if independent failures had not increased since the fault. */
-function attributableRate({ successRate, independentRate }: Level, before: Level): number {
-  return successRate + Math.max(0, independentRate - before.independentRate);
-}
-
-function lostRequests(
-  history: SuccessHistory,
-  before: Level,
-  faultUs: Micros,
-  untilUs: Micros,
-  horizonUs: Micros,
-): number {
-  let lost = 0;
-  for (const interval of intervalsOf(history, faultUs, untilUs, horizonUs)) {
-    const drop = before.successRate - attributableRate(interval, before);
-    if (drop > 1e-12) lost += Math.min(interval.failed, drop * interval.ended);
-  }
-  return lost;
 }
 
 /**
@@ -242,7 +110,12 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
   }
   const lengthOf = (row: FailureRow): number => row.rtoUs ?? row.rtoAtLeastUs ?? 0;
   return [...byWorkload].flatMap(([workload, rows]) => {
-    const row = rows.reduce((worst, other) => (lengthOf(other) > lengthOf(worst) ? other : worst));
+    // Of several failures that share an outage, the one that set it off has its stages.
+    const row = rows.reduce((worst, other) =>
+      (lengthOf(other) - lengthOf(worst) || (worst.outageAfterUs ?? 0) - (other.outageAfterUs ?? 0)) > 0
+        ? other
+        : worst,
+    );
     // Faults without any impact are ignored below. Otherwise a harmless fault just before the end of the run,
     // too late to confirm a recovery, would mark the workload's RTO as only a lower bound.
     if (!rows.some(isAffected)) {

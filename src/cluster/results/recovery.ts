@@ -19,7 +19,7 @@
  */
 
 import type { FailureTarget } from "../../base/failures/targets.js";
-import type { FailureRow, InjectedFailure, StageName } from "../../base/metrics/replication.js";
+import type { InjectedFailure, StageName } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
@@ -382,24 +382,15 @@ export class RecoveryTracker {
       }));
   }
 
-  /** Returns the rows of failures.csv. */
-  rows(
-    tables: Pick<RowContext, "causes" | "runbooks" | "conditions">,
-    historiesOf: RowContext["historiesOf"],
-    userBreakdownOf: RowContext["userBreakdownOf"],
-    horizonUs: Micros,
-  ): FailureRow[] {
-    this.#settle(horizonUs);
-    const context = {
+  /** Returns the rows of failures.csv, and the blame for the outages. */
+  rows(users: Omit<RowContext, "model" | "longestGraceUs" | "shortfallOf">): ReturnType<typeof failureRows> {
+    this.#settle(this.#model.horizonUs);
+    return failureRows(this.#occurrences, {
+      ...users,
       model: this.#model,
       longestGraceUs: this.#longestGraceUs,
-      horizonUs,
-      ...tables,
-      historiesOf,
-      userBreakdownOf,
-      shortfallOf: (loss: WorkloadLoss) => this.#shortfallOf(loss),
-    };
-    return failureRows(this.#occurrences, context);
+      shortfallOf: (loss) => this.#shortfallOf(loss),
+    });
   }
 
   /** Returns the occurrences that affected no workload and therefore have no row. */

@@ -36,7 +36,7 @@ export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel)
   ].some(hasKueue);
   return [
     ...["replications.csv", "summary.csv", "comparison.csv", "failures.csv", "ledgers.csv"],
-    ...["conditions.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
+    ...["conditions.csv", "outages.csv", "causes.csv", "pods.csv", "nodes.csv", "timeseries.csv"],
     ...(clusters.some(isAudited) ? ISOLATION_FILES : []),
     ...(model.actors.length > 0 ? [RUNBOOKS_FILE] : []),
     ...(clusters.some(mayHaveJobs) ? [JOBS_FILE] : []),
@@ -61,6 +61,7 @@ export function runTablesOf(replications: readonly WritableRun[], events: boolea
     failuresTable(replications),
     breakdownsTable(replications),
     conditionsTable(replications),
+    outagesTable(replications),
     causesTable(replications),
     podsTable(replications),
     nodesTable(replications),
@@ -256,6 +257,31 @@ function conditionsTable(replications: readonly WritableRun[]): Table {
         seconds(row.untilUs),
         row.detail,
         row.cluster ?? null,
+      ]),
+  });
+}
+
+function outagesTable(replications: readonly WritableRun[]): Table {
+  return byRuns(replications, {
+    file: "outages.csv",
+    header: [
+      "policy",
+      "replication",
+      "of",
+      "fromSeconds",
+      "untilSeconds",
+      "minShare",
+      "attribution",
+      "failures",
+    ],
+    rowsOf: ({ outages = [] }) =>
+      outages.map((row) => [
+        row.of,
+        seconds(row.fromUs),
+        seconds(row.ongoing ? null : row.untilUs),
+        derived(row.minShare),
+        row.attribution,
+        row.failures.join("; "),
       ]),
   });
 }

@@ -1,20 +1,54 @@
-/**
- * Simulates a run again without its failures, with the same random numbers. A bad state that follows a failure need not
- * be its consequence: a rollout can be stuck anyway. The diagnosis blames a failure only if this run lacks the state.
- */
+/** The run without failures. All failures of a round share it, for their outages, bad states and yearly downtime. */
 import { impliesFailure, isBadState, isQueueing } from "../../base/metrics/bad-states.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { Replication } from "../../base/metrics/replication.js";
-import type { Micros } from "../../base/units/time.js";
-import { runModel } from "../../cluster/simulate.js";
+import { MINUTE, type Micros } from "../../base/units/time.js";
+import type { Model, PolicyModel } from "../../cluster/model/model.js";
+import type { PairedRuns, UserRecord } from "../../cluster/paired-runs.js";
 import { roundOf } from "../../cluster/under-policy.js";
+import { separateFailuresOf } from "../statistics/failure-runs.js";
 import { PerRound } from "./per-round.js";
 import type { EndedSimulation } from "./repair-runs.js";
 
-/** By policy and length. */
-const CONTROL_RUNS = new PerRound<readonly ConditionRow[]>();
+type ControlRun = UserRecord & Required<Pick<Replication, "conditions">>;
 
-/** Adds `facts.conditionsWithoutFailures` to the results, if they have a state that a failure may have caused. */
+export interface SharedRuns extends PairedRuns {
+  /** Returns the run without failures that ends at this time. */
+  controlRun(untilUs: Micros): ControlRun;
+}
+
+/** By policy, length and seed. */
+const CONTROL_RUNS = new PerRound<ControlRun>();
+
+export function sharingControlRuns(
+  paired: PairedRuns,
+  model: Model,
+  policy: PolicyModel,
+  replication: number,
+): SharedRuns {
+  const round = roundOf(model, replication);
+  const controlRun = (untilUs: Micros, seed = model.seed): ControlRun => {
+    const simulate = (): ControlRun => {
+      const simulated = paired.simulate({ failures: [], seed }, untilUs);
+      const { conditions = [], causes = [] } = simulated.results(round);
+      return { conditions, causes, histories: simulated.recorder.serviceHistories() };
+    };
+    return paired.isReference
+      ? simulate()
+      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${seed}`, simulate);
+  };
+  // Each failure needs another length. Rounding it up to a power of two leaves few, whichever worker runs them.
+  const withoutFailures = (untilUs: Micros, seed = model.seed): UserRecord => {
+    let lengthUs = model.earlyEnd?.fromUs ?? 16 * MINUTE;
+    while (lengthUs < untilUs) lengthUs *= 2;
+    return controlRun(Math.max(untilUs, Math.min(lengthUs, model.horizonUs)), seed);
+  };
+  return { ...paired, controlRun, ...(separateFailuresOf(model).length > 1 && { withoutFailures }) };
+}
+
+/**
+ * Adds `facts.conditionsWithoutFailures` to the results, if they have a state that a failure may have caused. A rollout
+ * can be stuck anyway, so the diagnosis blames a failure only if the control run lacks the state.
+ */
 export function withControlRun(run: Replication, ended: EndedSimulation): Replication {
   const endUs = run.endUs ?? ended.model.horizonUs;
   const firstUs = [...run.failures, ...(run.unfelt ?? [])].reduce(
@@ -26,27 +60,6 @@ export function withControlRun(run: Replication, ended: EndedSimulation): Replic
       isBadState(row, endUs) && !impliesFailure(row) && !isQueueing(row) && (row.untilUs ?? endUs) > firstUs,
   );
   if (!ended.options.controlRun || !mayBeCaused) return run;
-  const { model, policy, options } = ended;
-  const round = roundOf(model, run.replication);
-  // With `finishJobs`, the horizon ends the arrivals, and must stay as it is.
-  const horizonUs = model.earlyEnd ? endUs : model.horizonUs;
-  const key = `${policy.name}/${horizonUs}`;
-  const simulate = () => simulateWithoutFailures(ended, round, horizonUs);
-  const conditionsWithoutFailures = options.reference
-    ? simulate()
-    : CONTROL_RUNS.get(model, round, key, simulate);
+  const conditionsWithoutFailures = ended.paired.controlRun(endUs).conditions;
   return { ...run, facts: { ...run.facts, conditionsWithoutFailures } };
-}
-
-function simulateWithoutFailures(
-  { model, policy, registry, warmUp }: EndedSimulation,
-  round: number,
-  horizonUs: Micros,
-): readonly ConditionRow[] {
-  const metrics = { ...model.metrics, seriesIntervalUs: horizonUs };
-  const changed = { ...model, failures: [], metrics, horizonUs, earlyEnd: undefined };
-  return (
-    runModel(changed, policy, round, { audit: false }, registry, undefined, warmUp).results(round)
-      .conditions ?? []
-  );
 }

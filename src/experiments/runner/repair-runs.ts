@@ -11,11 +11,12 @@ import type { Micros } from "../../base/units/time.js";
 import { canContinue, continueRun } from "../../cluster/continue-run.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model, PolicyModel, RunOptions } from "../../cluster/model/model.js";
+import type { UserRecord } from "../../cluster/paired-runs.js";
 import type { Simulated } from "../../cluster/simulate.js";
 import { runModel } from "../../cluster/simulate.js";
 import type { WarmUp } from "../../cluster/warm-up.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { PerRound } from "./per-round.js";
+import type { SharedRuns } from "./control-run.js";
 
 /** A cluster that has reached its horizon, and what it was built from. */
 export interface EndedSimulation {
@@ -25,6 +26,7 @@ export interface EndedSimulation {
   readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly options: RunOptions;
   readonly warmUp?: WarmUp | undefined;
+  readonly paired: SharedRuns;
 }
 
 interface Subject {
@@ -36,30 +38,22 @@ interface Subject {
   readonly intervalUs: Micros;
 }
 
-/** The runs without a failure, by policy and length. */
-const CONTROL_RUNS = new PerRound<SeriesTable>();
-
 /** The times that the methods take are measured from the failure. The columns are named `service/namespace/name`. */
 export class RepairRuns {
   readonly #ended: EndedSimulation;
   readonly #subject: Subject;
-  readonly #isReference: boolean;
   #mayContinue: boolean;
 
   constructor(ended: EndedSimulation, subject: Subject) {
     const { model } = ended.cluster.core;
     this.#ended = ended;
     this.#subject = subject;
-    this.#isReference = ended.options.reference === true;
-    this.#mayContinue = !this.#isReference && occursOnce(model) && canContinue(model);
+    this.#mayContinue = !ended.paired.isReference && occursOnce(model) && canContinue(model);
   }
 
   withoutFailure(lengthUs: Micros): SeriesTable {
-    if (this.#isReference) return this.#simulate([], lengthUs);
-    const { model, policy } = this.#ended;
-    const { atUs, round, intervalUs } = this.#subject;
-    const key = `${policy.name}/${atUs + lengthUs}/${intervalUs}`;
-    return CONTROL_RUNS.get(model, round, key, () => this.#simulate([], lengthUs));
+    const endUs = this.#subject.atUs + lengthUs;
+    return this.#seriesOf(this.#ended.paired.controlRun(endUs).histories, endUs);
   }
 
   withRepair(repairUs: Micros, lengthUs: Micros): SeriesTable {
@@ -89,13 +83,15 @@ export class RepairRuns {
   }
 
   #successRates({ recorder, sim }: Simulated): SeriesTable {
-    const histories = recorder.histories();
-    const columns = Array.from(histories.keys(), (name) => `service/${name}`);
-    const series = new SeriesRecorder(this.#subject.intervalUs, columns);
+    return this.#seriesOf(recorder.serviceHistories(), sim.now);
+  }
+
+  #seriesOf(histories: UserRecord["histories"], endUs: Micros): SeriesTable {
+    const series = new SeriesRecorder(this.#subject.intervalUs, [...histories.keys()]);
     for (const [column, { atUs, successRates }] of [...histories.values()].entries())
       for (const [index, successRate] of successRates.entries())
         series.set(column, present(atUs[index], "each success rate has a time"), successRate);
-    return series.table(sim.now);
+    return series.table(endUs);
   }
 }
 

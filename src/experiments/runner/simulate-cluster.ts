@@ -4,7 +4,7 @@ import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
-import { withControlRun } from "./control-run.js";
+import { sharingControlRuns, withControlRun } from "./control-run.js";
 import { withFailureCost } from "./failure-cost.js";
 import type { RunIndex } from "./runs.js";
 import { sharedWarmUp } from "./shared-warm-ups.js";
@@ -24,13 +24,10 @@ export async function simulateCluster(
     const { model } = scenario;
     const warmUp = sharedWarmUp(scenario, policy, replication, options, registry);
     const cluster = runModel(model, policy, replication, options, registry, onProgress, warmUp);
-    const run = tablesOf(
-      cluster,
-      model,
-      replication,
-      pairedRunsOf(model, policy, replication, registry, warmUp),
-    );
-    const ended = { model, policy, registry, cluster, options, warmUp };
+    const own = pairedRunsOf(model, policy, replication, options, registry, warmUp);
+    const paired = sharingControlRuns(own, model, policy, replication);
+    const run = tablesOf(cluster, model, replication, paired);
+    const ended = { model, policy, registry, cluster, options, warmUp, paired };
     return withFailureCost(withControlRun(run, ended), ended);
   }).finally(() => {
     for (const factory of registry.values()) factory.close?.();

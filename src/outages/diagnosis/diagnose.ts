@@ -8,7 +8,7 @@
 
 import type { PlacementCause, Shortage } from "../../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js";
-import type { CauseRow } from "../../base/metrics/causes.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import { idleSinceUs } from "../../base/metrics/runbooks.js";
@@ -16,7 +16,7 @@ import { placeOfSetting, type Setting } from "../../base/metrics/settings.js";
 import { MINUTE } from "../../base/units/time.js";
 import { type Binding, bindingOf } from "./binding.js";
 import { fieldOfRoot, strategyOf } from "./blame.js";
-import { mainCause, rowsWithin } from "./main-cause.js";
+import { mainCause } from "./main-cause.js";
 import { resourceOfPressure } from "./pending-remedies.js";
 import { stagesOf } from "./stages.js";
 import type {

@@ -1,7 +1,6 @@
 /** Selects and groups the rows of causes.csv by the requests that they failed. */
-import type { CauseRow } from "../../base/metrics/causes.js";
+import { type CauseRow, failedIn } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { Period } from "./types.js";
 
 /** Returns the largest row of the kind, object, cluster and effect that failed the most requests. */
 export function mainCause<Row extends CauseRow>(rows: readonly Row[]): Row | undefined {
@@ -10,19 +9,6 @@ export function mainCause<Row extends CauseRow>(rows: readonly Row[]): Row | und
     rows,
   );
   return largest.toSorted((a, b) => b.failedRequests - a.failedRequests)[0];
-}
-
-/** Cuts rows to a period, assuming that the requests of each row failed at a constant rate. */
-export function rowsWithin(
-  rows: readonly CauseRow[],
-  period: Pick<Period, "fromUs" | "untilUs">,
-): CauseRow[] {
-  return rows.flatMap((row) => {
-    const [fromUs, untilUs] = [Math.max(row.fromUs, period.fromUs), Math.min(row.untilUs, period.untilUs)];
-    if (fromUs >= untilUs) return [];
-    const failedRequests = (row.failedRequests * (untilUs - fromUs)) / (row.untilUs - row.fromUs);
-    return [{ ...row, fromUs, untilUs, failedRequests }];
-  });
 }
 
 /** Groups rows by a key, in descending order of failed requests. Ties keep the order of the rows. */
@@ -34,8 +20,4 @@ export function largestFirst<Row extends CauseRow>(
     .map((group) => ({ group, failed: failedIn(group) }))
     .sort((a, b) => b.failed - a.failed)
     .map(({ group }) => group);
-}
-
-export function failedIn(rows: readonly CauseRow[]): number {
-  return rows.reduce((sum, { failedRequests }) => sum + failedRequests, 0);
 }

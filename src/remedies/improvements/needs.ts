@@ -1,9 +1,9 @@
 /** Chooses the remedies that can help with what was diagnosed under each failure. */
 import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
+import { failedIn } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
 import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
-import { failedIn } from "../../outages/diagnosis/main-cause.js";
 import type { Diagnosis, Root } from "../../outages/diagnosis/types.js";
 import { hasLostData } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";

@@ -11,6 +11,7 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
+import { recoveryIn, rowsOf } from "../../outages/recovery-time.js";
 import { failingTimeText } from "../causes.js";
 import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
 import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.js";
@@ -105,10 +106,7 @@ interface Outage extends RunValue {
   readonly isLater: boolean;
   /** A lower bound on the longest time for which it was down, in whole intervals of the time series. */
   readonly longestDownUs: number;
-  /**
-   * The failure from which the recovery is measured, and the harmful ones that began before it ended. If the
-   * control plane delayed the recovery, every failure that overlapped it counts.
-   */
+  /** The failures that are to blame. It is empty if the outage is not attributed. */
   readonly incidents: readonly Incident[];
 }
 
@@ -121,15 +119,12 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const { row, minShare } = slowest;
   const fromUs = outageStartUs(rowOfService(row, service.of));
   const untilUs = fromUs + Math.round(recovery.value * SECOND);
-  const harmful = new Set(
-    run.failures.filter((one) => one === row || isHarmful(one, service)).map(({ failure }) => failure),
-  );
-  const waitedForLeaders = row.users?.some(({ stage }) => stage === "controlPlane") === true;
-  const incidents = incidentsOf({ runs: [run] }).filter(({ name, atUs, endedUs }) =>
-    waitedForLeaders
-      ? atUs < untilUs && (endedUs ?? untilUs) > row.atUs
-      : name === row.failure || (atUs < untilUs && atUs >= fromUs && harmful.has(name)),
-  );
+  const blamed = rowsOf(run, service.of).flatMap((one) => {
+    const { rtoUs, outageAfterUs = 0, isUnattributed } = recoveryIn(one, service.of);
+    const startUs = one.atUs + outageAfterUs;
+    return !isUnattributed && rtoUs > 0 && startUs < untilUs && startUs + rtoUs > fromUs ? one.failure : [];
+  });
+  const incidents = incidentsOf({ runs: [run] }).filter(({ name }) => blamed.includes(name));
   const rates = isDown(minShare) ? successRates(run, service, fromUs, untilUs) : [];
   const stayedDown = rates.length > 0 && isDown(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
@@ -183,6 +178,8 @@ function failureText(
   { terms }: PolicyResults,
   runs: readonly WithIncidents[],
 ): { text: string; isClause: boolean } {
+  if (runs.some(({ incidents }) => incidents.length === 0))
+    return { text: "the failures, none of which could be shown to be the cause", isClause: false };
   for (const withNames of [true, false]) {
     const clauses = new Set(runs.map(({ incidents }) => incidentClause(incidents, withNames, terms)));
     const [text] = clauses;

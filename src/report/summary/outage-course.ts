@@ -1,12 +1,12 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
 
+import { rowsWithin } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
-import { rowsWithin } from "../../outages/diagnosis/main-cause.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentClause, incidentsOf } from "../incidents.js";
 import type { ReportInput } from "../report-input.js";
@@ -37,7 +37,7 @@ export function lateRecovery(
 /** Says when an outage began that did not begin with its failure, or returns "". */
 export function lateStartSentence(row: FailureRow): string {
   const startUs = outageStartUs(row);
-  if (startUs === row.atUs) return "";
+  if (startUs === row.atUs || row.isUnattributed) return "";
   const [event, eventUs] =
     row.endedUs !== null && row.endedUs <= startUs ? ["repair", row.endedUs] : ["failure", row.atUs];
   return `The outage began ${startUs - eventUs < SECOND ? "with" : `${durationText(startUs - eventUs)} after`} the ${event}.`;
@@ -63,7 +63,9 @@ export function furtherOutageSentence(
   const lateUs = recoveryTimeUs(other) - (other.endedUs ?? Number.POSITIVE_INFINITY);
   return [
     `${outageStartUs(other) > outageStartUs(row) ? "Later" : "Earlier"}, requests failed for ${durationText(other.rtoUs ?? 0)}`,
-    ` when ${incidentClause(incidents, true, terms) ?? `failure ${other.failure} occurred`}`,
+    other.isUnattributed
+      ? ""
+      : ` when ${incidentClause(incidents, true, terms) ?? `failure ${other.failure} occurred`}`,
     lateUs > 0 ? `, until ${durationText(lateUs)} after the repair.` : ".",
   ].join("");
 }

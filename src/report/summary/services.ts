@@ -132,7 +132,10 @@ export function slowestFailure(
     .filter(({ workload }) => workloads.includes(workload))
     .map((row) => ({ row, ...recoveryIn(row, of) }))
     .sort(
-      (a, b) => Number(b.censored && b.rtoUs > 0) - Number(a.censored && a.rtoUs > 0) || b.rtoUs - a.rtoUs,
+      (a, b) =>
+        Number(b.censored && b.rtoUs > 0) - Number(a.censored && a.rtoUs > 0) ||
+        b.rtoUs - a.rtoUs ||
+        (a.outageAfterUs ?? 0) - (b.outageAfterUs ?? 0),
     );
   return slowest;
 }

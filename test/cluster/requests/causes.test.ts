@@ -670,7 +670,10 @@ describe("the main cause of failed requests", () => {
       ],
     });
     expect(rankCauses([result])[0]?.kind).toBe("imagePullAlways");
-    expect(result.causes?.find(({ kind }) => kind === "imagePullAlways")?.failure).toBe("registry");
+    expect(result.outages?.at(-1)).toMatchObject({
+      attribution: "together",
+      failures: expect.arrayContaining(["registry"]),
+    });
     expect(result.conditions?.find(({ condition }) => condition === "image")?.amount).toBe(3);
   });
 });

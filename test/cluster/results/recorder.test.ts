@@ -154,7 +154,7 @@ describe("the recorder", () => {
     [
       (one) => one.failure("end", 0, 1, CENTRE_A),
       "Failure/end power: occurrence 2",
-      "losses.end playback.failure",
+      "losses.failureEnded playback.failure",
     ],
     [(one) => one.machineDown(0, true), "", "playback.machineDown"],
     [(one) => one.podFailed(pod, "crash"), "", "losses.podFailed"],

@@ -67,12 +67,12 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   begin(0, 0);
   const rows = (...steps: [number, number][]) => {
     const histories = new Map(steps.length === 0 ? [] : [[SERVICE, successHistory(...steps)]]);
-    return tracker.rows(
-      { causes: [], runbooks: [], conditions: [] },
-      () => histories,
-      () => [],
-      seconds(1000),
-    );
+    return tracker.rows({
+      record: { histories, causes: [] },
+      paired: undefined,
+      servicesOf: () => [...histories.keys()],
+      userBreakdownOf: () => [],
+    }).failures;
   };
   return {
     tracker,
@@ -286,13 +286,13 @@ describe("a failure", () => {
       { rtoUs: seconds(150), stages: { recovered: seconds(150) }, lostRequests: 510 },
     ],
     [
-      "no later drop",
+      "a later drop from its own start",
       [
         [0, 1],
         [200, 0],
         [250, 1],
       ],
-      { rtoUs: 0, censored: false },
+      { rtoUs: seconds(50), outageAfterUs: seconds(100) },
     ],
     [
       "a lasting outage",
@@ -303,13 +303,13 @@ describe("a failure", () => {
       { rtoUs: null, censored: true, rtoAtLeastUs: seconds(900), stages: { recovered: null } },
     ],
     [
-      "the rest of an outage in which it takes pods",
+      "no outage that is under way",
       [
         [0, 1],
         [50, 0],
         [250, 1],
       ],
-      { rtoUs: seconds(150), preShare: 1 },
+      { rtoUs: null, preShare: 0 },
     ],
   ])("is charged with %s", (_, steps, expected) => {
     expect(failureOf([podRecord(0)]).rows(...steps)).toMatchObject([expected]);

@@ -6,27 +6,11 @@
 import { describe, expect, it } from "vitest";
 import type { FailureRow, Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
-import type { SuccessHistory } from "../../../src/cluster/requests/success-history.js";
-import { recoveryMetrics, recoveryOf } from "../../../src/cluster/results/recovery-time.js";
+import { recoveryMetrics } from "../../../src/cluster/results/recovery-time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { compiledOf, threeCentresScenario } from "../scenarios.js";
 
-const METRICS = { seriesIntervalUs: SECOND, recoveryThreshold: 0.99, recoveryHoldUs: 30 * SECOND };
 const WEB = "deployment/shop/web";
-
-function history(...pieces: readonly [seconds: number, successRate: number][]): SuccessHistory {
-  return {
-    atUs: pieces.map(([at]) => at * SECOND),
-    successRates: pieces.map(([, successRate]) => successRate),
-    // The end of the last period is not known here, so it has no requests.
-    outcomes: pieces.map(([at, successRate], i) => {
-      const ended = 10 * ((pieces[i + 1]?.[0] ?? at) - at);
-      return { ended, failed: ended * (1 - successRate), independent: 0 };
-    }),
-    countedFromUs: 0,
-    ratePerSecond: 10,
-  };
-}
 
 function run(failures: string, horizon: string, tolerationSeconds = 30): Replication {
   const { model, policies } = threeCentresScenario(failures, { horizon, tolerationSeconds });
@@ -40,53 +24,6 @@ function rowOf({ failures }: Replication, failure: string): FailureRow {
   if (row === undefined) throw new Error(`${failure} has a row`);
   return row;
 }
-
-describe("the recovery time of a success rate", () => {
-  const recovery = (successRates: SuccessHistory, faultAt: number, horizon: number) =>
-    recoveryOf(
-      { services: [successRates], combined: successRates },
-      faultAt * SECOND,
-      horizon * SECOND,
-      METRICS,
-    );
-
-  it("is absent if only a rounding error of the requests succeeded before the fault", () => {
-    expect(recovery(history([0, 1e-13]), 100, 300)).toMatchObject({ rtoUs: null, censoredAtUs: null });
-  });
-
-  it("runs from the fault until the rate recovers and stays up", () => {
-    // The success rate drops at 100 s. It is back from 140 to 160 s, which is less than the 30 s required to
-    // count as recovered. It stays up from 170 s on, so the recovery takes 70 s.
-    const successRates = history([0, 1], [100, 0.5], [140, 1], [160, 0.9], [170, 1]);
-    const found = recovery(successRates, 100, 300);
-    expect(found).toMatchObject({ rtoUs: 70 * SECOND, censoredAtUs: null, preShare: 1, minShare: 0.5 });
-    expect(found.lostRequests).toBeCloseTo(10 * (40 * 0.5 + 10 * 0.1), 9);
-  });
-
-  it("is censored at the last time below the threshold if the run ends first", () => {
-    const successRates = history([0, 1], [100, 0.5], [140, 1]);
-    expect(recovery(successRates, 100, 130)).toMatchObject({ rtoUs: null, censoredAtUs: 30 * SECOND });
-    // At 165 s, the success rate has been back for less than the required 30 s. The recovery time is
-    // therefore only known to be at least 40 s.
-    expect(recovery(successRates, 100, 165)).toMatchObject({ rtoUs: null, censoredAtUs: 40 * SECOND });
-    expect(recovery(successRates, 100, 170)).toMatchObject({ rtoUs: 40 * SECOND, censoredAtUs: null });
-    // The success rate does not drop, but the run ends only 10 s after the fault. Confirming a recovery takes
-    // 30 s.
-    expect(recovery(successRates, 90, 100)).toMatchObject({ rtoUs: null, censoredAtUs: 0 });
-  });
-
-  it("is undefined if no request succeeded before the fault", () => {
-    const successRates = history([0, 1], [50, 0], [200, 1]);
-    expect(recovery(successRates, 100, 400)).toMatchObject({ rtoUs: null, censoredAtUs: null, preShare: 0 });
-  });
-
-  it("depends only on the period around the fault, anywhere in a long history", () => {
-    const pieces = Array.from({ length: 2000 }, (_, i): [number, number] => [i * 40, i % 2 === 0 ? 1 : 0.5]);
-    for (const fault of [40, 39_960, 79_880]) {
-      expect(recovery(history(...pieces), fault, 80_100).rtoUs, `at ${fault} s`).toBe(40 * SECOND);
-    }
-  });
-});
 
 describe("a workload's worst recovery time in a run", () => {
   const row = (rtoUs: number | null, rtoAtLeastUs?: number): FailureRow => ({

@@ -1,11 +1,11 @@
 /** Tests how a diagnosis follows hand-made facts to a root cause, blames a field, and says so. */
 import { describe, expect, it } from "vitest";
 import type { CauseFacts } from "../../../src/base/metrics/cause-facts.js";
-import type { CauseRow } from "../../../src/base/metrics/causes.js";
+import { type CauseRow, rowsWithin } from "../../../src/base/metrics/causes.js";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { Obstacle } from "../../../src/base/metrics/pending-reasons.js";
 import { diagnose, diagnoseOutage } from "../../../src/outages/diagnosis/diagnose.js";
-import { mainCause, rowsWithin } from "../../../src/outages/diagnosis/main-cause.js";
+import { mainCause } from "../../../src/outages/diagnosis/main-cause.js";
 import { chainText, rootText } from "../../../src/outages/diagnosis/root-text.js";
 import type { Root } from "../../../src/outages/diagnosis/types.js";
 import { adviceFor } from "../../../src/remedies/advice.js";

@@ -4,21 +4,18 @@
  * through the scheduler. Each property returns its counterexamples.
  */
 
-import { causeKind } from "../../../../src/base/metrics/cause-kinds.js";
 import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
 import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
 import { durationText } from "../../../../src/base/units/duration-text.js";
-import { groupedBy } from "../../../../src/base/units/lists.js";
 import { MINUTE, type Micros, SECOND } from "../../../../src/base/units/time.js";
 import { resultViolations } from "../../../../src/cluster/invariants/result-invariants.js";
 import type { Model } from "../../../../src/cluster/model/model.js";
 import { summarise } from "../../../../src/experiments/statistics/summary.js";
 import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
-import { rowsWithin } from "../../../../src/outages/diagnosis/main-cause.js";
 import { shownStages } from "../../../../src/outages/diagnosis/stage-text.js";
 import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
-import { recoveryIn } from "../../../../src/outages/recovery-time.js";
+import { recoveryIn, rowsOf } from "../../../../src/outages/recovery-time.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";
@@ -60,55 +57,11 @@ function outagesOf({ failures, causes = [], backends = {} }: Replication, horizo
   return [...recoveries, ...others];
 }
 
-/** Returns the intervals of the time series in which no request to a Service succeeded, all because of one failure. */
-function totalOutages(run: Replication) {
-  const { intervalUs } = run.series;
-  return Object.keys(run.backends ?? {}).flatMap((service) => {
-    const own = (run.causes ?? []).filter(({ of }) => of === service);
-    const rates = seriesOf(run, service.replace("service/", "availability/"));
-    const causesIn = (index: number) =>
-      rowsWithin(own, { fromUs: index * intervalUs, untilUs: (index + 1) * intervalUs });
-    return rates.flatMap((successRate, index) => {
-      const causes = successRate > 1e-9 ? [] : causesIn(index);
-      const [failure, ...others] = new Set(causes.map((one) => one.failure));
-      if (failure === undefined || others.length > 0) return [];
-      const isTraced = causes.some(({ kind }) => causeKind(kind).isCircumstantial !== true);
-      // A circumstantial cause that only continues an outage gives its failure no RTO (docs/concepts/recovery.md).
-      const firstIndex = rates.findLastIndex((rate, before) => before < index && !isDown(rate)) + 1;
-      const isBegunByIt = causesIn(firstIndex).some((one) => one.failure === failure);
-      return isTraced || isBegunByIt ? { service, failure, fromUs: index * intervalUs, isTraced } : [];
-    });
-  });
-}
-
-/**
- * An outage has one RTO. It belongs to the failure that began it, even if an earlier one comes to prolong it. A cause
- * that is not traced names the latest failure, although the outage may be that of an earlier one.
- */
-function isCountedUnderOtherFailure(
-  { failures }: Replication,
-  own: Replication["failures"][number],
-  { service, fromUs: nowUs, isTraced }: ReturnType<typeof totalOutages>[number],
-): boolean {
-  return failures.some((row) => {
-    if (row.workload !== own.workload || row === own || row.atUs > nowUs) return false;
-    if (isTraced && row.atUs <= own.atUs) return false;
-    const { rtoUs, censored, outageAfterUs = 0 } = recoveryIn(row, service);
-    const startUs = row.atUs + outageAfterUs;
-    return startUs <= nowUs && (censored || nowUs < startUs + rtoUs);
-  });
-}
-
-/** Some causes name whichever failure is in effect. Only a run without that failure shows whether it is to blame. */
-function withoutFailure(model: Model, occurrence: string): Model {
-  return { ...model, failures: model.failures.filter(({ name }) => name !== occurrence.split("#")[0]) };
-}
-
-/** The times of two runs differ a little, because the pods and nodes do. */
-function isDownAround(run: Replication, service: string, atUs: Micros): boolean {
-  return seriesOf(run, service.replace("service/", "availability/")).some(
-    (successRate, index) => isDown(successRate) && Math.abs(index * run.series.intervalUs - atUs) <= MINUTE,
-  );
+/** Returns the start of each interval of the time series, after the warm-up, in which no request to a Service succeeded. */
+function downTimesUs(run: Replication, service: string, warmUpUs: Micros): Micros[] {
+  return seriesOf(run, service.replace("service/", "availability/"))
+    .flatMap((successRate, index) => (isDown(successRate) ? index * run.series.intervalUs : []))
+    .filter((us) => us >= warmUpUs);
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
@@ -147,20 +100,38 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       .filter(({ lostRequests }) => lostRequests > lost * (1 + 1e-6) + 1e-6)
       .map(({ failure, lostRequests }) => ({ failure, lostRequests, lost }));
   },
-  "a failure that caused a total outage never has an RTO of 0": (run, model, rerun) => {
-    const suspects = totalOutages(run).filter((outage) =>
-      run.failures
+  "every time at which a Service is down lies in one outage": (run, { warmUpUs }) =>
+    Object.keys(run.backends ?? {}).flatMap((service) =>
+      downTimesUs(run, service, warmUpUs)
+        .map((us) => us + run.series.intervalUs / 2)
         .filter(
-          (row) => row.failure === outage.failure && run.backends?.[outage.service]?.includes(row.workload),
-        )
-        .filter((row) => !isCountedUnderOtherFailure(run, row, outage))
-        .map((row) => recoveryIn(row, outage.service))
-        .some(({ rtoUs, preShare }) => rtoUs === 0 && !isDown(preShare)),
+          (us) =>
+            run.outages?.filter((one) => one.of === service && one.fromUs <= us && us <= one.untilUs)
+              .length !== 1,
+        ),
+    ),
+  "an outage that does not happen anyway gives an RTO to each of its failures": (run) =>
+    (run.outages ?? []).filter(({ of, attribution, failures }) => {
+      const rows = rowsOf(run, of);
+      const counted = rows.filter((row) => recoveryIn(row, of).rtoUs > 0).map(({ failure }) => failure);
+      if (rows.length === 0 || attribution === "anyway" || attribution === "planned") return false;
+      return counted.length === 0 || failures.some((name) => !counted.includes(name));
+    }),
+  "a Service with an RTO of 0 is down for about as long without the failures, on one of two seeds": (
+    run,
+    model,
+    rerun,
+  ) => {
+    if (run.failures.length === 0) return [];
+    const downUs = (one: Replication, of: string): Micros =>
+      downTimesUs(one, of, model.warmUpUs).length * one.series.intervalUs;
+    const unharmed = Object.keys(run.backends ?? {}).filter(
+      (of) => downUs(run, of) > MINUTE && rowsOf(run, of).every((row) => recoveryIn(row, of).rtoUs === 0),
     );
-    return [...groupedBy(suspects, ({ failure }) => failure)].flatMap(([failure, outages]) => {
-      const control = rerun(withoutFailure(model, failure));
-      return outages.filter(({ service, fromUs }) => !isDownAround(control, service, fromUs));
-    });
+    return [model.seed, `${model.seed}/other`].reduce((suspects, seed) => {
+      const control = suspects.length === 0 ? run : rerun({ ...model, seed, failures: [] });
+      return suspects.filter((of) => downUs(run, of) > downUs(control, of) + MINUTE);
+    }, unharmed);
   },
   "every failed request has a known cause": ({ causes = [] }) =>
     causes.filter(({ kind, failedRequests }) => kind === "unknown" && failedRequests >= 1),

@@ -1,35 +1,33 @@
-/** Remembers which injected failures are in effect, so that causes can name the failure that they follow from. */
-import type { FailureTrait } from "../../base/failures/failure-kind.js";
+/**
+ * Links nodes and pods to the failures that were injected into them. Any other cause gets its failure from paired runs
+ * (../attribution).
+ */
 import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import { MINUTE, type Micros } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import { nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 
-/** A repaired failure can have effects for this long, for example while its nodes boot. */
-export const AFTERMATH_US = 5 * MINUTE;
 /** A place is described by the names of at most this many targets. */
 const NAMES_MAX = 3;
 
-export interface RecentFailure {
+export interface TracedFailure {
   /** The name in failures.csv. */
   readonly name: string;
   readonly kind: FailureKindName;
   readonly nodes: ReadonlySet<number>;
   /** Where the nodes are, such as `on node a-0` or `in zone-a`. */
   readonly place: string;
-  /** Whether the failure kills containers rather than infrastructure. */
-  readonly isOnPods: boolean;
-  /** Whether it can take a machine outside the cluster, such as the host of a load balancer. */
-  readonly isOnHosts: boolean;
-  endedUs: Micros | undefined;
+  readonly targets: readonly FailureTarget[];
 }
 
-export class RecentFailures {
+export class TracedFailures {
+  /** Whether the latest partition was that of a link, which a detour could bypass, and not an isolation. */
+  isLinkDown = false;
   readonly #core: ClusterCore;
-  /** In the order in which they began. */
-  #failures: RecentFailure[] = [];
+  /** The failures that are in effect, in the order in which they began. */
+  #failures: TracedFailure[] = [];
   readonly #begun = new Map<string, { readonly atUs: Micros; readonly nodes: ReadonlySet<number> }>();
 
   constructor(core: ClusterCore) {
@@ -41,31 +39,25 @@ export class RecentFailures {
     occurrence: number,
     targets: readonly FailureTarget[],
     nodes: ReadonlySet<number>,
-  ): RecentFailure {
+  ): TracedFailure {
     const { kind } = this.#core.model.failures[failure] as FailureModel;
     const name = this.#nameOf(failure, occurrence);
     this.#begun.set(name, { atUs: this.#core.sim.now, nodes });
-    const isOnPods = targets.every((target) => target.kind === "podsOf");
-    const isOnHosts = targets.some(
-      ({ kind }) => kind === "centre" || kind === "site" || kind === "entryPoint",
-    );
-    const begun = {
-      name,
-      kind,
-      isOnPods,
-      isOnHosts,
-      nodes,
-      place: this.#placeOf(targets),
-      endedUs: undefined,
-    };
-    this.#failures = [...this.#failures.filter((one) => this.#isRecent(one)), begun];
+    if (
+      hasTrait(kind, "partitionsNetwork") &&
+      targets.some((one) => one.kind !== "node" && one.kind !== "rack")
+    )
+      this.isLinkDown = kind === "linkDown";
+    const begun = { name, kind, nodes, targets, place: this.#placeOf(targets) };
+    this.#failures.push(begun);
     return begun;
   }
 
-  end(failure: number, occurrence: number): void {
+  end(failure: number, occurrence: number): TracedFailure | undefined {
     const name = this.#nameOf(failure, occurrence);
-    const found = this.#failures.findLast((one) => one.name === name);
-    if (found !== undefined) found.endedUs = this.#core.sim.now;
+    const ended = this.#failures.find((one) => one.name === name);
+    this.#failures = this.#failures.filter((one) => one !== ended);
+    return ended;
   }
 
   /** Returns when the failure of this name began, or 0 for no failure. */
@@ -78,25 +70,14 @@ export class RecentFailures {
     return this.#begun.get(name)?.nodes;
   }
 
-  /** Returns the latest matching failure that is in effect, or else the latest that was repaired recently. */
-  find(matches: (failure: RecentFailure) => boolean = () => true): RecentFailure | undefined {
-    return this.active(matches) ?? this.#failures.findLast((one) => this.#isRecent(one) && matches(one));
+  /** Returns the latest matching failure that is in effect. */
+  active(matches: (failure: TracedFailure) => boolean): TracedFailure | undefined {
+    return this.#failures.findLast(matches);
   }
 
-  active(matches: (failure: RecentFailure) => boolean = () => true): RecentFailure | undefined {
-    return this.#failures.findLast((one) => one.endedUs === undefined && matches(one));
-  }
-
-  /** Returns the name of a failure of the infrastructure, preferring those with one of these traits. */
-  blameFor(...traits: readonly FailureTrait[]): string | undefined {
-    const likely = this.find(
-      ({ kind, isOnPods }) => !isOnPods && traits.some((trait) => hasTrait(kind, trait)),
-    );
-    return (likely ?? this.find(({ isOnPods }) => !isOnPods))?.name;
-  }
-
-  #isRecent({ endedUs }: RecentFailure): boolean {
-    return endedUs === undefined || this.#core.sim.now - endedUs < AFTERMATH_US;
+  /** Returns the failure that stopped the node or cut it off. One that finds it in that state takes nothing from it. */
+  disrupting(node: number): TracedFailure | undefined {
+    return this.#failures.find(({ nodes, kind }) => nodes.has(node) && hasTrait(kind, "disruptsPods"));
   }
 
   #nameOf(failure: number, occurrence: number): string {

@@ -5,6 +5,8 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
+import { recoveryTable } from "../../../src/outages/recovery-table.js";
+import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
 
@@ -14,7 +16,7 @@ const IDLE_NODE = { name: "idle", kind: "power", scope: { node: "cloud-w-1" }, a
 /** Two pods of `web` and their clients are at the edge, and the control plane is in the cloud. */
 function run(
   failures: readonly object[],
-  { workload = {}, pod = {}, horizon = "25m", objects = [] as object[] } = {},
+  { workload = {}, pod = {}, horizon = "25m", objects = [] as object[], reference = false } = {},
 ) {
   const nodePools = [{ name: "w", count: 2, allocatable: { cpu: "4", memory: "16Gi" } }];
   const labels = { app: "web" };
@@ -57,7 +59,7 @@ function run(
     spec,
   };
   const { model, policies } = compiledOf(JSON.stringify(scenario));
-  const result = simulate(model, present(policies[0], "a scenario has a policy"), 0);
+  const result = simulate(model, present(policies[0], "a scenario has a policy"), 0, { reference });
   expect([...resultViolations(result, model.horizonUs)]).toEqual([]);
   const rowOf = (name: string) =>
     present(
@@ -132,6 +134,32 @@ describe("a failure that takes the pods during the outage of a rollout", () => {
   });
 });
 
+describe("a bystander", () => {
+  const edge = { name: "edge", kind: "power", scope: { zone: "edge" }, at: "148s", for: "1m" };
+
+  it.each([false, true])("does not lengthen the RTO, and is not named (reference: %s)", (reference) => {
+    const { model, result, rowOf } = run([IDLE_NODE, edge], { horizon: "10m", reference });
+    const alone = run([edge], { horizon: "10m" }).rowOf("edge");
+    expect(rowOf("idle")).toMatchObject({ rtoUs: 0, lostRequests: 0 });
+    expect((rowOf("edge").rtoUs ?? 0) / SECOND).toBeCloseTo((alone.rtoUs ?? Number.NaN) / SECOND, -1.3);
+    expect(result.outages).toMatchObject([{ attribution: "failure", failures: ["edge"] }]);
+    expect(summaryOfRun(result, model).verdict.headline).not.toContain("cloud-w-1");
+  });
+
+  it.each([
+    "3m15s",
+    "5m",
+  ])("that drains a node at %s, during the outage of a broken rollout, tests nothing", (at) => {
+    const rollouts = [{ at: "3m", deployment: "default/web", change: { ready: false } }];
+    const drain = { name: "drain", kind: "drain", scope: { node: "edge-w-0" }, at };
+    const { model, result, rowOf } = run([drain], { workload: { rollouts }, horizon: "10m" });
+    expect(result.outages).toMatchObject([{ attribution: "anyway", ongoing: true }]);
+    expect(rowOf("drain")).toMatchObject({ rtoUs: null, censored: false, lostRequests: 0 });
+    const table = recoveryTable({ ...trialFactsOf(model), runs: [result], verdicts: [] }, result.policy);
+    expect(table?.failures).toMatchObject([{ wasDown: true, result: "warn" }]);
+  });
+});
+
 describe("an unrelated later outage", () => {
   it("does not count if another failure causes it", () => {
     const { rowOf } = run([
@@ -177,7 +205,9 @@ describe("an unrelated later outage", () => {
       rollouts: [{ at: "8m", statefulSet: "default/db", change: "template" }],
     };
     const { result, rowOf } = run([{ ...IDLE_NODE, for: "5m" }], { workload, objects });
-    expect(result.causes?.filter(({ kind }) => kind === "noPrimary")).toMatchObject([{ failure: undefined }]);
+    expect(result.causes?.filter(({ kind }) => kind === "noPrimary").map(({ failure }) => failure)).toEqual([
+      undefined,
+    ]);
     expect(rowOf("idle").rtoUs).toBe(0);
   });
 

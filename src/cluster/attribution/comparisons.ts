@@ -1,0 +1,123 @@
+/** Compares what the users of one Service saw in a run with its paired runs, which are simulated as they are needed. */
+import { present } from "../../base/assert.js";
+import type { Micros } from "../../base/units/time.js";
+import type { UserRecord } from "../paired-runs.js";
+import { type AddedOutage, addedOutages, beginsAt, LOOKAHEAD_US, mechanismOf } from "./added-outages.js";
+import type { Counterfactuals, Suspect } from "./counterfactuals.js";
+import {
+  causesIn,
+  levelBefore,
+  type OutageRules,
+  outagesIn,
+  overlap,
+  type Stretch,
+  type UserView,
+} from "./outage-periods.js";
+
+export class Comparisons {
+  readonly own: UserView;
+  readonly outages: readonly Stretch[];
+  /** Selects the Service in the record of a run. */
+  readonly viewOf: (record: UserRecord) => UserView;
+  readonly #suspects: readonly Suspect[];
+  readonly #rules: OutageRules;
+  readonly #added = new Map<UserRecord, readonly AddedOutage[]>();
+
+  constructor(
+    record: UserRecord,
+    viewOf: (record: UserRecord) => UserView,
+    suspects: readonly Suspect[],
+    rules: OutageRules,
+  ) {
+    const views = new Map<UserRecord, UserView>();
+    this.viewOf = (one) =>
+      views.get(one) ?? present(views.set(one, viewOf(one)).get(one), "the view was stored");
+    this.own = viewOf(record);
+    this.outages = outagesIn(this.own.history, rules);
+    this.#suspects = suspects;
+    this.#rules = rules;
+  }
+
+  /** Returns the outages that the failures added, as far as they overlap `within`. */
+  addedByAll(runs: Counterfactuals, within: Stretch): AddedOutage[] {
+    const isChance = (worse: Stretch): boolean =>
+      this.isUnconfirmed(runs, worse) &&
+      this.#addedTo(runs.onOtherSeed("without"), this.#suspects, worse).length === 0;
+    return this.#addedTo(runs.withoutFailures(), this.#suspects, within, isChance);
+  }
+
+  addedBy(removed: readonly Suspect[], runs: Counterfactuals, within: Stretch): AddedOutage[] {
+    return this.#addedTo(runs.without(removed), removed, within);
+  }
+
+  /** Compares the rest of an outage with a run that keeps the level which it had at `fromUs`. */
+  belowLevelAt(fromUs: Micros, { untilUs }: Stretch): AddedOutage[] {
+    const { own } = this;
+    const history = { ...own.history, atUs: [0], successRates: [levelBefore(own.history, fromUs)] };
+    return addedOutages(
+      { own, paired: { history, causes: [] }, removed: [], rules: this.#rules },
+      { fromUs, untilUs },
+    );
+  }
+
+  /**
+   * Whether chance may have made the run worse: nothing links the harm to a failure, its kind also occurs without them,
+   * and they do not add it on another seed.
+   */
+  isUnconfirmed(runs: Counterfactuals, worse: Stretch): boolean {
+    if (this.atStartOf(worse).length + this.tracedIn(worse).size > 0) return false;
+    const mechanisms = new Set(causesIn(this.own, worse, this.#rules).map(mechanismOf));
+    const control = this.viewOf(runs.onOtherSeed("without"));
+    const occursAnyway = [...this.viewOf(runs.withoutFailures()).causes, ...control.causes].some(
+      (row) => row.fromUs < worse.untilUs + LOOKAHEAD_US && mechanisms.has(mechanismOf(row)),
+    );
+    if (!occursAnyway) return false;
+    const pair = {
+      own: this.viewOf(runs.onOtherSeed("with")),
+      paired: control,
+      removed: this.#suspects,
+      rules: this.#rules,
+    };
+    const compared = { fromUs: startOf(this.#suspects), untilUs: comparedUntilUs([worse], this.#rules) };
+    return !addedOutages(pair, compared).some((one) => overlap(one, worse));
+  }
+
+  /** Returns the failures at whose very instant the stretch begins. */
+  atStartOf(stretch: Stretch): Suspect[] {
+    return this.#suspects.filter(({ atUs }) => beginsAt(this.own, stretch, atUs, this.#rules));
+  }
+
+  /** Returns the names of the failures that took a pod which the requests of the stretch needed. */
+  tracedIn(stretch: Stretch): Set<string> {
+    return new Set(causesIn(this.own, stretch, this.#rules).flatMap(({ failure }) => failure ?? []));
+  }
+
+  #addedTo(
+    record: UserRecord,
+    removed: readonly Suspect[],
+    within: Stretch,
+    isChance?: (worse: Stretch) => boolean,
+  ): AddedOutage[] {
+    const added =
+      this.#added.get(record) ??
+      addedOutages(
+        { own: this.own, paired: this.viewOf(record), removed, rules: this.#rules },
+        { fromUs: startOf(removed), untilUs: comparedUntilUs(this.outages, this.#rules) },
+        isChance,
+      );
+    this.#added.set(record, added);
+    return added.filter((one) => overlap(one, within));
+  }
+}
+
+/** Returns until when the paired runs are needed to assign these outages. */
+export function comparedUntilUs(outages: readonly Stretch[], { horizonUs }: OutageRules): Micros {
+  return Math.min(
+    horizonUs,
+    outages.reduce((last, { untilUs }) => Math.max(last, untilUs), 0) + LOOKAHEAD_US,
+  );
+}
+
+function startOf(removed: readonly Suspect[]): Micros {
+  return present(removed[0], "a paired run lacks a failure").atUs;
+}

@@ -1,0 +1,88 @@
+/** Cuts a Service's success rate into outages. Nothing here knows of failures. */
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import type { MetricsModel } from "../model/model.js";
+import { type Interval, intervalsOf, type SuccessHistory } from "../requests/success-history.js";
+
+/** The level to which a success rate must return is its mean over this time. */
+const LEVEL_US = 30 * SECOND;
+
+export interface OutageRules extends Pick<MetricsModel, "recoveryThreshold" | "recoveryHoldUs"> {
+  /** The end of the run. */
+  readonly horizonUs: Micros;
+  /** How late the success rate shows a cause. A load model takes a change up in its next step, and reports at its end. */
+  readonly lagUs: Micros;
+}
+
+export interface Stretch {
+  readonly fromUs: Micros;
+  readonly untilUs: Micros;
+}
+
+/** What the users of one Service, or of all Services of a workload, saw in one run. */
+export interface UserView {
+  readonly history: SuccessHistory;
+  readonly causes: readonly CauseRow[];
+}
+
+export function outagesIn(history: SuccessHistory, rules: OutageRules): Stretch[] {
+  const intervals = intervalsOf(history, 0, rules.horizonUs, rules.horizonUs);
+  return [...stretchesOf(intervals, ({ successRate }) => isBelow(successRate, 1, rules), rules)];
+}
+
+/** Joins the bad intervals that are less than the hold time apart. It reads no further than it must. */
+export function* stretchesOf<Part extends Interval>(
+  intervals: Iterable<Part>,
+  isBad: (interval: Part) => boolean,
+  { recoveryHoldUs }: OutageRules,
+): Generator<Stretch> {
+  let open: Stretch | undefined;
+  for (const interval of intervals) {
+    if (isBad(interval)) open = { fromUs: open?.fromUs ?? interval.fromUs, untilUs: interval.toUs };
+    else if (open !== undefined && interval.toUs - open.untilUs >= recoveryHoldUs) {
+      yield open;
+      open = undefined;
+    }
+  }
+  if (open !== undefined) yield open;
+}
+
+export function isBelow(successRate: number, level: number, { recoveryThreshold }: OutageRules): boolean {
+  return successRate + 1e-12 < recoveryThreshold * level;
+}
+
+export function isOngoing({ untilUs }: Pick<Stretch, "untilUs">, rules: OutageRules): boolean {
+  return untilUs + Math.max(1, rules.recoveryHoldUs) > rules.horizonUs;
+}
+
+/** Returns the mean success rate over the time before `atUs`. */
+export function levelBefore(history: SuccessHistory, atUs: Micros, lengthUs = LEVEL_US): number {
+  let [succeededUs, totalUs] = [0, 0];
+  for (const { fromUs, toUs, successRate } of intervalsOf(history, atUs - lengthUs, atUs, atUs)) {
+    succeededUs += successRate * (toUs - fromUs);
+    totalUs += toUs - fromUs;
+  }
+  return succeededUs / (totalUs || 1);
+}
+
+export function lowestRate(history: SuccessHistory, { fromUs, untilUs }: Stretch): number {
+  let lowest = 1;
+  for (const one of intervalsOf(history, fromUs, untilUs, untilUs))
+    lowest = Math.min(lowest, one.successRate);
+  return lowest;
+}
+
+/** Whether the success rate falls at this very instant. */
+export function dropsAt(history: SuccessHistory, atUs: Micros, rules: OutageRules): boolean {
+  const lowest = lowestRate(history, { fromUs: atUs, untilUs: atUs + rules.lagUs + 1 });
+  return isBelow(lowest, levelBefore(history, atUs, 1), rules);
+}
+
+export function overlap(a: Stretch, b: Stretch): boolean {
+  return a.fromUs < b.untilUs && b.fromUs < a.untilUs;
+}
+
+/** Returns the causes that a stretch of the success rate shows, with the requests that they failed in it. */
+export function causesIn({ causes }: UserView, { fromUs, untilUs }: Stretch, rules: OutageRules): CauseRow[] {
+  return rowsWithin(causes, { fromUs: fromUs - rules.lagUs, untilUs });
+}

@@ -1,0 +1,81 @@
+/** Assigns the outages of all Services of a run to its failures, and returns the answers as rows. */
+import { present } from "../../base/assert.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
+import type { OutageRow } from "../../base/metrics/outages.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Model } from "../model/model.js";
+import type { PairedRuns, UserRecord } from "../paired-runs.js";
+import { mergeHistories } from "../requests/success-history.js";
+import { comparedUntilUs } from "./comparisons.js";
+import { counterfactualsOf, type Suspect } from "./counterfactuals.js";
+import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.js";
+import { type BlameContext, ServiceBlame, TRIED_FAILURES_MAX } from "./service-blame.js";
+
+export class RunBlame {
+  readonly context: BlameContext;
+  readonly #record: UserRecord;
+  readonly #warmUpUs: Micros;
+  readonly #blames = new Map<string, ServiceBlame>();
+
+  constructor(
+    model: Model,
+    record: UserRecord,
+    suspects: readonly Suspect[],
+    detectionUs: Micros,
+    paired: PairedRuns | undefined,
+  ) {
+    const rules: OutageRules = {
+      ...model.metrics,
+      horizonUs: model.horizonUs,
+      lagUs: 2 * (model.load?.stepUs ?? 0),
+    };
+    const untilUs = comparedUntilUs(
+      [...record.histories.values()].flatMap((one) => outagesIn(one, rules)),
+      rules,
+    );
+    const untried = { fromUs: 0, untilUs: suspects[TRIED_FAILURES_MAX]?.atUs ?? untilUs };
+    const singlyUntilUs = Math.min(untilUs, comparedUntilUs([untried], rules));
+    const runs = paired && counterfactualsOf(model, suspects, paired, { untilUs, singlyUntilUs });
+    this.context = { suspects, rules, detectionUs, runs, isReference: paired?.isReference === true };
+    this.#record = record;
+    this.#warmUpUs = model.warmUpUs;
+  }
+
+  /** Several Services count as one, weighted by their request rates. Each is named `service/NAMESPACE/NAME`. */
+  of(...services: readonly string[]): ServiceBlame {
+    const viewOf = ({ histories, causes }: UserRecord): UserView => {
+      const own = services.map((of) => ({
+        ...present(histories.get(of), "paired runs have the same Services"),
+        ratePerSecond: this.#record.histories.get(of)?.ratePerSecond ?? 0,
+      }));
+      const history = own.length === 1 && own[0] ? own[0] : mergeHistories(own);
+      return { history, causes: causes.filter(({ of }) => services.includes(of)) };
+    };
+    const blame = this.#blames.get(services.join()) ?? new ServiceBlame(this.#record, viewOf, this.context);
+    this.#blames.set(services.join(), blame);
+    return blame;
+  }
+
+  /** The time before the first pods are Ready is no outage, unless it outlasts the warm-up. */
+  outages(): OutageRow[] {
+    return [...this.#record.histories].flatMap(([of, history]) =>
+      this.of(of)
+        .outages.filter(({ untilUs, charges }) => untilUs > this.#warmUpUs || charges.length > 0)
+        .map(({ charges, ...outage }) => ({
+          of,
+          ...outage,
+          ongoing: isOngoing(outage, this.context.rules),
+          minShare: lowestRate(history, outage),
+          failures: [...new Set(charges.flatMap((one) => (one.isUnattributed ? [] : one.suspect.failure)))],
+        })),
+    );
+  }
+
+  causes(): CauseRow[] {
+    return this.#record.causes.map((row) => {
+      const suspect = this.of(row.of).failureOfCause.get(row);
+      // A load step can begin before the failure that it contains.
+      return suspect ? { ...row, failure: suspect.failure, fromUs: Math.max(row.fromUs, suspect.atUs) } : row;
+    });
+  }
+}

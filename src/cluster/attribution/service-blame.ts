@@ -1,0 +1,205 @@
+/**
+ * Assigns the outages of one Service to failures, by experiment.
+ *
+ * The run without any failure shows which parts of an outage the failures added. The runs without one failure each then
+ * show which of them a part needed. A run is skipped if its answer is certain: the runs are identical until a failure, so
+ * a drop at its very instant is its own.
+ */
+import { present } from "../../base/assert.js";
+import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
+import { isDown } from "../../base/metrics/down.js";
+import type { Attribution } from "../../base/metrics/outages.js";
+import type { Micros } from "../../base/units/time.js";
+import type { UserRecord } from "../paired-runs.js";
+import { type AddedOutage, CHANCE_US, mechanismOf } from "./added-outages.js";
+import { Comparisons } from "./comparisons.js";
+import type { Counterfactuals, Suspect } from "./counterfactuals.js";
+import {
+  causesIn,
+  dropsAt,
+  levelBefore,
+  type OutageRules,
+  overlap,
+  type Stretch,
+  type UserView,
+} from "./outage-periods.js";
+
+/** Each failure costs a run. After so many, outages are assigned by the links that the simulation traces. */
+export const TRIED_FAILURES_MAX = 8;
+
+export interface BlameContext {
+  /** In order of time. */
+  readonly suspects: readonly Suspect[];
+  readonly rules: OutageRules;
+  /** A failure's first outage counts from the failure if it begins within this time. It decides no blame. */
+  readonly detectionUs: Micros;
+  /** If undefined, the caller knows that the success rates are steady without failures. */
+  readonly runs: Counterfactuals | undefined;
+  /** Whether to simulate even if the answer is certain. */
+  readonly isReference: boolean;
+}
+
+/** A time that counts towards the RTO of a failure. */
+export interface Charge extends AddedOutage {
+  readonly suspect: Suspect;
+  /** Set if the failure is not to blame, but only the latest before an outage that must count somewhere. */
+  readonly isUnattributed?: true;
+}
+
+export interface BlamedOutage extends Stretch {
+  readonly attribution: Attribution;
+  readonly charges: readonly Charge[];
+}
+
+export class ServiceBlame {
+  readonly own: UserView;
+  readonly outages: readonly BlamedOutage[];
+  /** The failures of the causes that the simulation did not trace to one. */
+  readonly failureOfCause = new Map<CauseRow, Suspect>();
+  readonly #context: BlameContext;
+  readonly #compared: Comparisons;
+  readonly #charges = new Map<Suspect, Charge[]>();
+
+  /** `viewOf` selects the Service in the record of a run. */
+  constructor(record: UserRecord, viewOf: (record: UserRecord) => UserView, context: BlameContext) {
+    this.#compared = new Comparisons(record, viewOf, context.suspects, context.rules);
+    this.#context = context;
+    this.own = this.#compared.own;
+    this.outages = this.#compared.outages.map((outage) => this.#blame(outage));
+  }
+
+  /** In order of time. */
+  chargesOf(suspect: Suspect): readonly Charge[] {
+    return this.#charges.get(suspect) ?? [];
+  }
+
+  #blame(outage: Stretch): BlamedOutage {
+    const firstUs = this.#context.suspects[0]?.atUs ?? Infinity;
+    if (firstUs >= outage.untilUs) return { ...outage, attribution: "anyway", charges: [] };
+    const runs = this.#needsNoControl(outage) ? undefined : this.#context.runs;
+    const parts = runs
+      ? this.#compared.addedByAll(runs, outage)
+      : this.#compared.belowLevelAt(Math.max(firstUs, outage.fromUs), outage);
+    const charges = parts
+      .filter((part) => !this.#isPlanned(part))
+      .flatMap((part) => {
+        const own = this.#chargesFor(part);
+        for (const one of own) this.#charges.set(one.suspect, [...this.chargesOf(one.suspect), one]);
+        this.#labelCauses(part, own, runs?.withoutFailures());
+        return own;
+      });
+    return { ...outage, charges, attribution: attributionOf(parts, charges) };
+  }
+
+  /** Whether a failure began the outage, and no other cause joined it. The wait for the proxies ends any other wait. */
+  #needsNoControl(outage: Stretch): boolean {
+    const { rules, isReference } = this.#context;
+    // The demand of a load model can change in the same step as the failure.
+    const isLinked = ({ failure, kind, fromUs }: CauseRow): boolean =>
+      failure !== undefined || kind === "staleEndpoints" || (rules.lagUs === 0 && fromUs === outage.fromUs);
+    return (
+      !isReference &&
+      this.#compared.atStartOf(outage).length > 0 &&
+      causesIn(this.own, outage, rules).every(isLinked)
+    );
+  }
+
+  /** An operator who moves a primary that serves has chosen to pause its writes. */
+  #isPlanned(part: Stretch): boolean {
+    const causes = causesIn(this.own, part, this.#context.rules);
+    const pauses = causes.filter(({ facts }) => facts?.outage === "manualFailover");
+    const pausedUs = pauses.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
+    return (
+      pauses.some(({ fromUs }) => fromUs <= part.fromUs) && part.untilUs - part.fromUs <= pausedUs + CHANCE_US
+    );
+  }
+
+  #chargesFor(part: AddedOutage): Charge[] {
+    const begun = this.#context.suspects.filter(({ atUs }) => atUs < part.untilUs);
+    const earlier = begun.filter(({ atUs }) => atUs <= part.fromUs);
+    const runs = begun.length > TRIED_FAILURES_MAX ? undefined : this.#context.runs;
+    const isUnconfirmed = runs !== undefined && this.#compared.isUnconfirmed(runs, part.opening);
+    const effects = isUnconfirmed
+      ? this.#effectsOn(part, begun.slice(earlier.length), undefined)
+      : begun.length === 1
+        ? begun.map((suspect) => ({ ...part, suspect }))
+        : this.#effectsOn(part, begun, runs);
+    const isStart = (one: Stretch): boolean => one.fromUs <= part.fromUs + CHANCE_US;
+    let starters = earlier.filter((suspect) =>
+      effects.some((one) => one.suspect === suspect && isStart(one)),
+    );
+    // If each of several failures suffices, none of them is needed.
+    if (starters.length === 0 && runs !== undefined && !isUnconfirmed)
+      starters = earlier.filter((suspect) => {
+        const others = earlier.filter((one) => one !== suspect);
+        return others.length === 0 || !this.#compared.addedBy(others, runs, part).some(isStart);
+      });
+    const last = starters.at(-1);
+    const fromUs = last !== undefined && this.#countsFrom(last, part) ? last.atUs : part.fromUs;
+    const latest = present(earlier.at(-1), "the runs are identical until the first failure");
+    return [
+      ...(last === undefined ? [{ ...part, suspect: latest, isUnattributed: true as const }] : []),
+      ...starters.map((suspect) => ({ ...part, suspect, fromUs })),
+      ...effects
+        .filter(({ suspect }) => !starters.includes(suspect))
+        .map((one) => ({
+          ...one,
+          fromUs: Math.max(fromUs, one.suspect.atUs),
+          untilUs: Math.min(one.untilUs, part.untilUs),
+        })),
+    ];
+  }
+
+  /** Returns the times for which each failure made the part worse. */
+  #effectsOn(part: AddedOutage, begun: readonly Suspect[], runs: Counterfactuals | undefined): Charge[] {
+    const { rules, isReference } = this.#context;
+    const [atStart, traced] = [this.#compared.atStartOf(part), this.#compared.tracedIn(part)];
+    const effectsOf = (suspect: Suspect): readonly AddedOutage[] => {
+      const { atUs, overUs, failure } = suspect;
+      const isSoleStart = atStart.length === 1 && atStart[0] === suspect;
+      if (isSoleStart && !(isReference && runs)) return [part];
+      // A failure that is over has decided where the pods are, as chance has. That is no part in the harm of the next.
+      if (atStart.length > 0 && overUs < part.fromUs - rules.lagUs && !traced.has(failure)) return [];
+      if (runs !== undefined) return this.#compared.addedBy([suspect], runs, part);
+      if (atUs <= part.fromUs) return traced.has(failure) || atStart.includes(suspect) ? [part] : [];
+      return traced.has(failure) || dropsAt(this.own.history, atUs, rules)
+        ? this.#compared.belowLevelAt(atUs, part).slice(0, 1)
+        : [];
+    };
+    return begun.flatMap((suspect) => effectsOf(suspect).map((one) => ({ ...one, suspect })));
+  }
+
+  /** The time before the part counts if the cluster was still detecting the failure, or the Service was down anyway. */
+  #countsFrom(suspect: Suspect, { fromUs }: Stretch): boolean {
+    const lastUs = this.chargesOf(suspect).at(-1)?.untilUs ?? -1;
+    return (
+      suspect.impactsUs.some(
+        (us) => us > lastUs && fromUs >= us && fromUs < us + this.#context.detectionUs,
+      ) ||
+      (lastUs < 0 && isDown(levelBefore(this.own.history, fromUs, fromUs - suspect.atUs)))
+    );
+  }
+
+  /** A cause follows from the latest failure that is to blame, unless the control run has half as much of it. */
+  #labelCauses(part: Stretch, charges: readonly Charge[], control: UserRecord | undefined): void {
+    const { lagUs } = this.#context.rules;
+    const anyway = control === undefined ? [] : this.#compared.viewOf(control).causes;
+    for (const row of this.own.causes) {
+      if (row.failure !== undefined || !overlap(row, { ...part, fromUs: part.fromUs - lagUs })) continue;
+      const alike = anyway.filter((one) => mechanismOf(one) === mechanismOf(row));
+      const near = { fromUs: row.fromUs - CHANCE_US, untilUs: row.untilUs + CHANCE_US };
+      if (2 * failedIn(rowsWithin(alike, near)) > row.failedRequests) continue;
+      const [latest] = charges
+        .filter((one) => !one.isUnattributed && one.untilUs > row.fromUs)
+        .flatMap(({ suspect }) => (suspect.atUs <= Math.min(row.fromUs + lagUs, row.untilUs) ? suspect : []))
+        .sort((a, b) => b.atUs - a.atUs);
+      if (latest !== undefined) this.failureOfCause.set(row, latest);
+    }
+  }
+}
+
+function attributionOf(parts: readonly Stretch[], charges: readonly Charge[]): Attribution {
+  if (charges.length === 0) return parts.length === 0 ? "anyway" : "planned";
+  if (charges.some(({ isUnattributed }) => isUnattributed)) return "notAttributed";
+  return new Set(charges.map(({ suspect }) => suspect)).size > 1 ? "together" : "failure";
+}
