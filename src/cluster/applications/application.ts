@@ -212,7 +212,7 @@ export class Application {
   /** The data of an application without a leader is modelled only in several clusters. */
   #leaderless(): readonly Member[] {
     const { members } = this;
-    for (const one of members.running) members.restoreVote(one);
+    for (const one of members.running) members.restoreVoteIfReached(one);
     const working = members.primary.running.filter((one) => members.hasQuorum(one));
     if (!this.model.reportsData && this.model.acrossClusters === undefined) return working;
     const writer = this.#replication.log.best(working.filter(({ holdsData }) => holdsData));
@@ -254,7 +254,7 @@ export class Application {
     const { transfers } = this.#replication;
     const { leader, successor } = this.#leadership;
     for (const one of members.running)
-      if (!one.holdsData && model.serves === "primary") members.restoreVote(one);
+      if (!one.holdsData && model.serves === "primary") members.restoreVoteIfReached(one);
     this.#rivals.update(successor ?? leader);
     const isWithheld = (one: Member): boolean =>
       one.standing !== "active" || (model.serves !== "quorum" && transfers.isBehind(one));

@@ -220,7 +220,12 @@ export class DataSteps {
     const primary = survivors.find((one) => one === this.#primary());
     const target = primary ?? replication.log.best(survivors.filter(({ canLead }) => canLead));
     if (target === undefined || !this.#hasDataBeside(target)) return "noReplica";
-    return survivors.some(({ votes }) => votes) ? this.#force(pending, target) : "tooFewMembers";
+    if (!survivors.some(({ votes }) => votes)) return "tooFewMembers";
+    // If only a link is down, the target can have a quorum that the location lacks. That is enough for a primary, but
+    // without a leader each member needs its own.
+    if (this.#model.serves === "quorum" && !members.isStandby(target))
+      return this.#force(pending, there.find((one) => isBeside(target, one)) ?? target);
+    return target === primary && members.hasQuorum(target) ? "done" : this.#force(pending, target);
   }
 
   /** The backup is restored beside the member's own data, which it replaces only at the end. */

@@ -219,6 +219,15 @@ export class Members {
     return true;
   }
 
+  /**
+   * Restores the vote once all members with a quorum reach the member. If it has rejoined through a third centre, its
+   * vote would undo the forced quorum of those that are still cut off from it.
+   */
+  restoreVoteIfReached(member: Member): void {
+    const isCutOff = (one: Member): boolean => !this.reaches(one, member) && this.hasQuorum(one);
+    if (this.outvoted.has(member) && !this.votersOf(member).running.some(isCutOff)) this.restoreVote(member);
+  }
+
   #findRunning(): void {
     for (const member of this.#byName.values())
       if (member.standing === "active" && this.separate.has(member.cluster)) member.standing = "detached";
