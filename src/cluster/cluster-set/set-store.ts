@@ -6,6 +6,7 @@
  * is a copy with an id of its own. A change is copied, and its listeners are called, at the instant of the write.
  */
 import type { Model } from "../model/model.js";
+import type { RevisionDefect } from "../model/workload.js";
 import { applyInitialObjects } from "../store/initial-objects.js";
 import type { PodRecord } from "../store/records.js";
 import { ClusterStore } from "../store/store.js";
@@ -18,6 +19,7 @@ export class SetStore extends ClusterStore {
   readonly #tables: StoreTables;
   readonly #listeners: ChangeListener[] = [];
   readonly #clusters: ObjectCopies[] = [];
+  readonly #stores: ClusterStore[] = [];
 
   constructor(model: Model) {
     super();
@@ -29,11 +31,17 @@ export class SetStore extends ClusterStore {
     this.#listeners.push(listener);
   }
 
+  /** Each cluster numbers its own revisions. */
+  override defectOf(pod: Pick<PodRecord, "workload" | "revision" | "cluster">): RevisionDefect | undefined {
+    return this.#stores[pod.cluster ?? 0]?.defectOf(pod);
+  }
+
   /** Copies the objects of a cluster, and from now on its changes. Its nodes have the ids from `firstNode` on. */
   follow(store: ClusterStore, cluster: number, firstNode: number): ObjectCopies {
     const target = { tables: this.#tables, livePods: this.livePods, clusters: this.#clusters };
     const copies = new ObjectCopies(store, cluster, firstNode, target);
     this.#clusters.push(copies);
+    this.#stores[cluster] = store;
     copies.refresh();
     store.listen((change) => {
       const copied = copies.apply(change);

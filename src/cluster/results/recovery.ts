@@ -193,7 +193,7 @@ export class RecoveryTracker {
     if (this.#store.service(service).publishNotReadyAddresses) return;
     // A replica that is promoted long after it became Ready was in service all along.
     const isNew = (pod: PodRecord): boolean =>
-      this.#becomesEndpoint(pod) || now - pod.readyChangedUs <= SETTLE_US;
+      this.#canServe(pod) && (this.#becomesEndpoint(pod) || now - pod.readyChangedUs <= SETTLE_US);
     for (const open of this.#open) {
       for (const loss of open.byService.get(service) ?? []) {
         const added = loss.podsAwaitingProxies.filter(
@@ -209,7 +209,7 @@ export class RecoveryTracker {
     this.#settle(now);
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
-      if (loss?.lost.has(pod.id) !== true) continue;
+      if (loss?.lost.has(pod.id) !== true || !this.#canServe(pod)) continue;
       loss.markReturned(pod, now - open.atUs, repairedAfter(open));
       if (loss.lost.size === 0) this.#checkShortfall(open, loss, now);
     }
@@ -271,6 +271,7 @@ export class RecoveryTracker {
    * reach it.
    */
   podReached(pod: PodRecord, stage: "scheduled" | "started", now: Micros): void {
+    if (stage === "started" && !this.#canServe(pod)) return;
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
       loss?.reach(pod.id, stage, now - open.atUs);
@@ -299,8 +300,22 @@ export class RecoveryTracker {
       (open) => open.endedUs === null && hasTraitOf(this.#model, open, "disruptsPods"),
     );
     const isHealthy = (pod: PodRecord): boolean =>
-      pod.ready && isActive(pod) && !loss.lost.has(pod.id) && !disruptive.some((open) => hasTaken(open, pod));
+      pod.ready &&
+      this.#canServe(pod) &&
+      isActive(pod) &&
+      !loss.lost.has(pod.id) &&
+      !disruptive.some((open) => hasTaken(open, pod));
     return shortfallOf(this.#store, loss.owner, loss.lostNodes, isHealthy, loss.takeoverPods);
+  }
+
+  /** Without a readiness probe, a pod of a broken version is Ready, but it restores no capacity. */
+  #canServe(pod: PodRecord): boolean {
+    return this.#store.defectOf(pod) === undefined;
+  }
+
+  #stayedReady(open: Occurrence, loss: WorkloadLoss, pod: PodRecord): void {
+    if (this.#canServe(pod) || !hasTraitOf(this.#model, open, "disruptsPods"))
+      loss.markStillReady(pod, repairedAfter(open));
   }
 
   containersStopped(pod: PodRecord, now: Micros): void {
@@ -316,7 +331,7 @@ export class RecoveryTracker {
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
       loss?.containersRun(pod.id, now - open.atUs);
-      if (open.settled && pod.ready && loss?.lost.has(pod.id)) loss.markStillReady(pod, repairedAfter(open));
+      if (open.settled && pod.ready && loss?.lost.has(pod.id)) this.#stayedReady(open, loss, pod);
     }
   }
 
@@ -427,7 +442,7 @@ export class RecoveryTracker {
         if (loss.lost.size === 0) continue;
         for (const pod of [...loss.lost.values()]) {
           // This runs at the first change after `settledUs`, which may be the one that made the pod Ready again.
-          if (pod.ready && pod.readyChangedUs < settledUs) loss.markStillReady(pod, repairedAfter(first));
+          if (pod.ready && pod.readyChangedUs < settledUs) this.#stayedReady(first, loss, pod);
         }
         // Earlier checks did not count the pods that have now turned out to be in service all along.
         if (loss.lost.size === 0) this.#checkShortfall(first, loss, loss.shortfallFellUs ?? settledUs);

@@ -64,6 +64,7 @@ function recorderOf(pods: PodRecord[] = []) {
   const store = partly<ClusterStore>({
     pods,
     livePods: new Set(pods),
+    defectOf: () => undefined,
     nodes,
     jobs: [],
     node: (id: number) => nodes[id] as NodeRecord,

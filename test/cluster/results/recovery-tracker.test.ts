@@ -55,6 +55,7 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
   const store = partly<ClusterStore>({
     replicaSet: () => partly<ReplicaSetRecord>(replicaSet),
     pod: (id: number) => podRecord(id, { services: [0] }),
+    defectOf: () => undefined,
     service: (id: number) => partly<ServiceRecord>({ publishNotReadyAddresses: id === 1 }),
   });
   const tracker = new RecoveryTracker(modelWith({ failures: [failureModel(kind, targets)] }), store, []);

@@ -207,6 +207,8 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
     if (model.actors.length > 0 || model.autoscaling?.horizontal !== undefined) return [];
     if (run.conditions?.some(({ untilUs }) => untilUs === null)) return [];
     if (run.failures.some(({ endedUs }) => (endedUs ?? 0) > model.horizonUs - 240 * SECOND)) return [];
+    // The Ready pods of a broken version are no capacity.
+    if (model.rollouts.some(({ name, change }) => name === "web" && "defect" in change)) return [];
     const web = model.objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === "web");
     const scaled = model.rollouts.flatMap(({ change }) => (change.kind === "scale" ? [change.replicas] : []));
     const wanted = scaled[0] ?? (web?.kind === "Deployment" ? web.replicas : 0);
