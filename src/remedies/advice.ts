@@ -84,6 +84,13 @@ const ROOT_REMEDIES: {
   ...STATE_REMEDIES,
   oneReplica: (_, words) => (words.facts.eviction ? protect(words) : secondReplica(words)),
   lastPod: (_, words) => `remove what keeps ${words.object} from having all its pods`,
+  neverReady: ({ lastHealthyPod }, words) => {
+    const undo = adviceForRoot({ kind: "brokenRevision" }, words);
+    if (lastHealthyPod === "rolledOut") return `${undo}; also, ${CAUSE_REMEDIES.rollout(words)}`;
+    return lastHealthyPod === "evicted"
+      ? `${undo}; also, make sure that a PodDisruptionBudget keeps one pod Ready`
+      : undo;
+  },
   evictedWhileCutOff: (_, { object }) =>
     `let ${object} tolerate node.kubernetes.io/unreachable for longer than a partition lasts (tolerationSeconds)`,
   nowhereElse: () => "add nodes that do not fail together with these",

@@ -19,6 +19,8 @@ export interface CauseFacts {
   readonly replicas?: number | undefined;
   /** Only one of those replicas had a pod. */
   readonly hadOnePod?: true;
+  /** Set if no pod of a broken version became Ready: what took the last healthy pod. */
+  readonly lastHealthyPod?: LastHealthyPod;
   readonly placement?: PlacementCause;
   /** Why the scheduler found no node for the pods. */
   readonly pending?: PendingReasons;
@@ -59,6 +61,9 @@ export interface CauseFacts {
   /** The kinds of the runbook steps that act on the object or on the cluster. */
   readonly runbookSteps?: readonly string[];
 }
+
+/** It is `lost` for any other reason, such as a node failure, and `serving` if nothing took it. */
+export type LastHealthyPod = "rolledOut" | "evicted" | "lost" | "serving";
 
 /** What had run out when the kernel killed a container, or when the kubelet evicted a pod. */
 export interface Shortage {

@@ -16,7 +16,6 @@ import { CAUSES } from "../../base/metrics/conditions.js";
 import { type PendingReasons, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import type { PodProblem } from "../../base/metrics/state-facts.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { MESHES } from "../../kube/api/meshes.js";
 import { faultText } from "../../kube/api/pod-faults.js";
 import { budgetLimitOf } from "../../kube/rules/disruption-budgets.js";
@@ -31,7 +30,13 @@ import type { ApiChange } from "../store/writes.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import { Blame } from "./blame.js";
 import { type TracedFailure, TracedFailures } from "./traced-failures.js";
-import { isOutdated, scalableWorkloads } from "./workload-replicas.js";
+import {
+  isOutdated,
+  type ReplicaSpec,
+  scalableWorkloads,
+  surgeOf,
+  withoutBrokenSurge,
+} from "./workload-replicas.js";
 
 /** A cause without the parts that depend on the requests. */
 type Reason = Omit<Cause, "object" | "effect" | "via">;
@@ -57,7 +62,7 @@ const OBSTACLES_BY_CAUSE: Partial<Record<NonNullable<ConditionFact["cause"]>, Ca
 
 interface Workload {
   /** Undefined for a kind of workload without `spec.replicas`. */
-  readonly spec: { readonly replicas: number } | undefined;
+  readonly spec: ReplicaSpec | undefined;
   /** The value of `spec.replicas` that was seen last. */
   replicas: number;
   readonly active: Set<PodRecord>;
@@ -171,10 +176,12 @@ export class PodLosses {
     const begun = this.failures.begin(failure, occurrence, targets, nodes);
     if (!hasTrait(begun.kind, "disruptsPods")) return;
     const pods = [...nodes].flatMap((node) => [...(store.nodes[node]?.pods ?? [])].filter(isActive));
-    for (const [name, lost] of groupedBy(pods, ({ workload }) => workload)) {
+    for (const name of new Set(pods.map(({ workload }) => workload))) {
       const workload = this.#workloads.get(name);
+      if (workload === undefined) continue;
+      const lost = [...withoutBrokenSurge(store, workload)];
       const isNewLoss = lost.some(({ node }) => this.failures.disrupting(node) === begun);
-      if (workload?.active.size !== lost.length || !isNewLoss) continue;
+      if (!isNewLoss || lost.some(({ node }) => !nodes.has(node))) continue;
       workload.lostAll = {
         failure: begun,
         pods: lost.length,
@@ -250,7 +257,8 @@ export class PodLosses {
    * result is empty if all replicas are Ready.
    */
   missing(object: string, effect: "noReadyPod" | "overload"): Blame {
-    const { spec, active, unreplaced, scaledDown } = this.#workload(object);
+    const { spec, unreplaced, scaledDown } = this.#workload(object);
+    const active = withoutBrokenSurge(this.#core.store, this.#workload(object));
     const blame = new Blame();
     const add = (reason: Reason, pods: number): void => blame.add({ ...reason, object, effect }, pods);
     let available = 0;
@@ -383,6 +391,9 @@ export class PodLosses {
     const workload = this.#workload(name);
     const [from, to] = [workload.replicas, workload.spec?.replicas ?? 0];
     workload.replicas = to;
+    // A rollout can give up its surge before a lost pod is replaced.
+    const vacancies = to + surgeOf(this.#core.store, workload.spec) - workload.active.size;
+    workload.unreplaced.splice(0, workload.unreplaced.length - vacancies);
     if (to >= from) return;
     const detail = `from ${from} to ${to} ${to === 1 ? "replica" : "replicas"} at ${durationText(this.#core.sim.now)}`;
     workload.scaledDown = { from, to, reason: { kind: "scaledDown", detail } };
@@ -433,7 +444,8 @@ export class PodLosses {
     this.#ready.delete(pod);
     this.#reasons.set(pod, reason);
     const lost = { reason, wasHealthy: pod.readyUs >= 0 && this.#core.store.defectOf(pod) === undefined };
-    if (spec !== undefined ? active.size < spec.replicas : pod.owner.kind === "DaemonSet")
+    const surge = reason.kind === "rollout" ? 0 : surgeOf(this.#core.store, spec);
+    if (spec !== undefined ? active.size < spec.replicas + surge : pod.owner.kind === "DaemonSet")
       unreplaced.push(lost);
     else if (spec === undefined) unreplaced.splice(0, unreplaced.length, lost);
     // A replacement that was created before this pod ended, such as a surge pod, takes over its reason.

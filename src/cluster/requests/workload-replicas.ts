@@ -26,6 +26,31 @@ export function scalableWorkloads(
   ];
 }
 
+/** The live record of a workload with `spec.replicas`. Only a Deployment has `replicaSets`. */
+export interface ReplicaSpec {
+  readonly replicas: number;
+  readonly replicaSets?: readonly number[];
+}
+
+/** Returns how many pods a rolling update wants on top of `spec.replicas`. */
+export function surgeOf(store: ClusterStore, spec: ReplicaSpec | undefined): number {
+  if (spec?.replicaSets === undefined) return 0;
+  const wanted = spec.replicaSets.reduce((sum, id) => sum + store.replicaSet(id).replicas, 0);
+  return Math.max(0, wanted - spec.replicas);
+}
+
+/** Leaves out the surge pods of a broken version. They took the place of no healthy pod, so they explain no outage. */
+export function withoutBrokenSurge(
+  store: ClusterStore,
+  { spec, active }: { readonly spec: ReplicaSpec | undefined; readonly active: ReadonlySet<PodRecord> },
+): ReadonlySet<PodRecord> {
+  const surge = surgeOf(store, spec);
+  if (surge === 0) return active;
+  const broken = [...active].filter((pod) => store.defectOf(pod) !== undefined && !isOutdated(store, pod));
+  const surplus = new Set(broken.slice(-surge));
+  return surplus.size === 0 ? active : new Set([...active].filter((pod) => !surplus.has(pod)));
+}
+
 /** Whether the pod's workload has a newer template than the pod. */
 export function isOutdated(store: ClusterStore, { owner, revision }: PodRecord): boolean {
   switch (owner.kind) {

@@ -100,6 +100,7 @@ function factFinder(
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
       ...(row.kind === "entryFailover" && model.network.entryPoints && { hasEntryPoints: true }),
       ...placementFacts(row),
+      ...(row.kind === "brokenVersion" && stalledRolloutFacts(row, scope.pods, store)),
       ...(partition && partitionFacts(row, partition, model, store, runsIn)),
       ...(row.facts?.worksElsewhere && { usersMoveBy: moverBetweenClusters(model) }),
       ...(isReduced(row) && { isReduced: true }),
@@ -108,6 +109,29 @@ function factFinder(
         model.actors.length > 0 && { runbookSteps: stepsFor(row.object, model, own) }),
     };
   };
+}
+
+function stalledRolloutFacts(
+  { object, effect, fromUs, untilUs }: CauseRow,
+  pods: readonly PodRecord[],
+  store: ClusterStore,
+): Pick<CauseFacts, "lastHealthyPod"> {
+  const onceReady = pods.filter(
+    ({ workload, readyUs }) => workload === object && readyUs >= 0 && readyUs <= untilUs,
+  );
+  const isBroken = (pod: PodRecord): boolean => store.defectOf(pod) !== undefined;
+  const leftUs = ({ deletingUs, endedUs }: PodRecord): Micros =>
+    Math.min(untilUs, ...[deletingUs, endedUs].filter((us) => us >= 0));
+  if (effect === "deadEndpoint" || onceReady.some((pod) => isBroken(pod) && leftUs(pod) >= fromUs)) return {};
+  if (effect === "overload") return { lastHealthyPod: "serving" };
+  const [last] = onceReady
+    .filter((pod) => !isBroken(pod) && pod.readyUs <= fromUs)
+    .sort((a, b) => leftUs(b) - leftUs(a));
+  // A pod that stopped serving before it was deleted was not taken by that deletion.
+  if (last === undefined || last.deletingUs < 0 || last.deletingUs > fromUs)
+    return { lastHealthyPod: "lost" };
+  if (last.disruptionReason === "EvictionByEvictionAPI") return { lastHealthyPod: "evicted" };
+  return { lastHealthyPod: last.disruptionReason ? "lost" : "rolledOut" };
 }
 
 function stepsFor(name: string, { actors, applications }: Model, { cluster }: Model): string[] {

@@ -57,6 +57,8 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
       return root.quota === undefined ? undefined : { object: root.quota, setting: "spec.hard" };
     case "webhook":
       return own("failurePolicy");
+    case "neverReady":
+      return root.lastHealthyPod === "rolledOut" ? strategyOf(workload) : own("image");
     case "evicted":
       if (root.by === "scheduler") return own("priorityClassName");
       if (root.by === "descheduler") return own(root.threshold ? "targetThresholds" : "DeschedulerPolicy");

@@ -121,6 +121,7 @@ function chainOf(
   { kind, effect, object, fromUs, ongoing, cluster, facts = {} }: CauseRow,
 ): Root[] {
   if (facts.shortage !== undefined) return [shortageRoot(object, facts.shortage)];
+  if (facts.lastHealthyPod) return [{ kind: "neverReady", lastHealthyPod: facts.lastHealthyPod }];
   const cutOff = facts.partition?.cutOff;
   if (cutOff === "link") return [{ kind: "notRerouted", isRouted: facts.isRouted === true }];
   if (cutOff === "proxies" && facts.canStayLocal !== true)

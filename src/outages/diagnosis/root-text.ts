@@ -1,7 +1,7 @@
 /** Puts the chain of a diagnosis into words. */
 
 import { unreachable } from "../../base/assert.js";
-import type { NodeRule } from "../../base/metrics/cause-facts.js";
+import type { LastHealthyPod, NodeRule } from "../../base/metrics/cause-facts.js";
 import { causeKind } from "../../base/metrics/cause-kinds.js";
 import type { Cause } from "../../base/metrics/causes.js";
 import { percentText } from "../../base/metrics/metric-text.js";
@@ -60,6 +60,13 @@ export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
   tolerations: "its tolerations",
 };
 
+const LAST_HEALTHY_POD_TEXTS: Readonly<Record<LastHealthyPod, string>> = {
+  rolledOut: "the update strategy did not keep a healthy pod",
+  evicted: "a drain or another eviction took the last healthy pod",
+  lost: "the last healthy pod was lost",
+  serving: "too few healthy pods were left",
+};
+
 export function rootText(root: Root): string {
   switch (root.kind) {
     case "oneReplica":
@@ -68,6 +75,8 @@ export function rootText(root: Root): string {
       return "the pods were evicted during the partition, and their kubelets stopped them when it ended";
     case "lastPod":
       return "its other replicas had no pod before the failure";
+    case "neverReady":
+      return `the new version never became Ready, and ${LAST_HEALTHY_POD_TEXTS[root.lastHealthyPod]}`;
     case "nowhereElse":
       return "the cluster has no worker node outside the failure";
     case "pinned":

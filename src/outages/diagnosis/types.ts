@@ -44,6 +44,7 @@ export type Root =
   | PlacementCause
   | { readonly kind: "oneReplica"; readonly autoscaler: string | undefined }
   | { readonly kind: "lastPod" }
+  | { readonly kind: "neverReady"; readonly lastHealthyPod: NonNullable<CauseFacts["lastHealthyPod"]> }
   | { readonly kind: "evictedWhileCutOff" }
   | { readonly kind: "maxReplicas"; readonly autoscaler: string; readonly maxReplicas: number }
   | ({ readonly kind: "rejected"; readonly holder?: CapacityHolder } & Binding)

@@ -227,7 +227,7 @@ const CLAIMS: readonly Claim[] = [
     ([, few, many], [name = ""], evidence) =>
       evidence.run.failures.some(
         ({ workload, atUs }) =>
-          workload === subjectOf(name) && activeAt(evidence, name, atUs) === (many || few),
+          workload === subjectOf(name) && isReplicaCount(many || few || 0, evidence, name, atUs),
       ),
   ],
   [
@@ -404,4 +404,15 @@ function activeAt({ run, model }: Evidence, name: string, atUs: number): number 
       !(createdUs === 0 && deletedAtStart.includes(pod)) &&
       !deleted.some((one) => one.subject.endsWith(pod) && one.atUs >= createdUs),
   ).length;
+}
+
+/** The surge pods of a Deployment's broken version are not among its replicas. */
+function isReplicaCount(count: number, evidence: Evidence, name: string, atUs: number): boolean {
+  const { model, run } = evidence;
+  const broken = model.rollouts.find(
+    (one) => "defect" in one.change && subjectOf(name) === `deployment/${one.namespace}/${one.name}`,
+  );
+  const pods = run.pods.filter(({ createdUs }) => broken === undefined || createdUs < broken.atUs);
+  const older = activeAt({ ...evidence, run: { ...run, pods } }, name, atUs);
+  return older <= count && count <= activeAt(evidence, name, atUs);
 }
