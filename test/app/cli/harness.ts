@@ -231,6 +231,7 @@ export const RESULT_FILES = [
   "ledgers.csv",
   "manifest.json",
   "nodes.csv",
+  "outages.csv",
   "pods.csv",
   "replications.csv",
   "report.html",
