@@ -181,7 +181,7 @@ class Core implements ClusterCore {
     readonly store: ClusterStore,
     services: Services,
   ) {
-    this.noise = new Noise(streams, () => sim.now);
+    this.noise = new Noise(streams, () => sim.now, model.reseededUs);
     this.#services = services;
   }
 

@@ -232,8 +232,10 @@ export class Noise {
   readonly #streams: RandomStreams;
   readonly #now: () => Micros;
   readonly #purposes = new Map<string, PurposeStream>();
+  readonly #reseededUs: readonly Micros[];
 
-  constructor(streams: RandomStreams, now: () => Micros) {
+  constructor(streams: RandomStreams, now: () => Micros, reseededUs: readonly Micros[] = []) {
+    this.#reseededUs = reseededUs;
     this.#streams = streams;
     this.#now = now;
   }
@@ -271,6 +273,8 @@ export class Noise {
       stream.instantUs = now;
       stream.counter = 0;
     }
-    return stream.random.bits(now, stream.counter++);
+    let key = now;
+    for (const fromUs of this.#reseededUs) if (now >= fromUs) key += fromUs;
+    return stream.random.bits(key, stream.counter++);
   }
 }

@@ -11,7 +11,7 @@ import type { SuccessHistory } from "./requests/success-history.js";
 import type { Simulated } from "./simulate.js";
 
 /** It replaces these fields of the run's own model, which has only one of the failures with `separateRuns`. */
-export type RunChange = Partial<Pick<Model, "failures" | "actors" | "seed">>;
+export type RunChange = Partial<Pick<Model, "failures" | "actors" | "reseededUs">>;
 
 /** What the users saw in a run. */
 export interface UserRecord {
@@ -24,7 +24,7 @@ export interface PairedRuns {
   /** Returns the changed run, which has ended at `untilUs`. Read either its `results` or its `recorder.users`, once. */
   simulate(change: RunChange, untilUs: Micros): Simulated;
   /** The run may last beyond `untilUs`, so that others can share it. */
-  withoutFailures(untilUs: Micros, seed?: string): UserRecord;
+  withoutFailures(untilUs: Micros, reseededUs?: readonly Micros[]): UserRecord;
   /** Whether no run may be skipped or shared. */
   readonly isReference: boolean;
 }

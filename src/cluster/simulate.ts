@@ -99,15 +99,15 @@ export function pairedRunsOf(
     const horizonUs = model.finishJobs ? model.horizonUs : Math.max(model.horizonUs, untilUs);
     const changed = { ...model, failures, metrics, horizonUs, ...change };
     const [round, options] = [roundOf(model, replication), { audit: false }];
-    const warm = changed.seed === model.seed ? warmUp?.start(changed, round, options) : undefined;
+    const warm = warmUp?.start(changed, round, options);
     const simulated = warm ?? createRun(changed, policy, round, options, registry);
     if (warm === undefined) simulated.start();
     simulated.sim.run(untilUs);
     simulated.endNow();
     return simulated;
   };
-  const withoutFailures = (untilUs: Micros, seed = model.seed) =>
-    simulate({ failures: [], seed }, untilUs).recorder.users();
+  const withoutFailures = (untilUs: Micros, reseededUs = model.reseededUs ?? []) =>
+    simulate({ failures: [], reseededUs }, untilUs).recorder.users();
   return { simulate, withoutFailures, isReference: reference };
 }
 

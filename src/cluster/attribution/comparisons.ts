@@ -2,7 +2,14 @@
 import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
-import { type AddedOutage, addedOutages, beginsAt, LOOKAHEAD_US, mechanismOf } from "./added-outages.js";
+import {
+  type AddedOutage,
+  addedOutages,
+  beginsAt,
+  CHANCE_US,
+  LOOKAHEAD_US,
+  mechanismOf,
+} from "./added-outages.js";
 import type { Counterfactuals, Suspect } from "./counterfactuals.js";
 import {
   causesIn,
@@ -13,6 +20,9 @@ import {
   type Stretch,
   type UserView,
 } from "./outage-periods.js";
+
+/** Blame without a link must hold on these further seeds. */
+const CONFIRMING_SEEDS = [1, 2];
 
 export class Comparisons {
   readonly own: UserView;
@@ -42,8 +52,10 @@ export class Comparisons {
   addedByAll(runs: Counterfactuals, within: Stretch): AddedOutage[] {
     const isChance = (worse: Stretch): boolean =>
       this.isUnconfirmed(runs, worse) &&
-      this.#addedTo(runs.onOtherSeed("without"), this.#suspects, worse).length === 0;
-    return this.#addedTo(runs.withoutFailures(), this.#suspects, within, isChance);
+      CONFIRMING_SEEDS.some(
+        (seed) => this.#addedTo(runs.without(this.#suspects, seed), this.#suspects, worse).length === 0,
+      );
+    return this.#addedTo(runs.without(this.#suspects), this.#suspects, within, isChance);
   }
 
   addedBy(removed: readonly Suspect[], runs: Counterfactuals, within: Stretch): AddedOutage[] {
@@ -62,24 +74,29 @@ export class Comparisons {
 
   /**
    * Whether chance may have made the run worse: nothing links the harm to a failure, its kind also occurs without them,
-   * and they do not add it on another seed.
+   * and they do not add it on other seeds.
    */
   isUnconfirmed(runs: Counterfactuals, worse: Stretch): boolean {
     if (this.atStartOf(worse).length + this.tracedIn(worse).size > 0) return false;
     const mechanisms = new Set(causesIn(this.own, worse, this.#rules).map(mechanismOf));
-    const control = this.viewOf(runs.onOtherSeed("without"));
-    const occursAnyway = [...this.viewOf(runs.withoutFailures()).causes, ...control.causes].some(
-      (row) => row.fromUs < worse.untilUs + LOOKAHEAD_US && mechanisms.has(mechanismOf(row)),
+    const occursAnyway = [0, 1].some((seed) =>
+      this.viewOf(runs.without(this.#suspects, seed)).causes.some(
+        (row) => row.fromUs < worse.untilUs + LOOKAHEAD_US && mechanisms.has(mechanismOf(row)),
+      ),
     );
-    if (!occursAnyway) return false;
-    const pair = {
-      own: this.viewOf(runs.onOtherSeed("with")),
-      paired: control,
-      removed: this.#suspects,
-      rules: this.#rules,
-    };
-    const compared = { fromUs: startOf(this.#suspects), untilUs: comparedUntilUs([worse], this.#rules) };
-    return !addedOutages(pair, compared).some((one) => overlap(one, worse));
+    return occursAnyway && !this.isRepeatable(this.#suspects, runs, worse);
+  }
+
+  /** Whether the failures make this stretch worse on other seeds too. */
+  isRepeatable(removed: readonly Suspect[], runs: Counterfactuals, within: Stretch): boolean {
+    const compared = { fromUs: startOf(removed), untilUs: comparedUntilUs([within], this.#rules) };
+    const near = { fromUs: within.fromUs - CHANCE_US, untilUs: within.untilUs + CHANCE_US };
+    return CONFIRMING_SEEDS.every((seed) => {
+      const [own, paired] = [this.viewOf(runs.without([], seed)), this.viewOf(runs.without(removed, seed))];
+      return addedOutages({ own, paired, removed, rules: this.#rules }, compared).some((one) =>
+        overlap(one, near),
+      );
+    });
   }
 
   /** Returns the failures at whose very instant the stretch begins. */

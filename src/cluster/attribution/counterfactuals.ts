@@ -18,24 +18,18 @@ export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {
 }
 
 export interface Counterfactuals {
-  withoutFailures(): UserRecord;
-  onOtherSeed(failures: "with" | "without"): UserRecord;
-  without(removed: readonly Suspect[]): UserRecord;
+  /** The runs of another `seed` than 0 have the same placement at the first failure, and other short delays after it. */
+  without(removed: readonly Suspect[], seed?: number): UserRecord;
 }
 
 /** The runs that keep some of the failures end at `singlyUntilUs`, and the others at `untilUs`. */
 export function counterfactualsOf(
-  { failures, seed }: Model,
+  { failures, reseededUs: ownUs = [] }: Model,
   suspects: readonly Suspect[],
   paired: PairedRuns,
   { untilUs, singlyUntilUs }: Readonly<Record<"untilUs" | "singlyUntilUs", Micros>>,
 ): Counterfactuals {
-  const otherSeed = `${seed}/other`;
   const records = new Map<string, UserRecord>();
-  const once = (key: string, simulate: () => UserRecord): UserRecord => {
-    if (!records.has(key)) records.set(key, simulate());
-    return present(records.get(key), "the run was simulated");
-  };
   // The other occurrences keep their times, and their numbers, which select their times to repair.
   const failuresWithout = (removed: readonly Suspect[]): FailureModel[] =>
     failures.map((failure, index) => {
@@ -44,17 +38,19 @@ export function counterfactualsOf(
         .map((one) => (removed.includes(one) ? NEVER_US : one.atUs));
       return { ...failure, occurrence: { kind: "at", timesUs } };
     });
+  const simulate = (removed: readonly Suspect[], seed: number): UserRecord => {
+    const reseededUs =
+      seed === 0 ? ownUs : [...ownUs, present(suspects[0], "the run has a failure").atUs + seed];
+    if (removed.length === suspects.length) return paired.withoutFailures(untilUs, reseededUs);
+    const change = { failures: failuresWithout(removed), reseededUs };
+    return paired.simulate(change, removed.length === 0 ? untilUs : singlyUntilUs).recorder.users();
+  };
   return {
-    withoutFailures: () => once("none", () => paired.withoutFailures(untilUs)),
-    onOtherSeed: (which) =>
-      once(which, () =>
-        which === "without"
-          ? paired.withoutFailures(untilUs, otherSeed)
-          : paired.simulate({ failures: failuresWithout([]), seed: otherSeed }, untilUs).recorder.users(),
-      ),
-    without: (removed) =>
-      once(removed.map((one) => suspects.indexOf(one)).join(), () =>
-        paired.simulate({ failures: failuresWithout(removed) }, singlyUntilUs).recorder.users(),
-      ),
+    without: (removed, seed = 0) => {
+      const names = removed === suspects ? "all" : removed.map((one) => suspects.indexOf(one));
+      const record = records.get(`${seed} ${names}`) ?? simulate(removed, seed);
+      records.set(`${seed} ${names}`, record);
+      return record;
+    },
   };
 }

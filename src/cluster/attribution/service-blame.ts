@@ -85,7 +85,7 @@ export class ServiceBlame {
       .flatMap((part) => {
         const own = this.#chargesFor(part);
         for (const one of own) this.#charges.set(one.suspect, [...this.chargesOf(one.suspect), one]);
-        this.#labelCauses(part, own, runs?.withoutFailures());
+        this.#labelCauses(part, own, runs?.without(this.#context.suspects));
         return own;
       });
     return { ...outage, charges, attribution: attributionOf(parts, charges) };
@@ -166,7 +166,14 @@ export class ServiceBlame {
         ? this.#compared.belowLevelAt(atUs, part).slice(0, 1)
         : [];
     };
-    return begun.flatMap((suspect) => effectsOf(suspect).map((one) => ({ ...one, suspect })));
+    const effects = begun.flatMap((suspect) => effectsOf(suspect).map((one) => ({ ...one, suspect })));
+    if (runs === undefined || effects.every(({ suspect }) => suspect === effects[0]?.suspect)) return effects;
+    return effects.filter(
+      (one) =>
+        traced.has(one.suspect.failure) ||
+        this.#compared.atStartOf(one).includes(one.suspect) ||
+        this.#compared.isRepeatable([one.suspect], runs, one),
+    );
   }
 
   /** The time before the part counts if the cluster was still detecting the failure, or the Service was down anyway. */

@@ -9,13 +9,14 @@ import { modelForPolicy } from "../under-policy.js";
 const NEVER = { kind: "at", timesUs: [] } as const;
 
 export function memberModel(set: Model, index: number, policy: PolicyModel): Model {
-  const { seed, warmUpUs, horizonUs, applications, data } = set;
+  const { seed, reseededUs, warmUpUs, horizonUs, applications, data } = set;
   const { model } = present(set.clusters?.[index], "the set has this cluster");
   const { discovery, mesh: _mesh, applications: _applications, data: _data, ...own } = model;
   const { latency: _latency, ...metrics } = set.metrics;
   return {
     ...modelForPolicy(own, policy),
     seed,
+    ...(reseededUs && { reseededUs }),
     warmUpUs,
     horizonUs,
     metrics,

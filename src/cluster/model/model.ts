@@ -45,6 +45,8 @@ export interface Model {
   readonly kubernetesVersion?: KubernetesVersion;
   /** The base seed. The random streams of a replication derive from `<seed>/<replication>`. */
   readonly seed: string;
+  /** From each of these times on, the short delays are sampled as if with another seed. Only paired runs have any. */
+  readonly reseededUs?: readonly Micros[];
   readonly warmUpUs: Micros;
   /** The end of the run, measured from time 0, so it includes the warm-up. */
   readonly horizonUs: Micros;

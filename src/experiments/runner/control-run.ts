@@ -26,21 +26,21 @@ export function sharingControlRuns(
   replication: number,
 ): SharedRuns {
   const round = roundOf(model, replication);
-  const controlRun = (untilUs: Micros, seed = model.seed): ControlRun => {
+  const controlRun = (untilUs: Micros, reseededUs: readonly Micros[] = []): ControlRun => {
     const simulate = (): ControlRun => {
-      const simulated = paired.simulate({ failures: [], seed }, untilUs);
+      const simulated = paired.simulate({ failures: [], reseededUs }, untilUs);
       const { conditions = [], causes = [] } = simulated.results(round);
       return { conditions, causes, histories: simulated.recorder.serviceHistories() };
     };
     return paired.isReference
       ? simulate()
-      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${seed}`, simulate);
+      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${reseededUs.join()}`, simulate);
   };
   // Each failure needs another length. Rounding it up to a power of two leaves few, whichever worker runs them.
-  const withoutFailures = (untilUs: Micros, seed = model.seed): UserRecord => {
+  const withoutFailures = (untilUs: Micros, reseededUs: readonly Micros[] = []): UserRecord => {
     let lengthUs = model.earlyEnd?.fromUs ?? 16 * MINUTE;
     while (lengthUs < untilUs) lengthUs *= 2;
-    return controlRun(Math.max(untilUs, Math.min(lengthUs, model.horizonUs)), seed);
+    return controlRun(Math.max(untilUs, Math.min(lengthUs, model.horizonUs)), reseededUs);
   };
   return { ...paired, controlRun, ...(separateFailuresOf(model).length > 1 && { withoutFailures }) };
 }

@@ -29,7 +29,7 @@ function recordOf(text: string): UserRecord {
 
 /**
  * The failures are named a, b and so on. `others` has the paired runs by the failures that they keep, or `none`, with
- * a 2 for the second seed. That seed has the same runs as the first unless they are given.
+ * a 2 for the other seeds. These have the same runs as the first unless they are given.
  */
 function blamed(
   own: string,
@@ -54,19 +54,21 @@ function blamed(
     ...others,
   };
   const simulated: string[] = [];
-  const run = (kept: string, seed = model.seed): UserRecord => {
-    const key = seed === model.seed ? kept : `${kept}2`;
+  const run = (kept: string, reseededUs: readonly number[] = []): UserRecord => {
+    const key = reseededUs.length === 0 ? kept : `${kept}2`;
     simulated.push(key);
     return recordOf(present(texts[key] ?? texts[kept], `the test has the run ${key}`));
   };
   const paired: PairedRuns = {
     isReference: false,
-    withoutFailures: (_, seed) => run("none", seed),
-    simulate: ({ failures = [], seed }) => {
+    withoutFailures: (_, reseededUs) => run("none", reseededUs),
+    simulate: ({ failures = [], reseededUs }) => {
       const kept = failures.filter(
         ({ occurrence }) => occurrence.kind === "at" && occurrence.timesUs.some((us) => us < model.horizonUs),
       );
-      return { recorder: { users: () => run(kept.map(({ name }) => name).join(""), seed) } } as Simulated;
+      return {
+        recorder: { users: () => run(kept.map(({ name }) => name).join(""), reseededUs) },
+      } as Simulated;
     },
   };
   const blame = new RunBlame(model, recordOf(own), suspects, seconds(60), paired);
@@ -195,6 +197,14 @@ describe("an outage in a run with two failures", () => {
       "together a b",
     ],
     ["belongs to both if each suffices", short, { a: short, b: short }, [130, 130], [70, 70], "together a b"],
+    [
+      "is not that of one which prolongs it only on one seed",
+      short,
+      { a: "130=0 160=1", a2: short },
+      [130, 140],
+      [70, 0],
+      "failure a",
+    ],
     ["is not that of a simultaneous bystander", short, { a: "", b: short }, [130, 130], [0, 70], "failure b"],
   ])("%s", (_, own, others, times, rtos, outages) => {
     expect(blamed(own, others, times)).toMatchObject({ rtos, outages });

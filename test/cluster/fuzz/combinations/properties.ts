@@ -15,7 +15,7 @@ import { summarise } from "../../../../src/experiments/statistics/summary.js";
 import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
 import { shownStages } from "../../../../src/outages/diagnosis/stage-text.js";
 import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
-import { recoveryIn, rowsOf } from "../../../../src/outages/recovery-time.js";
+import { firstFailureUs, recoveryIn, rowsOf } from "../../../../src/outages/recovery-time.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";
@@ -117,7 +117,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
       if (rows.length === 0 || attribution === "anyway" || attribution === "planned") return false;
       return counted.length === 0 || failures.some((name) => !counted.includes(name));
     }),
-  "a Service with an RTO of 0 is down for about as long without the failures, on one of two seeds": (
+  "a Service with an RTO of 0 is down for about as long without the failures, on one of three seeds": (
     run,
     model,
     rerun,
@@ -128,8 +128,9 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
     const unharmed = Object.keys(run.backends ?? {}).filter(
       (of) => downUs(run, of) > MINUTE && rowsOf(run, of).every((row) => recoveryIn(row, of).rtoUs === 0),
     );
-    return [model.seed, `${model.seed}/other`].reduce((suspects, seed) => {
-      const control = suspects.length === 0 ? run : rerun({ ...model, seed, failures: [] });
+    return [0, 1, 2].reduce((suspects, seed) => {
+      const reseededUs = seed === 0 ? [] : [firstFailureUs(run) + seed];
+      const control = suspects.length === 0 ? run : rerun({ ...model, reseededUs, failures: [] });
       return suspects.filter((of) => downUs(run, of) > downUs(control, of) + MINUTE);
     }, unharmed);
   },

@@ -1,0 +1,97 @@
+/**
+ * Law 1: a failure or a runbook that changes no request changes no Service's RTO, nor the blame for its outages.
+ *
+ * Each combination gets a node that can hold no pod. The bystander stops or drains it near the start of the longest
+ * outage. It can still change requests in the real system too, for example by using up the rate limit on evictions, so
+ * the law decides only those Services whose outages stay as they were. Like a time, the blame is compared within
+ * its spread between seeds: a race can decide whether a second failure matters. The bystander itself is never to blame.
+ */
+import { present } from "../../src/base/assert.js";
+import type { OutageRow } from "../../src/base/metrics/outages.js";
+import { everyPair } from "../../src/base/units/lists.js";
+import { SECOND } from "../../src/base/units/time.js";
+import { simulate } from "../../src/cluster/simulate.js";
+import { recoveryIn, recoveryTimeOf, rowsOf } from "../../src/outages/recovery-time.js";
+import { trialFactsOf } from "../../src/outages/trial-facts.js";
+import type { Mapping } from "../cluster/fuzz/combinations/draft.js";
+import { combinationOf } from "../cluster/fuzz/combinations/features.js";
+import { compiledOf } from "../cluster/scenarios.js";
+import { type Finding, testLaw } from "./law.js";
+
+/** The spread of an outage's start and end between seeds: the period of a readiness probe. */
+const SPREAD_US = 10 * SECOND;
+const SPREAD_SEEDS = 6;
+const SPARE_POOL = { name: "bystander", count: 1, allocatable: { cpu: "1m", memory: "1Mi" } };
+const SPARE_NODE = { node: "east-bystander-0" };
+
+testLaw("a bystander changes no RTO and no blame", {
+  seeds: [3, 9, 10, 12, 14, 17, 24, 25],
+  decidedFractionMin: 0.3,
+  check,
+});
+
+function check(seed: number): Finding {
+  const before = outcomeOf(seed);
+  const [longest] = before
+    .flatMap(({ outages }) => outages)
+    .sort((a, b) => b.untilUs - b.fromUs - (a.untilUs - a.fromUs));
+  if (longest === undefined) return { isDecided: false, violations: [] };
+  const at = (offset: number): string =>
+    `${Math.max(100, Math.min(850, Math.round(longest.fromUs / SECOND) + offset))}s`;
+  const after =
+    seed % 3 === 2
+      ? outcomeOf(seed, { actors: { at: at(5), do: [{ drain: SPARE_NODE }] } })
+      : outcomeOf(seed, { failures: { kind: "power", scope: SPARE_NODE, at: at(seed % 3 === 0 ? -28 : 5) } });
+  const decided = before
+    .map((was, index) => ({ was, is: present(after[index], "both runs have the same Services") }))
+    .filter(({ was, is }) => was.outages.length > 0 && everyPair(was.outages, is.outages, isSameOutage));
+  let differing = decided.filter(({ was, is }) => !isSameAnswer(was, is));
+  const named = differing.filter(({ is }) => is.blame.includes("bystander"));
+  for (let other = 1; other <= SPREAD_SEEDS && differing.length > 0; other++) {
+    const again = outcomeOf(seed, {}, [95 * SECOND + other]);
+    differing = differing.filter(({ was }) =>
+      again.some((one) => one.of === was.of && isSameAnswer(was, one)),
+    );
+  }
+  const violations = [...named, ...differing].map((pair) =>
+    Object.values(pair).map(({ of, rtoUs, blame }) => `${of}: ${rtoUs / SECOND}s, ${blame}`),
+  );
+  return { isDecided: decided.some(({ was, is }) => isSameAnswer(was, is)), violations };
+}
+
+type Outcome = ReturnType<typeof outcomeOf>[number];
+
+function isSameAnswer(a: Outcome, b: Outcome): boolean {
+  return Math.abs(a.rtoUs - b.rtoUs) <= 2 * SPREAD_US && a.blame === b.blame;
+}
+
+function isSameOutage(a: OutageRow, b: OutageRow): boolean {
+  return (
+    Math.abs(a.fromUs - b.fromUs) <= SPREAD_US &&
+    Math.abs(a.untilUs - b.untilUs) <= SPREAD_US &&
+    Math.abs(a.minShare - b.minShare) < 0.01
+  );
+}
+
+function outcomeOf(seed: number, added: Record<string, Mapping> = {}, reseededUs: readonly number[] = []) {
+  const { files } = combinationOf(seed);
+  const scenario = JSON.parse(present(files["scenario.yaml"], "a combination has a scenario"));
+  const { spec } = scenario;
+  spec.topology.sites[0].centres[0].nodePools.push(SPARE_POOL);
+  for (const [list, bystander] of Object.entries(added))
+    spec[list] = [...(spec[list] ?? []), { name: "bystander", ...bystander }];
+  const { model, policies } = compiledOf(JSON.stringify(scenario), files);
+  const run = simulate({ ...model, reseededUs }, present(policies[0], "a scenario has a policy"), 0);
+  return Object.keys(run.backends ?? {}).map((of) => {
+    const outages = (run.outages ?? []).filter((row) => row.of === of);
+    const owners = outages.map(({ attribution, failures }) =>
+      [attribution, ...failures.toSorted()].join(" "),
+    );
+    return {
+      of,
+      outages,
+      rtoUs: Math.max(0, ...rowsOf(run, of).map((row) => recoveryIn(row, of).rtoUs)),
+      blame: `${owners.join("; ")}; ended by ${recoveryTimeOf(run, of, trialFactsOf(model)).end}`,
+    };
+  });
+}
