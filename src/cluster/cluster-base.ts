@@ -9,6 +9,7 @@
  */
 import { fail } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
+import { interventionTimesUs } from "../base/metrics/runbooks.js";
 import type { Micros } from "../base/units/time.js";
 import type { RandomStreams } from "../engine/random.js";
 import { Simulation, type SimulationPart } from "../engine/simulation.js";
@@ -24,7 +25,6 @@ import type { Membership } from "./membership.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import type { PairedRuns } from "./paired-runs.js";
 import { withDatabaseCauses } from "./results/conditions-leaders.js";
-import { withCallees } from "./results/dependencies.js";
 import type { ClusterRecorder } from "./results/recorder.js";
 import { withRunbookStages } from "./results/runbook-stages.js";
 import type { ClusterStore } from "./store/store.js";
@@ -123,16 +123,21 @@ export abstract class ClusterBase<Store extends ClusterStore> {
         conditions: withDatabaseCauses(model, run.conditions ?? []),
         ...end,
         ...(runbooks.length > 0 && { runbooks }),
-        ...(pending.length > 0 && { facts: { ...run.facts, pendingRunbooks: pending } }),
+        facts: {
+          interventionsUs: interventionTimesUs(runbooks),
+          ...run.facts,
+          ...(pending.length > 0 && { pendingRunbooks: pending }),
+        },
       },
       model.horizonUs,
     );
   }
 
   /** Adds the steps of runbooks to the breakdowns of the recovery times. */
-  protected withRunbooks(tables: Replication, _paired: PairedRuns | undefined): Replication {
-    const neededBy = (workload: string) => withCallees(this.model, this.store, [workload]);
-    return { ...tables, failures: withRunbookStages(tables, neededBy) };
+  protected withRunbooks(tables: Replication, paired: PairedRuns | undefined): Replication {
+    if (tables.runbooks === undefined) return tables;
+    if (paired === undefined) return { ...tables, facts: { ...tables.facts, endedByRunbooks: [] } };
+    return withRunbookStages(tables, this.recorder.serviceHistories(), this.model, paired);
   }
 
   /**

@@ -1,12 +1,11 @@
 /** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
-import type { ConditionRow } from "../base/metrics/conditions.js";
+import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import {
   courseAtEnd,
   firstFailureUs,
   isLasting,
-  isWithoutQuorum,
   type OutageRun,
   quorumEnd,
   slowerFirst,
@@ -31,10 +30,9 @@ export function quorumOutcomes(runs: readonly OutageRun[], facts: TrialFacts): Q
 function quorumIn(run: OutageRun, of: string, facts: TrialFacts): QuorumOutcome {
   const { replication, endUs = facts.horizonUs, conditions = [] } = run;
   const atUs = firstFailureUs(run);
-  const isOutage = (row: ConditionRow): boolean =>
-    row.facts?.isClusterLost !== true &&
-    (isWithoutQuorum(row) || row.condition === "noQuorum" || row.condition === "noPrimary");
-  const rows = conditions.filter((row) => row.of === of && isOutage(row) && (row.untilUs ?? endUs) > atUs);
+  const rows = conditions.filter(
+    (row) => row.of === of && isQuorumOutage(row) && (row.untilUs ?? endUs) > atUs,
+  );
   const value = longestInOneCluster(rows, atUs, endUs) / SECOND;
   const times = rows.map((row): RecoveryTime => {
     const end = quorumEnd(run, row);

@@ -1,5 +1,4 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
-import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
@@ -10,7 +9,7 @@ import {
   type Replication,
   type ServiceRecovery,
 } from "../base/metrics/replication.js";
-import { idleSinceUs } from "../base/metrics/runbooks.js";
+import { type EndedOutage, idleSinceUs } from "../base/metrics/runbooks.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { failureNameOf } from "../experiments/statistics/failure-runs.js";
 import type { TrialFacts } from "./trial-facts.js";
@@ -259,33 +258,25 @@ function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionR
 }
 
 function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
-  const { endedUs, users = [] } = row;
+  const { endedUs } = row;
+  const { users = row.users ?? [] } = recoveryIn(row, service);
   const atUs = outageStartUs({ atUs: row.atUs, ...recoveryIn(row, service) });
   const untilUs = atUs + rtoUs;
   const stages = users.filter(({ toUs }) => row.atUs + toUs <= untilUs).map(({ stage }) => stage);
   // A promoted replica becomes Ready by itself.
   const neededPods = stages.includes("podsReady") && !stages.includes("failover");
   const neededLeaders = stages.includes("controlPlane");
-  // Every failure during an outage has a row. That of a control plane process matters only if something waited for it.
-  const mattered: Partial<Record<TargetName["kind"], boolean>> = {
-    etcdMember: false,
-    scheduler: neededPods,
-    controllerManager: neededPods || neededLeaders,
-    apiServer: neededPods || neededLeaders,
-    controlPlane: neededPods || neededLeaders,
-  };
-  const isBystander =
-    run.failures.some(({ failure }) => failure !== row.failure) &&
-    targetsOfScope(row.scope).every(({ kind }) => mattered[kind] === false);
-  if (stages.includes("repaired") && !isBystander)
-    return isProviderRepair(run, endedUs) ? "automatic" : "repair";
+  const isByRunbook = isEndedByRunbook(run, { of: service, untilUs });
+  if (stages.includes("repaired")) {
+    if (!isProviderRepair(run, endedUs)) return "repair";
+    return isByRunbook ? "operator" : "automatic";
+  }
   // A bypassed link can be repaired while TCP still waits to retransmit on the detour.
   const isBypassed =
     stages.includes("rerouted") &&
     users.some(({ stage, toUs }) => stage === "retransmitted" && row.atUs + toUs >= (endedUs ?? 0));
   // The stages miss the repair of a link if some other change of the endpoints followed it.
   if (
-    !isBystander &&
     !isBypassed &&
     endedUs !== null &&
     endedUs > atUs &&
@@ -300,7 +291,8 @@ function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros):
     )
     .map((one) => quorumEnd(run, one));
   if (waits.includes("repair")) return "repair";
-  // A run that an older version stored has no runbooks. Any other recovery than these ends with a timer.
+  if (isByRunbook !== undefined) return isByRunbook ? "operator" : "automatic";
+  // A run that an older version stored has only the order of events. Any other recovery than these ends with a timer.
   const isOpenToHelp = run.runbooks === undefined && (neededPods || stages.includes("load"));
   const wasHelped =
     waits.includes("operator") ||
@@ -321,14 +313,22 @@ function isProviderRepair({ conditions = [] }: OutageRun, atUs: Micros | null): 
   return conditions.some(({ condition, fromUs }) => condition === "nodeRepair" && fromUs === atUs);
 }
 
-export function quorumEnd(run: OutageRun, { fromUs, untilUs, cluster }: ConditionRow): OutageEnd {
+export function quorumEnd(run: OutageRun, row: ConditionRow): OutageEnd {
+  const { fromUs, untilUs, cluster } = row;
   if (untilUs === null) return "none";
-  if (hasIntervention(run, fromUs, untilUs, cluster)) return "operator";
+  if (isEndedByRunbook(run, row) ?? hasIntervention(run, fromUs, untilUs, cluster)) return "operator";
   const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
     ({ endedUs }) =>
       endedUs !== null && endedUs > fromUs && endedUs <= untilUs && !isProviderRepair(run, endedUs),
   );
   return isRepaired ? "repair" : "automatic";
+}
+
+/** Returns undefined if the run does not say. */
+function isEndedByRunbook({ facts }: OutageRun, { of, cluster, untilUs }: EndedOutage): boolean | undefined {
+  return facts?.endedByRunbooks?.some(
+    (one) => one.of === of && one.cluster === cluster && one.untilUs === untilUs,
+  );
 }
 
 function hasIntervention(

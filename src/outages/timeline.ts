@@ -3,6 +3,7 @@ import { fittingFraction } from "../base/metrics/remaining-capacity.js";
 import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
 import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
 import { qualifiedName } from "../base/metrics/subject.js";
+import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
 import { type OutageRun, recoveryIn, rowsOf } from "./recovery-time.js";
@@ -44,9 +45,9 @@ export function disasterResults(
 
 /** Returns nothing unless a runbook helped. A Service can recover before the others of its workload. */
 function recoveryStages(run: OutageRun, row: FailureRow, service: string): TimelineStage[] {
-  const { rtoUs, outageAfterUs = 0 } = recoveryIn(row, service);
+  const { rtoUs, outageAfterUs = 0, users = row.users ?? [] } = recoveryIn(row, service);
   const untilUs = outageAfterUs + rtoUs;
-  const spans = (row.users ?? []).filter(({ fromUs, toUs }) => fromUs >= outageAfterUs && toUs <= untilUs);
+  const spans = users.filter(({ fromUs, toUs }) => fromUs >= outageAfterUs && toUs <= untilUs);
   const head = spans.slice(0, spans.findLastIndex(({ stage }) => stage === "step") + 1);
   const last = head.at(-1);
   if (last === undefined || head[0]?.fromUs !== outageAfterUs) return [];
@@ -99,7 +100,7 @@ function timelineOf(
     steps: steps.filter((step) => !wayBack?.steps.includes(step)),
     repairedSeconds,
     wayBack,
-    notTriggered: planned.filter((name) => !runbooks.some(({ actor }) => actor === name)),
+    notTriggered: planned.filter((name) => !run.runbooks?.some(({ actor }) => actor === name)),
     calledOff: withoutSteps(true),
     undecided: withoutSteps(false),
     ...(unfinished.length > 0 && { unfinished }),
@@ -171,24 +172,13 @@ function pauseOf({ conditions = [], causes = [] }: OutageRun, step: RunbookStep)
   return periods.reduce((longest, { untilUs }) => Math.max(longest, (untilUs ?? startUs) - startUs), 0);
 }
 
-/** Without one of these, the steps after a repair only continue the response to the failure. */
-const RETURNING_STEPS: readonly string[] = [
-  "waitUntil",
-  "addMember",
-  "inService",
-  "uncordon",
-  "rebuildReplica",
-  "restoreReplication",
-  "switchover",
-  "restoreTrafficTo",
-];
-
+/** Without a returning step, those after a repair only continue the response to the failure. */
 function wayBackOf(all: readonly TimelineStep[], repairedSeconds: number): WayBack | null {
   const steps = all.filter(
     ({ kind, fromSeconds, toSeconds, isStage }) =>
       !isStage && (kind === "waitUntil" ? (toSeconds ?? Infinity) : fromSeconds) >= repairedSeconds,
   );
-  if (!steps.some(({ kind }) => RETURNING_STEPS.includes(kind))) return null;
+  if (!steps.some(({ kind }) => isStep(kind, "returning"))) return null;
   const isComplete = steps.every(({ toSeconds, refusal }) => toSeconds !== null && refusal === undefined);
   const lastSeconds = steps.reduce((latest, { toSeconds }) => Math.max(latest, toSeconds ?? 0), 0);
   return {

@@ -2,12 +2,13 @@
 
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
+import { isStep } from "../base/step-kinds.js";
 import type { Micros } from "../base/units/time.js";
 import { repairOf } from "../cluster/failures/node-repairs.js";
 import { clusterOfNode } from "../cluster/model/clusters.js";
 import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
-import type { ActorModel, ActorStep } from "../cluster/model/manual-actions.js";
+import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
@@ -86,38 +87,13 @@ function machinesTried({ failures }: Model): MachinesTried[] {
   });
 }
 
-/** At a fixed time, these steps are ordinary work, unless they turn out to end an outage. */
-const ORDINARY_STEPS: readonly ActorStep["kind"][] = [
-  "wait",
-  "waitUntil",
-  "backup",
-  "cordon",
-  "uncordon",
-  "drain",
-  "upgrade",
-  "scale",
-  "rolloutUndo",
-  "deletePods",
-  "deleteNode",
-  "reconfigure",
-];
-
 function isRunbook({ trigger, steps }: ActorModel): boolean {
-  if (trigger.kind === "at") return steps.some(({ kind }) => !ORDINARY_STEPS.includes(kind));
+  if (trigger.kind === "at") return steps.some(({ kind }) => !isStep(kind, "routine"));
   return trigger.kind !== "rolloutFailed";
 }
 
-const DISRUPTIVE_STEPS: readonly ActorStep["kind"][] = [
-  "fence",
-  "promoteReplica",
-  "forceQuorum",
-  "restoreData",
-  "forceNewCluster",
-  "restore",
-];
-
 function disruptiveRunbookOf({ name, trigger, steps }: ActorModel): DisruptiveRunbook[] {
-  const lastStep = steps.findLastIndex(({ kind }) => DISRUPTIVE_STEPS.includes(kind));
+  const lastStep = steps.findLastIndex(({ kind }) => isStep(kind, "disruptive"));
   const isDelayed =
     trigger.kind === "nodeNotReady" || trigger.kind === "podTerminating" || trigger.kind === "podPending";
   return lastStep < 0 ? [] : [{ name, lastStep, ...(isDelayed && { forUs: trigger.forUs }) }];

@@ -70,8 +70,6 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
       failureRow({ failure: "other", workload: DB, endedUs: ended && seconds(ended) }),
     ],
   });
-  const processRow = (scope: string, ...stages: UserStage[]) =>
-    withOther({ scope, ...repairedAt(140), ...through("repaired", ...stages) });
 
   it.each<[string, string, Partial<FailureRow>, Partial<OutageRun>]>([
     ["automatic", "a timer, whatever an operator did", through("noticed"), helpedAt(120)],
@@ -146,31 +144,14 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
       { conditions: [noLeader(100, 151)], ...helpedAt(120) },
     ],
     [
-      "automatic",
-      "the repair of an etcd member during another failure",
-      {},
-      processRow("etcd/x", "podsReady"),
+      "operator",
+      "a runbook that waited for a provider's repair",
+      { ...repairedAt(140), ...through("repaired") },
+      {
+        conditions: [conditionRow("node/x", "nodeRepair", 140, 140)],
+        facts: { endedByRunbooks: [{ of: SERVICE, untilUs: seconds(150) }] },
+      },
     ],
-    [
-      "automatic",
-      "the repair of a scheduler that nothing needed",
-      {},
-      processRow("kube-scheduler/a", "controlPlane"),
-    ],
-    ["repair", "the repair of a scheduler that pods needed", {}, processRow("kube-scheduler/a", "podsReady")],
-    [
-      "repair",
-      "the repair of a controller manager that was needed",
-      {},
-      processRow("kube-controller-manager/a", "controlPlane"),
-    ],
-    [
-      "repair",
-      "the repair of an API server that was needed",
-      {},
-      processRow("kube-apiserver/a", "podsReady"),
-    ],
-    ["repair", "the repair of a process and a node", {}, processRow("etcd/x node/y")],
   ])("is %s for %s", (end, _, row, fields) => {
     expect(recoveryTimeOf(runOf(row, fields), SERVICE, factsOf()).end).toBe(end);
   });

@@ -213,6 +213,12 @@ export interface ConditionRow {
   readonly facts?: ConditionFacts;
 }
 
+/** Whether etcd or an application could not serve. A cluster that is down as a whole needs no quorum while another remains. */
+export function isQuorumOutage({ of, condition, facts }: ConditionRow): boolean {
+  if (facts?.isClusterLost === true) return false;
+  return of === "etcd" ? condition === "noLeader" : condition === "noQuorum" || condition === "noPrimary";
+}
+
 export type LaunchOutcome =
   | "joined"
   | "zoneDown"

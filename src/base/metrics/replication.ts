@@ -13,7 +13,7 @@ import type { PendingReasons } from "./pending-reasons.js";
 import type { QueueRow } from "./queues.js";
 import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.js";
 import type { RemainingCapacity } from "./remaining-capacity.js";
-import type { RunbookRun } from "./runbooks.js";
+import type { EndedOutage, RunbookRun } from "./runbooks.js";
 import type { WaitHistogram } from "./waits.js";
 
 /**
@@ -143,6 +143,8 @@ export interface ServiceRecovery extends Pick<FailureRow, "outageAfterUs" | "isU
   readonly censored: boolean;
   readonly preShare: number;
   readonly minShare: number;
+  /** Replaces the workload's breakdown if runbooks took part. Only the stages up to the Service's recovery apply. */
+  readonly users?: readonly UserSpan[];
 }
 
 /** The pods that a workload lost to a failure, and its return to full capacity. */
@@ -329,6 +331,8 @@ export interface Replication {
   readonly facts?: {
     /** The times at which an operator intervened. */
     readonly interventionsUs?: readonly Micros[];
+    /** The outages that a runbook ended. It is undefined if no actor was triggered. */
+    readonly endedByRunbooks?: readonly EndedOutage[];
     /** The actors whose trigger matched at the end of the run, but not yet for long enough. */
     readonly pendingRunbooks?: readonly string[];
     /** An entry for each loss of a centre or site. */

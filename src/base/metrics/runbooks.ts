@@ -1,4 +1,6 @@
 /** What the actors of a run did. The times are measured from the start of the run. */
+
+import { isStep } from "../step-kinds.js";
 import type { Micros } from "../units/time.js";
 import type { CauseName, ConditionRow } from "./conditions.js";
 
@@ -33,6 +35,17 @@ export interface RunbookStep {
   readonly refusal?: CauseName;
   /** Says more than the text of the refusal's cause. */
   readonly reason?: string;
+}
+
+/** The end of an outage of a Service, of etcd or of an application. */
+export type EndedOutage = Pick<ConditionRow, "of" | "cluster" | "untilUs">;
+
+export function interventionTimesUs(runbooks: readonly RunbookRun[]): Micros[] {
+  return runbooks
+    .flatMap(({ steps }) =>
+      steps.flatMap(({ kind, actedUs }) => (isStep(kind, "passive") ? [] : (actedUs ?? []))),
+    )
+    .sort((a, b) => a - b);
 }
 
 /** Returns undefined if the runbook is still at work. To wait for a state is no work, because it may need a repair. */

@@ -6,6 +6,7 @@
 import { present } from "../../base/assert.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
 import { idleSinceUs, type RunbookRun } from "../../base/metrics/runbooks.js";
+import { isStep } from "../../base/step-kinds.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { quantile } from "../../engine/variates.js";
@@ -156,6 +157,8 @@ export class Actors {
       log.endUs = sim.now;
       return;
     }
+    const limit = actor.stepLimits === undefined ? Infinity : (actor.stepLimits[execution.ordinal] ?? 0);
+    if (nth >= limit && !isStep(step.kind, "passive")) return;
     const text = stepText(step, model);
     log.beginStep(step.kind, text, sim.now, model.clusters?.[step.cluster ?? -1]?.name);
     const perform = (): void => {

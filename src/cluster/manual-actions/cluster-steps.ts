@@ -2,7 +2,7 @@
 import { present } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { CauseName } from "../../base/metrics/conditions.js";
-import type { DataStep } from "../applications/rules/model.js";
+import type { StepWith } from "../../base/step-kinds.js";
 import type { NodeGroups } from "../autoscaling/node-groups.js";
 import type { Reconfiguration } from "../component.js";
 import type { ClusterCore } from "../core.js";
@@ -18,10 +18,7 @@ import type { NodeUpgrades } from "./node-upgrades.js";
 import type { StepDone } from "./runbook-log.js";
 import type { Triggering } from "./triggers.js";
 
-type ClusterStep = Exclude<
-  ActorStep,
-  { readonly kind: DataStep["kind"] | "wait" | "waitUntil" | "shiftTrafficFrom" | "restoreTrafficTo" }
->;
+type ClusterStep = Exclude<ActorStep, { readonly kind: StepWith<"shared"> | "waitUntil" }>;
 
 interface ClusterTools {
   readonly kubectl: Kubectl;

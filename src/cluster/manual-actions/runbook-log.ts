@@ -1,6 +1,7 @@
 /** Records the executions of actors and their steps. */
 import type { CauseName } from "../../base/metrics/conditions.js";
 import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
+import type { StepKind } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 
 /** Ends a step. With a cause, the step was refused, and the runbook stops. */
@@ -16,7 +17,7 @@ export class RunbookLog implements RunbookRun {
     readonly triggeredUs: Micros,
   ) {}
 
-  beginStep(kind: string, text: string, startUs: Micros, cluster?: string): void {
+  beginStep(kind: StepKind, text: string, startUs: Micros, cluster?: string): void {
     this.steps.push({ kind, text, ...(cluster !== undefined && { cluster }), startUs, endUs: null });
   }
 

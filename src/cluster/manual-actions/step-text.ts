@@ -2,30 +2,16 @@
 import { unreachable } from "../../base/assert.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
+import { isStep } from "../../base/step-kinds.js";
 import { countText, listText, nameText } from "../../base/words.js";
 import type { Topology } from "../../topology/topology.js";
 import type { ActorStep, AwaitedState } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
 
-/** These steps can name the same workload in every cluster, or name nothing. */
-const AMBIGUOUS_STEPS: readonly ActorStep["kind"][] = [
-  "scale",
-  "scaleUp",
-  "rolloutUndo",
-  "deletePods",
-  "restore",
-  "deleteKeys",
-  "compact",
-  "defragment",
-  "disarm",
-  "reconfigure",
-  "waitUntil",
-];
-
 export function stepText(step: ActorStep, model: Model): string {
   const cluster = model.clusters?.[step.cluster ?? -1];
   const text = actionText(step, cluster?.model ?? model);
-  return cluster && AMBIGUOUS_STEPS.includes(step.kind) ? `${text} in cluster ${cluster.name}` : text;
+  return cluster && isStep(step.kind, "ambiguous") ? `${text} in cluster ${cluster.name}` : text;
 }
 
 function actionText(step: ActorStep, { topology, controlPlane }: Model): string {

@@ -134,4 +134,6 @@ export interface ActorModel {
   /** The reaction time from the trigger to the first step, in µs. */
   readonly afterUs: Variate;
   readonly steps: readonly ActorStep[];
+  /** For a paired run: the number of steps after which each execution changes nothing more. Further executions have 0. */
+  readonly stepLimits?: readonly number[];
 }

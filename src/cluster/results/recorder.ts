@@ -50,9 +50,6 @@ const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings"
 
 type CountedMetric = (typeof COUNTED)[number];
 
-/** These steps of an operator are maintenance, and end no outage. */
-const ROUTINE_STEPS: readonly string[] = ["wait", "waitUntil", "backup", "cordon", "drain", "upgrade"];
-
 export class ClusterRecorder implements Observer {
   readonly #containerListeners: ((pod: PodRecord, delta: 1 | -1) => void)[] = [];
   readonly #model: Model;
@@ -69,7 +66,6 @@ export class ClusterRecorder implements Observer {
   readonly #losses: Losses;
   readonly #splitBrains = new SplitBrains();
   readonly #counts = new Map<CountedMetric, number>();
-  readonly #interventionsUs: number[] = [];
   readonly #ready = new IdSet();
   readonly #ended = new IdSet();
   readonly #nodeReady = new Map<number, NodeReady>();
@@ -210,7 +206,6 @@ export class ClusterRecorder implements Observer {
       ],
       backends: this.#users.backends(),
       facts: {
-        interventionsUs: this.#interventionsUs,
         remainingCapacity: this.#capacities.results(),
         waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
       },
@@ -613,7 +608,6 @@ export class ClusterRecorder implements Observer {
 
   actor(name: string, step: string): void {
     this.#log.actor(name, step, this.#now());
-    if (!ROUTINE_STEPS.includes(step)) this.#interventionsUs.push(this.#now());
     this.#playback?.note("action", name, step);
     this.#set?.actor(name, step);
   }

@@ -1,191 +1,214 @@
 /**
- * Decides whether a step of a runbook helped to end an outage.
+ * Finds the step of a runbook that ended an outage, by simulating the run again with fewer steps.
  *
- * The cluster does not record why its state changed, and a step that happens during an outage need not have anything
- * to do with it. A step therefore counts only if the Service was waiting for the kind of thing that the step provides,
- * and that thing followed it at once.
+ * The first paired run drops all steps during the outage at once, so that two runbooks cannot stand in for each other.
+ * If that changes the outage, steps are dropped from the end until it is longer. A step is never dropped without the
+ * later ones of its execution, which may depend on it.
  */
-import type { CauseRow } from "../../base/metrics/causes.js";
-import { type ConditionRow, isOfClusterRole } from "../../base/metrics/conditions.js";
-import type { UserStage } from "../../base/metrics/recovery-breakdown.js";
-import type { PodRow } from "../../base/metrics/replication.js";
-import { interventionOf, type RunbookStep } from "../../base/metrics/runbooks.js";
-import { qualifiedName } from "../../base/metrics/subject.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { present } from "../../base/assert.js";
+import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
+import { isStep } from "../../base/step-kinds.js";
+import { DAY, MINUTE, type Micros, SECOND } from "../../base/units/time.js";
+import { CHANCE_US } from "../attribution/added-outages.js";
+import type { Model } from "../model/model.js";
+import type { PairedRuns } from "../paired-runs.js";
+import {
+  type ComparedRun,
+  comparedRun,
+  type Period,
+  type PeriodLength,
+  stepPeriod,
+} from "./paired-periods.js";
 
-/** What is known about an outage that ended. */
-export interface OutageEvidence {
-  /** The stages by which the cluster recovered. */
-  readonly stages: readonly UserStage[];
-  /** The causes of the requests that failed. */
-  readonly causes: readonly CauseRow[];
-  /** The conditions of etcd, and of the workloads that the requests need. */
-  readonly conditions: readonly ConditionRow[];
-  /** The pods of those workloads that became Ready during the outage. */
-  readonly pods: readonly PodRow[];
+/** A step that acted during an outage. */
+export interface Action {
+  readonly runbook: RunbookRun;
+  readonly step: RunbookStep;
+  readonly doneUs: Micros;
 }
 
-/** A change reaches the proxies within this time. */
-const PROPAGATION_US = 5 * SECOND;
-/** An eviction can have to wait for the election of a controller manager, and for its first pass over the nodes. */
-const EVICTION_US = 30 * SECOND;
-/** The slowest reaction of a controller: the pod garbage collector waits 40s for a deleted node, and runs every 20s. */
-export const REACTION_US = 90 * SECOND;
-
-type Step = RunbookStep & { readonly actedUs: Micros };
-type InCluster = { readonly cluster?: string | undefined };
-type Test = (step: Step, outage: OutageEvidence) => boolean;
-
-/** The other kinds of step, such as `wait`, `backup` and `fence`, end no outage. */
-const TESTS: Readonly<Record<string, readonly Test[]>> = {
-  forceNewCluster: [restoredEtcd],
-  restore: [restoredEtcd],
-  addMember: [restoredEtcd],
-  promote: [restoredEtcd],
-  removeMember: [restoredEtcd],
-  deleteKeys: [freedSpace],
-  compact: [freedSpace],
-  defragment: [freedSpace],
-  disarm: [restoredEtcd],
-  promoteReplica: [restoredStore],
-  relaxReplication: [restoredStore],
-  forceQuorum: [restoredStore],
-  restoreData: [restoredStore],
-  rebuildReplica: [restoredStore],
-  switchover: [restoredStore],
-  shiftTrafficFrom: [movedTraffic],
-  restoreTrafficTo: [movedTraffic],
-  addNodes: [placedPod],
-  uncordon: [placedPod],
-  inService: [placedPod],
-  reconfigure: [placedPod],
-  scale: [createdPod, placedPod],
-  scaleUp: [createdPod, placedPod],
-  rolloutUndo: [createdPod, placedPod],
-  deletePods: [createdPod, placedPod, releasedPod],
-  deleteNode: [createdPod, releasedPod],
-  outOfService: [createdPod, releasedPod],
-  drain: [createdPod, releasedPod],
-  upgrade: [createdPod, releasedPod],
-};
-
-export function hasHelped(step: RunbookStep, all: OutageEvidence): boolean {
-  const { kind, actedUs, refusal } = step;
-  if (actedUs === undefined || refusal !== undefined) return false;
-  const inReach = <Row extends InCluster>(rows: readonly Row[]) =>
-    rows.filter((row) => isSameCluster(step, row));
-  const outage = { ...all, conditions: inReach(all.conditions), pods: inReach(all.pods) };
-  return (TESTS[kind] ?? []).some((test) => test({ ...step, actedUs }, outage));
+export interface Credit {
+  /** The steps up to the one that ended the outage, in the order in which they were done. Empty if that is not known. */
+  readonly actions: readonly Action[];
+  /** Whether the outage, or else the step `waiting`, lasts longer if the execution of `action` stops before it. */
+  needs(action: Action, waiting?: Omit<Action, "doneUs">): boolean;
 }
 
 /**
- * Whether a step could not end before that of another runbook. A `waitUntil` can wait for whatever steps provide, and
- * other steps only for the API.
+ * Even an idle step changes the random delays that follow it. A saving therefore has to recur with other delays, until
+ * the savings add up to `SURE_US` or it has shown in `SAMPLES_MAX` pairs of runs.
  */
-export function hasAwaited(step: RunbookStep, other: RunbookStep): boolean {
-  const { kind, actedUs, endUs } = step;
-  if (kind === "wait" || actedUs === undefined || endUs === null) return false;
-  if (other.endUs === null || other.refusal !== undefined || !isSameCluster(step, other)) return false;
-  const tests = TESTS[other.kind] ?? [];
-  const canProvide = kind === "waitUntil" ? tests.length > 0 : tests.includes(restoredEtcd);
-  return canProvide && other.endUs > actedUs && other.endUs < endUs && endUs - other.endUs <= REACTION_US;
+const SURE_US = 3 * MINUTE;
+const SAMPLES_MAX = 8;
+/** The proxies sync once a second, so the smallest shift can move a recovery by that much. */
+const SAVING_MIN_US = 1.5 * SECOND;
+
+/** The limits on the paired runs of one run: their number, and their total length, in lengths of the run or at least in time. */
+const BUDGET = { runs: 96, lengths: 4, atLeastUs: 10 * DAY };
+
+const WITHOUT_STEPS: Credit = { actions: [], needs: () => false };
+
+export class RunbookCredit {
+  readonly #model: Pick<Model, "actors" | "horizonUs" | "reseededUs">;
+  readonly #actual: ComparedRun;
+  readonly #paired: PairedRuns;
+  readonly #runs = new Map<string, ComparedRun>();
+  readonly #spent = { runs: 0, us: 0 };
+  #refusedRuns = 0;
+  #withoutSteps: ComparedRun | undefined;
+
+  constructor(
+    model: Pick<Model, "actors" | "horizonUs" | "reseededUs">,
+    actual: ComparedRun,
+    paired: PairedRuns,
+  ) {
+    this.#model = model;
+    this.#actual = actual;
+    this.#paired = paired;
+  }
+
+  /** Returns undefined if no runbook ended the outage. Ask for the longest outage first, whose runs serve the others. */
+  of(outage: Period, needsSteps: boolean): Credit | undefined {
+    const all = actionsIn(this.#actual.runbooks, outage);
+    if (all.length === 0) return undefined;
+    const refusedBefore = this.#refusedRuns;
+    const isLonger = (kept: readonly Action[], than: readonly Action[], period = outage): boolean =>
+      isSurelyLonger((sample) => {
+        const endUs = this.#endFor(outage);
+        return [kept, than].map((one) => {
+          const run = this.#runWith(one, all, outage, sample);
+          return run && period.measure(run, endUs);
+        });
+      });
+    if (!needsSteps && isLonger([], all)) return WITHOUT_STEPS;
+    const actions = upToLastNeeded(all, isLonger);
+    if (this.#refusedRuns > refusedBefore)
+      return this.#differsWithoutSteps(outage) ? WITHOUT_STEPS : undefined;
+    if (actions.length === 0) return undefined;
+    const needs: Credit["needs"] = (action, waiting) => {
+      const from = actions.indexOf(action);
+      const kept = actions.filter((one, index) => index < from || one.runbook !== action.runbook);
+      return isLonger(
+        kept,
+        actions,
+        waiting && stepPeriod(waiting.runbook, waiting.step, this.#actual.runbooks),
+      );
+    };
+    return { actions, needs };
+  }
+
+  #endFor({ untilUs }: Period): Micros {
+    return Math.min(untilUs + SURE_US, this.#model.horizonUs);
+  }
+
+  /** Beyond the budget, one run without any step decides. */
+  #differsWithoutSteps(outage: Period): boolean {
+    this.#withoutSteps ??= this.#simulate(() => 0, this.#model.horizonUs);
+    const actual = outage.measure(this.#actual, this.#endFor(outage));
+    const unaided = outage.measure(this.#withoutSteps, this.#endFor(outage));
+    return (
+      Math.abs(unaided.lengthUs - actual.lengthUs) >= CHANCE_US || unaided.needsRepair !== actual.needsRepair
+    );
+  }
+
+  /** Returns undefined if the budget is spent. The steps before the outage stay, and those after it are dropped. */
+  #runWith(kept: readonly Action[], all: readonly Action[], outage: Period, sample: number) {
+    if (sample === 0 && kept.length === all.length) return this.#actual;
+    const dropped = new Set(all.filter((one) => !kept.includes(one)).map(({ step }) => step));
+    const limitOf = ({ steps }: RunbookRun): number => {
+      const first = steps.findIndex((step) => dropped.has(step));
+      return (
+        1 + steps.slice(0, first < 0 ? undefined : first).findLastIndex((step) => hasActed(step, outage))
+      );
+    };
+    const fromUs = all.reduce((first, { step }) => Math.min(first, step.actedUs ?? first), Infinity);
+    const addedUs = sample > 0 ? [fromUs - sample] : [];
+    const key = JSON.stringify([this.#actual.runbooks.map(limitOf), addedUs]);
+    const known = this.#runs.get(key);
+    const endUs = this.#endFor(outage);
+    if (known !== undefined && known.endUs >= endUs) return known;
+    const budgetUs = Math.max(BUDGET.atLeastUs, BUDGET.lengths * this.#model.horizonUs);
+    if (this.#spent.runs >= BUDGET.runs || this.#spent.us + endUs > budgetUs) {
+      this.#refusedRuns++;
+      return undefined;
+    }
+    const run = this.#simulate(limitOf, endUs, addedUs);
+    this.#runs.set(key, run);
+    return run;
+  }
+
+  #simulate(
+    limitOf: (one: RunbookRun) => number,
+    endUs: Micros,
+    addedUs: readonly Micros[] = [],
+  ): ComparedRun {
+    this.#spent.runs++;
+    this.#spent.us += endUs;
+    const actors = this.#model.actors.map((actor) => ({
+      ...actor,
+      stepLimits: this.#actual.runbooks.filter((one) => one.actor === actor.name).map(limitOf),
+    }));
+    const simulated = this.#paired.simulate(
+      { actors, reseededUs: [...(this.#model.reseededUs ?? []), ...addedUs] },
+      endUs,
+    );
+    return comparedRun(simulated.results(0), simulated.recorder.serviceHistories(), endUs);
+  }
 }
 
-function restoredEtcd(step: Step, outage: OutageEvidence): boolean {
-  const isRestored = ({ of, condition, untilUs }: ConditionRow): boolean =>
-    of === "etcd" &&
-    (condition === "noLeader" || condition === "noSpace") &&
-    follows(untilUs, step, REACTION_US);
-  return outage.conditions.some(isRestored) && awaitedApi(step, outage);
+function hasActed({ kind, actedUs = Infinity }: RunbookStep, { untilUs }: Period): boolean {
+  return actedUs <= untilUs && !isStep(kind, "passive");
 }
 
-/** These steps prepare the end of the alarm, which may come much later. */
-function freedSpace(step: Step, outage: OutageEvidence): boolean {
-  const isPrepared = ({ condition, fromUs, untilUs }: ConditionRow): boolean =>
-    condition === "noSpace" && fromUs < step.actedUs && step.actedUs < (untilUs ?? 0);
-  return outage.conditions.some(isPrepared) && awaitedApi(step, outage);
+/** Routine work that began before the outage is part of the state that the failure met. */
+function actionsIn(runbooks: readonly RunbookRun[], outage: Period): Action[] {
+  const { fromUs, untilUs } = outage;
+  return runbooks
+    .flatMap((runbook) =>
+      runbook.steps.flatMap((step) => {
+        const { kind, actedUs = Infinity, endUs, refusal } = step;
+        const doneUs = Math.min(endUs ?? untilUs, untilUs);
+        const isDuring = hasActed(step, outage) && (isStep(kind, "routine") ? actedUs : doneUs) >= fromUs;
+        return isDuring && refusal === undefined ? { runbook, step, doneUs } : [];
+      }),
+    )
+    .sort((a, b) => a.doneUs - b.doneUs);
 }
 
-function awaitedApi(step: Step, { stages, causes }: OutageEvidence): boolean {
-  const needsApi = ({ kind, effect, facts, untilUs }: CauseRow): boolean =>
-    untilUs > step.actedUs &&
-    (effect !== "direct" ||
-      kind === "noCentreLeft" ||
-      kind === "noHealthyCentre" ||
-      facts?.outage === "noApiAccess" ||
-      facts?.outage === "noOperator");
-  return stages.includes("controlPlane") || causes.some(needsApi);
+/** `isLonger` compares the outages of the runs with two sets of actions. */
+function upToLastNeeded(
+  all: readonly Action[],
+  isLonger: (kept: readonly Action[], than: readonly Action[]) => boolean,
+): readonly Action[] {
+  const hasHelped = isLonger([], all);
+  // A runbook can also prolong an outage and then end it, as with a fence and a promotion.
+  if (!hasHelped && (all.length < 2 || !isLonger(all, []))) return [];
+  let [tooFew, enough] = [0, all.length];
+  for (let stride = 1; enough - tooFew > 1; stride *= hasHelped ? 2 : 1) {
+    const count = Math.max(enough - stride, (tooFew + enough) >> 1);
+    if (isLonger(all.slice(0, count), all)) tooFew = count;
+    else enough = count;
+  }
+  if (!hasHelped && tooFew === 0) return [];
+  const needed = all.slice(0, enough);
+  const { runbook } = present(needed.at(-1), "a step has changed the outage");
+  const others = needed.filter((one) => one.runbook !== runbook);
+  // The step may only have undone an earlier one of its own runbook, such as a cordon.
+  const isIdle = others.length > 0 && !isLonger(others, all) && !isLonger(all, others);
+  return isIdle
+    ? upToLastNeeded(others, (kept, than) => isLonger(kept, than === others ? all : than))
+    : needed;
 }
 
-/**
- * An automatic failover needs no help. A step that directly follows another can remove an obstacle before it shows, as
- * when replication is relaxed at the moment of a promotion.
- */
-function restoredStore(step: Step, { conditions, causes }: OutageEvidence): boolean {
-  const change = interventionOf(step, conditions);
-  if (change === undefined) return false;
-  const atUs = step.kind === "rebuildReplica" ? (change.untilUs ?? Infinity) : change.fromUs;
-  // A primary that is only cut off from its clients, or is in another cluster, has no outage of its own.
-  const reconnects = ({ kind, facts, object, fromUs, untilUs }: CauseRow): boolean =>
-    (kind === "partition" || isOfClusterRole(facts?.outage)) &&
-    object === change.of &&
-    (kind === "partition" ? fromUs < atUs : fromUs <= atUs) &&
-    follows(untilUs, step, REACTION_US);
-  if (step.kind !== "rebuildReplica" && causes.some(reconnects)) return true;
-  return conditions.some(
-    ({ of, condition, cause, fromUs, untilUs }) =>
-      of === change.of &&
-      (condition === "noPrimary" || condition === "noQuorum") &&
-      cause !== "failover" &&
-      fromUs < atUs &&
-      (untilUs ?? Infinity) >= atUs - REACTION_US,
-  );
-}
-
-function movedTraffic(step: Step, { stages, causes }: OutageEvidence): boolean {
-  return stages.includes("shifted") || causes.some(({ untilUs }) => follows(untilUs, step, PROPAGATION_US));
-}
-
-function createdPod(step: Step, outage: OutageEvidence): boolean {
-  return awaitedPods(outage).some(
-    ({ workload, createdUs }) => concerns(step, workload) && follows(createdUs, step, REACTION_US),
-  );
-}
-
-/** Whether a pod that had been Pending got a node. */
-function placedPod(step: Step, outage: OutageEvidence): boolean {
-  return awaitedPods(outage).some(
-    ({ createdUs, scheduledUs }) =>
-      createdUs < step.actedUs - PROPAGATION_US && follows(scheduledUs, step, REACTION_US),
-  );
-}
-
-/** Whether a lost pod gave up its place among the endpoints, or its volume. */
-function releasedPod(step: Step, { causes }: OutageEvidence): boolean {
-  return causes.some(({ kind, effect, object, untilUs, cluster }) => {
-    if (!concerns(step, object) || !isSameCluster(step, { cluster })) return false;
-    if (kind === "volume" || kind === "multiAttach") return follows(untilUs, step, REACTION_US);
-    return effect === "deadEndpoint" && follows(untilUs, step, EVICTION_US);
-  });
-}
-
-/** More pods do not stop the requests that go to a lost pod or centre. */
-function awaitedPods({ pods, causes }: OutageEvidence): PodRow[] {
-  const waits = causes.filter(({ kind, effect }) => effect !== "deadEndpoint" && kind !== "entryFailover");
-  return pods.filter(({ readyUs }) => waits.some(({ untilUs }) => untilUs >= (readyUs ?? Infinity)));
-}
-
-/** What belongs to no cluster, such as a step on data or the state of an application, concerns all of them. */
-function isSameCluster(a: InCluster, b: InCluster): boolean {
-  return a.cluster === undefined || b.cluster === undefined || a.cluster === b.cluster;
-}
-
-function concerns({ of }: Step, workload: string): boolean {
-  return of === undefined || of === qualifiedName(workload);
-}
-
-/** A step that has to retry, or that handles several objects, takes effect as late as its end. */
-function follows(atUs: Micros | null, { actedUs, endUs }: Step, withinUs: Micros): boolean {
-  if (atUs === null || atUs < actedUs) return false;
-  return atUs - actedUs <= withinUs || (endUs !== null && Math.abs(atUs - endUs) <= withinUs);
+/** To wait for a repair counts as longer, because it was luck that the repair came so soon. */
+export function isSurelyLonger(pairOf: (sample: number) => readonly (PeriodLength | undefined)[]): boolean {
+  let totalUs = 0;
+  for (let sample = 0; sample < SAMPLES_MAX && totalUs < SURE_US; sample++) {
+    const [first, second] = pairOf(sample);
+    if (first === undefined || second === undefined) return false;
+    const savingUs = first.lengthUs - second.lengthUs;
+    if (savingUs < SAVING_MIN_US && (!first.needsRepair || second.needsRepair)) return false;
+    totalUs += Math.abs(savingUs);
+  }
+  return true;
 }

@@ -1,83 +1,90 @@
 /**
- * Puts the runbooks that ended an outage into its `users` breakdown.
+ * Records which outages a runbook ended, and puts its steps into their `users` breakdowns.
  *
  * The recovery waited for the last step that helped (runbook-credit.ts), and so for everything that precedes that step
  * in its runbook, or in another runbook for which it had to wait. These become the first stages. The time after the step
  * keeps the stages that the cluster went through by itself, whatever the runbook does meanwhile.
  */
+import { type ConditionRow, isQuorumOutage } from "../../base/metrics/conditions.js";
 import type { UserSpan } from "../../base/metrics/recovery-breakdown.js";
-import { type FailureRow, outageStartUs, type Replication } from "../../base/metrics/replication.js";
-import type { RunbookRun, RunbookStep } from "../../base/metrics/runbooks.js";
+import type { FailureRow, Replication, ServiceRecovery } from "../../base/metrics/replication.js";
+import type { EndedOutage } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
-import { hasAwaited, hasHelped, type OutageEvidence } from "./runbook-credit.js";
+import type { Model } from "../model/model.js";
+import type { PairedRuns } from "../paired-runs.js";
+import type { SuccessHistory } from "../requests/success-history.js";
+import { comparedRun, type Period, quorumOutage, serviceOutage } from "./paired-periods.js";
+import { type Action, type Credit, RunbookCredit } from "./runbook-credit.js";
 
-type Run = Pick<Replication, "failures" | "runbooks" | "causes" | "conditions" | "pods" | "backends">;
-
-/** A step that acted during the outage. */
-interface Action {
-  readonly runbook: RunbookRun;
-  readonly step: RunbookStep;
-  readonly doneUs: Micros;
-  readonly isHelp: boolean;
+interface Outage {
+  /** The row that describes it. */
+  readonly row: FailureRow | ServiceRecovery | ConditionRow;
+  readonly period: Period;
+  readonly subjects: readonly Omit<EndedOutage, "untilUs">[];
 }
 
 /** The end of a stage, from the start of the run. */
 type StageEnd = Omit<UserSpan, "fromUs" | "toUs"> & { readonly atUs: Micros };
 
-/** `neededBy` returns a workload and all those that it calls. */
 export function withRunbookStages(
-  run: Run,
-  neededBy: (workload: string) => ReadonlySet<string>,
-): FailureRow[] {
-  return run.failures.map((row) => {
-    const fromUs = outageStartUs(row);
-    const untilUs = fromUs + (row.rtoUs ?? 0);
-    const steps = (run.runbooks ?? []).flatMap((runbook) =>
-      runbook.steps
-        .filter(
-          ({ actedUs = -1, endUs }) => actedUs >= 0 && actedUs <= untilUs && (endUs ?? untilUs) >= fromUs,
-        )
-        .map((step) => ({ runbook, step, doneUs: Math.min(step.endUs ?? untilUs, untilUs) })),
-    );
-    if (untilUs === fromUs || steps.length === 0) return row;
-    const evidence = evidenceOf(run, row, neededBy(row.workload));
-    const actions = steps
-      .map((one) => ({ ...one, isHelp: hasHelped(one.step, evidence) }))
-      .sort((a, b) => a.doneUs - b.doneUs);
-    return { ...row, users: spansOf(row, actions) };
-  });
-}
-
-function evidenceOf(run: Run, row: FailureRow, called: ReadonlySet<string>): OutageEvidence {
-  const fromUs = outageStartUs(row);
-  const untilUs = fromUs + (row.rtoUs ?? 0);
-  const causes = (run.causes ?? []).filter(
-    (cause) =>
-      run.backends?.[cause.of]?.includes(row.workload) && cause.fromUs < untilUs && cause.untilUs > fromUs,
+  run: Replication,
+  histories: ReadonlyMap<string, SuccessHistory>,
+  model: Model,
+  paired: PairedRuns,
+): Replication {
+  const search = new RunbookCredit(model, comparedRun(run, histories, model.horizonUs), paired);
+  const outages = endedOutages(run, model);
+  const credits = new Map(outages.map(({ row, period }) => [row, search.of(period, "rtoUs" in row)]));
+  const endedByRunbooks = outages.flatMap(({ row, period: { untilUs }, subjects }) =>
+    credits.get(row) === undefined ? [] : subjects.map((subject) => ({ ...subject, untilUs })),
   );
-  // The causes also name what requests need without calling it, such as an ingress controller.
-  const needed = new Set([...called, ...causes.map(({ object }) => object)]);
-  return {
-    stages: (row.users ?? []).map(({ stage }) => stage),
-    causes,
-    conditions: (run.conditions ?? []).filter(({ of }) => of === "etcd" || needed.has(of)),
-    pods: run.pods.filter(
-      ({ workload, readyUs }) =>
-        needed.has(workload) && readyUs !== null && readyUs > fromUs && readyUs <= untilUs,
-    ),
-  };
+  const failures = run.failures.map((row) => {
+    if (![row, ...(row.services ?? [])].some((one) => credits.get(one))) return row;
+    const services = row.services?.map((one) => ({
+      ...one,
+      users: spansOf({ ...row, rtoUs: one.rtoUs, outageAfterUs: one.outageAfterUs ?? 0 }, credits.get(one)),
+    }));
+    return { ...row, users: spansOf(row, credits.get(row)), ...(services && { services }) };
+  });
+  return { ...run, failures, facts: { ...run.facts, endedByRunbooks } };
 }
 
-/** `actions` are in the order in which they were done. */
-function spansOf(row: FailureRow, actions: readonly Action[]): readonly UserSpan[] {
+/** Returns the outages of workloads, Services and quorums, from the longest to the shortest. */
+function endedOutages(
+  { failures, conditions = [], backends = {} }: Replication,
+  { metrics }: Model,
+): Outage[] {
+  const ofUsers = failures.flatMap((failure) =>
+    [failure, ...(failure.services ?? [])].flatMap((row) => {
+      if (row.censored || !row.rtoUs) return [];
+      const services =
+        "of" in row ? [row.of] : Object.keys(backends).filter((of) => backends[of]?.includes(row.workload));
+      const subjects = "services" in row ? [] : services.map((of) => ({ of }));
+      return { row, period: serviceOutage(failure, row, services, metrics), subjects };
+    }),
+  );
+  const ofQuorums = conditions.filter(isQuorumOutage).flatMap((row) => {
+    const { of, cluster, untilUs } = row;
+    const subjects = [{ of, ...(cluster !== undefined && { cluster }) }];
+    return untilUs === null ? [] : { row, period: quorumOutage(row, untilUs), subjects };
+  });
+  const lengthOf = ({ period }: Outage): Micros => period.untilUs - period.fromUs;
+  return [...ofUsers, ...ofQuorums].sort((a, b) => lengthOf(b) - lengthOf(a));
+}
+
+export function spansOf(row: FailureRow, credit: Credit | undefined): readonly UserSpan[] {
   const { atUs, endedUs, users = [] } = row;
-  const last = actions.findLast(({ isHelp }) => isHelp);
-  if (last === undefined) return users;
-  const own = users.map(({ stage, toUs }): StageEnd => ({ stage, atUs: atUs + toUs }));
+  const last = credit?.actions.at(-1);
+  if (credit === undefined || last === undefined) return users;
+  // A Service can recover before its workload.
+  const untilUs = (row.outageAfterUs ?? 0) + (row.rtoUs ?? 0);
+  const own = users
+    .filter(({ toUs }) => toUs <= untilUs)
+    .map(({ stage, toUs }): StageEnd => ({ stage, atUs: atUs + toUs }));
   const repair = own.find((end) => end.stage === "repaired" && end.atUs === endedUs);
   // The outage outlasted all the help, and only the repair ended it.
   if (repair !== undefined && repair.atUs > last.doneUs) return users;
-  const helped = runbookEnds(last, actions);
+  const helped = runbookEnds(last, credit);
   const ends = [
     ...(repair !== undefined && hasWaitedFor(repair.atUs, last)
       ? [repair, ...helped.filter((end) => end.atUs > repair.atUs)]
@@ -107,7 +114,8 @@ function hasWaitedFor(repairUs: Micros, { runbook, doneUs }: Action): boolean {
 }
 
 /** Returns the stages up to `last`. Another runbook precedes it if a step waited for it, or if it helped before. */
-function runbookEnds(last: Action, actions: readonly Action[]): StageEnd[] {
+function runbookEnds(last: Action, credit: Credit): StageEnd[] {
+  const { actions } = credit;
   const { actor: runbook, sinceUs, triggeredUs, steps: all } = last.runbook;
   const steps = all.slice(0, all.indexOf(last.step) + 1);
   const ends = steps.map(
@@ -120,12 +128,17 @@ function runbookEnds(last: Action, actions: readonly Action[]): StageEnd[] {
   );
   const others = actions.slice(0, actions.indexOf(last)).filter((one) => one.runbook !== last.runbook);
   for (const [index, step] of [...steps.entries()].reverse()) {
-    const awaited = others.findLast((one) => hasAwaited(step, one.step));
-    if (awaited !== undefined) return [...runbookEnds(awaited, actions), ...ends.slice(index)];
+    const { kind, actedUs = Infinity, endUs } = step;
+    if (kind === "wait" || endUs === null) continue;
+    const awaited = others.findLast(
+      (one) =>
+        one.doneUs > actedUs && one.doneUs <= endUs && credit.needs(one, { runbook: last.runbook, step }),
+    );
+    if (awaited !== undefined) return [...runbookEnds(awaited, credit), ...ends.slice(index)];
   }
-  const earlier = others.findLast(({ isHelp, doneUs }) => isHelp && doneUs <= sinceUs);
+  const earlier = others.findLast((one) => one.doneUs <= sinceUs && credit.needs(one));
   return [
-    ...(earlier === undefined ? [] : runbookEnds(earlier, actions)),
+    ...(earlier === undefined ? [] : runbookEnds(earlier, credit)),
     { stage: "triggered", runbook, atUs: triggeredUs },
     { stage: "reacted", runbook, atUs: steps[0]?.startUs ?? triggeredUs },
     ...ends,

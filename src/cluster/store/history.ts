@@ -2,6 +2,8 @@
  * The successful writes to the API, in order. Replaying them rebuilds the objects as they were at an earlier
  * time.
  */
+
+import { isStep } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import { applyInitialObjects } from "./initial-objects.js";
@@ -30,9 +32,7 @@ export class StoreHistory {
    * history must be kept.
    */
   static isNeeded({ actors }: Model): boolean {
-    return actors.some(({ steps }) =>
-      steps.some(({ kind }) => kind === "forceNewCluster" || kind === "restore"),
-    );
+    return actors.some(({ steps }) => steps.some(({ kind }) => isStep(kind, "rollsBackEtcd")));
   }
 
   /** The number of writes and rollbacks recorded so far. */

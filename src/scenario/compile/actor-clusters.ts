@@ -1,12 +1,12 @@
 /** Decides to which cluster each step of a runbook is sent, and which one each trigger watches. */
-import { DATA_STEPS } from "../../cluster/applications/rules/model.js";
+import { type StepWith, stepsWith } from "../../base/step-kinds.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { ActorInput, StepInput } from "../schema/actors.js";
 import { addProblem, addUnknown, type Place } from "../shape.js";
 
-const SHARED_STEPS = [...DATA_STEPS, "wait", "shiftTrafficFrom", "restoreTrafficTo"] as const;
+const SHARED_STEPS = stepsWith("shared");
 
-export type SharedStep = (typeof SHARED_STEPS)[number];
+export type SharedStep = StepWith<"shared">;
 
 /** Whether the step uses the API, the etcd or the machines of a cluster. */
 export function needsCluster(step: StepInput): boolean {

@@ -1,6 +1,7 @@
 /** Checks the steps of runbooks that act on data against the applications that they name. */
 import { unreachable } from "../../base/assert.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
+import { isStep } from "../../base/step-kinds.js";
 import {
   type ApplicationModel,
   DATA_STEPS,
@@ -25,9 +26,6 @@ export interface DataContext {
   readonly place: Place;
   readonly problems: Problems;
 }
-
-/** The steps after which members have to catch up. */
-const FORCING: readonly DataStep["kind"][] = ["promoteReplica", "forceQuorum", "restoreData"];
 
 /** Compiles one step, whose mapping is at `place`. {@link withDataSteps} checks its application later. */
 export function dataStepOf(
@@ -85,7 +83,7 @@ export function withDataSteps(
     const [first] = own;
     const { name, serves, recovery = {} } = application;
     const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
-    const forcing = own.find(({ kind }) => FORCING.includes(kind));
+    const forcing = own.find(({ kind }) => isStep(kind, "leavesMembersOut"));
     if (serves !== "quorum" && recovery.sizeBytes === undefined) {
       if (forcing !== undefined) addKeyAssumption(forcing.at, [], text, problems);
       // A file with a bandwidth suggests that copying is meant to take time.

@@ -193,7 +193,7 @@ describe("the recorder", () => {
     expect(new Set(digests).size).toBe(reports.length);
   });
 
-  it("counts events from the end of the warm-up, and notes the manual actions that are not routine", () => {
+  it("counts events from the end of the warm-up", () => {
     const { recorder, at, finish } = recorderOf();
     const deleted = (disruptionReason: string) =>
       ({ type: "podDeleting", pod: podOf(0, { disruptionReason }) }) as const;
@@ -204,13 +204,12 @@ describe("the recorder", () => {
       );
       for (const holder of [-1, 0]) recorder.leader("etcd", holder, 1);
       recorder.unschedulable(pod, "full", reasons);
-      recorder.actor("on-call", time === 99 ? "drain" : "restore");
     }
-    const { metrics, facts } = finish();
+    const { metrics } = finish();
     const counts = ["evictions", "preemptions", "leaderChanges", "unschedulableAttempts"].map(
       (name) => valuesOf(metrics)[`${name} cluster`],
     );
-    expect([counts, facts?.interventionsUs]).toEqual([[1, 2, 1, 1], [seconds(100)]]);
+    expect(counts).toEqual([1, 2, 1, 1]);
   });
 
   it("follows pods from every initial state to their end", () => {

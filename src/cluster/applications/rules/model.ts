@@ -1,5 +1,6 @@
 /** The compiled form of an application whose pods depend on each other, such as a database. */
 
+import { stepsWith } from "../../../base/step-kinds.js";
 import type { Micros } from "../../../base/units/time.js";
 import type { Variate } from "../../../base/units/variate.js";
 import { majorityOf } from "./quorum.js";
@@ -130,16 +131,7 @@ export interface RecoveryModel {
   };
 }
 
-export const DATA_STEPS = [
-  "fence",
-  "promoteReplica",
-  "relaxReplication",
-  "restoreReplication",
-  "forceQuorum",
-  "restoreData",
-  "rebuildReplica",
-  "switchover",
-] as const;
+export const DATA_STEPS = stepsWith("onData");
 
 /** A step of a runbook that acts on an application. */
 export interface DataStep {

@@ -1,0 +1,76 @@
+/** The table of runbook steps. Other files read a step's traits instead of keeping lists of steps. */
+
+export type StepTrait =
+  /** It changes nothing that a Service or a quorum depends on. */
+  | "passive"
+  /** At a fixed time, it is ordinary work, unless it turns out to end an outage. */
+  | "routine"
+  /** It can itself cause an outage or lose data. */
+  | "disruptive"
+  /** After a repair, it belongs to the way back to normal operation. */
+  | "returning"
+  /** It acts on an application. */
+  | "onData"
+  /** It needs neither the API, the etcd nor the machines of any one cluster. */
+  | "shared"
+  /** It can name the same workload in every cluster, or names nothing. */
+  | "ambiguous"
+  /** The application's other members have to catch up afterwards. */
+  | "leavesMembersOut"
+  /** It can return the API objects to an earlier state. */
+  | "rollsBackEtcd";
+
+const STEP_KINDS = {
+  wait: ["passive", "routine", "shared"],
+  waitUntil: ["passive", "routine", "returning", "ambiguous"],
+  shiftTrafficFrom: ["shared"],
+  restoreTrafficTo: ["shared", "returning"],
+  cordon: ["routine"],
+  uncordon: ["routine", "returning"],
+  drain: ["routine"],
+  upgrade: ["routine"],
+  outOfService: [],
+  inService: ["returning"],
+  deleteNode: ["routine"],
+  addNodes: [],
+  deletePods: ["routine", "ambiguous"],
+  scale: ["routine", "ambiguous"],
+  scaleUp: ["ambiguous"],
+  rolloutUndo: ["routine", "ambiguous"],
+  reconfigure: ["routine", "ambiguous"],
+  addMember: ["returning"],
+  promote: [],
+  removeMember: [],
+  backup: ["passive", "routine"],
+  forceNewCluster: ["disruptive", "rollsBackEtcd"],
+  restore: ["disruptive", "rollsBackEtcd", "ambiguous"],
+  deleteKeys: ["ambiguous"],
+  compact: ["ambiguous"],
+  defragment: ["ambiguous"],
+  disarm: ["ambiguous"],
+  fence: ["onData", "shared", "disruptive"],
+  promoteReplica: ["onData", "shared", "disruptive", "leavesMembersOut"],
+  relaxReplication: ["onData", "shared"],
+  restoreReplication: ["onData", "shared", "returning"],
+  forceQuorum: ["onData", "shared", "disruptive", "leavesMembersOut"],
+  restoreData: ["onData", "shared", "disruptive", "leavesMembersOut"],
+  rebuildReplica: ["onData", "shared", "returning"],
+  switchover: ["onData", "shared", "returning"],
+} as const satisfies Record<string, readonly StepTrait[]>;
+
+export type StepKind = keyof typeof STEP_KINDS;
+
+export type StepWith<Trait extends StepTrait> = {
+  [Kind in StepKind]: Trait extends (typeof STEP_KINDS)[Kind][number] ? Kind : never;
+}[StepKind];
+
+const TRAITS = new Map<string, readonly StepTrait[]>(Object.entries(STEP_KINDS));
+
+/** `kind` can come from a stored run. An unknown one has no traits. */
+export function isStep<Trait extends StepTrait>(kind: string, trait: Trait): kind is StepWith<Trait> {
+  return TRAITS.get(kind)?.includes(trait) ?? false;
+}
+
+export function stepsWith<Trait extends StepTrait>(trait: Trait): StepWith<Trait>[] {
+  return [...TRAITS.keys()].filter((kind) => isStep(kind, trait));
+}
