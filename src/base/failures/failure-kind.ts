@@ -48,6 +48,8 @@ export type FailureTrait =
   | "degradesNetwork"
   | "slowsDisks"
   | "skewsClocks"
+  /** Its nodes become NotReady, although their pods keep running. */
+  | "marksNotReady"
   | "expiresCertificates"
   /**
    * On a node, rack, centre or site, this kind of failure has the same effect as `power`, and the results

@@ -116,7 +116,7 @@ const KINDS = {
     scopes: MACHINES,
     inject: (faults, target) => faults.blockApi(target),
     repair: (faults, target) => faults.unblockApi(target),
-    traits: [],
+    traits: ["marksNotReady"],
     label: "API unreachable",
     summary: ({ text }) => `the kubelets of ${text} could not reach any API server`,
     description:
@@ -126,7 +126,7 @@ const KINDS = {
     scopes: MACHINES,
     inject: (faults, target) => faults.reportReady(target, false),
     repair: (faults, target) => faults.reportReady(target, true),
-    traits: [],
+    traits: ["marksNotReady"],
     label: "not ready",
     summary: ({ text }) => `${text} reported NotReady`,
     description:

@@ -113,7 +113,7 @@ export interface FailureRow extends InjectedFailure {
    * counts from there, and `minShare` is that outage's.
    */
   readonly outageAfterUs?: Micros;
-  /** Set if no failure could be blamed for that outage. It then counts under the latest one before it. */
+  /** Set if no failure could be blamed for that outage. It then counts under one that began before it. */
   readonly isUnattributed?: true;
   readonly lostRequests: number;
   /** The success rate before the fault, from 0 to 1. */

@@ -16,6 +16,7 @@ import {
   causesIn,
   dropsAt,
   isBelow,
+  lastTimeAbove,
   levelBefore,
   type OutageRules,
   overlap,
@@ -28,6 +29,9 @@ import {
 export const CHANCE_US = 15 * SECOND;
 /** The runs are compared until this long after an outage, so that a longer run cannot change its blame. */
 export const LOOKAHEAD_US = 2 * CHANCE_US;
+
+/** A short outage may double by chance, and grow by a sync of the proxies (1s) at each end. */
+const SYNC_US = 2 * SECOND;
 
 export interface AddedOutage extends Stretch {
   /** The first stretch in which the run was the worse one. */
@@ -60,7 +64,7 @@ export function addedOutages(
   { fromUs, untilUs }: Stretch,
   isChance?: (worse: Stretch) => boolean,
 ): AddedOutage[] {
-  const { own, removed, rules } = pair;
+  const { removed, rules } = pair;
   const isWorse = (one: PairedInterval): boolean => isBelow(one.successRate, one.pairedRate, rules);
   const isBetter = (one: PairedInterval): boolean => isBelow(one.pairedRate, one.successRate, rules);
   const better = stretchesOf(intervalsIn(pair, { fromUs, untilUs }), isBetter, rules);
@@ -72,13 +76,7 @@ export function addedOutages(
     const intervals = intervalsIn(pair, { fromUs: startUs, untilUs: startsUs[index + 1] ?? untilUs });
     for (const worse of stretchesOf(intervals, isWorse, rules)) {
       if (worse.fromUs < (added.at(-1)?.untilUs ?? 0)) continue;
-      const level = levelBefore(own.history, worse.fromUs);
-      const [first] = stretchesOf(
-        intervalsIn(pair, { fromUs: worse.fromUs, untilUs }),
-        (one) => isWorse(one) || isDown(one.successRate) || isBelow(one.successRate, level, rules),
-        rules,
-      );
-      const outage = present(first, "an outage contains the stretch that begins it");
+      const outage = untilRecovery(pair, { fromUs: worse.fromUs, untilUs });
       if (!isNewHarm(pair, worse) && isShifted(pair, worse, outage.untilUs + LOOKAHEAD_US, deferrals))
         continue;
       if (isChance?.(worse)) continue;
@@ -89,6 +87,22 @@ export function addedOutages(
     }
   }
   return added;
+}
+
+/** The paired run may fall too, which is no recovery. Once the rate is back, only harm that it lacks continues the outage. */
+function untilRecovery(pair: RunPair, rest: Stretch): Stretch {
+  const { own, rules } = pair;
+  const level = levelBefore(own.history, rest.fromUs);
+  // For how long the run has been worse since the rate was last back.
+  let worseUs = Infinity;
+  const follow = ({ fromUs, toUs, successRate, pairedRate }: PairedInterval): boolean => {
+    const isWorse = isBelow(successRate, pairedRate, rules);
+    if (isWorse) worseUs += toUs - fromUs;
+    else if (!isDown(successRate) && !isBelow(successRate, level, rules)) worseUs = 0;
+    return isWorse || worseUs > SYNC_US;
+  };
+  const [outage] = stretchesOf(intervalsIn(pair, rest), follow, rules);
+  return present(outage, "an outage contains the stretch that begins it");
 }
 
 /** Two runs fail requests in the same way if this is equal. */
@@ -129,7 +143,12 @@ function isShifted(pair: RunPair, worse: Stretch, untilUs: Micros, deferrals: re
   let leftUs = excessUs;
   const isAlike = (stretch: Stretch): boolean =>
     causesIn(paired, stretch, rules).some((row) => mechanisms.has(mechanismOf(row)));
+  // If both runs have the outage, one that a failure prevented earlier is another matter.
+  const sinceUs = isAlike(near)
+    ? lastTimeAbove(own.history, worse.fromUs, rules.recoveryThreshold) - LOOKAHEAD_US
+    : 0;
   for (const deferral of deferrals) {
+    if (deferral.untilUs < sinceUs) continue;
     if (deferral.fromUs >= untilUs || leftUs === 0) break;
     const known = { fromUs: deferral.fromUs, untilUs: Math.min(untilUs, deferral.untilUs) };
     const matchedUs = Math.min(leftUs, integralUs(pair, known, (one) => -excessOf(one)) - deferral.matchedUs);
@@ -139,7 +158,10 @@ function isShifted(pair: RunPair, worse: Stretch, untilUs: Micros, deferrals: re
   }
   const hasCounterpart = 2 * leftUs < excessUs || isAlike(near);
   const worseUs = integralUs(pair, worse, (one) => Number(isBelow(one.successRate, one.pairedRate, rules)));
-  return hasCounterpart && (worseUs * leftUs) / excessUs <= CHANCE_US;
+  const addedUs = (worseUs * leftUs) / excessUs;
+  const pairedUs =
+    worseUs - addedUs + integralUs(pair, near, (one) => Number(isBelow(one.pairedRate, 1, rules)));
+  return hasCounterpart && addedUs <= Math.min(CHANCE_US, pairedUs + SYNC_US);
 }
 
 function excessOf({ pairedRate, successRate }: PairedInterval): number {

@@ -52,9 +52,10 @@ export class Comparisons {
   addedByAll(runs: Counterfactuals, within: Stretch): AddedOutage[] {
     const isChance = (worse: Stretch): boolean =>
       this.isUnconfirmed(runs, worse) &&
-      CONFIRMING_SEEDS.some(
-        (seed) => this.#addedTo(runs.without(this.#suspects, seed), this.#suspects, worse).length === 0,
-      );
+      (worse.untilUs - worse.fromUs <= CHANCE_US ||
+        CONFIRMING_SEEDS.some(
+          (seed) => this.#addedTo(runs.without(this.#suspects, seed), this.#suspects, worse).length === 0,
+        ));
     return this.#addedTo(runs.without(this.#suspects), this.#suspects, within, isChance);
   }
 

@@ -1,5 +1,6 @@
 /** Cuts a Service's success rate into outages. Nothing here knows of failures. */
 import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
+import { countBelow } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { MetricsModel } from "../model/model.js";
 import { type Interval, intervalsOf, type SuccessHistory } from "../requests/success-history.js";
@@ -63,6 +64,13 @@ export function levelBefore(history: SuccessHistory, atUs: Micros, lengthUs = LE
     totalUs += toUs - fromUs;
   }
   return succeededUs / (totalUs || 1);
+}
+
+/** Returns the last time up to `atUs` at which the success rate was above `rate`, or 0. */
+export function lastTimeAbove(history: SuccessHistory, atUs: Micros, rate: number): Micros {
+  for (let index = countBelow(history.atUs, atUs) - 1; index >= 0; index--)
+    if ((history.successRates[index] ?? 0) > rate) return Math.min(atUs, history.atUs[index + 1] ?? atUs);
+  return 0;
 }
 
 export function lowestRate(history: SuccessHistory, { fromUs, untilUs }: Stretch): number {

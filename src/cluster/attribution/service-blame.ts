@@ -7,7 +7,6 @@
  */
 import { present } from "../../base/assert.js";
 import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
-import { isDown } from "../../base/metrics/down.js";
 import type { Attribution } from "../../base/metrics/outages.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
@@ -17,6 +16,7 @@ import type { Counterfactuals, Suspect } from "./counterfactuals.js";
 import {
   causesIn,
   dropsAt,
+  lastTimeAbove,
   levelBefore,
   type OutageRules,
   overlap,
@@ -42,7 +42,7 @@ export interface BlameContext {
 /** A time that counts towards the RTO of a failure. */
 export interface Charge extends AddedOutage {
   readonly suspect: Suspect;
-  /** Set if the failure is not to blame, but only the latest before an outage that must count somewhere. */
+  /** Set if the failure is not to blame, but only holds an outage that must count somewhere. */
   readonly isUnattributed?: true;
 }
 
@@ -134,11 +134,15 @@ export class ServiceBlame {
         const others = earlier.filter((one) => one !== suspect);
         return others.length === 0 || !this.#compared.addedBy(others, runs, part).some(isStart);
       });
-    const last = starters.at(-1);
-    const fromUs = last !== undefined && this.#countsFrom(last, part) ? last.atUs : part.fromUs;
     const latest = present(earlier.at(-1), "the runs are identical until the first failure");
+    // An outage that is not attributed counts as long as it would under any failure that is in effect.
+    const possible = [...earlier.filter(({ overUs }) => overUs >= part.fromUs), latest];
+    const first =
+      starters.at(-1) ??
+      possible.reduce((a, b) => (this.#startUnder(b, part) <= this.#startUnder(a, part) ? b : a));
+    const fromUs = isUnconfirmed ? part.fromUs : this.#startUnder(first, part);
     return [
-      ...(last === undefined ? [{ ...part, suspect: latest, isUnattributed: true as const }] : []),
+      ...(starters.length === 0 ? [{ ...part, fromUs, suspect: first, isUnattributed: true as const }] : []),
       ...starters.map((suspect) => ({ ...part, suspect, fromUs })),
       ...effects
         .filter(({ suspect }) => !starters.includes(suspect))
@@ -154,6 +158,7 @@ export class ServiceBlame {
   #effectsOn(part: AddedOutage, begun: readonly Suspect[], runs: Counterfactuals | undefined): Charge[] {
     const { rules, isReference } = this.#context;
     const [atStart, traced] = [this.#compared.atStartOf(part), this.#compared.tracedIn(part)];
+    const tracedUs = new Set(begun.flatMap(({ failure, atUs }) => (traced.has(failure) ? atUs : [])));
     const effectsOf = (suspect: Suspect): readonly AddedOutage[] => {
       const { atUs, overUs, failure } = suspect;
       const isSoleStart = atStart.length === 1 && atStart[0] === suspect;
@@ -161,6 +166,7 @@ export class ServiceBlame {
       // A failure that is over has decided where the pods are, as chance has. That is no part in the harm of the next.
       if (atStart.length > 0 && overUs < part.fromUs - rules.lagUs && !traced.has(failure)) return [];
       if (runs !== undefined) return this.#compared.addedBy([suspect], runs, part);
+      if (!traced.has(failure) && tracedUs.has(atUs)) return [];
       if (atUs <= part.fromUs) return traced.has(failure) || atStart.includes(suspect) ? [part] : [];
       return traced.has(failure) || dropsAt(this.own.history, atUs, rules)
         ? this.#compared.belowLevelAt(atUs, part).slice(0, 1)
@@ -176,15 +182,15 @@ export class ServiceBlame {
     );
   }
 
-  /** The time before the part counts if the cluster was still detecting the failure, or the Service was down anyway. */
-  #countsFrom(suspect: Suspect, { fromUs }: Stretch): boolean {
+  /** Returns from when a part counts. That includes the outage which it prolongs, and the time to detect the failure. */
+  #startUnder(suspect: Suspect, { fromUs }: Stretch): Micros {
+    const { history } = this.own;
     const lastUs = this.chargesOf(suspect).at(-1)?.untilUs ?? -1;
-    return (
-      suspect.impactsUs.some(
-        (us) => us > lastUs && fromUs >= us && fromUs < us + this.#context.detectionUs,
-      ) ||
-      (lastUs < 0 && isDown(levelBefore(this.own.history, fromUs, fromUs - suspect.atUs)))
-    );
+    const rate = levelBefore(history, fromUs + 1, 1);
+    const sinceUs = Math.max(suspect.atUs, lastUs, lastTimeAbove(history, fromUs, rate));
+    const isDetecting = (us: Micros): boolean =>
+      us > lastUs && sinceUs >= us && sinceUs < us + this.#context.detectionUs;
+    return suspect.impactsUs.some(isDetecting) ? suspect.atUs : sinceUs;
   }
 
   /** A cause follows from the latest failure that is to blame, unless the control run has half as much of it. */

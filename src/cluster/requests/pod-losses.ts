@@ -434,7 +434,10 @@ export class PodLosses {
     if (onNode !== undefined || !isNotReady) return onNode;
     if (!this.#core.network.isNodePowered(pod.node))
       return { kind: "nodeFailure", detail: this.#nodeText(pod) };
-    return { kind: "nodeNotReady" };
+    const failure = this.failures.active(
+      ({ nodes, kind }) => nodes.has(pod.node) && hasTrait(kind, "marksNotReady"),
+    );
+    return { kind: "nodeNotReady", failure: failure?.name };
   }
 
   #ended(pod: PodRecord, workload: Workload): void {

@@ -34,7 +34,10 @@ export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageR
   const level = levelBefore(history, atUs);
   const last = charges.at(-1);
   if (last === undefined) {
-    if (isDown(level) || isDown(levelBefore(history, atUs, 1))) return NO_RECOVERY;
+    const heldUs = Math.max(1, rules.recoveryHoldUs);
+    const staysDown =
+      isDown(levelBefore(history, atUs, 1)) && isDown(levelBefore(history, atUs + heldUs, heldUs));
+    if (isDown(level) || staysDown) return NO_RECOVERY;
     const time = isOngoing({ untilUs: atUs }, rules) ? { censoredAtUs: 0 } : { rtoUs: 0 };
     return { ...NO_RECOVERY, ...time, preShare: level, minShare: level };
   }

@@ -274,6 +274,8 @@ export class RecoveryTracker {
     if (stage === "started" && !this.#canServe(pod)) return;
     for (const open of this.#open) {
       const loss = open.workloads.get(pod.workload);
+      if (stage === "scheduled" && open.affectedNodes.has(pod.node))
+        loss?.boundAfterRepair(pod.id, repairedAfter(open));
       loss?.reach(pod.id, stage, now - open.atUs);
       if (loss === undefined || stage !== "started") continue;
       loss.shortfallFellUs = now;

@@ -174,6 +174,13 @@ export class WorkloadLoss {
     return false;
   }
 
+  /** Records that a pod got a node which the repair had brought back. It waited for that if it is older. */
+  boundAfterRepair(pod: number, repairedUs: Micros | undefined): void {
+    const milestones = this.#replacements.get(pod)?.milestones;
+    if (repairedUs !== undefined && milestones?.every(({ atUs }) => atUs < repairedUs))
+      milestones.push({ stage: "repaired", atUs: repairedUs });
+  }
+
   /** Records how many more pods the workload wants than it has. */
   setShortfall(pods: number, atUs: Micros): void {
     this.shortfallMin = pods;

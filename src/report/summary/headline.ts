@@ -6,7 +6,7 @@
 
 import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
-import { type FailureRow, outageStartUs, type RunValue } from "../../base/metrics/replication.js";
+import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
@@ -74,18 +74,12 @@ function partialClause(service: string, outage: Outage): string {
   return `${part} requests to ${service} failed for ${timeText(outage)}`;
 }
 
-/**
- * Whether the injected failures explain less than a quarter of the failed requests of the worst run. A recovery time
- * alone does not show that, because it also grows if something else makes requests fail at the same time.
- */
+/** Whether the injected failures explain less than a quarter of the failed requests of the worst run. */
 function isMostlyUnrelated(results: PolicyResults, service: ServiceRow): boolean {
   const { replication, value } = service.failedRequests.worst;
-  const { failures = [], causes } = results.run(replication) ?? {};
-  const counts =
-    causes?.flatMap((row) =>
-      row.of === service.of && row.failure !== undefined ? row.failedRequests : [],
-    ) ?? failures.flatMap((row) => (isHarmful(row, service) ? row.lostRequests : []));
-  return counts.reduce((sum, count) => sum + count, 0) < value / 4;
+  const rows =
+    results.run(replication)?.failures.filter(({ workload }) => service.workloads.includes(workload)) ?? [];
+  return rows.reduce((sum, { lostRequests }) => sum + lostRequests, 0) < value / 4;
 }
 
 /** Says that no request failed, and under which failures. */
@@ -130,10 +124,6 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
   const isLater = fromUs > row.atUs;
   return { ...recovery, lowestSuccess: minShare, stayedDown, isLater, longestDownUs, incidents };
-}
-
-function isHarmful({ workload, lostRequests }: FailureRow, { workloads }: ServiceRow): boolean {
-  return lostRequests > 0 && workloads.includes(workload);
 }
 
 /** Returns the success rate in each interval of the time series that lies wholly within the period. */

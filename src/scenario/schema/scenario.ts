@@ -175,7 +175,7 @@ const metrics = z.strictObject({
   ),
   recoveryThreshold: optional(
     fraction,
-    "The request success rate at which a workload counts as recovered, as a fraction of the rate before the failure. The rate must stay this high for `recoveryHold`.",
+    "The request success rate at which a workload counts as recovered, as a fraction of the rate without the failures. The rate must stay this high for `recoveryHold`.",
     METRICS_DEFAULTS.recoveryThreshold,
   ),
   recoveryHold: optional(

@@ -140,7 +140,25 @@ describe("an outage that the run without the failure has too", () => {
     ["excuses only one other", "400=0 460=1 600=0 660=1", "120=0 180=1", 60, "anyway, failure a"],
     ["excuses none of another kind", "400=0:noQuorum 460=1", "120=0 180=1", 60, "failure a"],
     ["does not excuse a short repetition", "200=0 210=1 400=0 410=1", "200=0 210=1", 10, "anyway, failure a"],
-    ["counts as far as the failure prolongs it", "300=0 400=1", "300=0 340=1", 60, "failure a"],
+    ["counts in full if the failure prolongs it", "300=0 400=1", "300=0 340=1", 100, "failure a"],
+    ["then counts from a failure that is being detected", "140=0 400=1", "140=0 340=1", 300, "failure a"],
+    ["counts if it is three times as long", "300=0 314=1", "300=0 304=1", 14, "failure a"],
+    [
+      "is not excused by one that the failure prevented",
+      "700=0 900=1",
+      "120=0 320=1 700=0 720=1",
+      200,
+      "failure a",
+    ],
+    [
+      "does not continue the failure's outage after a recovery",
+      "100=0:crash:a 102=1 107=0",
+      "107=0",
+      2,
+      "failure a",
+    ],
+    ["does not do so by beginning a moment earlier", "100=0:crash:a 102=1 106=0", "107=0", 7, "failure a"],
+    ["leaves a failure tested if it is only a pause", "99=0 102=1", "99=0 102=1", 0, "anyway"],
     ["counts from a failure in its midst that prolongs it", "50=0 400=1", "50=0 300=1", 300, "failure a"],
     ["leaves a harmless failure in its midst untested", "50=0 300=1", "50=0 300=1", null, "anyway"],
     ["does so from its first seconds", "95=0 300=1", "95=0 300=1", null, "anyway"],
@@ -202,7 +220,7 @@ describe("an outage in a run with two failures", () => {
       short,
       { a: "130=0 160=1", a2: short },
       [130, 140],
-      [70, 0],
+      [70, null],
       "failure a",
     ],
     ["is not that of a simultaneous bystander", short, { a: "", b: short }, [130, 130], [0, 70], "failure b"],
@@ -217,6 +235,12 @@ describe("an outage in a run with two failures", () => {
 });
 
 describe("paired runs", () => {
+  it("do not shorten an outage by their absence, nor blame a simultaneous bystander", () => {
+    const times = [1, 2, 3, 4, 5, 6, 7, 8, 300];
+    expect(blamed("340=0:noQuorum 500=1", {}, [...times, 320]).rtos.slice(8)).toEqual([200, 0]);
+    expect(blamed("300=0:crash:i 500=1", {}, [...times, 300]).outages).toBe("failure i");
+  });
+
   it("are not needed if each failure begins its own outage after the last one is over", () => {
     expect(blamed("100=0 130=1 500=0 510=1", {}, [100, 500], { overUs: seconds(200) })).toMatchObject({
       rtos: [30, 10],

@@ -134,6 +134,16 @@ describe("a failure that takes the pods during the outage of a rollout", () => {
   });
 });
 
+describe("replacements that are Pending until their nodes return", () => {
+  it("make the recovery wait for the repair", () => {
+    const workload = { traffic: [{ service: "default/web", from: { cloud: "30/s" }, inCluster: true }] };
+    const { rowOf } = run([{ name: "edge", kind: "power", scope: { zone: "edge" }, at: "2m", for: "10m" }], {
+      workload,
+    });
+    expect(rowOf("edge").users?.map(({ stage }) => stage)).toContain("repaired");
+  });
+});
+
 describe("a bystander", () => {
   const edge = { name: "edge", kind: "power", scope: { zone: "edge" }, at: "148s", for: "1m" };
 

@@ -16,7 +16,7 @@ import { compiledOf } from "../scenarios.js";
 function outcomeOf(spec: object, service = "web", replication = 0) {
   const { model, policies } = compiledOf(JSON.stringify(twoSites({ failures: [CITY_LOST], ...spec })));
   const policy = present(policies[0], "a policy");
-  const paired = pairedRunsOf(model, policy, replication, registryWith());
+  const paired = pairedRunsOf(model, policy, replication, {}, registryWith());
   const lengths: number[] = [];
   const simulate: PairedRuns["simulate"] = (change, untilUs) => {
     if (change.actors !== undefined) lengths.push(untilUs / model.horizonUs);

@@ -18,11 +18,16 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
     ];
     return [{ severity: "answer", sentences, warns: true, warnsAlways: true }];
   }
-  const rows = (recovery?.failures ?? []).flatMap((failure) => failure.rows).filter(({ wasDown }) => wasDown);
+  const all = (recovery?.failures ?? []).flatMap((failure) => failure.rows);
+  // A miss under another failure matters more, and the table still says "was down".
+  const missing = new Set(
+    all.flatMap(({ of, wasDown, result }) => (!wasDown && result === "missed" ? of : [])),
+  );
+  const rows = all.filter(({ of, wasDown }) => wasDown && !missing.has(of));
   const names = [...new Set(rows.map(({ of }) => nameText(of)))];
   if (names.length === 0) return [];
   const [verb, its] = names.length === 1 ? ["was", "its"] : ["were", "their"];
-  const sentence = `${listText(names)} ${verb} already down before any failure, so ${its} recovery was not tested.`;
+  const sentence = `${listText(names)} ${verb} already down before the failure, so ${its} recovery was not tested.`;
   return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
 }
 
