@@ -9,7 +9,9 @@ import type { Eviction, Shortage } from "../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { PendingReasons } from "../base/metrics/pending-reasons.js";
+import type { WaitFact } from "../base/metrics/wait-reasons.js";
 import type { Micros } from "../base/units/time.js";
+import type { RolloutRecord, SyncResult } from "./controllers/sync-result.js";
 import type { PathChange } from "./entry-points/path-change.js";
 import type { PodRecord } from "./store/records.js";
 
@@ -75,6 +77,14 @@ export interface Observer {
    * calls.
    */
   condition(key: string, fact: ConditionFact | undefined): void;
+  /** Reports a wait that no other report implies, or its end if `fact` is undefined. */
+  wait(key: string, fact: WaitFact | undefined): void;
+  /** The change of the model's rollout with this index is about to be sent to the API for the first time. */
+  rolloutRequested(index: number, workload: RolloutRecord): void;
+  /** A controller has decided what to do in one sync of a workload. */
+  synced(workload: RolloutRecord, result: SyncResult): void;
+  /** A kubelet delays the restart of the pod's containers (CrashLoopBackOff). */
+  backOff(pod: PodRecord): void;
   /**
    * Reports that a failure begins or ends. `targets` are the concrete targets that were chosen for this
    * occurrence. `repairDueUs` is undefined if the failure is never repaired.

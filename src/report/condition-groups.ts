@@ -1,7 +1,7 @@
 /** Collects the rows of conditions.csv that belong in one sentence, and orders these groups by severity. */
 
 import { present } from "../base/assert.js";
-import { ownerOf } from "../base/metrics/bad-states.js";
+import { isPending, ownerOf } from "../base/metrics/bad-states.js";
 import type { ConditionRow, LaunchOutcome } from "../base/metrics/conditions.js";
 import { pendingReasonSet } from "../base/metrics/pending-reasons.js";
 import { reasonsOfCondition } from "../base/metrics/reasons-from-messages.js";
@@ -93,10 +93,6 @@ function splitByOutcome(row: ConditionRow): ConditionRow[] {
 
 export function launchOutcomeOf({ facts }: ConditionRow): LaunchOutcome | undefined {
   return facts?.launches?.[0]?.outcome;
-}
-
-function isPending({ condition }: ConditionRow): boolean {
-  return condition === "unscheduled" || condition === "scheduledLate";
 }
 
 /** The first row of a group supplies its message, which should be that of the most pods. */

@@ -3,6 +3,8 @@
 import { type BadState, impliesFailure, isAboutRollout, isQueueing } from "../base/metrics/bad-states.js";
 import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
+import type { RolloutWait } from "../base/metrics/wait-reasons.js";
+import { durationText } from "../base/units/duration-text.js";
 import { MINUTE, type Micros } from "../base/units/time.js";
 import { capitalised, countText, subjectText } from "../base/words.js";
 import { causeText, chainText } from "../outages/diagnosis/root-text.js";
@@ -33,6 +35,8 @@ export interface ExplainedState {
   readonly failures: readonly string[];
   /** Whether the same run without failures has the state too. It is null if that was not simulated. */
   readonly alsoWithoutFailures: boolean | null;
+  /** Set if the pods stay Pending, but do so only for a while in the run without failures. */
+  readonly endsWithoutFailures?: true;
   /** Whether it makes the verdict at least WARN. */
   readonly warns: boolean;
   readonly reason: string;
@@ -62,6 +66,8 @@ const STATE_TEXTS: Readonly<Record<BadState["condition"], string>> = {
   requestFailed: "fails",
 };
 
+const ORDINARY_WAITS: readonly RolloutWait["waitsFor"][] = ["newPods", "oldPods", "minReadySeconds"];
+
 /** The default of progressDeadlineSeconds. A rollout that only waits is not stuck before then. */
 const PROGRESS_DEADLINE_US = 10 * MINUTE;
 
@@ -88,6 +94,7 @@ export function explainStates(
         location: locationText(field, lines),
         failures,
         alsoWithoutFailures: withoutFailures !== undefined || (isCaused ? false : null),
+        ...(endWithoutFailuresUs(diagnosis) !== null && { endsWithoutFailures: true }),
         warns: warns(diagnosis, endUs),
         reason: [reasonSentence(diagnosis), failureSentence(diagnosis)].join(" ").trimEnd(),
         remedy: advice === "" ? "" : `${capitalised(advice)}.`,
@@ -114,13 +121,17 @@ function warns({ row, chain }: StateDiagnosis, endUs: Micros): boolean {
   // An objective judges the latency itself, and a ResourceQuota is a limit that the user chose.
   if (condition === "slowResponses" || condition === "overQuota" || isQueueing(row)) return false;
   const root = chain.at(-1);
-  if (root?.kind === "rolloutWait" && root.waitsFor !== "deletion" && root.waitsFor !== "api")
+  if (root?.kind === "rolloutWait" && ORDINARY_WAITS.includes(root.waitsFor))
     return untilUs === null && endUs - (facts?.rollout?.progressUs ?? 0) >= PROGRESS_DEADLINE_US;
   return untilUs === null || facts?.problem?.shortage !== undefined;
 }
 
 function reasonSentence({ row, object, cause, chain }: StateDiagnosis): string {
-  const state = `${subjectText(object)} ${STATE_TEXTS[row.condition]}`;
+  const { progressUs = 0, resumedUs } = row.facts?.rollout ?? {};
+  const state =
+    resumedUs === undefined
+      ? `${subjectText(object)} ${STATE_TEXTS[row.condition]}`
+      : `from ${durationText(progressUs)} to ${durationText(resumedUs)}, ${subjectText(object)} makes no progress with its rollout`;
   const sentence = (clause: string): string => `${inCluster(row.cluster, clause)}.`;
   const [root] = chain;
   // The sentence about the condition names the cause of a problem of pods, but not that of a stuck rollout.
@@ -135,7 +146,14 @@ function reasonSentence({ row, object, cause, chain }: StateDiagnosis): string {
   return sentence(`${state} because ${isOwnLeader ? CAUSES[root.cause] : chainText(chain)}`);
 }
 
-function failureSentence({ row, isCaused, failures, withoutFailures }: StateDiagnosis): string {
+function endWithoutFailuresUs({ row, withoutFailures }: StateDiagnosis): Micros | null {
+  return row.condition === "unscheduled" ? (withoutFailures?.untilUs ?? null) : null;
+}
+
+function failureSentence(diagnosis: StateDiagnosis): string {
+  const { row, isCaused, failures, withoutFailures } = diagnosis;
+  const endUs = endWithoutFailuresUs(diagnosis);
+  if (endUs !== null) return `It happens without any failure too, but then ends at ${durationText(endUs)}.`;
   if (withoutFailures === undefined) {
     if (!isCaused || impliesFailure(row)) return "";
     return `It does not happen without ${failures.length === 1 ? `failure ${failures[0]}` : "the failures"}.`;

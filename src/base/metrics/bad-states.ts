@@ -35,8 +35,14 @@ export function isBadState(row: ConditionRow, endUs: Micros): row is BadState {
   const { condition, fromUs, facts } = row;
   if (facts?.isClusterLost) return false;
   if (condition === "unscheduled") return endUs - fromUs >= ORDINARY_WAIT_US;
-  if (condition === "rollOut") return endUs - (facts?.rollout?.progressUs ?? endUs) >= ORDINARY_WAIT_US;
+  if (condition === "rollOut")
+    return (facts?.rollout?.resumedUs ?? endUs) - (facts?.rollout?.progressUs ?? endUs) >= ORDINARY_WAIT_US;
   return BAD_STATES.some((name) => name === condition);
+}
+
+/** Pending pods are one state. Its name in conditions.csv says whether the run ended first. */
+export function isPending({ condition }: ConditionRow): boolean {
+  return condition === "unscheduled" || condition === "scheduledLate";
 }
 
 export function isAboutRollout({ condition }: ConditionRow): boolean {
@@ -44,14 +50,13 @@ export function isAboutRollout({ condition }: ConditionRow): boolean {
 }
 
 /** Returns the CronJob if the row is about one of its Jobs, and otherwise the row's subject. */
-export function ownerOf({ of, facts }: ConditionRow): string {
+export function ownerOf({ of, facts }: Pick<ConditionRow, "of" | "facts">): string {
   return facts?.owner ?? of;
 }
 
 /** The pods of an arrival stream are a queue of work, so waiting and preemption are their ordinary fate. */
-export function isQueueing({ of, condition }: BadState): boolean {
-  const isWait = condition === "unscheduled" || condition === "scheduledLate" || condition === "preempted";
-  return isWait && parseSubject(of).kind === "arrival";
+export function isQueueing(row: BadState): boolean {
+  return (isPending(row) || row.condition === "preempted") && parseSubject(row.of).kind === "arrival";
 }
 
 /** Whether the simulation can reach this state only through an injected failure. */

@@ -7,7 +7,8 @@
 import type { Micros } from "../units/time.js";
 import type { BudgetLimit, Shortage } from "./cause-facts.js";
 import type { PendingReasons } from "./pending-reasons.js";
-import type { CapacityHolder, LatencyBound, PodProblem, Slowness, UnfinishedRollout } from "./state-facts.js";
+import type { CapacityHolder, LatencyBound, PodProblem, RolloutGap, Slowness } from "./state-facts.js";
+import type { Wait } from "./wait-reasons.js";
 
 /** The meaning of each condition, including what its `amount` counts. */
 export const CONDITIONS = {
@@ -267,7 +268,9 @@ export interface ConditionFacts {
   /** For the same: what had run out on a node that the pods may use, if a taint rejected them. */
   readonly shortage?: Shortage;
   /** For the condition `rollOut`. */
-  readonly rollout?: UnfinishedRollout;
+  readonly rollout?: RolloutGap;
+  /** For the conditions `rollOut` and `rollOutFailed`: the rollout's wait at one time, and then those that it waited on. */
+  readonly stall?: { readonly atUs: Micros; readonly waits: readonly Wait[] };
   /** For the condition `slowResponses`. */
   readonly latency?: { readonly bound: LatencyBound; readonly slowness: Slowness | undefined };
   /** For the condition `cannotScale`: the autoscaler, its limit, and the resource that lacks a request. */
@@ -291,6 +294,8 @@ export interface ConditionFacts {
   readonly reason?: string;
   /** For the condition `nodesAdded`: what became of the requested nodes. */
   readonly launches?: readonly LaunchCount[];
+  /** The same for each node, with the time at which it was decided. */
+  readonly outcomes?: readonly (Omit<LaunchCount, "count"> & { readonly atUs: Micros })[];
   /** For the condition `nodesAdded`: set if the autoscaler has `--max-node-provision-time`. */
   readonly hasProvisionTime?: true;
   /** For the condition `nodesAdded`: when each new node got its first pod. */

@@ -14,6 +14,7 @@ import type { QueueRow } from "./queues.js";
 import type { CapacityStage, StageSpan, UserSpan } from "./recovery-breakdown.js";
 import type { RemainingCapacity } from "./remaining-capacity.js";
 import type { EndedOutage, RunbookRun } from "./runbooks.js";
+import type { Wait } from "./wait-reasons.js";
 import type { WaitHistogram } from "./waits.js";
 
 /**
@@ -338,6 +339,8 @@ export interface Replication {
     /** An entry for each loss of a centre or site. */
     readonly remainingCapacity?: readonly RemainingCapacity[];
     readonly waits?: readonly WaitHistogram[];
+    /** What rollouts and the pods of workloads waited for, in the order of the start of each wait. */
+    readonly waitLog?: readonly Wait[];
     readonly randomness?: Randomness;
     /** The conditions of the same run without its failures, if a bad state made the runner simulate that. */
     readonly conditionsWithoutFailures?: readonly ConditionRow[];

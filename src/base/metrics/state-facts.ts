@@ -21,13 +21,13 @@ export interface CapacityHolder {
   readonly jobs?: number;
 }
 
-/** A rollout that was unfinished at the end of the run. */
-export interface UnfinishedRollout {
+/** A period in which a rollout made no progress: the last of an unfinished one, or the longest of a finished one. */
+export interface RolloutGap {
   /** When a new pod last became Ready or an old one was deleted, or else when the rollout started. */
   readonly progressUs: Micros;
-  /** Set if all replicas are Ready, and `maxUnavailable` lets none of them go: its value as it was written. */
+  readonly resumedUs?: Micros;
+  /** Only results that were stored without their waits have these two. */
   readonly zeroMaxUnavailable?: string;
-  /** What it waits for, if none of its pods has a problem. */
   readonly waitsFor?: "api" | "newPods" | "oldPods" | "minReadySeconds" | "deletion";
 }
 

@@ -54,6 +54,7 @@ export class AutoscalerConditions {
         facts: {
           autoscaler,
           launches: launchCounts(launches),
+          outcomes: launches.map(({ group: pool, outcome, outcomeUs: atUs }) => ({ pool, outcome, atUs })),
           firstPodsUs: this.#firstPodsUs(launches),
           ...(this.#core.model.autoscaling?.nodes?.autoscaler?.by === "cluster-autoscaler" && {
             hasProvisionTime: true as const,

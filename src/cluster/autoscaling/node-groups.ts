@@ -19,6 +19,8 @@ interface ProvisioningRequest {
   /** Why the provider could not fulfil the request. */
   obstacle?: "zoneDown" | "outOfStock";
   hasJoined?: boolean;
+  /** When the provider delivered or refused the machine, or when the request was given up. */
+  outcomeUs?: Micros;
 }
 
 /** A machine that an autoscaler requested. */
@@ -26,6 +28,7 @@ export interface Launch {
   readonly group: string;
   readonly atUs: Micros;
   readonly outcome: LaunchOutcome;
+  readonly outcomeUs: Micros;
   readonly node: number;
 }
 
@@ -90,7 +93,12 @@ export class NodeGroups {
   /** Returns what has become of each machine that an autoscaler requested. */
   launches(): Launch[] {
     return this.#launches.map(({ group, node, request }) => {
-      const launch = { group: group.model.name, atUs: request.sinceUs, node };
+      const launch = {
+        group: group.model.name,
+        atUs: request.sinceUs,
+        outcomeUs: request.outcomeUs ?? request.sinceUs,
+        node,
+      };
       const isOpen = group.orders.get(node) === request;
       if (request.hasJoined || (isOpen && this.#isRegistered(node, request)))
         return { ...launch, outcome: "joined" };
@@ -191,6 +199,7 @@ export class NodeGroups {
     if (group === undefined || order?.sinceUs !== orderedUs) return;
     const centre = model.topology.nodes[node]?.centre ?? -1;
     const provisioned = [...group.wanted].filter((one) => group.orders.get(one)?.delivered !== false).length;
+    order.outcomeUs = sim.now;
     if (!network.isCentrePowered(centre)) order.obstacle = "zoneDown";
     else if (provisioned >= group.model.stock) order.obstacle = "outOfStock";
     if (order.obstacle !== undefined) return;
@@ -279,6 +288,8 @@ export class NodeGroups {
   #closeRequest(group: Group, node: number): void {
     const request = group.orders.get(node);
     if (request !== undefined) request.hasJoined = this.#isRegistered(node, request);
+    if (request?.hasJoined === false && request.obstacle === undefined)
+      request.outcomeUs = this.#core.sim.now;
     group.orders.delete(node);
   }
 

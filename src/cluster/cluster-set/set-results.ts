@@ -43,6 +43,7 @@ export function withClusterResults(set: Replication, clusters: readonly ClusterR
     clusters: clusters.map(({ name }) => name),
     metrics: metricsOf(set, clusters),
     conditions: markLostClusters([...(set.conditions ?? []), ...rowsOf(({ conditions }) => conditions)], set),
+    facts: { ...set.facts, waitLog: rowsOf(({ facts }) => facts?.waitLog) },
     pods: rowsOf(({ pods }) => pods),
     nodes: rowsOf(({ nodes }) => nodes),
     ...(queues.length > 0 && { queues }),

@@ -4,6 +4,7 @@
  */
 
 import type { Micros } from "../../base/units/time.js";
+import { intOrPercentText } from "../../kube/api/int-or-percent.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import { type DaemonEligibility, daemonEligibility, NOT_ELIGIBLE } from "../../kube/rules/daemon-pods.js";
@@ -22,6 +23,7 @@ import {
 import { Marks } from "./marks.js";
 import type { PodSlots } from "./pod-slots.js";
 import { isTerminating } from "./pods.js";
+import { type SyncWait, waitForPod } from "./sync-result.js";
 
 /** `affinity` is the compiled nodeSelector and required node affinity of `spec`. */
 export function eligibilityOf(
@@ -94,6 +96,17 @@ export class DaemonSetNodes {
       wanted: this.#byNode.with("wanted").size,
       limit,
     });
+  }
+
+  /** Returns the wait for the latest node to use up `maxSurge` or `maxUnavailable`, as of the last call of `manage`. */
+  wait(): SyncWait | undefined {
+    const [surging] = this.#byAge.with("surging").highest(1, 0);
+    const oldest = surging ?? this.#byAge.with("down").highest(1, 0)[0];
+    if (oldest === undefined) return undefined;
+    const wait = waitForPod(this.#set, this.#slots.on(this.#store.pod(oldest).onlyNode).at(-1));
+    if (surging === undefined || !maySurge(this.#set)) return wait;
+    const value = intOrPercentText(this.#set.maxUnavailable);
+    return { ...wait, zeroMaxUnavailable: { value, replicas: this.#byNode.with("wanted").size } };
   }
 
   #markChanged(now: Micros): void {

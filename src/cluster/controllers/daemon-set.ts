@@ -12,6 +12,7 @@ import { DaemonSetNodes, eligibilityOf } from "./daemon-set-nodes.js";
 import type { UpdateStep } from "./daemon-set-update.js";
 import { FailedPodsBackoff } from "./failed-pods-backoff.js";
 import { PodSlots } from "./pod-slots.js";
+import type { SyncResult } from "./sync-result.js";
 import type { WorkQueues } from "./work-queue.js";
 
 /** The maximum number of creations or deletions per sync (daemon.BurstReplicas). */
@@ -38,7 +39,8 @@ export class DaemonSetController implements Controller {
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
     this.#slots = PodSlots.track(core.store, "DaemonSet");
-    const sync = (id: number, done: (ok: boolean) => void): void => this.#sync(id, done);
+    const sync = (id: number, done: (ok: boolean) => void): void =>
+      core.observer.synced(core.store.daemonSet(id), this.#sync(id, done));
     this.#loop = new ControllerLoop(core, queues, this.name, sync, { workers: WORKERS });
   }
 
@@ -98,30 +100,29 @@ export class DaemonSetController implements Controller {
     this.#loop.queue.add(set.id);
   }
 
-  #sync(id: number, done: (ok: boolean) => void): void {
+  #sync(id: number, done: (ok: boolean) => void): SyncResult {
     const set = this.#core.store.daemonSet(id);
     const finish = (ok: boolean): void => (ok ? this.#writeStatus(set, done) : done(false));
     if (!this.#loop.expectations.satisfied(id)) {
       finish(true);
-      return;
+      return "progress";
     }
     const { now } = this.#core.sim;
     const nodes = present(this.#nodes[id], "the controller has started before it syncs");
     const { missing, surplus: unwanted } = nodes.manage(now, BURST_REPLICAS);
     const surplus = unwanted.filter((pod) => !this.#backsOff(set, pod));
-    this.#loop.createPods(
-      id,
-      missing.length,
-      (index) => newPodOf(this.#core.store, set, missing[index] ?? 0),
-      (created) => {
-        this.#loop.deletePods(id, surplus, (deleted) => {
-          const isSettled = missing.length === 0 && surplus.length === 0;
-          const isUpdated = this.#slotsOf(set).ofRevision(set.revision) === set.pods.size;
-          if (!(created && deleted && isSettled) || set.onDelete || isUpdated) finish(created && deleted);
-          else this.#update(set, nodes.update(now, BURST_REPLICAS), finish);
-        });
-      },
-    );
+    const isSettled = missing.length === 0 && surplus.length === 0;
+    const isUpdated = this.#slotsOf(set).ofRevision(set.revision) === set.pods.size;
+    const step =
+      !isSettled || set.onDelete || isUpdated
+        ? { create: missing, remove: surplus }
+        : nodes.update(now, BURST_REPLICAS);
+    this.#apply(set, step, finish);
+    if (step.create.length > 0) return { waitsFor: "creation" };
+    if (step.remove.length > 0) return "progress";
+    if (set.onDelete && !isUpdated) return { waitsFor: "deletion" };
+    if (unwanted.length > 0) return { waitsFor: "backOff" };
+    return nodes.wait() ?? (isUpdated ? "complete" : { waitsFor: "oldPods" });
   }
 
   /** Returns true if the deletion of a failed pod has to wait, and then queues the DaemonSet again. */
@@ -134,8 +135,7 @@ export class DaemonSetController implements Controller {
     return delayUs > 0;
   }
 
-  /** Performs one step of a rolling update. */
-  #update(set: DaemonSetRecord, { remove, create }: UpdateStep, done: (ok: boolean) => void): void {
+  #apply(set: DaemonSetRecord, { remove, create }: UpdateStep, done: (ok: boolean) => void): void {
     this.#loop.createPods(
       set.id,
       create.length,

@@ -5,6 +5,7 @@
  */
 
 import { SECOND } from "../../base/units/time.js";
+import { intOrPercentText } from "../../kube/api/int-or-percent.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { ClusterCore, Controller } from "../core.js";
 import type { DeploymentRecord, ReplicaSetRecord } from "../store/records.js";
@@ -14,11 +15,13 @@ import { progressAfter, type RolloutProgress } from "./deployment-progress.js";
 import {
   newReplicaSetSize,
   type Resize,
+  rollingLimits,
   scaledSizes,
   shrinkOld,
   totalAvailable,
   totalReplicas,
 } from "./deployment-sizes.js";
+import type { SyncResult } from "./sync-result.js";
 import type { WorkQueues } from "./work-queue.js";
 
 type Done = (ok: boolean) => void;
@@ -32,7 +35,9 @@ export class DeploymentController implements Controller {
 
   constructor(core: ClusterCore, queues: WorkQueues) {
     this.#core = core;
-    this.#loop = new ControllerLoop(core, queues, this.name, (id, done) => this.#sync(id, done));
+    this.#loop = new ControllerLoop(core, queues, this.name, (id, done) =>
+      core.observer.synced(core.store.deployment(id), this.#sync(id, done)),
+    );
   }
 
   start(centre: number): void {
@@ -60,7 +65,7 @@ export class DeploymentController implements Controller {
     if (deployment >= 0) this.#loop.queue.add(deployment);
   }
 
-  #sync(id: number, done: Done): void {
+  #sync(id: number, done: Done): SyncResult {
     const { store } = this.#core;
     const deployment = store.deployment(id);
     const replicaSets = deployment.replicaSets.map((replicaSet) => store.replicaSet(replicaSet));
@@ -73,12 +78,13 @@ export class DeploymentController implements Controller {
     const finish = finishWith("measure");
     if (deployment.paused || isScaling(deployment, replicaSets)) {
       this.#resize(deployment, scaledSizes(deployment, newest, old), finishWith("keep"));
-    } else if (newest === undefined) {
-      if (deployment.recreate && !this.#mayRecreate(deployment, old, finish)) return;
-      this.#create(deployment, old, finishWith("begin"));
-    } else {
-      this.#rollOut(deployment, newest, old, finish);
+      if (deployment.paused) return { waitsFor: "resume" };
+      return newest === undefined ? "progress" : waitOf(deployment, newest, old);
     }
+    if (deployment.recreate && !this.#mayRecreate(deployment, old, finish)) return { waitsFor: "oldPods" };
+    if (newest !== undefined) return this.#rollOut(deployment, newest, old, finish);
+    this.#create(deployment, old, finishWith("begin"));
+    return "progress";
   }
 
   #create(deployment: DeploymentRecord, old: readonly ReplicaSetRecord[], done: Done): void {
@@ -91,8 +97,7 @@ export class DeploymentController implements Controller {
     newest: ReplicaSetRecord,
     old: readonly ReplicaSetRecord[],
     done: Done,
-  ): void {
-    if (deployment.recreate && !this.#mayRecreate(deployment, old, done)) return;
+  ): SyncResult {
     const all = totalReplicas(old) + newest.replicas;
     const size =
       newest.replicas > deployment.replicas
@@ -100,11 +105,13 @@ export class DeploymentController implements Controller {
         : newReplicaSetSize(deployment, newest.replicas, all);
     if (size !== newest.replicas) {
       this.#resize(deployment, [{ replicaSet: newest, replicas: size }], done);
-      return;
+      return "progress";
     }
     const shrunk = deployment.recreate ? [] : shrinkOld(deployment, newest, old);
     if (shrunk === "stale") done(false);
     else this.#resize(deployment, shrunk, done);
+    const shrinks = shrunk !== "stale" && shrunk.some((one) => one.replicas !== one.replicaSet.replicas);
+    return shrinks ? "progress" : waitOf(deployment, newest, old);
   }
 
   /**
@@ -236,6 +243,30 @@ export class DeploymentController implements Controller {
         : undefined,
     );
   }
+}
+
+/** Says which status keeps the controller from scaling the ReplicaSets any further. */
+function waitOf(
+  deployment: DeploymentRecord,
+  newest: ReplicaSetRecord,
+  old: readonly ReplicaSetRecord[],
+): SyncResult {
+  const { status, revision } = newest;
+  const { replicas, recreate, maxUnavailable } = deployment;
+  if (status.replicas < newest.replicas) return { waitsFor: "creation" };
+  if (status.readyReplicas < newest.replicas) {
+    const mayRemoveNone =
+      !recreate &&
+      totalAvailable([...old, newest]) >= replicas &&
+      rollingLimits(deployment).unavailable === 0;
+    const limit = mayRemoveNone && {
+      zeroMaxUnavailable: { value: intOrPercentText(maxUnavailable), replicas },
+    };
+    return { waitsFor: "newPods", revision, ...limit };
+  }
+  if (status.availableReplicas < newest.replicas) return { waitsFor: "minReadySeconds" };
+  if (old.some((one) => one.replicas + one.status.replicas > 0)) return { waitsFor: "oldPods" };
+  return newest.replicas === replicas ? "complete" : "progress";
 }
 
 /**

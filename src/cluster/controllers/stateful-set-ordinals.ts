@@ -12,14 +12,14 @@ import type { PodRecord, StatefulSetRecord } from "../store/records.js";
 import { Marks } from "./marks.js";
 import type { PodSlots } from "./pod-slots.js";
 import { isAvailable, isTerminating } from "./pods.js";
+import { type SyncWait, waitForPod } from "./sync-result.js";
 
 /** The action of one sync. */
 export type Action =
   | { readonly kind: "create"; readonly ordinals: readonly number[] }
   | { readonly kind: "delete"; readonly pods: readonly PodRecord[] }
-  | { readonly kind: "wait" };
+  | { readonly kind: "wait"; readonly result: SyncWait | "complete" };
 
-const WAIT: Action = { kind: "wait" };
 const ALL = Number.POSITIVE_INFINITY;
 
 type Mark =
@@ -66,7 +66,7 @@ export class StatefulSetOrdinals {
     while (this.#end < replicas) this.#slots.touch(this.#end++);
     for (const ordinal of this.#slots.takeChanged(now)) this.#marks.set(ordinal, this.#marksOf(ordinal, now));
     const scaling = parallel ? this.#scaleInParallel() : (this.#scaleUpOrdered() ?? this.#scaleDownOrdered());
-    return scaling ?? this.#update() ?? WAIT;
+    return scaling ?? this.#update() ?? this.#idle();
   }
 
   #marksOf(ordinal: number, now: Micros): Mark[] {
@@ -100,7 +100,7 @@ export class StatefulSetOrdinals {
     const [ordinal] = this.#marks.with("down").lowest(1, this.#set.replicas);
     if (ordinal === undefined) return undefined;
     if (this.#marks.has(ordinal, "missing")) return { kind: "create", ordinals: [ordinal] };
-    return this.#marks.has(ordinal, "ended") ? this.#deletion([ordinal]) : WAIT;
+    return this.#marks.has(ordinal, "ended") ? this.#deletion([ordinal]) : this.#waitFor(ordinal);
   }
 
   /** Deletes the pod with the highest ordinal beyond `replicas`. */
@@ -109,12 +109,12 @@ export class StatefulSetOrdinals {
     const marks = this.#marks;
     const [highest] = marks.with("present").highest(1, replicas);
     if (highest === undefined) return undefined;
-    if (!marks.has(highest, "notTerminating")) return WAIT;
+    if (!marks.has(highest, "notTerminating")) return this.#waitFor(highest);
     // As in Kubernetes, a surplus pod that is unavailable is deleted only if it is the unhealthy surplus pod
     // with the lowest ordinal. Otherwise the controller waits.
     const firstUnhealthy =
       marks.has(highest, "unhealthy") && marks.with("unhealthy").highest(1, replicas, highest).length === 0;
-    return !marks.has(highest, "down") || firstUnhealthy ? this.#deletion([highest]) : WAIT;
+    return !marks.has(highest, "down") || firstUnhealthy ? this.#deletion([highest]) : this.#waitFor(highest);
   }
 
   /**
@@ -127,8 +127,8 @@ export class StatefulSetOrdinals {
     if (maxUnavailable !== undefined) return this.#updateSeveral(maxUnavailable);
     const [old] = this.#marks.with("old").highest(1, partition, replicas);
     if (old === undefined) return undefined;
-    const isWaiting = this.#marks.with("down").highest(1, old + 1, replicas).length > 0;
-    return isWaiting ? WAIT : this.#deletion([old]);
+    const [down] = this.#marks.with("down").highest(1, old + 1, replicas);
+    return down === undefined ? this.#deletion([old]) : this.#waitFor(down);
   }
 
   /**
@@ -141,6 +141,19 @@ export class StatefulSetOrdinals {
     const allowed = Math.max(1, resolveIntOrPercent(maxUnavailable, replicas, "down"));
     const remaining = allowed - this.#marks.with("down").countBelow(replicas);
     return this.#deletion(this.#marks.with("old").highest(remaining, partition, replicas));
+  }
+
+  /** Says why a sync has no pod to create or delete. */
+  #idle(): Action {
+    const { onDelete, replicas } = this.#set;
+    if (onDelete && this.#marks.with("old").size > 0)
+      return { kind: "wait", result: { waitsFor: "deletion" } };
+    const [down] = this.#marks.with("down").highest(1, 0, replicas);
+    return down === undefined ? { kind: "wait", result: "complete" } : this.#waitFor(down);
+  }
+
+  #waitFor(ordinal: number): Action {
+    return { kind: "wait", result: waitForPod(this.#set, this.#slots.on(ordinal).at(-1)) };
   }
 
   /** Returns the action that deletes the ordinals' pods, or undefined if there are none. */

@@ -16,6 +16,7 @@ import type { ApiChange, NewPod } from "../store/writes.js";
 import { ControllerLoop } from "./controller-loop.js";
 import { PodSlots } from "./pod-slots.js";
 import { StatefulSetOrdinals } from "./stateful-set-ordinals.js";
+import type { SyncResult } from "./sync-result.js";
 import type { WorkQueues } from "./work-queue.js";
 
 export class StatefulSetController implements Controller {
@@ -33,7 +34,9 @@ export class StatefulSetController implements Controller {
     this.#ordinals = this.#slots.map(
       (slots, id) => new StatefulSetOrdinals(core.store.statefulSet(id), slots),
     );
-    this.#loop = new ControllerLoop(core, queues, this.name, (id, done) => this.#sync(id, done));
+    this.#loop = new ControllerLoop(core, queues, this.name, (id, done) =>
+      core.observer.synced(core.store.statefulSet(id), this.#sync(id, done)),
+    );
   }
 
   start(centre: number): void {
@@ -61,7 +64,7 @@ export class StatefulSetController implements Controller {
     }
   }
 
-  #sync(id: number, done: (ok: boolean) => void): void {
+  #sync(id: number, done: (ok: boolean) => void): SyncResult {
     const set = this.#core.store.statefulSet(id);
     const action = present(this.#ordinals[id], "every StatefulSet has ordinals").nextAction(
       this.#core.sim.now,
@@ -76,14 +79,14 @@ export class StatefulSetController implements Controller {
           (index) => newPodOf(this.#core.store, set, ordinals[index] ?? 0),
           finish,
         );
-        return;
+        return { waitsFor: "creation" };
       }
       case "delete":
         this.#loop.deletePods(id, action.pods, finish);
-        return;
+        return "progress";
       case "wait":
         finish(true);
-        return;
+        return action.result;
     }
   }
 

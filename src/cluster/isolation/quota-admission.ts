@@ -8,6 +8,7 @@
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -59,11 +60,12 @@ export class QuotaAdmission {
     return [...this.#rejections.values()];
   }
 
-  #admits({ template, namespace, workload }: NewPod): boolean {
+  #admits(pod: NewPod): boolean {
+    const { template, namespace } = pod;
     const periods = Math.floor((this.#core.sim.now - this.#phaseUs) / RECOUNT_US);
     this.#recount(namespace, this.#phaseUs + periods * RECOUNT_US);
     const answer = this.#quotas.create(template.spec, namespace, 1);
-    this.#report(workload, answer);
+    this.#report(pod, answer);
     return answer.reason === undefined;
   }
 
@@ -90,14 +92,15 @@ export class QuotaAdmission {
     if (this.#charged.delete(pod.id)) this.#quotas.release(pod.template.spec, pod.namespace);
   }
 
-  #report(workload: string, { reason, quota }: QuotaAnswer): void {
+  #report({ workload, owner }: NewPod, { reason, quota }: QuotaAnswer): void {
     const { now } = this.#core.sim;
     const before = this.#rejections.get(workload);
     if (reason === undefined) {
       if (before?.untilUs === null) this.#rejections.set(workload, { ...before, untilUs: now });
+      if (before !== undefined) this.#core.observer.wait(`quota/${workload}`, undefined);
       return;
     }
-    this.#rejections.set(workload, {
+    const row: ConditionRow = {
       of: workload,
       condition: "overQuota",
       cause: null,
@@ -107,6 +110,9 @@ export class QuotaAdmission {
       untilUs: null,
       detail: reason,
       ...(quota && { facts: { quota: subjectOf(quota) } }),
-    });
+    };
+    this.#rejections.set(workload, row);
+    if (owner.kind !== "Job" && owner.kind !== "None")
+      this.#core.observer.wait(`quota/${workload}`, waitOfCondition(row));
   }
 }

@@ -184,7 +184,7 @@ export class PodStartup {
     worker.startFails = step.failed;
     if (step.failed) {
       this.#core.observer.podFailed(worker.pod, "slowStartKilled", "sidecar's startupProbe");
-      remainingUs += sample("termination", terminationUs) + backOff(worker);
+      remainingUs += sample("termination", terminationUs) + backOff(worker, this.#core.observer);
     } else {
       worker.initialised++;
       worker.sidecarsReadyUs = Math.max(worker.sidecarsReadyUs, step.readyUs);
@@ -284,7 +284,7 @@ export class PodStartup {
     this.#core.observer.podFailed(worker.pod, "portConflict");
     worker.status.ready = false;
     worker.status.restarts++;
-    this.#workers.setTimer(worker, "kubelet-stage", backOff(worker));
+    this.#workers.setTimer(worker, "kubelet-stage", backOff(worker, this.#core.observer));
     this.#deps.statuses.write(worker.status);
   }
 }

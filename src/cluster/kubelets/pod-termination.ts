@@ -56,7 +56,7 @@ export class PodTermination {
     if (restartPolicy === "Always" || (restartPolicy === "OnFailure" && phase === "Failed")) {
       if (resetsBackoff(worker.startedUs, this.#core.sim.now)) worker.backoffUs = 0;
       worker.stage = "waiting";
-      this.#workers.setTimer(worker, "kubelet-stage", backOff(worker));
+      this.#workers.setTimer(worker, "kubelet-stage", backOff(worker, this.#core.observer));
       worker.status.phase = "Running";
       worker.status.restarts++;
     } else {

@@ -2,6 +2,7 @@
 
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { RESTART_MAX_US } from "../model/fixed-timers.js";
+import type { Observer } from "../observer.js";
 import type { PodRecord } from "../store/records.js";
 import type { ProbeOutcome } from "./container-probes.js";
 import type { PodStatus } from "./status-manager.js";
@@ -119,9 +120,10 @@ export function isTerminatingOrEnded({ stage }: PodWorker): boolean {
   return stage === "terminating" || stage === "stoppingSidecars" || stage === "ended";
 }
 
-/** Returns the delay before the next restart, and increases the back-off. */
-export function backOff(worker: PodWorker): Micros {
+/** Returns and reports the delay before the next restart, and increases the back-off. */
+export function backOff(worker: PodWorker, observer: Observer): Micros {
   const { backoffUs } = worker;
+  if (backoffUs > 0) observer.backOff(worker.pod);
   worker.backoffUs = Math.min(RESTART_MAX_US, Math.max(RESTART_FIRST_US, backoffUs * 2));
   return backoffUs;
 }

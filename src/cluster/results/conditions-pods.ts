@@ -1,10 +1,8 @@
-/**
- * Reports the pods that are stuck at the end of the run, and why: Pending pods, and pods on failed nodes that
- * have not been replaced.
- */
+/** Reports Pending pods, and the pods on failed nodes that have not been replaced by the end of the run. */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { NO_REASONS, pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { NO_REASONS, pendingReasonSet, pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { Model } from "../model/model.js";
@@ -12,8 +10,9 @@ import { zoneState } from "../nodes/zone-disruption.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { CapacityHolders } from "./capacity-holders.js";
+import type { Rejection } from "./pod-waits.js";
 import type { RecoveryTracker } from "./recovery.js";
-import { nodesOfPods, waitsForOldPod } from "./waiting-owners.js";
+import { nodesOfPods, REPORT_MIN_US, waitsForOldPod } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
 
@@ -58,6 +57,39 @@ export function waitingPodRows(
       untilUs: null,
       detail: schedulerMessage ?? (detail || nodesOfPods(model, pods)),
       ...(filterMessage === undefined ? {} : { facts: { filterMessage, pending, ...holder } }),
+    };
+  });
+}
+
+/** Returns the long waits for a node that have ended, with one row for each workload and set of reasons. */
+export function latePodRows(
+  { warmUpUs }: Model,
+  rejections: ReadonlyMap<PodRecord, Rejection>,
+  holders: CapacityHolders,
+): ConditionRow[] {
+  const waits = [...rejections].flatMap(([pod, { reasons, fromUs }]) => {
+    const untilUs = pod.boundUs >= 0 ? pod.boundUs : pod.endedUs;
+    return untilUs - fromUs > REPORT_MIN_US && untilUs > warmUpUs ? { pod, reasons, fromUs, untilUs } : [];
+  });
+  const groups = groupedBy(
+    waits,
+    ({ pod, reasons }) => `${pod.workload}\n${pendingReasonSet(reasons.filters)}`,
+  );
+  return Array.from(groups.values(), (same): ConditionRow => {
+    const { pod, reasons, fromUs, untilUs } = same.reduce((a, b) =>
+      b.untilUs - b.fromUs > a.untilUs - a.fromUs ? b : a,
+    );
+    const holder = holders.factsOf(pod, reasons, (fromUs + untilUs) / 2);
+    return {
+      of: pod.workload,
+      condition: "scheduledLate",
+      cause: "message",
+      amount: same.length,
+      unit: "pods",
+      fromUs: same.reduce((min, one) => Math.min(min, one.fromUs), fromUs),
+      untilUs: same.reduce((max, one) => Math.max(max, one.untilUs), untilUs),
+      detail: pendingReasonText(reasons),
+      facts: { pending: reasons, durationUs: untilUs - fromUs, ...holder },
     };
   });
 }

@@ -5,6 +5,7 @@
 
 import type { Shortage } from "../../base/metrics/cause-facts.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { LEADERLESS_MIN_US } from "../../etcd/leaderless.js";
@@ -22,18 +23,19 @@ import {
   whyComponentHasNoLeader,
   whyEtcdHasNoLeader,
 } from "./conditions-leaders.js";
-import { waitingPodRows } from "./conditions-pods.js";
-import { rolloutRows } from "./conditions-rollouts.js";
+import { latePodRows, waitingPodRows } from "./conditions-pods.js";
 import { failingServiceRows } from "./conditions-users.js";
 import { failedJobRows } from "./failed-jobs.js";
 import { gracePeriodsOf } from "./grace-periods.js";
-import { LatePods } from "./late-pods.js";
 import { LeaderGaps } from "./leader-gaps.js";
 import { missedRunRows } from "./missed-runs.js";
 import { PodProblems } from "./pod-problems.js";
+import { PodWaits } from "./pod-waits.js";
 import { preemptionRows } from "./preemptions.js";
 import type { RecoveryTracker } from "./recovery.js";
+import { RolloutTracker, withDeadlineWaits } from "./rollout-progress.js";
 import { unprobedRows } from "./unprobed.js";
+import { WaitLog } from "./wait-log.js";
 import { blockedJobRows, delayedReplacementRows, REPORT_MIN_US } from "./waiting-owners.js";
 
 /** These conditions are reported regardless of their duration. */
@@ -74,7 +76,9 @@ interface FalseNotReady {
 
 export class Conditions {
   readonly problems: PodProblems;
-  readonly latePods = new LatePods();
+  readonly log = new WaitLog();
+  readonly pods: PodWaits;
+  readonly rollouts: RolloutTracker;
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #recovery: RecoveryTracker;
@@ -102,11 +106,13 @@ export class Conditions {
     this.#store = store;
     this.#recovery = recovery;
     this.problems = new PodProblems(model, store);
+    this.pods = new PodWaits(model, store, this.problems, this.log);
+    this.rollouts = new RolloutTracker(store, this.log, this.pods);
   }
 
   takeOver(warm: Conditions): boolean {
     this.#rows = [...warm.#rows];
-    return this.#reported.size + warm.#reported.size === 0;
+    return this.#reported.size + warm.#reported.size === 0 && this.log.takeOver(warm.log);
   }
 
   leader(of: LeaderOf, holder: number, now: Micros): void {
@@ -155,6 +161,7 @@ export class Conditions {
 
   /** Records a condition that a component reports, or its end if `fact` is undefined. */
   report(key: string, fact: ConditionFact | undefined, now: Micros): void {
+    this.log.report(key, fact && waitOfCondition(fact), now);
     const before = this.#reported.get(key);
     if (fact !== undefined) {
       // Waiting pods get through one by one, so the last report would understate how many waited.
@@ -171,6 +178,7 @@ export class Conditions {
 
   /** Records a change of a node's Ready condition. */
   nodeReady(node: number, ready: NodeReady, now: Micros): void {
+    this.pods.nodeChanged(node, now);
     if (ready === "True") {
       for (const group of this.#falseNotReady.values())
         if (group.stillNotReady.delete(node)) group.untilUs = now;
@@ -264,9 +272,12 @@ export class Conditions {
     const isFull = reported.some(({ condition, untilUs }) => condition === "noSpace" && untilUs === null);
     const hasNoControllers = quorum !== undefined || lost.length > 0 || isFull;
     const hadNoControllers = (atUs: Micros): boolean => this.#gaps.isOpenAt("kube-controller-manager", atUs);
-    const holders = new CapacityHolders(this.#model, this.#store, this.#shortages);
+    const waits = this.log.waits();
+    const [holdersAtEnd, holdersOfStalls] = [this.#holders(), this.#holders()];
+    const withHolder = (row: ConditionRow) =>
+      this.#withHolder(row, row.untilUs === null ? holdersAtEnd : holdersOfStalls);
     return withOwners(this.#model, [
-      ...reported,
+      ...reported.map((row) => withHolder(withDeadlineWaits(row, waits, horizonUs))),
       ...etcd,
       ...lost,
       // Skip a period without a leader that lasts until the end of the run if `lost` already reports it with
@@ -283,23 +294,43 @@ export class Conditions {
         this.#recovery,
         hasNoControllers,
         this.#filterMessages,
-        holders,
+        holdersAtEnd,
       ),
       ...delayedReplacementRows(this.#model, this.#store),
       ...blockedJobRows(this.#model, this.#store),
       ...failedJobRows(this.#model, this.#store),
-      ...this.#rolloutRows(),
+      ...this.rollouts.rows(waits, horizonUs).map(withHolder),
+      ...this.#unprobedRows(),
       ...ofUsers,
       ...this.problems.rows(),
-      ...this.latePods.rows(this.#model, holders),
+      ...latePodRows(this.#model, this.pods.rejections, this.#holders()),
     ]);
   }
 
-  #rolloutRows(): ConditionRow[] {
+  /** Each use has its own cache, so that the final state does not explain a wait that had ended. */
+  #holders(): CapacityHolders {
+    return new CapacityHolders(this.#model, this.#store, this.#shortages);
+  }
+
+  /** If a rollout waited for Pending pods, adds what held the capacity that they lacked. */
+  #withHolder(row: ConditionRow, holders: CapacityHolders): ConditionRow {
+    const { atUs = 0, waits: [, wait] = [] } = row.facts?.stall ?? {};
+    if (wait?.reason.kind !== "unschedulable") return row;
+    const [pod] =
+      [...this.pods.rejections].findLast(
+        ([{ workload }, { fromUs }]) => workload === row.of && fromUs <= atUs,
+      ) ?? [];
+    return {
+      ...row,
+      facts: { ...row.facts, ...(pod && holders.factsOf(pod, wait.reason.pending, atUs)) },
+    };
+  }
+
+  #unprobedRows(): ConditionRow[] {
     const [model, store] = [this.#model, this.#store];
     if (model.rollouts.length === 0) return [];
     const podsOf = groupedBy(store.pods, ({ workload }) => workload);
-    return [...rolloutRows(model, store, podsOf), ...unprobedRows(model, store, podsOf)];
+    return unprobedRows(model, store, podsOf);
   }
 
   /** Whether one failed lease renewal is enough to exceed the node monitor grace period. */

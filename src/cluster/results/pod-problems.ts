@@ -13,7 +13,7 @@ import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { REPORT_MIN_US } from "./waiting-owners.js";
 
-const EVICTIONS: readonly CauseKindName[] = ["memoryEviction", "diskEviction", "storageLimit"];
+export const EVICTIONS: readonly CauseKindName[] = ["memoryEviction", "diskEviction", "storageLimit"];
 
 /** These leave the containers running. */
 const READINESS_PROBLEMS: readonly CauseKindName[] = ["readinessFailed", "readinessDependency"];
@@ -138,13 +138,13 @@ export class PodProblems {
   }
 
   #stillDown({ pods, problem }: Series): PodRecord[] {
-    return [...pods].filter((pod) => isActive(pod) && this.#whyUnready(pod)?.kind === problem.kind);
+    return [...pods].filter((pod) => isActive(pod) && this.whyUnready(pod)?.kind === problem.kind);
   }
 
   #unreadyRows(restarting: ReadonlySet<PodRecord>): ConditionRow[] {
     const sinceUs = ({ boundUs, readyChangedUs }: PodRecord): Micros => Math.max(0, boundUs, readyChangedUs);
     const unready = [...this.#store.livePods].flatMap((pod) => {
-      const problem = isActive(pod) && !restarting.has(pod) ? this.#whyUnready(pod) : undefined;
+      const problem = isActive(pod) && !restarting.has(pod) ? this.whyUnready(pod) : undefined;
       if (problem === undefined || this.#model.horizonUs - sinceUs(pod) < REPORT_MIN_US) return [];
       return { pod, problem, of: this.#owners.get(pod.workload) ?? pod.workload };
     });
@@ -159,8 +159,12 @@ export class PodProblems {
     });
   }
 
+  latestOf(pod: PodRecord): PodProblem {
+    return this.#problems.get(pod)?.problem ?? { kind: "unknown" };
+  }
+
   /** Returns undefined if the pod is Ready, is only starting, or is on a node that has failed. */
-  #whyUnready(pod: PodRecord): PodProblem | undefined {
+  whyUnready(pod: PodRecord): PodProblem | undefined {
     if (pod.ready || pod.node < 0 || this.#store.node(pod.node).ready !== "True") return undefined;
     const inSnapshot = this.#store.faults.of(pod);
     if (inSnapshot !== undefined) return { kind: "brokenPod", detail: faultText(inSnapshot.reason) };

@@ -11,10 +11,12 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
+import type { WaitFact } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isTerminal } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
+import type { RolloutRecord, SyncResult } from "../controllers/sync-result.js";
 import type { PathChange } from "../entry-points/path-change.js";
 import type { Model } from "../model/model.js";
 import { cronJobsByJob } from "../model/workload.js";
@@ -108,7 +110,10 @@ export class ClusterRecorder implements Observer {
     );
     this.#conditions = new Conditions(model, store, this.#recovery);
     this.#losses = losses;
-    losses.onProblem((pod, problem) => this.#conditions.problems.failed(pod, problem, now()));
+    losses.onProblem((pod, problem) => {
+      this.#conditions.problems.failed(pod, problem, now());
+      this.#conditions.pods.failed(pod, problem, now());
+    });
     store.listen((change) => this.#onChange(change));
   }
 
@@ -208,6 +213,7 @@ export class ClusterRecorder implements Observer {
       facts: {
         remainingCapacity: this.#capacities.results(),
         waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
+        waitLog: this.#conditions.log.waits(),
       },
       failures,
       ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
@@ -301,6 +307,7 @@ export class ClusterRecorder implements Observer {
       }
       case "workload":
         this.#recovery.demandChanged(now, workloadNameOf(this.#store, change));
+        this.#conditions.rollouts.workloadChanged(workloadNameOf(this.#store, change), now);
         this.#capacities.workloadChanged(workloadNameOf(this.#store, change), now);
         break;
       case "podNominated":
@@ -439,6 +446,8 @@ export class ClusterRecorder implements Observer {
       this.#conditions.problems.containersStopped(pod, now);
       for (const listener of this.#containerListeners) listener(pod, -1);
     }
+    this.#conditions.pods.changed(transition, pod, now);
+    this.#conditions.rollouts.podChanged(transition, pod, now);
     this.#log.pod(transition, pod, now);
     if (transition === "started" || transition === "stopped") this.#set?.pod(transition, pod);
   }
@@ -467,6 +476,22 @@ export class ClusterRecorder implements Observer {
     this.#conditions.problems.evicting(pod, eviction);
   }
 
+  wait(key: string, fact: WaitFact | undefined): void {
+    this.#conditions.log.report(key, fact, this.#now());
+  }
+
+  rolloutRequested(index: number, workload: RolloutRecord): void {
+    this.#conditions.rollouts.requested(index, workload, this.#now());
+  }
+
+  synced(workload: RolloutRecord, result: SyncResult): void {
+    this.#conditions.rollouts.synced(workload, result, this.#now());
+  }
+
+  backOff(pod: PodRecord): void {
+    this.#conditions.pods.backsOff(pod, this.#now());
+  }
+
   attempt(pod: PodRecord): void {
     this.#pods.attempt(pod);
   }
@@ -474,7 +499,7 @@ export class ClusterRecorder implements Observer {
   unschedulable(pod: PodRecord, message: string, reasons: PendingReasons, filterMessage = message): void {
     if (message !== pod.message) {
       this.#conditions.unschedulable(message, filterMessage);
-      this.#conditions.latePods.rejected(pod, reasons, this.#now());
+      this.#conditions.pods.rejected(pod, reasons, this.#now());
       this.#losses.unschedulable(pod, reasons);
     }
     this.#count("unschedulableAttempts");

@@ -7,15 +7,19 @@ import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Model } from "../model/model.js";
+import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import type { PodsByWorkload } from "./conditions-rollouts.js";
 
 /**
  * Returns one row for each rollout of a workload that receives traffic and has no readiness probe. Such pods
  * are Ready as soon as their containers run (kubelet, prober_manager.go), so proxies send them requests
  * immediately.
  */
-export function unprobedRows(model: Model, store: ClusterStore, podsOf: PodsByWorkload): ConditionRow[] {
+export function unprobedRows(
+  model: Model,
+  store: ClusterStore,
+  podsOf: ReadonlyMap<string, readonly PodRecord[]>,
+): ConditionRow[] {
   return model.rollouts.flatMap(({ atUs, kind, namespace, name, change }): ConditionRow[] => {
     const object = model.objects.find(
       (one) => one.kind === kind && one.metadata.namespace === namespace && one.metadata.name === name,

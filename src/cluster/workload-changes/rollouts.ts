@@ -2,8 +2,10 @@
 import { assert } from "../../base/assert.js";
 import { SECOND } from "../../base/units/time.js";
 import { centreWithApi } from "../api-servers/api-access.js";
+import type { RolloutRecord } from "../controllers/sync-result.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { RolloutModel } from "../model/workload.js";
+import type { ReplicaSetRecord } from "../store/records.js";
 import { findRecord } from "../store/scale-targets.js";
 import type { ClusterStore } from "../store/store.js";
 import type { ApiWrite } from "../store/writes.js";
@@ -41,9 +43,13 @@ export class Rollouts {
   };
 
   #change(index: number): void {
-    const { sim } = this.#core;
+    const { sim, store, observer } = this.#core;
     const operation = this.#operations[index];
     assert(operation !== undefined, `rollout ${index} exists`);
+    if (operation.type === "newRevision" && this.#targetRevisions[index] === undefined) {
+      const record = recordsOf(store, operation.kind)[operation.id];
+      if (record !== undefined && !("deployment" in record)) observer.rolloutRequested(index, record);
+    }
     if (this.#isDone(index, operation)) return;
     this.#client.submit(operation, (outcome) => {
       if (outcome === "unavailable" || outcome === "timeout") sim.after(RETRY_US, sim.kinds.rollout, index);
@@ -70,13 +76,7 @@ function operationOf(store: ClusterStore, { kind, namespace, name, change }: Rol
 function recordsOf(
   store: ClusterStore,
   kind: RolloutModel["kind"],
-): readonly {
-  readonly id: number;
-  readonly namespace: string;
-  readonly name: string;
-  readonly workload: string;
-  readonly revision: number;
-}[] {
+): readonly (RolloutRecord | ReplicaSetRecord)[] {
   switch (kind) {
     case "Deployment":
       return store.deployments;

@@ -282,7 +282,7 @@ function refusedReplacements(run: DiagnosedRun, cause: CauseRow): Root[] {
   );
 }
 
-export function admissionChain(conditions: readonly ConditionRow[]): Root[] {
+function admissionChain(conditions: readonly ConditionRow[]): Root[] {
   const quota = conditions.find(({ condition }) => condition === "overQuota");
   if (quota !== undefined) return [{ kind: "overQuota", quota: quota.facts?.quota }];
   const webhook = conditions.find(({ condition }) => condition === "refused");

@@ -268,14 +268,21 @@ function lastStage(
   if (last === undefined) return "recovered";
   const wait = waitOf(last);
   if (wait !== undefined) return wait;
-  if (ongoing && lost !== undefined && LOST_PODS.includes(last.kind)) {
-    const reached = REPLACEMENT.findLastIndex(
-      ([, column]) => lost.atUs + (lost.stages[column] ?? untilUs) < untilUs,
-    );
-    return REPLACEMENT[reached + 1]?.[0] ?? "serving";
-  }
+  if (ongoing && lost !== undefined && LOST_PODS.includes(last.kind))
+    return stepAfter(lost, untilUs) ?? "serving";
   const hadNoPod = rows.some((row) => row.effect === "noReadyPod" && row.untilUs >= endUs - PROPAGATION_US);
   return hadNoPod ? "serving" : "recovered";
+}
+
+/** Returns the step that the replacement of a failed node's pods had yet to reach, unless the node had returned. */
+export function nextReplacementStep(lost: FailureRow, atUs: Micros): OutageStage | undefined {
+  const isNodeLost = lost.stages.nodeUnknown !== null && (lost.endedUs ?? atUs) >= atUs;
+  return isNodeLost ? stepAfter(lost, atUs) : undefined;
+}
+
+function stepAfter(lost: FailureRow, atUs: Micros): OutageStage | undefined {
+  const reached = REPLACEMENT.findLastIndex(([, column]) => lost.atUs + (lost.stages[column] ?? atUs) < atUs);
+  return REPLACEMENT[reached + 1]?.[0];
 }
 
 function inOrder(milestones: readonly Milestone<OutageStage>[]): Milestone<OutageStage>[] {

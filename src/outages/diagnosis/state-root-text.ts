@@ -21,6 +21,11 @@ const NEW_NODES: Readonly<Record<RootOf<"newNodes">["outcome"], string>> = {
 
 const ROLLOUT_WAITS: Readonly<Record<RootOf<"rolloutWait">["waitsFor"], string>> = {
   api: "no API server has accepted the change",
+  controller: "its controller has not completed its next step",
+  resume: "it is paused",
+  creation: "its new pods have not been created",
+  backOff: "its controller is in back-off after a pod failed",
+  unreadyPods: "its old pods have to be Ready first",
   newPods: "its new pods are still starting",
   oldPods: "its old pods are still terminating",
   minReadySeconds: "its new pods have not been Ready for minReadySeconds yet",

@@ -2,7 +2,7 @@
  * Explains the bad states of a run (base/metrics/bad-states.ts), whether or not they failed a request.
  *
  * One state often follows from another: a rollout is stuck because its pods are Pending, and these are Pending because
- * the Jobs of a CronJob overlap. The chain follows the conditions of the same workload and period to such a root.
+ * the Jobs of a CronJob overlap. The chain follows the recorded waits (waits.ts) to such a root.
  */
 
 import { unreachable } from "../../base/assert.js";
@@ -11,60 +11,34 @@ import {
   impliesFailure,
   isAboutRollout,
   isBadState,
+  isPending,
   ownerOf,
 } from "../../base/metrics/bad-states.js";
 import { type CauseKindName, causeKind } from "../../base/metrics/cause-kinds.js";
-import type { Cause } from "../../base/metrics/causes.js";
-import type { ConditionName, ConditionRow, LaunchOutcome } from "../../base/metrics/conditions.js";
-import { NO_REASONS, type ReasonCode } from "../../base/metrics/pending-reasons.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import { fieldOfRoot } from "./blame.js";
-import { admissionChain, databaseChain, pendingChain, scalingChain, shortageRoot } from "./diagnose.js";
+import { scalingChain } from "./diagnose.js";
+import { RunConditions } from "./run-conditions.js";
+import { withStoredStall } from "./stored-stalls.js";
 import type { DiagnosedRun, Root, StateDiagnosis } from "./types.js";
-
-type Reason = Pick<StateDiagnosis, "cause" | "chain">;
-
-const UNKNOWN: Reason = { chain: [] };
-
-/** The reasons of the scheduler that are due to other pods. */
-const CROWDING: readonly ReasonCode[] = [
-  "resource",
-  "pods",
-  "ports",
-  "devices",
-  "antiAffinity",
-  "existingAntiAffinity",
-  "volumeInUse",
-];
-
-/** What can hold up a rollout, in the order in which a new pod meets it. */
-const ROLLOUT_OBSTACLES: readonly ConditionName[] = [
-  "refused",
-  "overQuota",
-  "unscheduled",
-  "volume",
-  "address",
-  "image",
-  "restarts",
-  "evicted",
-  "unready",
-];
+import { explainStall, explainWait, type Reason, UNKNOWN } from "./waits.js";
 
 /** `endUs` is the end of the run. The diagnoses are in the order of the conditions. */
 export function diagnoseStates(run: DiagnosedRun, endUs: Micros): StateDiagnosis[] {
-  const own = new Conditions(run.conditions ?? [], endUs);
+  const own = new RunConditions(run.conditions ?? []);
   const rows = run.facts?.conditionsWithoutFailures;
-  const control = rows && new Conditions(rows, endUs);
+  const control = rows && new RunConditions(rows);
   const injected = [...(run.failures ?? []), ...(run.unfelt ?? [])];
-  return own.states.map((row) => {
-    const withoutFailures = control?.sameAs(row);
+  const states = (run.conditions ?? []).filter((row) => isBadState(row, endUs));
+  return states.map((row) => {
+    const withoutFailures = control && sameState(row, control, endUs);
     const isCaused = impliesFailure(row) || (control !== undefined && withoutFailures === undefined);
     // If a rollout is stuck anyway, a repair would not finish it.
-    const isStuckAnyway = control && withoutFailures && isAboutRollout(row);
-    const { cause, chain } = isStuckAnyway ? control.reasonFor(withoutFailures) : own.reasonFor(row);
+    const isStuckAnyway = control && withoutFailures && isAboutRollout(row) && row.untilUs === null;
+    const { cause, chain } = isStuckAnyway ? reasonFor(withoutFailures, control) : reasonFor(row, own);
     const [root, object] = [chain.at(-1), ownerOf(row)];
     const setting = cause && causeKind(cause.kind).setting;
     const field = root ? fieldOfRoot(root, object) : setting && { object, setting };
@@ -94,205 +68,70 @@ export function rootCauseOf({ chain, cause }: StateDiagnosis): Root["kind"] | Ca
   return chain.at(-1)?.kind ?? cause?.kind ?? "unknown";
 }
 
-class Conditions {
-  readonly states: readonly BadState[];
-  readonly #endUs: Micros;
-  readonly #byOwner: ReadonlyMap<string, readonly ConditionRow[]>;
-  /** The conditions that keep pods from nodes, whatever their workload. */
-  readonly #ofNodes: readonly ConditionRow[];
+/** Returns the same state in another run. If several match, one that lasts comes first. */
+function sameState(state: BadState, other: RunConditions, endUs: Micros): BadState | undefined {
+  const kindOf = (row: ConditionRow): string =>
+    isPending(row)
+      ? "pending"
+      : [row.condition, row.facts?.problem?.kind, row.facts?.latency?.bound.metric].join();
+  // A failure can delay the kills that a leak causes anyway, and a latency objective is about the whole run.
+  const isAnyTime = state.facts?.latency !== undefined || state.facts?.problem?.shortage !== undefined;
+  const owner = ownerOf(state);
+  const rows = isAnyTime
+    ? other.of(owner).filter(({ cluster }) => cluster === state.cluster)
+    : isPending(state)
+      ? other.overlapping(state, owner)
+      : other.during(state, owner);
+  // A rollout that is slow anyway can stall for another reason after a failure.
+  const hasSameReason = (row: BadState): boolean =>
+    state.untilUs === null ||
+    row.facts?.stall?.waits[1]?.reason.kind === state.facts?.stall?.waits[1]?.reason.kind;
+  const same = rows
+    .filter((row) => isBadState(row, endUs))
+    .filter((row) => kindOf(row) === kindOf(state) && hasSameReason(row));
+  return same.find(({ untilUs }) => untilUs === null) ?? same[0];
+}
 
-  constructor(rows: readonly ConditionRow[], endUs: Micros) {
-    this.states = rows.filter((row) => isBadState(row, endUs));
-    this.#endUs = endUs;
-    this.#byOwner = groupedBy(rows, ownerOf);
-    this.#ofNodes = rows.filter(({ condition, facts }) => condition === "noNewNode" || facts?.blockedBy);
-  }
-
-  /** Returns the state that matches one of another run. One that ended does not match one that lasted. */
-  sameAs(other: BadState): BadState | undefined {
-    const kindOf = ({ condition, facts }: ConditionRow): string =>
-      [condition, facts?.problem?.kind, facts?.latency?.bound.metric].join();
-    // A failure can delay the kills that a leak causes anyway, and a latency objective is about the whole run.
-    const isAnyTime = other.facts?.latency !== undefined || other.facts?.problem?.shortage !== undefined;
-    const rows = isAnyTime
-      ? this.#byOwner.get(ownerOf(other))?.filter(({ cluster }) => cluster === other.cluster)
-      : this.#during(other, ownerOf(other));
-    return rows?.filter((row) => isBadState(row, this.#endUs)).find((row) => kindOf(row) === kindOf(other));
-  }
-
-  reasonFor(row: BadState): Reason {
-    const { of, cause, facts = {} } = row;
-    const because = (kind: CauseKindName): Reason => ({ cause: causeOf(row, kind), chain: [] });
-    switch (row.condition) {
-      case "restarts":
-      case "evicted":
-      case "preempted":
-      case "unready":
-        return problemReason(row);
-      case "unscheduled":
-      case "scheduledLate":
-        return { chain: this.#pendingChain(row) };
-      case "image":
-        return because(cause === "pullAlways" ? "imagePullAlways" : "imagePull");
-      case "address":
-        return because("noAddress");
-      case "volume":
-        return because(cause === "multiAttach" ? "multiAttach" : "volume");
-      case "refused":
-      case "overQuota":
-        return { chain: admissionChain([row]) };
-      case "rollOut":
-      case "rollOutFailed":
-        return this.#rolloutReason(row);
-      case "slowResponses": {
-        const { slowness } = facts.latency ?? {};
-        if (slowness === undefined) return UNKNOWN;
-        const isQueue = ["cpuLimit", "nodeCpu", "concurrency"].includes(slowness.by);
-        const limits = isQueue ? this.#overlapping(row, slowness.of).flatMap(scalingChain) : [];
-        return { chain: [{ kind: "slow", ...slowness }, ...limits.slice(0, 1)] };
-      }
-      case "cannotScale":
-        return { chain: scalingChain(row) };
-      case "noLeader":
-      case "noSpace":
-        return { chain: this.#controlPlaneChain(row, [of, "etcd"]) };
-      case "requestFailed":
-        return {
-          chain: cause === "strictReconfigCheck" ? [{ kind: cause }] : this.#controlPlaneChain(row, ["etcd"]),
-        };
-      case "tooManyRequests":
-        return { chain: [{ kind: "inFlightLimit" }] };
-      default:
-        return unreachable(row.condition);
+function reasonFor(row: BadState, conditions: RunConditions): Reason {
+  const { of, cause, facts = {} } = row;
+  switch (row.condition) {
+    case "restarts":
+    case "evicted":
+    case "preempted":
+    case "unready":
+    case "unscheduled":
+    case "scheduledLate":
+    case "image":
+    case "address":
+    case "volume":
+    case "refused":
+    case "overQuota": {
+      const wait = waitOfCondition(row);
+      return wait ? explainWait(wait.reason, row, conditions) : UNKNOWN;
     }
-  }
-
-  #pendingChain(row: BadState): Root[] {
-    const obstacles = this.#ofNodes.filter((one) => holdsDuring(one, row));
-    const chain = pendingChain([row, ...obstacles], row.of, row.facts?.pending ?? NO_REASONS);
-    const root = chain.at(-1);
-    if (root === undefined) {
-      const down = this.#controlPlaneChain(row, ["kube-scheduler", "etcd"]);
-      return down.length > 0 ? down : [{ kind: "notAttempted" }];
+    case "rollOut":
+    case "rollOutFailed":
+      return explainStall(facts.stall ? row : withStoredStall(row, conditions), conditions);
+    case "slowResponses": {
+      const { slowness } = facts.latency ?? {};
+      if (slowness === undefined) return UNKNOWN;
+      const isQueue = ["cpuLimit", "nodeCpu", "concurrency"].includes(slowness.by);
+      const limits = isQueue ? conditions.overlapping(row, slowness.of).flatMap(scalingChain) : [];
+      return { chain: [{ kind: "slow", ...slowness }, ...limits.slice(0, 1)] };
     }
-    if (parseSubject(row.of).kind === "daemonset" && lacksSpace(chain[0]) && root.kind !== "overlappingJobs")
-      return [...chain.slice(0, 1), { kind: "daemonPod" }];
-    const launches = this.#overlapping(row, "nodes").find(({ condition }) => condition === "nodesAdded");
-    const [added] = launches ? newNodesChain(launches, row) : [];
-    // After a time-out, the autoscaler's own reason is only the back-off that follows from it.
-    const before = root.kind === "noNewNode" && added?.timedOut ? chain.slice(0, -1) : chain;
-    return added && lacksSpace(before.at(-1)) ? [...before, added] : chain;
+    case "cannotScale":
+      return { chain: scalingChain(row) };
+    case "noLeader":
+    case "noSpace":
+      return { chain: conditions.controlPlaneChain(row, [of, "etcd"]) };
+    case "requestFailed":
+      return {
+        chain:
+          cause === "strictReconfigCheck" ? [{ kind: cause }] : conditions.controlPlaneChain(row, ["etcd"]),
+      };
+    case "tooManyRequests":
+      return { chain: [{ kind: "inFlightLimit" }] };
+    default:
+      return unreachable(row.condition);
   }
-
-  #rolloutReason(row: BadState): Reason {
-    const rows = this.#during(row, row.of);
-    const { cause, facts = {} } = rows.find(({ condition }) => condition === "rollOut") ?? row;
-    const { zeroMaxUnavailable: value, waitsFor } = facts.rollout ?? {};
-    if (waitsFor === "deletion") return { chain: [{ kind: "rolloutWait", waitsFor }] };
-    // If it only waits for its old pods, all new ones are available. If it waits for the API, there are none.
-    const [lasting] = (waitsFor === "oldPods" || waitsFor === "api" ? [] : ROLLOUT_OBSTACLES)
-      .flatMap((name) =>
-        rows.filter(
-          ({ condition }) => condition === name || (name === "unscheduled" && condition === "scheduledLate"),
-        ),
-      )
-      .filter((one) => isBadState(one, Number.POSITIVE_INFINITY));
-    const obstacle = lasting ?? (waitsFor === undefined ? this.#backOffCause(row) : undefined);
-    const stuckUs = Math.max(row.fromUs, obstacle?.fromUs ?? this.#endUs);
-    const down = this.#controlPlaneChain(row, ["kube-controller-manager", "etcd"], stuckUs);
-    if (down.length > 0) return { chain: down };
-    if (obstacle !== undefined) {
-      const reason = this.reasonFor(obstacle);
-      const chain = reason.chain.filter(({ kind }) => value === undefined || kind !== "daemonPod");
-      const limit: Root[] =
-        value !== undefined && lacksSpace(chain.at(-1))
-          ? [{ kind: "zeroMaxUnavailable", value, replicas: facts.total ?? 0 }]
-          : [];
-      const isPending = obstacle.facts?.pending !== undefined;
-      const own = reason.cause ?? (isPending ? causeOf(row, "unschedulable") : undefined);
-      return { cause: own, chain: [...chain, ...limit] };
-    }
-    if (cause === "lostPods") return { chain: [{ kind: "lostPods", nodes: facts.nodes ?? "" }] };
-    return waitsFor === undefined ? UNKNOWN : { chain: [{ kind: "rolloutWait", waitsFor }] };
-  }
-
-  /** A controller backs off for minutes after a pod was refused, and that of a DaemonSet after an eviction too. */
-  #backOffCause(rollout: BadState): BadState | undefined {
-    const causes: ConditionName[] = ["refused", "overQuota"];
-    if (parseSubject(rollout.of).kind === "daemonset") causes.push("evicted");
-    return this.#overlapping(rollout, rollout.of)
-      .filter((row) => isBadState(row, this.#endUs))
-      .findLast(({ condition }) => causes.includes(condition));
-  }
-
-  /** A full database comes first, because it takes the leases of the other components. Later trouble than `latestUs` is left out. */
-  #controlPlaneChain(during: BadState, components: readonly string[], latestUs = this.#endUs): Root[] {
-    const rows = components
-      .flatMap((of) => this.#during(during, of))
-      .filter(({ fromUs }) => fromUs <= latestUs);
-    const full = databaseChain(rows);
-    if (full.length > 0 && during.cause !== "quorumLost") return full;
-    const leaderless = [...rows.toReversed(), during].filter(({ condition }) => condition === "noLeader");
-    const { of, cause } = (during.of === "etcd" ? during : leaderless[0]) ?? {};
-    return of && cause ? [{ kind: "leaderless", of, cause }] : [];
-  }
-
-  #during(state: BadState, owner: string): ConditionRow[] {
-    return (this.#byOwner.get(owner) ?? []).filter((row) => holdsDuring(row, state));
-  }
-
-  /** The row of a Service belongs to no cluster, so that the rows of every cluster count. */
-  #overlapping(state: BadState, owner: string): ConditionRow[] {
-    return (this.#byOwner.get(owner) ?? []).filter(
-      (row) => row.cluster === (state.cluster ?? row.cluster) && overlaps(row, state),
-    );
-  }
-}
-
-/** Only a condition that lasts can explain a state that lasts. */
-function holdsDuring(row: ConditionRow, state: BadState): boolean {
-  return (
-    row.cluster === state.cluster && (state.untilUs === null ? row.untilUs === null : overlaps(row, state))
-  );
-}
-
-function overlaps(a: ConditionRow, b: ConditionRow): boolean {
-  return (
-    a.fromUs <= (b.untilUs ?? Number.POSITIVE_INFINITY) && b.fromUs <= (a.untilUs ?? Number.POSITIVE_INFINITY)
-  );
-}
-
-function causeOf(row: ConditionRow, kind: CauseKindName, detail?: string): Cause {
-  return { kind, object: ownerOf(row), effect: "direct", detail };
-}
-
-function problemReason(row: BadState): Reason {
-  const { kind = "unknown", detail, shortage, eviction } = row.facts?.problem ?? {};
-  if (kind === "unknown") return UNKNOWN;
-  const cause = causeOf(row, kind, detail);
-  if (shortage !== undefined) return { cause, chain: [shortageRoot(cause.object, shortage)] };
-  if (eviction !== undefined && eviction.by !== "drain")
-    return { cause, chain: [{ kind: "evicted", ...eviction }] };
-  return { cause, chain: kind === "brokenVersion" ? [{ kind: "brokenRevision" }] : [] };
-}
-
-/** A request that failed says more than one that succeeded. Nodes that joined explain no wait that outlasted them. */
-function newNodesChain({ facts = {} }: ConditionRow, wait: BadState): Extract<Root, { kind: "newNodes" }>[] {
-  const { autoscaler = "", launches = [], hasProvisionTime = false } = facts;
-  const failures: LaunchOutcome[] = ["zoneDown", "notRegistered", "outOfStock"];
-  // If no machine ever arrived, the autoscaler cancelled its requests at the time-out.
-  if (hasProvisionTime && launches.every(({ outcome }) => outcome !== "joined")) failures.push("cancelled");
-  for (const outcome of [...failures, wait.untilUs === null ? "provisioning" : "joined"] as const) {
-    const pools = launches.filter((one) => one.outcome === outcome).map(({ pool }) => pool);
-    const timedOut = hasProvisionTime && failures.includes(outcome);
-    if (pools.length > 0) return [{ kind: "newNodes", autoscaler, pools, outcome, timedOut }];
-  }
-  return [];
-}
-
-/** Whether a Pending pod would fit if other pods were gone, or on another node of the same kind. */
-function lacksSpace(root: Root | undefined): boolean {
-  return (
-    root?.kind === "rejected" && !root.isTooLarge && root.reasons.every(({ code }) => CROWDING.includes(code))
-  );
 }

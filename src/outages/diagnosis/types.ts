@@ -17,7 +17,8 @@ import type {
 } from "../../base/metrics/conditions.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Setting } from "../../base/metrics/settings.js";
-import type { CapacityHolder, Slowness, UnfinishedRollout } from "../../base/metrics/state-facts.js";
+import type { CapacityHolder, Slowness } from "../../base/metrics/state-facts.js";
+import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Binding } from "./binding.js";
 import type { Stage } from "./stages.js";
@@ -99,7 +100,7 @@ export type StateRoot =
   | { readonly kind: "zeroMaxUnavailable"; readonly value: string; readonly replicas: number }
   | { readonly kind: "lostPods"; readonly nodes: string }
   | { readonly kind: "brokenRevision" }
-  | { readonly kind: "rolloutWait"; readonly waitsFor: NonNullable<UnfinishedRollout["waitsFor"]> }
+  | { readonly kind: "rolloutWait"; readonly waitsFor: RolloutWait["waitsFor"] }
   | ({ readonly kind: "slow" } & Slowness)
   | ({ readonly kind: "noRequest" | "twoAutoscalers"; readonly of: string } & NonNullable<
       ConditionFacts["scaling"]

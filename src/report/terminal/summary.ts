@@ -48,6 +48,7 @@ const RANKS = {
   yearly: [1, 2, 2, 2, 2, 2, 2],
   causes: [4, 8, 9],
   diagnoses: [0.8, 2.5, 5],
+  expiry: 1,
   endedWaits: [6],
   findings: [3, 3, 3, 4, 5],
   assumptions: [0, 3, 3, 7, 7, 7],
@@ -114,11 +115,13 @@ export function summaryParagraphs(
   // Its stages also say why requests failed for so long, unless another failure is worse.
   const isExplained = isTold && course === table?.failures[0] && course.timeline?.stages.length !== 0;
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
+  const expiries = summary.facts.filter(({ kind }) => kind === "expiry").slice(0, showAll ? undefined : 1);
   const findings = summary.facts.filter(
-    ({ isFinding, isStated, warns, diagnosis, sentences: [first = ""] }) =>
+    ({ kind, isFinding, isStated, warns, diagnosis, sentences: [first = ""] }) =>
       isFinding &&
       !isStated &&
       !diagnosis &&
+      kind !== "expiry" &&
       (showAll || ![...sentences, ...notes].includes(first)) &&
       (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
@@ -156,6 +159,7 @@ export function summaryParagraphs(
       ),
     ],
     ...(isAboutState ? diagnoses : []),
+    ...expiries.map((fact) => [whole(RANKS.expiry, prose(fact.sentences))]),
     [isExplained ? [] : causeSection(summary, line, showAll, isBrief)],
     ...(isAboutState ? [] : diagnoses),
     [lossSection(summary, prose)],
@@ -221,7 +225,11 @@ function diagnosisParagraphs(
   const urgent = all.filter(({ cause }) => cause !== undefined);
   if (isCrowded) return [paragraph(urgent, [verdict.status === "warn" ? 1 : 3])];
   if (urgent.length > 0) return [paragraph(urgent, RANKS.diagnoses)];
-  const waits = all.filter(({ diagnosis }) => diagnosis?.state === "scheduledLate");
+  const waits = all.filter(
+    ({ diagnosis: one }) =>
+      one?.state === "scheduledLate" ||
+      (one?.state === "rollOut" && one.untilUs !== null && one.cause !== "rolloutWait"),
+  );
   return [paragraph(waits.slice(0, 1), RANKS.endedWaits)];
 }
 

@@ -9,14 +9,14 @@ import { JobPods } from "../../../src/cluster/controllers/job-pods.js";
 import { PodSlots } from "../../../src/cluster/controllers/pod-slots.js";
 import { isActive, isAvailable, isTerminating } from "../../../src/cluster/controllers/pods.js";
 import { ReplicaCounts } from "../../../src/cluster/controllers/replica-counts.js";
-import { type Action, StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
+import { StatefulSetOrdinals } from "../../../src/cluster/controllers/stateful-set-ordinals.js";
 import type { DaemonSetRecord, PodRecord, StatefulSetRecord } from "../../../src/cluster/store/records.js";
 import { isTerminal } from "../../../src/kube/api/pods.js";
 import type { DaemonEligibility } from "../../../src/kube/rules/daemon-pods.js";
 import { daemonSet, job, replicaSet, statefulSet } from "../workload-harness.js";
 import { referenceDaemonSetSync } from "./daemon-set-reference.js";
 import { RandomPods, SLOTS } from "./random-pods.js";
-import { referenceStatefulSetSync } from "./stateful-set-reference.js";
+import { type Action, referenceStatefulSetSync } from "./stateful-set-reference.js";
 
 const STEPS = 120;
 const ids = (pods: Iterable<PodRecord>): number[] => Array.from(pods, ({ id }) => id);
@@ -85,7 +85,8 @@ describe("an incremental sync", () => {
   });
 
   it("of a StatefulSet equals a scan of all ordinals", () => {
-    const plain = (action: Action) => (action.kind === "delete" ? ids(action.pods) : action);
+    const plain = (action: Action) =>
+      action.kind === "delete" ? ids(action.pods) : action.kind === "wait" ? "wait" : action;
     let deletions = 0;
     for (let seed = 0; seed < 50; seed++) {
       const world = new RandomPods(seed, "StatefulSet", (pick) =>

@@ -1,11 +1,11 @@
 /** Tests the rules behind the rows of conditions.csv on hand-made final states. The run ends at 1000s. */
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { CapacityHolders } from "../../../src/cluster/results/capacity-holders.js";
 import { Conditions } from "../../../src/cluster/results/conditions.js";
 import { waitingPodRows } from "../../../src/cluster/results/conditions-pods.js";
-import { rolloutRows } from "../../../src/cluster/results/conditions-rollouts.js";
 import { earlyStopRows, failingServiceRows } from "../../../src/cluster/results/conditions-users.js";
 import { failedJobRows } from "../../../src/cluster/results/failed-jobs.js";
 import { missedRunRows } from "../../../src/cluster/results/missed-runs.js";
@@ -50,7 +50,13 @@ function storeOf(
   taints: NodeRecord["taints"] = [],
 ) {
   const nodes = TOPOLOGY.nodes.map(({ id }) =>
-    partly<NodeRecord>({ id, exists: true, ready: lost.includes(id) ? "Unknown" : "True", taints }),
+    partly<NodeRecord>({
+      id,
+      exists: true,
+      ready: lost.includes(id) ? "Unknown" : "True",
+      taints,
+      pods: new Set(),
+    }),
   );
   const store: ClusterStore = partly<ClusterStore>({
     nodes,
@@ -228,91 +234,81 @@ describe("a rollout at 100s", () => {
     change: { kind: "template" },
   } as const;
   const old = (id: number, fields: Partly<PodRecord> = {}) => podRecord(id, { ordinal: id, ...fields });
-  const replaced = (id: number, at: number) =>
-    old(id, { deletingUs: seconds(at), endedUs: seconds(at + 90), removed: true });
   const updated = (id: number, at: number) =>
     podRecord(id, { revision: 2, createdUs: seconds(101), readyUs: seconds(at) });
 
-  function rowsOf(pods: PodRecord[], set: Partly<StatefulSetRecord> = {}, fields: Partly<Model> = {}) {
-    const statefulSets = [{ namespace: "shop", name: "db", workload: DB, revision: 2, replicas: 2, ...set }];
-    const store = storeOf({ statefulSets, faults: { of: () => undefined } }, [4]);
-    return rolloutRows(modelWith({ rollouts: [rollout], ...fields }), store, new Map([[DB, pods]])).map(
-      textOf,
-    );
+  type Step = [at: number, event: "ready" | "deleting" | "failed" | "rollout", pod?: number];
+
+  /** The pods 0 and 1 are old, and the others new. */
+  function rowsOf(steps: Step[], fields: Partly<StatefulSetRecord>) {
+    const pods = [old(0), old(1), updated(2, 0), updated(3, 0)].map((pod) => ({ ...pod, workload: DB }));
+    const set = {
+      ...partly<StatefulSetRecord>({
+        workload: DB,
+        revision: 1,
+        replicas: 2,
+        pods: new Set(pods.slice(0, 2)),
+        ...fields,
+      }),
+    };
+    const store = storeOf({ faults: { of: () => undefined } });
+    const { rollouts } = new Conditions(modelWith(), store, partly<RecoveryTracker>({}));
+    for (const [at, event, id = 0] of [[100, "rollout"] satisfies Step, ...steps]) {
+      const pod = present(pods[id], "the pod exists");
+      if (event === "deleting") pod.deletingUs = seconds(at);
+      if (event === "failed") pod.phase = "Failed";
+      if (event !== "rollout") rollouts.podChanged(event, pod, seconds(at));
+      else {
+        rollouts.requested(set.revision, set, seconds(at));
+        set.revision++;
+        rollouts.workloadChanged(DB, seconds(at));
+      }
+    }
+    return rollouts.rows([], seconds(1000)).map(textOf).join();
   }
 
-  it.each<[string, PodRecord[], Partly<StatefulSetRecord>, string[]]>([
+  const FIRST: Step[] = [
+    [110, "deleting", 1],
+    [120, "ready", 2],
+  ];
+
+  it.each<[string, Step[], Partly<StatefulSetRecord>, string]>([
     [
       "ends when the last new pod is Ready",
-      [replaced(0, 110), replaced(1, 120), updated(2, 150), updated(3, 130), updated(4, 900)],
+      [
+        [130, "deleting"],
+        [150, "ready", 3],
+      ],
       {},
-      ["rollOut 2 100-150"],
+      "rollOut 2 100-150",
     ],
-    ["ends when the last old pod is deleted", [replaced(0, 170), updated(2, 150)], {}, ["rollOut 1 100-170"]],
+    [
+      "ends when the last old pod is deleted",
+      [
+        [150, "ready", 3],
+        [170, "deleting"],
+      ],
+      {},
+      "rollOut 2 100-170",
+    ],
     [
       "ends when the last old pod has ended",
-      [old(0, { endedUs: seconds(180) }), updated(2, 150)],
+      [
+        [150, "ready", 3],
+        [180, "failed"],
+      ],
       {},
-      ["rollOut 1 100-180"],
+      "rollOut 2 100-180",
     ],
-    [
-      "leaves out pods below the partition",
-      [old(0), replaced(1, 110), updated(2, 150)],
-      { partition: 1 },
-      ["rollOut 1 100-150"],
-    ],
-    [
-      "updates a pod that was created at that instant",
-      [old(0, { createdUs: seconds(100) })],
-      {},
-      ["rollOut underWay 0 100-end 0 of 1"],
-    ],
-    [
-      "has no row without pods to update",
-      [old(0, { endedUs: seconds(100) }), old(1, { createdUs: seconds(101) })],
-      {},
-      [],
-    ],
-    [
-      "is under way while an old pod runs",
-      [old(0), replaced(1, 110), updated(2, 150), updated(3, 160)],
-      {},
-      ["rollOut underWay 2 100-end 2 of 2"],
-    ],
-    [
-      "counts only Ready pods as updated",
-      [old(0), { ...updated(2, 150), ready: false }],
-      {},
-      ["rollOut underWay 0 100-end 0 of 1"],
-    ],
-    [
-      "is blocked by a pod on a lost node",
-      [old(0, { node: 4 }), old(1, PENDING)],
-      {},
-      ["rollOut lostPods 0 100-end 0 of 2; c-web-0"],
-    ],
-  ])("%s", (_, pods, set, expected) => {
-    expect(rowsOf(pods, set)).toEqual(expected);
-  });
-
-  it("needs only as many successors as the workload has replicas", () => {
-    const pods = [replaced(0, 110), replaced(1, 120), updated(2, 150)];
-    expect(rowsOf(pods, { replicas: 1 })).toEqual(["rollOut 2 100-150"]);
-    expect(rowsOf(pods, { replicas: 2 })).toEqual(["rollOut underWay 1 100-end 1 of 2"]);
-  });
-
-  it.each<[Partly<Model["rollouts"][number]>, number, number[]]>([
-    [{ atUs: seconds(1000) }, 3, [1000]],
-    [{ atUs: seconds(100) }, 3, [100]],
-    [{ atUs: seconds(1001) }, 2, [100]],
-    [{ name: "other" }, 2, [100]],
-    [{ namespace: "other" }, 2, [100]],
-    [{ kind: "ReplicaSet" }, 2, [100]],
-  ])("is superseded only by a later one of the same workload within the run: %j", (next, revision, starts) => {
-    const rollouts = [rollout, { ...rollout, atUs: seconds(200), ...next }];
-    expect(rowsOf([old(0)], { revision }, { rollouts })).toEqual(
-      starts.map((at) => `rollOut underWay 0 ${at}-end 0 of 1`),
-    );
+    ["leaves out pods below the partition", [], { partition: 1 }, "rollOut 1 100-120"],
+    ["has no row without pods to update", [], { pods: new Set() }, ""],
+    ["is under way while an old pod runs", [[150, "ready", 3]], {}, "rollOut underWay 2 100-end 2 of 2"],
+    ["counts only Ready pods as updated", [[150, "failed", 2]], {}, "rollOut underWay 0 100-end 0 of 2"],
+    ["needs a successor for each replica", [[130, "deleting"]], {}, "rollOut underWay 1 100-end 1 of 2"],
+    ["needs no more successors than that", [[130, "deleting"]], { replicas: 1 }, "rollOut 2 100-130"],
+    ["is superseded by a later one", [[200, "rollout"]], {}, "rollOut underWay 0 200-end 0 of 2"],
+  ])("%s", (_, steps, set, expected) => {
+    expect(rowsOf([...FIRST, ...steps], set)).toBe(expected);
   });
 
   it.each([

@@ -31,7 +31,9 @@ export function stateFacts(sources: FactSources): Fact[] {
   // The stuck rollout is the larger problem, and its reason includes that of its pods.
   const rankOf = ({ state, isUrgent }: (typeof states)[number]): number =>
     isUrgent ? ["slowResponses", "noSpace", "rollOut", state.state].indexOf(state.state) : 4;
-  const rollouts = states.flatMap(({ state }) => (state.state === "rollOut" ? state : []));
+  const rollouts = states.flatMap(({ state }) =>
+    state.state === "rollOut" && state.untilUs === null ? state : [],
+  );
   const byRoot = groupedBy(
     states.toSorted((a, b) => rankOf(a) - rankOf(b)),
     ({ state }) => rootKey(state, rollouts),
@@ -69,7 +71,9 @@ export function neverScheduledFacts(sources: FactSources): Fact[] {
   const owners = [...new Set(groups.map(({ run }) => run))].flatMap((run) =>
     (run.conditions ?? []).flatMap((row) => {
       const state = row.condition === "unscheduled" ? explain({ run, row }) : undefined;
-      return state?.warns && state.alsoWithoutFailures ? subjectText(state.of) : [];
+      return state?.warns && state.alsoWithoutFailures && !state.endsWithoutFailures
+        ? subjectText(state.of)
+        : [];
     }),
   );
   const names = [...new Set(owners)];

@@ -3,6 +3,7 @@
 import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
+import { expiryFacts } from "./expiry.js";
 import { type Fact, type FactSources, SEVERITIES } from "./fact.js";
 import { alreadyDownFacts, manualActionFacts, pendingRunbookFacts } from "./failures.js";
 import { allUnhealthyFacts } from "./health-checks.js";
@@ -31,6 +32,7 @@ const FACT_KINDS = {
   requests: underEachFailure(requestFacts),
   usualMetric: usualMetricFacts,
   manualAction: manualActionFacts,
+  expiry: underEachFailure(expiryFacts),
   neverScheduled: neverScheduledFacts,
   pendingRunbook: underEachFailure(pendingRunbookFacts),
   slowResponses: underEachFailure(slowResponseFacts),

@@ -1,0 +1,62 @@
+/** Finds what a recovery was waiting for when the bound of its objective ran out. */
+import type { CauseRow } from "../../base/metrics/causes.js";
+import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
+import { type Wait, waitsAt } from "../../base/metrics/wait-reasons.js";
+import type { Micros } from "../../base/units/time.js";
+import { mainCause, rowsWithin } from "./main-cause.js";
+import { RunConditions } from "./run-conditions.js";
+import { nextReplacementStep, type OutageStage } from "./stages.js";
+import type { DiagnosedRun } from "./types.js";
+import { explainWait, type Reason } from "./waits.js";
+
+export interface Expiry {
+  /** The workload that was not back, which can be a callee of the objective's workload. */
+  readonly object: string;
+  /** Why requests were failing. */
+  readonly cause?: CauseRow | undefined;
+  readonly wait?: (Wait & Reason) | undefined;
+  /** The step that the replacement of its lost pods had yet to reach. */
+  readonly step?: OutageStage | undefined;
+}
+
+/** Returns undefined if the outage had one cause and no reported wait, so that its diagnosis says it all. */
+export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry | undefined {
+  const fromUs = outageStartUs(row);
+  const [atUs, untilUs] = [fromUs + boundUs, fromUs + (row.rtoUs ?? Number.POSITIVE_INFINITY)];
+  const own = (run.causes ?? []).filter(({ of }) => run.backends?.[of]?.includes(row.workload));
+  const current = own.filter((one) => one.fromUs <= atUs && atUs < one.untilUs);
+  const instant = rowsWithin(current, { fromUs: atUs, untilUs: atUs + 1 });
+  const main = mainCause(instant);
+  const cause = main && current[instant.indexOf(main)];
+  if (cause === undefined) return undefined;
+  const { object, effect, cluster } = cause;
+  // While requests go to a dead pod, or fail on their way, no other pod is what they lack.
+  const lacksPods = effect === "noReadyPod" || effect === "overload";
+  const wait = lacksPods ? podWaitAt(run, object, atUs, cluster) : undefined;
+  const hasOthers = rowsWithin(own, { fromUs, untilUs }).some(
+    (one) => one.failedRequests >= 1 && (one.kind !== cause.kind || one.object !== object),
+  );
+  if (wait === undefined && !hasOthers) return undefined;
+  const lost = run.failures?.find(
+    ({ failure, workload }) => failure === cause.failure && workload === object,
+  );
+  return { object, cause, wait, step: lacksPods && lost ? nextReplacementStep(lost, atUs) : undefined };
+}
+
+export function capacityExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry {
+  const [object, atUs] = [row.workload, row.atUs + boundUs];
+  const step = nextReplacementStep(row, atUs);
+  // Until the lost pods are evicted, the pods that wait are not their replacements.
+  const isEvicted = step !== "noticed" && step !== "tainted" && step !== "evicted";
+  return { object, step, wait: isEvicted ? podWaitAt(run, object, atUs) : undefined };
+}
+
+function podWaitAt(run: DiagnosedRun, of: string, atUs: Micros, cluster?: string): Expiry["wait"] {
+  const log = (run.facts?.waitLog ?? []).filter((one) => one.cluster === (cluster ?? one.cluster));
+  const wait = (["creation", "pods"] as const)
+    .flatMap((part) => waitsAt(log, { of, part }, atUs))
+    .find(({ reason }) => reason.kind !== "lostNode");
+  return (
+    wait && { ...wait, ...explainWait(wait.reason, { ...wait, of }, new RunConditions(run.conditions ?? [])) }
+  );
+}

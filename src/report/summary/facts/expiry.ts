@@ -1,0 +1,64 @@
+/** What was still in the way when a missed bound on a recovery time ran out. */
+import type { FailureRow } from "../../../base/metrics/replication.js";
+import { durationText } from "../../../base/units/duration-text.js";
+import { type Micros, SECOND } from "../../../base/units/time.js";
+import { nameText, subjectText } from "../../../base/words.js";
+import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
+import { causeText, chainText } from "../../../outages/diagnosis/root-text.js";
+import { OUTAGE_STAGES } from "../../../outages/diagnosis/stages.js";
+import { isMissed, worstVerdict } from "../objectives.js";
+import type { Fact, FactSources } from "./fact.js";
+
+const BOUNDS = [
+  {
+    metric: "rto",
+    goal: "recover",
+    expiryOf: rtoExpiry,
+    lengthOf: (row: FailureRow): Micros => row.rtoUs ?? row.rtoAtLeastUs ?? 0,
+  },
+  {
+    metric: "fullCapacity",
+    goal: "return to full capacity",
+    expiryOf: capacityExpiry,
+    lengthOf: ({ capacity, atUs }: FailureRow, endUs: Micros): Micros =>
+      capacity?.lostPods ? (capacity.fullUs ?? endUs - atUs) : 0,
+  },
+];
+
+/** Each fact is about the slowest recovery of the workload that misses its bound by the most. */
+export function expiryFacts({ input, results }: FactSources): Fact[] {
+  const missed = input.objectives.filter((one) => one.policy === results.policy && isMissed(one));
+  return BOUNDS.flatMap(({ metric, goal, expiryOf, lengthOf }): Fact[] => {
+    const { of = "", objective } =
+      worstVerdict(missed.filter((one) => one.objective.metric === metric)) ?? {};
+    if (objective?.atMost === undefined) return [];
+    const boundUs = Math.round(objective.atMost * SECOND);
+    const [slowest] = results.runs
+      .flatMap((run) =>
+        run.failures
+          .filter(({ workload }) => workload === of)
+          .map((row) => ({ run, row, us: lengthOf(row, run.endUs ?? input.horizonUs) })),
+      )
+      .filter(({ us }) => us > boundUs)
+      .sort((a, b) => b.us - a.us);
+    const expiry = slowest && expiryOf(slowest.run, slowest.row, boundUs);
+    if (expiry === undefined) return [];
+    const sentence = `When the ${durationText(boundUs)} for ${nameText(of)} to ${goal} ran out, ${expiryText(expiry)}.`;
+    return [{ severity: "detail", of, sentences: [sentence], isFinding: true }];
+  });
+}
+
+function expiryText({ object, cause, wait, step }: Expiry): string {
+  const subject = subjectText(object);
+  if (wait === undefined) {
+    if (step !== undefined || cause === undefined)
+      return `${subject} was waiting until ${OUTAGE_STAGES[step ?? "serving"]}`;
+    const overload = cause.effect === "overload" ? ", so the remaining pods were overloaded" : "";
+    return `requests were failing because ${causeText(cause)}${overload}`;
+  }
+  const why = wait.cause ? causeText(wait.cause) : chainText(wait.chain);
+  if (wait.reason.kind === "backOff")
+    return `${subject} was in a restart back-off (CrashLoopBackOff)${why && `: ${why}`}`;
+  if (wait.cause !== undefined) return why;
+  return `${subject} ${wait.reason.kind === "unschedulable" ? "had Pending pods" : "lacked pods"}${why && ` because ${why}`}`;
+}
