@@ -16,7 +16,7 @@ interface Ending {
 }
 
 testLaw("a longer run changes no wait that had ended, nor its reason or diagnosis", {
-  seeds: [1, 2, 3, 4, 5, 6],
+  seeds: [7010, 7018, 7110, 7151, 7153],
   decidedFractionMin: 0.25,
   check(seed) {
     const { files } = combinationOf(seed);

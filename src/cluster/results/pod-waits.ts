@@ -51,7 +51,7 @@ export class PodWaits {
 
   failed(pod: PodRecord, problem: PodProblem, now: Micros): void {
     if (isReplica(pod) && EVICTIONS.includes(problem.kind)) {
-      const who = { of: pod.workload, part: "pods" } as const;
+      const who = { of: pod.workload, part: "pods", revision: pod.revision } as const;
       this.#log.report(slotOf(pod), { who, reason: { kind: "evicted", problem } }, now);
     }
     this.#update(pod, now);

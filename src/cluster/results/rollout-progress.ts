@@ -146,10 +146,11 @@ export class RolloutTracker {
   }
 }
 
-/** Adds the waits to the row of a missed progress deadline: those at the deadline, unless the rollout never resumed. */
+/** Adds the waits to the row of a missed progress deadline: those halfway to it, unless the rollout never resumed. */
 export function withDeadlineWaits(row: ConditionRow, waits: readonly Wait[], endUs: Micros): ConditionRow {
   if (row.condition !== "rollOutFailed") return row;
-  const stall = stallAt(waits, row.of, row.untilUs === null ? endUs : row.fromUs);
+  const middleUs = row.fromUs - Math.floor((row.facts?.durationUs ?? 0) / 2);
+  const stall = stallAt(waits, row.of, row.untilUs === null ? endUs : middleUs);
   return { ...row, facts: { ...row.facts, stall } };
 }
 

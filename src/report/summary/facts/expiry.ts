@@ -43,7 +43,8 @@ export function expiryFacts({ input, results }: FactSources): Fact[] {
       .sort((a, b) => b.us - a.us);
     const expiry = slowest && expiryOf(slowest.run, slowest.row, boundUs);
     if (expiry === undefined) return [];
-    const sentence = `When the ${durationText(boundUs)} for ${nameText(of)} to ${goal} ran out, ${expiryText(expiry)}.`;
+    const overload = expiry.cause?.effect === "overload" ? ", so the remaining pods were overloaded" : "";
+    const sentence = `When the ${durationText(boundUs)} for ${nameText(of)} to ${goal} ran out, ${expiryText(expiry)}${overload}.`;
     return [{ severity: "detail", of, sentences: [sentence], isFinding: true }];
   });
 }
@@ -53,8 +54,7 @@ function expiryText({ object, cause, wait, step }: Expiry): string {
   if (wait === undefined) {
     if (step !== undefined || cause === undefined)
       return `${subject} was waiting until ${OUTAGE_STAGES[step ?? "serving"]}`;
-    const overload = cause.effect === "overload" ? ", so the remaining pods were overloaded" : "";
-    return `requests were failing because ${causeText(cause)}${overload}`;
+    return `requests were failing because ${causeText(cause)}`;
   }
   const why = wait.cause ? causeText(wait.cause) : chainText(wait.chain);
   if (wait.reason.kind === "backOff")
