@@ -9,11 +9,12 @@ import type { Eviction, Shortage } from "../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { ConditionRow } from "../base/metrics/conditions.js";
 import type { PendingReasons } from "../base/metrics/pending-reasons.js";
-import type { WaitFact } from "../base/metrics/wait-reasons.js";
+import type { WaitReason } from "../base/metrics/wait-reasons.js";
 import type { Micros } from "../base/units/time.js";
 import type { RolloutRecord, SyncResult } from "./controllers/sync-result.js";
 import type { PathChange } from "./entry-points/path-change.js";
 import type { PodRecord } from "./store/records.js";
+import type { NewPod } from "./store/writes.js";
 
 /** A pod's observable transitions. */
 export type PodTransition =
@@ -77,8 +78,8 @@ export interface Observer {
    * calls.
    */
   condition(key: string, fact: ConditionFact | undefined): void;
-  /** Reports a wait that no other report implies, or its end if `fact` is undefined. */
-  wait(key: string, fact: WaitFact | undefined): void;
+  /** Admission has refused to create the pod. */
+  podRefused(pod: NewPod, reason: WaitReason): void;
   /** The change of the model's rollout with this index is about to be sent to the API for the first time. */
   rolloutRequested(index: number, workload: RolloutRecord): void;
   /** A controller has decided what to do in one sync of a workload. */

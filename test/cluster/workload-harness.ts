@@ -421,7 +421,7 @@ function silentObserver(): Observer {
     pod: nothing,
     podFailed: nothing,
     nodeShortage: nothing,
-    wait: nothing,
+    podRefused: nothing,
     rolloutRequested: nothing,
     synced: nothing,
     backOff: nothing,

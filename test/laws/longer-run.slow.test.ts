@@ -15,7 +15,7 @@ interface Ending {
   readonly untilUs: Micros | null;
 }
 
-testLaw("a longer run changes no wait that had ended, nor its reason or diagnosis", {
+testLaw("a longer run changes no outage or wait that had ended, nor its reason or diagnosis", {
   seeds: [7010, 7018, 7110, 7151, 7153],
   decidedFractionMin: 0.25,
   check(seed) {
@@ -26,13 +26,22 @@ testLaw("a longer run changes no wait that had ended, nor its reason or diagnosi
     const shortUs = model.horizonUs - (3 + (seed % 6)) * MINUTE;
     const [short = [], long = []] = [shortUs, model.horizonUs].map((horizonUs) => {
       const run = simulate({ ...model, horizonUs }, policy, 0);
-      const all: Ending[] = [...waitsOf(run), ...rolloutsOf(run, run.endUs ?? horizonUs)];
+      const all: Ending[] = [
+        ...outagesOf(run, model.metrics.recoveryHoldUs),
+        ...waitsOf(run),
+        ...rolloutsOf(run, run.endUs ?? horizonUs),
+      ];
       return all.filter(({ untilUs }) => untilUs !== null && untilUs < shortUs);
     });
     const [shorter, longer] = [firstMissing(short, long), firstMissing(long, short)];
     return { isDecided: short.length > 0, violations: shorter || longer ? [{ shorter, longer }] : [] };
   },
 });
+
+/** An outage has ended when the hold time has passed. */
+function outagesOf({ outages = [] }: Replication, holdUs: Micros): Ending[] {
+  return outages.map((row) => ({ ...row, untilUs: row.untilUs + holdUs }));
+}
 
 function waitsOf(run: Replication): Ending[] {
   const conditions = new RunConditions(run.conditions ?? []);

@@ -47,6 +47,11 @@ export function nightlySteps(seed) {
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
+    laws: tests(
+      { SEATRIAL_CASES: "150", SEATRIAL_SEED: seed },
+      "laws/bystander.slow",
+      "laws/longer-run.slow",
+    ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(
       { SEATRIAL_FUZZ_RUNS: "500" },
@@ -63,7 +68,7 @@ export function nightlySteps(seed) {
     "check/secrets": check("app/cli/secrets.slow"),
     "all-scenarios": tests({ SEATRIAL_SCENARIOS: "all" }, "app/web/page.slow", "app/cli/determinism.slow"),
     // The two longest groups come last, so that a failure of another step shows early.
-    ...parts("combinations", { count: 4, size: 500, firstSeed: Number(seed) }, (first, size) =>
+    ...parts("combinations", { count: 8, size: 250, firstSeed: Number(seed) }, (first, size) =>
       tests({ SEATRIAL_COMBINATIONS: size, SEATRIAL_SEED: first }, "cluster/fuzz/combinations.slow"),
     ),
     ...parts("etcd-fuzzer", { count: 5, size: 10_000, firstSeed: 1 }, (first, size) =>

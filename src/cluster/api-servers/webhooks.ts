@@ -70,6 +70,8 @@ export class Webhooks {
       if (webhook.failurePolicy === "Fail") rejecting ??= webhook;
     }
     this.#report(pod.workload, rejecting);
+    if (rejecting !== undefined)
+      this.#core.observer.podRefused(pod, { kind: "webhook", webhook: rejecting.name });
     return { isRefused: rejecting !== undefined, afterUs: mutatingUs + validatingUs };
   }
 

@@ -8,7 +8,6 @@
  */
 
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
@@ -61,11 +60,16 @@ export class QuotaAdmission {
   }
 
   #admits(pod: NewPod): boolean {
-    const { template, namespace } = pod;
+    const { template, namespace, workload } = pod;
     const periods = Math.floor((this.#core.sim.now - this.#phaseUs) / RECOUNT_US);
     this.#recount(namespace, this.#phaseUs + periods * RECOUNT_US);
     const answer = this.#quotas.create(template.spec, namespace, 1);
-    this.#report(pod, answer);
+    this.#report(workload, answer);
+    if (answer.reason !== undefined)
+      this.#core.observer.podRefused(pod, {
+        kind: "overQuota",
+        quota: answer.quota && subjectOf(answer.quota),
+      });
     return answer.reason === undefined;
   }
 
@@ -92,15 +96,14 @@ export class QuotaAdmission {
     if (this.#charged.delete(pod.id)) this.#quotas.release(pod.template.spec, pod.namespace);
   }
 
-  #report({ workload, owner }: NewPod, { reason, quota }: QuotaAnswer): void {
+  #report(workload: string, { reason, quota }: QuotaAnswer): void {
     const { now } = this.#core.sim;
     const before = this.#rejections.get(workload);
     if (reason === undefined) {
       if (before?.untilUs === null) this.#rejections.set(workload, { ...before, untilUs: now });
-      if (before !== undefined) this.#core.observer.wait(`quota/${workload}`, undefined);
       return;
     }
-    const row: ConditionRow = {
+    this.#rejections.set(workload, {
       of: workload,
       condition: "overQuota",
       cause: null,
@@ -110,9 +113,6 @@ export class QuotaAdmission {
       untilUs: null,
       detail: reason,
       ...(quota && { facts: { quota: subjectOf(quota) } }),
-    };
-    this.#rejections.set(workload, row);
-    if (owner.kind !== "Job" && owner.kind !== "None")
-      this.#core.observer.wait(`quota/${workload}`, waitOfCondition(row));
+    });
   }
 }

@@ -161,7 +161,8 @@ export class Conditions {
 
   /** Records a condition that a component reports, or its end if `fact` is undefined. */
   report(key: string, fact: ConditionFact | undefined, now: Micros): void {
-    this.log.report(key, fact && waitOfCondition(fact), now);
+    // A refusal is reported for each controller as well, which is more exact.
+    if (fact?.condition !== "refused") this.log.report(key, fact && waitOfCondition(fact), now);
     const before = this.#reported.get(key);
     if (fact !== undefined) {
       // Waiting pods get through one by one, so the last report would understate how many waited.

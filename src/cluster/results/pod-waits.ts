@@ -1,4 +1,4 @@
-/** Turns the reports of the scheduler and the kubelets into the waits of pods. */
+/** Turns the reports of admission, the scheduler and the kubelets into the waits of pods. */
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { PodProblem } from "../../base/metrics/state-facts.js";
 import type { WaitReason } from "../../base/metrics/wait-reasons.js";
@@ -6,8 +6,9 @@ import type { Micros } from "../../base/units/time.js";
 import { isTerminating } from "../controllers/pods.js";
 import type { Model } from "../model/model.js";
 import type { PodTransition } from "../observer.js";
-import type { PodRecord } from "../store/records.js";
+import type { PodOwner, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import type { NewPod } from "../store/writes.js";
 import { EVICTIONS, type PodProblems } from "./pod-problems.js";
 import type { WaitLog } from "./wait-log.js";
 
@@ -39,6 +40,17 @@ export class PodWaits {
     for (const pod of pods) this.#update(pod, now);
   }
 
+  /** The wait includes the back-off of the pod's controller, until that creates a pod or needs none. */
+  refused(pod: NewPod, reason: WaitReason, now: Micros): void {
+    const who = { of: pod.workload, part: "creation" } as const;
+    if (isReplica(pod)) this.#log.report(creatorOf(pod.owner), { who, reason }, now);
+  }
+
+  replicaSetChanged(id: number, now: Micros): void {
+    const { status, replicas } = this.#store.replicaSet(id);
+    if (status.replicas >= replicas) this.#log.report(creatorOf({ kind: "ReplicaSet", id }), undefined, now);
+  }
+
   rejected(pod: PodRecord, reasons: PendingReasons, now: Micros): void {
     this.rejections.set(pod, { reasons, fromUs: this.rejections.get(pod)?.fromUs ?? now });
     this.#update(pod, now);
@@ -60,6 +72,7 @@ export class PodWaits {
   changed(transition: PodTransition, pod: PodRecord, now: Micros): void {
     if (!isReplica(pod)) return;
     if (transition === "started" || transition === "removed") this.#inBackOff.delete(pod);
+    if (transition === "created") this.#log.report(creatorOf(pod.owner), undefined, now);
     if (transition === "ready") this.#log.report(slotOf(pod), undefined, now);
     this.#update(pod, now);
   }
@@ -95,11 +108,15 @@ export class PodWaits {
 }
 
 /** Jobs and arriving pods are a queue of work. Their waits are metrics, and would make the log as long as the queue. */
-function isReplica({ owner }: PodRecord): boolean {
+function isReplica({ owner }: Pick<PodRecord, "owner">): boolean {
   return owner.kind !== "Job" && owner.kind !== "None";
 }
 
 /** Identifies what a pod has in common with its replacement. */
 function slotOf({ workload, owner, ordinal }: PodRecord): string {
   return owner.kind === "ReplicaSet" ? workload : `${workload}/${ordinal}`;
+}
+
+function creatorOf(owner: PodOwner): string {
+  return owner.kind === "None" ? "" : `${owner.kind}/${owner.id}`;
 }

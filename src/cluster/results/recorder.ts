@@ -11,7 +11,7 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
 import type { Replication, StageName } from "../../base/metrics/replication.js";
-import type { WaitFact } from "../../base/metrics/wait-reasons.js";
+import type { WaitReason } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isTerminal } from "../../kube/api/pods.js";
@@ -27,7 +27,7 @@ import type { PlaybackRecorder } from "../playback/playback-recorder.js";
 import type { Losses } from "../requests/pod-losses.js";
 import type { NodeReady, PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import type { ApiChange } from "../store/writes.js";
+import type { ApiChange, NewPod } from "../store/writes.js";
 import type { SuccessRateCause } from "../traffic/traffic.js";
 import { withFacts } from "./cause-facts.js";
 import { Conditions } from "./conditions.js";
@@ -301,6 +301,7 @@ export class ClusterRecorder implements Observer {
         this.#capacities.mayHaveGrown(now);
         break;
       case "replicaSet": {
+        this.#conditions.pods.replicaSetChanged(change.replicaSet, now);
         const { deployment, workload } = this.#store.replicaSet(change.replicaSet);
         if (deployment < 0) this.#recovery.demandChanged(now, workload);
         break;
@@ -476,8 +477,8 @@ export class ClusterRecorder implements Observer {
     this.#conditions.problems.evicting(pod, eviction);
   }
 
-  wait(key: string, fact: WaitFact | undefined): void {
-    this.#conditions.log.report(key, fact, this.#now());
+  podRefused(pod: NewPod, reason: WaitReason): void {
+    this.#conditions.pods.refused(pod, reason, this.#now());
   }
 
   rolloutRequested(index: number, workload: RolloutRecord): void {

@@ -1,9 +1,9 @@
 /** Finds what a recovery was waiting for when the bound of its objective ran out. */
-import type { CauseRow } from "../../base/metrics/causes.js";
+import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { type Wait, waitsAt } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
-import { mainCause, rowsWithin } from "./main-cause.js";
+import { mainCause } from "./main-cause.js";
 import { RunConditions } from "./run-conditions.js";
 import { nextReplacementStep, type OutageStage } from "./stages.js";
 import type { DiagnosedRun } from "./types.js";

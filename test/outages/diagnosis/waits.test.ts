@@ -69,10 +69,14 @@ describe("a stalled rollout", () => {
     );
   });
 
-  it("waits on the quota that refused its pod", () => {
+  it("waits on the quota that refused its pod, although the old ReplicaSet has created one since", () => {
     const quota =
       '{ apiVersion: v1, kind: ResourceQuota, metadata: { name: q }, spec: { hard: { pods: "2" } } }';
-    const result = run({ objects: [...app("web"), quota], workload: [`rollouts: [${ROLLOUT}]`] });
+    const result = run({
+      objects: [...app("web"), quota],
+      workload: [`rollouts: [${ROLLOUT}]`],
+      spec: [MANAGED, "actors: [{ name: drain, at: 5m, do: [{ drain: { centre: a } }] }]"],
+    });
     expect(rolloutOf(result)).toMatchObject({ cause: "overQuota", object: "resourcequota/default/q" });
   });
 
