@@ -60,7 +60,13 @@ function recorderOf(pods: PodRecord[] = []) {
         method === "failures" ? recording(name) : () => void forwarded.push(`${name}.${String(method)}`),
     });
   const listeners: ((change: ApiChange) => void)[] = [];
-  const replicaSet = { deployment: -1, workload: WEB, replicas: pods.length, pods: new Set(pods) };
+  const replicaSet = {
+    deployment: -1,
+    status: { replicas: 0 },
+    workload: WEB,
+    replicas: pods.length,
+    pods: new Set(pods),
+  };
   const store = partly<ClusterStore>({
     pods,
     livePods: new Set(pods),

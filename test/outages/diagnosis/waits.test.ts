@@ -75,7 +75,7 @@ describe("a stalled rollout", () => {
     const result = run({
       objects: [...app("web"), quota],
       workload: [`rollouts: [${ROLLOUT}]`],
-      spec: [MANAGED, "actors: [{ name: drain, at: 5m, do: [{ drain: { centre: a } }] }]"],
+      spec: [MANAGED, "actors: [{ name: drain, at: 290s, do: [{ drain: { centre: a } }] }]"],
     });
     expect(rolloutOf(result)).toMatchObject({ cause: "overQuota", object: "resourcequota/default/q" });
   });
