@@ -24,7 +24,7 @@ export interface PairedRuns {
   /** Returns the changed run, which has ended at `untilUs`. Read either its `results` or its `recorder.users`, once. */
   simulate(change: RunChange, untilUs: Micros): Simulated;
   /** The run may last beyond `untilUs`, so that others can share it. */
-  withoutFailures(untilUs: Micros, reseededUs?: readonly Micros[]): UserRecord;
+  withoutFailures(untilUs: Micros, change: RunChange): UserRecord;
   /** Whether no run may be skipped or shared. */
   readonly isReference: boolean;
 }

@@ -106,8 +106,8 @@ export function pairedRunsOf(
     simulated.endNow();
     return simulated;
   };
-  const withoutFailures = (untilUs: Micros, reseededUs = model.reseededUs ?? []) =>
-    simulate({ failures: [], reseededUs }, untilUs).recorder.users();
+  const withoutFailures = (untilUs: Micros, change: RunChange) =>
+    simulate({ ...change, failures: [] }, untilUs).recorder.users();
   return { simulate, withoutFailures, isReference: reference };
 }
 

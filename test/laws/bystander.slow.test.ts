@@ -21,7 +21,12 @@ import { type Finding, testLaw } from "./law.js";
 /** The spread of an outage's start and end between seeds: the period of a readiness probe. */
 const SPREAD_US = 10 * SECOND;
 const SPREAD_SEEDS = 6;
-const SPARE_POOL = { name: "bystander", count: 1, allocatable: { cpu: "1m", memory: "1Mi" } };
+const SPARE_POOL = {
+  name: "bystander",
+  count: 1,
+  labels: { "node.kubernetes.io/exclude-from-external-load-balancers": "" },
+  allocatable: { cpu: "1m", memory: "1Mi" },
+};
 const SPARE_NODE = { node: "east-bystander-0" };
 
 testLaw("a bystander changes no RTO and no blame", {
@@ -38,8 +43,10 @@ function check(seed: number): Finding {
   if (longest === undefined) return { isDecided: false, violations: [] };
   const at = (offset: number): string =>
     `${Math.max(100, Math.min(850, Math.round(longest.fromUs / SECOND) + offset))}s`;
+  // Clients of a NodePort send requests to every node, so the loss of an empty one does fail some.
+  const hasNodePort = combinationOf(seed).files["scenario.yaml"]?.includes('"kind": "nodePort"');
   const after =
-    seed % 3 === 2
+    seed % 3 === 2 || hasNodePort
       ? outcomeOf(seed, { actors: { at: at(5), do: [{ drain: SPARE_NODE }] } })
       : outcomeOf(seed, { failures: { kind: "power", scope: SPARE_NODE, at: at(seed % 3 === 0 ? -28 : 5) } });
   const decided = before

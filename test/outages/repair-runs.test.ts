@@ -19,26 +19,34 @@ afterEach(() => vi.restoreAllMocks());
 
 async function measured(scenario: ScenarioModel, reference: boolean) {
   const simulate = vi.spyOn(Cluster.prototype, "run");
-  simulate.mockClear();
+  const pair = vi.spyOn(Cluster.prototype, "endNow");
+  for (const spy of [simulate, pair]) spy.mockClear();
   const runs = await runsOf({ ...scenario, options: { events: true, reference } });
   const results = runs.map(({ steps: _, etcdSteps: _etcd, ...run }) => run);
-  return { results, simulations: simulate.mock.calls.length };
+  return { results, simulations: simulate.mock.calls.length + pair.mock.calls.length };
 }
 
 describe("the runs for the yearly downtime", () => {
+  // The reference, and a run with two failures, also need runs to find the blame for the outage.
   it.each<[string, object[], object, number, number]>([
-    ["three failures share the run without one", [lost("a"), lost("b"), lost("c")], {}, 3 + 1, 3 * 3],
-    ["each round has its own such run", [lost("a"), lost("b")], { replications: 4 }, 4 + 2, 4 * 3],
-    ["a repair within the run needs no second one", [lost("a", "5m")], {}, 1 + 1, 3],
-    ["runs of different lengths are not shared", [lost("a", "5m"), lost("b")], {}, 2 + 2, 2 * 3],
-    ["early repairs have their own runs", [lost("a", { uniform: { min: "1m", max: "1h" } })], {}, 4, 5],
-    ["an action after the horizon needs a new run", [lost("a")], { actors: [{ ...SCALE, at: "20m" }] }, 3, 3],
+    ["three failures share the run without one", [lost("a"), lost("b"), lost("c")], {}, 3 + 1, 3 * 3 + 1],
+    ["each round has its own such run", [lost("a"), lost("b")], { replications: 4 }, 4 + 2, 4 * 3 + 2],
+    ["a repair within the run needs no second one", [lost("a", "5m")], {}, 1 + 1, 3 + 1],
+    ["runs of different lengths are not shared", [lost("a", "5m"), lost("b")], {}, 2 + 2, 2 * 3 + 1],
+    ["early repairs have their own runs", [lost("a", { uniform: { min: "1m", max: "1h" } })], {}, 4, 5 + 1],
+    [
+      "an action after the horizon needs a new run",
+      [lost("a")],
+      { actors: [{ ...SCALE, at: "20m" }] },
+      3,
+      3 + 1,
+    ],
     [
       "another failure in the run needs a new run",
       [lost("a"), { name: "other", kind: "power", scope: { centre: "b" }, at: "4m" }],
       {},
-      3,
-      3,
+      3 + 1,
+      3 + 3,
     ],
   ])("equal the reference: %s", async (_, failures, spec, simulations, inReference) => {
     const scenario = scenarioOf({ pod: IN_CENTRE_A }, failures, spec);

@@ -23,7 +23,7 @@ describe("the nightly script", () => {
       const steps = nightlySteps("7");
       for (const name of ["combinations", "combinations/2", "combi"])
         console.log(stepsNamed(steps, name).map((step) => steps[step].env.SEATRIAL_SEED).join());`);
-    expect(output).toBe("7,507,1007,1507\n507\n\n");
+    expect(output).toBe("7,257,507,757,1007,1257,1507,1757\n257\n\n");
   });
 
   it("names only scripts and files that exist, because vitest ignores a missing file beside another one", () => {

@@ -105,6 +105,10 @@ function untilRecovery(pair: RunPair, rest: Stretch): Stretch {
   return present(outage, "an outage contains the stretch that begins it");
 }
 
+export function around({ fromUs, untilUs }: Stretch): Stretch {
+  return { fromUs: fromUs - CHANCE_US, untilUs: untilUs + CHANCE_US };
+}
+
 /** Two runs fail requests in the same way if this is equal. */
 export function mechanismOf({ kind, object }: Cause): string {
   return `${kind} ${object}`;
@@ -138,7 +142,7 @@ export function beginsAt(
 function isShifted(pair: RunPair, worse: Stretch, untilUs: Micros, deferrals: readonly Deferral[]): boolean {
   const { own, paired, rules } = pair;
   const mechanisms = new Set(causesIn(own, worse, rules).map(mechanismOf));
-  const near = { fromUs: worse.fromUs - CHANCE_US, untilUs: worse.untilUs + CHANCE_US };
+  const near = around(worse);
   const excessUs = integralUs(pair, worse, excessOf);
   let leftUs = excessUs;
   const isAlike = (stretch: Stretch): boolean =>

@@ -1,10 +1,12 @@
 /** Compares what the users of one Service saw in a run with its paired runs, which are simulated as they are needed. */
 import { present } from "../../base/assert.js";
+import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
 import {
   type AddedOutage,
   addedOutages,
+  around,
   beginsAt,
   CHANCE_US,
   LOOKAHEAD_US,
@@ -91,13 +93,20 @@ export class Comparisons {
   /** Whether the failures make this stretch worse on other seeds too. */
   isRepeatable(removed: readonly Suspect[], runs: Counterfactuals, within: Stretch): boolean {
     const compared = { fromUs: startOf(removed), untilUs: comparedUntilUs([within], this.#rules) };
-    const near = { fromUs: within.fromUs - CHANCE_US, untilUs: within.untilUs + CHANCE_US };
     return CONFIRMING_SEEDS.every((seed) => {
       const [own, paired] = [this.viewOf(runs.without([], seed)), this.viewOf(runs.without(removed, seed))];
       return addedOutages({ own, paired, removed, rules: this.#rules }, compared).some((one) =>
-        overlap(one, near),
+        overlap(one, around(within)),
       );
     });
+  }
+
+  /** Whether a paired run fails at least half as many requests in the same way, at about the same time. */
+  occursIn(record: UserRecord, row: CauseRow): boolean {
+    const alike = rowsWithin(this.viewOf(record).causes, around(row)).filter(
+      (one) => mechanismOf(one) === mechanismOf(row),
+    );
+    return 2 * failedIn(alike) > row.failedRequests;
   }
 
   /** Returns the failures at whose very instant the stretch begins. */

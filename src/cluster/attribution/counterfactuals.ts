@@ -1,9 +1,11 @@
 /** Simulates a run without some of its failures. Each such run is made when first needed, and serves all Services. */
 import { present } from "../../base/assert.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
+import { isStep } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 import { NEVER_US } from "../failures/failure-times.js";
 import type { FailureModel } from "../model/failures.js";
+import type { ActorModel } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
 import type { PairedRuns, UserRecord } from "../paired-runs.js";
 
@@ -15,6 +17,8 @@ export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {
   readonly overUs: Micros;
   /** The times from which the cluster reacts to it: its start, and the end of a spot instance's notice. */
   readonly impactsUs: readonly Micros[];
+  /** False if it only affected nodes, and took no pod from them but those of DaemonSets. */
+  readonly mayNeedRunbook: boolean;
 }
 
 export interface Counterfactuals {
@@ -24,7 +28,7 @@ export interface Counterfactuals {
 
 /** The runs that keep some of the failures end at `singlyUntilUs`, and the others at `untilUs`. */
 export function counterfactualsOf(
-  { failures, reseededUs: ownUs = [] }: Model,
+  { failures, actors, reseededUs: ownUs = [] }: Model,
   suspects: readonly Suspect[],
   paired: PairedRuns,
   { untilUs, singlyUntilUs }: Readonly<Record<"untilUs" | "singlyUntilUs", Micros>>,
@@ -41,9 +45,14 @@ export function counterfactualsOf(
   const simulate = (removed: readonly Suspect[], seed: number): UserRecord => {
     const reseededUs =
       seed === 0 ? ownUs : [...ownUs, present(suspects[0], "the run has a failure").atUs + seed];
-    if (removed.length === suspects.length) return paired.withoutFailures(untilUs, reseededUs);
-    const change = { failures: failuresWithout(removed), reseededUs };
-    return paired.simulate(change, removed.length === 0 ? untilUs : singlyUntilUs).recorder.users();
+    const left = actors.map((actor) => withoutResponses(actor, suspects, removed));
+    const change = {
+      ...(reseededUs.length > 0 && { reseededUs }),
+      ...(left.some((one, index) => one !== actors[index]) && { actors: left }),
+    };
+    if (removed.length === suspects.length) return paired.withoutFailures(untilUs, change);
+    const endUs = removed.length === 0 ? untilUs : singlyUntilUs;
+    return paired.simulate({ ...change, failures: failuresWithout(removed) }, endUs).recorder.users();
   };
   return {
     without: (removed, seed = 0) => {
@@ -53,4 +62,21 @@ export function counterfactualsOf(
       return record;
     },
   };
+}
+
+/** No operator would fence or promote without the failure, even if the scenario gives the runbook a fixed time. */
+function withoutResponses(
+  actor: ActorModel,
+  suspects: readonly Suspect[],
+  removed: readonly Suspect[],
+): ActorModel {
+  const { trigger, steps } = actor;
+  if (trigger.kind !== "at" || steps.every(({ kind }) => isStep(kind, "routine"))) return actor;
+  const timesUs = trigger.timesUs.filter((us) => {
+    const reasons = suspects.filter(
+      ({ atUs, overUs, mayNeedRunbook }) => mayNeedRunbook && atUs <= us && us <= overUs,
+    );
+    return reasons.length === 0 || reasons.some((one) => !removed.includes(one));
+  });
+  return timesUs.length === trigger.timesUs.length ? actor : { ...actor, trigger: { ...trigger, timesUs } };
 }

@@ -6,11 +6,11 @@
  * a drop at its very instant is its own.
  */
 import { present } from "../../base/assert.js";
-import { type CauseRow, failedIn, rowsWithin } from "../../base/metrics/causes.js";
+import type { CauseRow } from "../../base/metrics/causes.js";
 import type { Attribution } from "../../base/metrics/outages.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
-import { type AddedOutage, CHANCE_US, mechanismOf } from "./added-outages.js";
+import { type AddedOutage, CHANCE_US } from "./added-outages.js";
 import { Comparisons } from "./comparisons.js";
 import type { Counterfactuals, Suspect } from "./counterfactuals.js";
 import {
@@ -117,7 +117,7 @@ export class ServiceBlame {
   #chargesFor(part: AddedOutage): Charge[] {
     const begun = this.#context.suspects.filter(({ atUs }) => atUs < part.untilUs);
     const earlier = begun.filter(({ atUs }) => atUs <= part.fromUs);
-    const runs = begun.length > TRIED_FAILURES_MAX ? undefined : this.#context.runs;
+    const runs = this.#runsFor(part);
     const isUnconfirmed = runs !== undefined && this.#compared.isUnconfirmed(runs, part.opening);
     const effects = isUnconfirmed
       ? this.#effectsOn(part, begun.slice(earlier.length), undefined)
@@ -193,21 +193,30 @@ export class ServiceBlame {
     return suspect.impactsUs.some(isDetecting) ? suspect.atUs : sinceUs;
   }
 
-  /** A cause follows from the latest failure that is to blame, unless the control run has half as much of it. */
+  /** A cause that the control run lacks follows from the latest failure that it needs, or else from the first to blame. */
   #labelCauses(part: Stretch, charges: readonly Charge[], control: UserRecord | undefined): void {
     const { lagUs } = this.#context.rules;
-    const anyway = control === undefined ? [] : this.#compared.viewOf(control).causes;
+    const [runs, atStart] = [this.#runsFor(part), this.#compared.atStartOf(part)];
     for (const row of this.own.causes) {
       if (row.failure !== undefined || !overlap(row, { ...part, fromUs: part.fromUs - lagUs })) continue;
-      const alike = anyway.filter((one) => mechanismOf(one) === mechanismOf(row));
-      const near = { fromUs: row.fromUs - CHANCE_US, untilUs: row.untilUs + CHANCE_US };
-      if (2 * failedIn(rowsWithin(alike, near)) > row.failedRequests) continue;
-      const [latest] = charges
+      if (control !== undefined && this.#compared.occursIn(control, row)) continue;
+      const blamed = charges
         .filter((one) => !one.isUnattributed && one.untilUs > row.fromUs)
         .flatMap(({ suspect }) => (suspect.atUs <= Math.min(row.fromUs + lagUs, row.untilUs) ? suspect : []))
-        .sort((a, b) => b.atUs - a.atUs);
-      if (latest !== undefined) this.failureOfCause.set(row, latest);
+        .sort((a, b) => a.atUs - b.atUs);
+      const isNeeded = (one: Suspect): boolean =>
+        runs === undefined
+          ? one.atUs >= row.fromUs - lagUs
+          : !this.#compared.occursIn(runs.without([one]), row);
+      const suspect = blamed.findLast((one) => one === blamed[0] || atStart.includes(one) || isNeeded(one));
+      if (suspect !== undefined) this.failureOfCause.set(row, suspect);
     }
+  }
+
+  /** Returns undefined if too many failures have begun to try each. */
+  #runsFor({ untilUs }: Stretch): Counterfactuals | undefined {
+    const { suspects, runs } = this.#context;
+    return (suspects[TRIED_FAILURES_MAX]?.atUs ?? untilUs) < untilUs ? undefined : runs;
   }
 }
 

@@ -10,6 +10,7 @@ import {
   STAGES,
   type StageName,
 } from "../../base/metrics/replication.js";
+import { parseSubject } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Suspect } from "../attribution/counterfactuals.js";
 import { RunBlame } from "../attribution/run-blame.js";
@@ -54,6 +55,11 @@ export function failureRows(
       index: open.failure,
       atUs,
       overUs: Math.max(endedUs ?? Infinity, atUs + fullUs),
+      mayNeedRunbook:
+        open.targets.some(({ kind }) => kind !== "node") ||
+        losses.some(
+          ({ workload, capacity }) => capacity.lostPods > 0 && parseSubject(workload).kind !== "daemonset",
+        ),
       impactsUs: [atUs, atUs + (model.failures[open.failure]?.spot?.noticeUs ?? 0)],
     };
     return { open, injected, losses, suspect };

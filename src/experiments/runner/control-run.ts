@@ -3,7 +3,7 @@ import { impliesFailure, isBadState, isQueueing } from "../../base/metrics/bad-s
 import type { Replication } from "../../base/metrics/replication.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
-import type { PairedRuns, UserRecord } from "../../cluster/paired-runs.js";
+import type { PairedRuns, RunChange, UserRecord } from "../../cluster/paired-runs.js";
 import { roundOf } from "../../cluster/under-policy.js";
 import { separateFailuresOf } from "../statistics/failure-runs.js";
 import { PerRound } from "./per-round.js";
@@ -16,7 +16,7 @@ export interface SharedRuns extends PairedRuns {
   controlRun(untilUs: Micros): ControlRun;
 }
 
-/** By policy, length and seed. */
+/** By policy, length and change. */
 const CONTROL_RUNS = new PerRound<ControlRun>();
 
 export function sharingControlRuns(
@@ -26,21 +26,21 @@ export function sharingControlRuns(
   replication: number,
 ): SharedRuns {
   const round = roundOf(model, replication);
-  const controlRun = (untilUs: Micros, reseededUs: readonly Micros[] = []): ControlRun => {
+  const controlRun = (untilUs: Micros, change: RunChange = {}): ControlRun => {
     const simulate = (): ControlRun => {
-      const simulated = paired.simulate({ failures: [], reseededUs }, untilUs);
+      const simulated = paired.simulate({ ...change, failures: [] }, untilUs);
       const { conditions = [], causes = [] } = simulated.results(round);
       return { conditions, causes, histories: simulated.recorder.serviceHistories() };
     };
     return paired.isReference
       ? simulate()
-      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${reseededUs.join()}`, simulate);
+      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${JSON.stringify(change)}`, simulate);
   };
   // Each failure needs another length. Rounding it up to a power of two leaves few, whichever worker runs them.
-  const withoutFailures = (untilUs: Micros, reseededUs: readonly Micros[] = []): UserRecord => {
+  const withoutFailures = (untilUs: Micros, change: RunChange = {}): UserRecord => {
     let lengthUs = model.earlyEnd?.fromUs ?? 16 * MINUTE;
     while (lengthUs < untilUs) lengthUs *= 2;
-    return controlRun(Math.max(untilUs, Math.min(lengthUs, model.horizonUs)), reseededUs);
+    return controlRun(Math.max(untilUs, Math.min(lengthUs, model.horizonUs)), change);
   };
   return { ...paired, controlRun, ...(separateFailuresOf(model).length > 1 && { withoutFailures }) };
 }

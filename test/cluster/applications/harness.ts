@@ -1,6 +1,8 @@
 /** A scenario with three zones, a control plane in a fourth, and the manifests of one application. */
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
+import { pairedRunsOf } from "../../../src/cluster/simulate.js";
+import { registryWith } from "../../../src/policies/registry.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 
 export const DB = "statefulset/default/db";
@@ -87,7 +89,11 @@ export function run(
   const compiled = compiledOf(scenarioText(objects, spec, traffic));
   const { cluster } = clusterOf(compiled, replication);
   cluster.sim.run(compiled.model.horizonUs);
-  const result = cluster.results(replication);
+  const policy = present(compiled.policies[0], "a scenario has a policy");
+  const result = cluster.results(
+    replication,
+    pairedRunsOf(compiled.model, policy, replication, {}, registryWith()),
+  );
   const metric = (name: string, of = DB) =>
     present(
       result.metrics.find((one) => one.metric === name && one.of === of),

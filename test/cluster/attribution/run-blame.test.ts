@@ -42,6 +42,7 @@ function blamed(
     index,
     atUs: seconds(at),
     overUs: Infinity,
+    mayNeedRunbook: true,
     impactsUs: [seconds(at)],
     ...(index === 0 && fields),
   }));
@@ -61,7 +62,7 @@ function blamed(
   };
   const paired: PairedRuns = {
     isReference: false,
-    withoutFailures: (_, reseededUs) => run("none", reseededUs),
+    withoutFailures: (_, { reseededUs }) => run("none", reseededUs),
     simulate: ({ failures = [], reseededUs }) => {
       const kept = failures.filter(
         ({ occurrence }) => occurrence.kind === "at" && occurrence.timesUs.some((us) => us < model.horizonUs),

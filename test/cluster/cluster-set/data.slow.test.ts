@@ -265,11 +265,10 @@ describe("the modes of acrossClusters", () => {
     });
     expect([ends, metric("rpo")]).toEqual([["noReplica", 485], 60]);
     expect(failing()).toEqual([
-      ["notRestored", 60, 180],
-      ["notRestored", 180, 480],
+      ["notRestored", 60, 480],
       ["manualFailover", 480, 485],
     ]);
-    expect(failing("reads").slice(0, 2)).toEqual(failing().slice(0, 2));
+    expect(failing("reads")[0]).toEqual(failing()[0]);
   });
 
   it("independent keeps serving, and reports that the lost cluster's data has no copy", () => {

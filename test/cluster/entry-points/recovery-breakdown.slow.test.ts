@@ -8,7 +8,7 @@ import { SECOND } from "../../../src/base/units/time.js";
 import type { EntryPointModel, HealthCheck } from "../../../src/cluster/entry-points/rules/model.js";
 import type { FailureModel } from "../../../src/cluster/model/failures.js";
 import type { NetworkModel } from "../../../src/cluster/model/network.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel } from "../../../src/cluster/simulate.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { ROUTED_NETWORKS } from "../fuzz/random-request-path.js";
 import { randomScenario } from "../fuzz/random-scenario.js";
@@ -57,12 +57,15 @@ describe("the users' recovery breakdown", () => {
             network,
             failures: seed === DNS_SEED ? [CENTRE_LOSS] : [...model.failures, ENTRY_POINT_CRASH],
           };
-      const { failures } = simulate(failing, policy, 0, { checkInvariants: CHECKED.includes(seed) });
-      for (const { failure, workload, rtoUs, users = [] } of failures) {
+      // The stages do not depend on paired runs, which would take most of the time.
+      const { failures } = runModel(failing, policy, 0, { checkInvariants: CHECKED.includes(seed) }).results(
+        0,
+      );
+      for (const { failure, workload, rtoUs, outageAfterUs = 0, users = [] } of failures) {
         if (rtoUs === null) continue;
         const where = `seed ${seed}, ${failure}, ${workload}`;
-        expect(users[0]?.fromUs ?? 0, where).toBe(0);
-        expect(users.at(-1)?.toUs ?? 0, where).toBe(rtoUs);
+        expect(users[0]?.fromUs ?? 0, where).toBe(outageAfterUs);
+        expect(users.at(-1)?.toUs ?? 0, where).toBe(outageAfterUs + rtoUs);
         for (const [index, { fromUs, toUs, stage }] of users.entries()) {
           expect(toUs, where).toBeGreaterThan(fromUs);
           if (index > 0) expect(fromUs, where).toBe(users[index - 1]?.toUs);
