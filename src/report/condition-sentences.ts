@@ -455,7 +455,9 @@ function dataLostText(
   if (lost === 0) return "";
   if (cause === "sinceBackup")
     return `restoring ${owner} from its backup in ${detail} loses ${writes} from before ${when}`;
-  const subject = of === "etcd" ? "the remaining members" : `the copy in ${detail}`;
+  // A member whose pod has no node is in no centre.
+  const copy = detail === "" ? "another copy" : `the copy in ${detail}`;
+  const subject = of === "etcd" ? "the remaining members" : copy;
   if (untilUs !== null) return `a failover of ${owner} to ${subject} at ${when} would have lost ${writes}`;
   return `a failover of ${owner} to ${subject} loses ${writes} from before ${when}`;
 }

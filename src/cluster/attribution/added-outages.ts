@@ -80,10 +80,7 @@ export function addedOutages(
       if (!isNewHarm(pair, worse) && isShifted(pair, worse, outage.untilUs + LOOKAHEAD_US, deferrals))
         continue;
       if (isChance?.(worse)) continue;
-      let lostRequests = 0;
-      for (const { ended, failed, pairedRate, successRate } of intervalsIn(pair, outage))
-        lostRequests += Math.min(failed, Math.max(0, pairedRate - successRate) * ended);
-      added.push({ ...outage, opening: worse, lostRequests });
+      added.push({ ...outage, opening: worse, lostRequests: lostRequestsIn(pair, outage) });
     }
   }
   return added;
@@ -103,6 +100,19 @@ function untilRecovery(pair: RunPair, rest: Stretch): Stretch {
   };
   const [outage] = stretchesOf(intervalsIn(pair, rest), follow, rules);
   return present(outage, "an outage contains the stretch that begins it");
+}
+
+/** A paired run near the earlier level counts as that level, so that the count is the same if that run is skipped. */
+function lostRequestsIn(pair: RunPair, outage: Stretch): number {
+  const level = levelBefore(pair.own.history, outage.fromUs);
+  let lost = 0;
+  for (const one of intervalsOf(pair.own.history, outage.fromUs, outage.untilUs, pair.rules.horizonUs)) {
+    const { fromUs, toUs, ended, failed, successRate } = one;
+    const pairedRate = levelBefore(pair.paired.history, toUs, toUs - fromUs);
+    const differs = isBelow(Math.min(level, pairedRate), Math.max(level, pairedRate), pair.rules);
+    lost += Math.min(failed, Math.max(0, (differs ? pairedRate : level) - successRate) * ended);
+  }
+  return lost;
 }
 
 export function around({ fromUs, untilUs }: Stretch): Stretch {

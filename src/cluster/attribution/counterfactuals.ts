@@ -17,7 +17,7 @@ export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {
   readonly overUs: Micros;
   /** The times from which the cluster reacts to it: its start, and the end of a spot instance's notice. */
   readonly impactsUs: readonly Micros[];
-  /** False if it only affected nodes, and took no pod from them but those of DaemonSets. */
+  /** Whether it stopped or cut off anything but machines without pods, or with only those of DaemonSets. */
   readonly mayNeedRunbook: boolean;
 }
 
@@ -71,11 +71,11 @@ function withoutResponses(
   removed: readonly Suspect[],
 ): ActorModel {
   const { trigger, steps } = actor;
-  if (trigger.kind !== "at" || steps.every(({ kind }) => isStep(kind, "routine"))) return actor;
+  if (trigger.kind !== "at" || !steps.some(({ kind }) => isStep(kind, "disruptive"))) return actor;
   const timesUs = trigger.timesUs.filter((us) => {
-    const reasons = suspects.filter(
-      ({ atUs, overUs, mayNeedRunbook }) => mayNeedRunbook && atUs <= us && us <= overUs,
-    );
+    const earlier = suspects.filter(({ atUs, mayNeedRunbook }) => mayNeedRunbook && atUs <= us);
+    const lasting = earlier.filter(({ overUs }) => overUs >= us);
+    const reasons = lasting.length > 0 ? lasting : earlier.slice(-1);
     return reasons.length === 0 || reasons.some((one) => !removed.includes(one));
   });
   return timesUs.length === trigger.timesUs.length ? actor : { ...actor, trigger: { ...trigger, timesUs } };

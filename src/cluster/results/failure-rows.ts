@@ -3,6 +3,7 @@
 import { present } from "../../base/assert.js";
 import { recordedKind } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";
+import { isMachine } from "../../base/failures/targets.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
 import {
   type FailureRow,
@@ -14,13 +15,13 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Suspect } from "../attribution/counterfactuals.js";
 import { RunBlame } from "../attribution/run-blame.js";
-import { nameOf } from "../failures/failure-targets.js";
+import { locationsOf, nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
 import type { PairedRuns, UserRecord } from "../paired-runs.js";
 import { hasTraitOf, type Occurrence, repairedAfter, SETTLE_US } from "./occurrence.js";
 import type { FaultTimes } from "./recovery-causes.js";
-import { differingRecoveries, NO_RECOVERY, recoveryOf } from "./recovery-time.js";
+import { differingRecoveries, recoveryOf, slowestOf } from "./recovery-time.js";
 import type { WorkloadLoss } from "./workload-loss.js";
 
 export interface RowContext {
@@ -56,7 +57,8 @@ export function failureRows(
       atUs,
       overUs: Math.max(endedUs ?? Infinity, atUs + fullUs),
       mayNeedRunbook:
-        open.targets.some(({ kind }) => kind !== "node") ||
+        (!open.targets.every(isMachine) && !hasTraitOf(model, open, "degradesNetwork")) ||
+        holdsEtcd(model, open) ||
         losses.some(
           ({ workload, capacity }) => capacity.lostPods > 0 && parseSubject(workload).kind !== "daemonset",
         ),
@@ -82,6 +84,13 @@ export function failureRows(
   return { failures, blame };
 }
 
+function holdsEtcd(model: Model, open: Occurrence): boolean {
+  const lost = hasTraitOf(model, open, "disruptsPods")
+    ? open.targets.flatMap((target) => locationsOf(model, target))
+    : [];
+  return model.controlPlane.etcd.members.some(({ centre }) => lost.includes(centre));
+}
+
 function userRecovery(
   open: Occurrence,
   suspect: Suspect,
@@ -94,8 +103,11 @@ function userRecovery(
   const recoveryIn = (...services: readonly string[]) =>
     recoveryOf(blame.of(...services), suspect, blame.context.rules);
   const byService = new Map(names.map((of) => [of, recoveryIn(of)]));
-  const [only = NO_RECOVERY] = byService.values();
-  const { censoredAtUs, ...recovery } = names.length > 1 ? recoveryIn(...names) : only;
+  // Weighted by requests, the outage of a Service with few of them could stay within the threshold.
+  const { censoredAtUs, ...recovery } = slowestOf([
+    ...(names.length > 1 ? [recoveryIn(...names)] : []),
+    ...byService.values(),
+  ]);
   const { rtoUs, outageAfterUs = 0 } = recovery;
   const recoveredUs = rtoUs === null ? null : outageAfterUs + rtoUs;
   const stages = Object.fromEntries(

@@ -20,7 +20,7 @@ export interface Recovery
 }
 
 /** A failure tests nothing if the workload has no traffic, or was down anyway. */
-export const NO_RECOVERY: Recovery = {
+const NO_RECOVERY: Recovery = {
   rtoUs: null,
   censoredAtUs: null,
   lostRequests: 0,
@@ -55,6 +55,14 @@ export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageR
     preShare: isDown(level) ? 1 : level,
     minShare: lowestRate(history, shown),
   };
+}
+
+/** Among equals, it is the first. */
+export function slowestOf(recoveries: readonly Recovery[]): Recovery {
+  const [slowest = NO_RECOVERY] = recoveries.toSorted(
+    (a, b) => (b.censoredAtUs ?? 0) - (a.censoredAtUs ?? 0) || (b.rtoUs ?? 0) - (a.rtoUs ?? 0),
+  );
+  return slowest;
 }
 
 /**

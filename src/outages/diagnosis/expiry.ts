@@ -32,31 +32,46 @@ export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): 
   const { object, effect, cluster } = cause;
   // While requests go to a dead pod, or fail on their way, no other pod is what they lack.
   const lacksPods = effect === "noReadyPod" || effect === "overload";
-  const wait = lacksPods ? podWaitAt(run, object, atUs, cluster) : undefined;
+  const lost = run.failures?.find(
+    ({ failure, workload }) => failure === cause.failure && workload === object,
+  );
+  const step = lacksPods && lost ? nextReplacementStep(lost, atUs) : undefined;
+  const wait = lacksPods ? podWaitAt(run, object, atUs, step, cluster) : undefined;
   const hasOthers = rowsWithin(own, { fromUs, untilUs }).some(
     (one) => one.failedRequests >= 1 && (one.kind !== cause.kind || one.object !== object),
   );
   if (wait === undefined && !hasOthers) return undefined;
-  const lost = run.failures?.find(
-    ({ failure, workload }) => failure === cause.failure && workload === object,
-  );
-  return { object, cause, wait, step: lacksPods && lost ? nextReplacementStep(lost, atUs) : undefined };
+  return { object, cause, wait, step };
 }
 
 export function capacityExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry {
   const [object, atUs] = [row.workload, row.atUs + boundUs];
   const step = nextReplacementStep(row, atUs);
-  // Until the lost pods are evicted, the pods that wait are not their replacements.
-  const isEvicted = step !== "noticed" && step !== "tainted" && step !== "evicted";
-  return { object, step, wait: isEvicted ? podWaitAt(run, object, atUs) : undefined };
+  return { object, step, wait: podWaitAt(run, object, atUs, step) };
 }
 
-function podWaitAt(run: DiagnosedRun, of: string, atUs: Micros, cluster?: string): Expiry["wait"] {
+function podWaitAt(
+  run: DiagnosedRun,
+  of: string,
+  atUs: Micros,
+  step: OutageStage | undefined,
+  cluster?: string,
+): Expiry["wait"] {
+  // Until the lost pods are evicted, the pods that wait are not their replacements.
+  if (step === "noticed" || step === "tainted" || step === "evicted") return undefined;
   const log = (run.facts?.waitLog ?? []).filter((one) => one.cluster === (cluster ?? one.cluster));
   const wait = (["creation", "pods"] as const)
     .flatMap((part) => waitsAt(log, { of, part }, atUs))
     .find(({ reason }) => reason.kind !== "lostNode");
-  return (
-    wait && { ...wait, ...explainWait(wait.reason, { ...wait, of }, new RunConditions(run.conditions ?? [])) }
-  );
+  if (wait === undefined) return undefined;
+  const conditions = new RunConditions(run.conditions ?? []);
+  // A scheduler that is down cannot withdraw its last answer.
+  const chain =
+    wait.reason.kind === "unschedulable"
+      ? conditions.controlPlaneChain({ ...wait, fromUs: atUs, untilUs: atUs }, ["kube-scheduler", "etcd"])
+      : [];
+  return {
+    ...wait,
+    ...(chain.length > 0 ? { chain } : explainWait(wait.reason, { ...wait, of }, conditions)),
+  };
 }

@@ -1,11 +1,12 @@
 /** Tests the blame for outages with hand-made paired runs. A recovery needs 99 % of the earlier success rate for 10s. */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { CauseRow } from "../../../src/base/metrics/causes.js";
-import type { Suspect } from "../../../src/cluster/attribution/counterfactuals.js";
+import { counterfactualsOf, type Suspect } from "../../../src/cluster/attribution/counterfactuals.js";
 import { RunBlame } from "../../../src/cluster/attribution/run-blame.js";
+import type { ActorModel } from "../../../src/cluster/model/manual-actions.js";
 import type { PairedRuns, UserRecord } from "../../../src/cluster/paired-runs.js";
-import { differingRecoveries, recoveryOf } from "../../../src/cluster/results/recovery-time.js";
+import { differingRecoveries, recoveryOf, slowestOf } from "../../../src/cluster/results/recovery-time.js";
 import type { Simulated } from "../../../src/cluster/simulate.js";
 import { causeRow, failureModel, modelWith, SERVICE, seconds, successHistory } from "../../hand-made.js";
 
@@ -119,6 +120,11 @@ describe("the recovery time after one failure at 100s", () => {
     ["100=0 110=1 220=0.5", ">= 900"],
   ])("counts from a notice 120s ahead for %s", (steps, rto) => {
     expect(blamed(steps, {}, [100], { impactsUs: [seconds(100), seconds(220)] }).rtos).toEqual([rto]);
+  });
+
+  it("of a workload is that of its slowest Service, even if their combination stays within the threshold", () => {
+    const recoveries = ["100=0.995 500=1", "100=0 500=1", "900=0"].map((text) => blamed(text).recovery);
+    expect([slowestOf(recoveries.slice(0, 2)), slowestOf(recoveries)]).toEqual(recoveries.slice(1));
   });
 
   it("is listed for each Service only if they differ", () => {
@@ -261,5 +267,31 @@ describe("paired runs", () => {
       outages: "failure b, notAttributed, anyway",
     });
     expect(found.simulated).toEqual(["none", "none2"]);
+  });
+});
+
+describe("the run without a failure from 100s to 200s", () => {
+  it.each([
+    ["lacks a fence during it", "fence", 150, true, true],
+    ["lacks a fence after it", "fence", 260, true, true],
+    ["keeps a fence before it", "fence", 50, true, false],
+    ["keeps a fence if the failure took nothing", "fence", 150, false, false],
+    ["keeps maintenance", "addNodes", 150, true, false],
+  ])("%s", (_, kind, at, mayNeedRunbook, isLeftOut) => {
+    const actor = {
+      trigger: { kind: "at", timesUs: [seconds(at)] },
+      steps: [{ kind }],
+    } as unknown as ActorModel;
+    const suspects = [
+      { failure: "a", index: 0, atUs: seconds(100), overUs: seconds(200), impactsUs: [], mayNeedRunbook },
+    ];
+    const withoutFailures = vi.fn();
+    const paired = { withoutFailures, simulate: vi.fn(), isReference: false };
+    counterfactualsOf(modelWith({ actors: [actor] }), suspects, paired, {
+      untilUs: 1,
+      singlyUntilUs: 1,
+    }).without(suspects);
+    const actors = [{ ...actor, trigger: { kind: "at", timesUs: [] } }];
+    expect(withoutFailures).toHaveBeenCalledWith(1, isLeftOut ? { actors } : {});
   });
 });

@@ -148,6 +148,28 @@ describe("the summary of a missed bound", () => {
     expect(expiryOf(result, metric, 600)).toMatch(/had Pending pods because .* cordoned/);
   });
 
+  it("does not name the back-off of a surge pod while the lost pod is tolerated", () => {
+    const result = run({
+      objects: app("web", { replicas: 1 }),
+      workload: ["rollouts: [{ at: 70s, deployment: default/web, change: { crashes: true } }]"],
+      spec: [MANAGED, `failures: [{ kind: power, scope: { nodeOf: ${WEB} }, at: 3m }]`],
+      horizon: "12m",
+    });
+    expect(expiryOf(result, "rto", 120)).toContain("until the lost pods are evicted");
+  });
+
+  it("names a scheduler that is down, and not its last answer", () => {
+    const failures =
+      "failures: [{ kind: power, scope: { node: a-w-0 }, at: 70s, for: 370s }, { kind: crash, scope: { scheduler: managed }, at: 430s }]";
+    const result = run({
+      nodes: [1],
+      objects: app("web", { replicas: 1 }),
+      spec: [MANAGED, failures],
+      horizon: "12m",
+    });
+    expect(expiryOf(result, "rto", 630)).toContain("kube-scheduler has no leader");
+  });
+
   it("names a restart back-off that outlasts the crash", () => {
     const crash = `failures: [{ kind: crash, scope: { containersOf: ${WEB} }, at: 70s, for: 100s }]`;
     const result = run({ spec: [MANAGED, crash], horizon: "12m" });
