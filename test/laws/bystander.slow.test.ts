@@ -43,8 +43,10 @@ function check(seed: number): Finding {
   if (longest === undefined) return { isDecided: false, violations: [] };
   const at = (offset: number): string =>
     `${Math.max(100, Math.min(850, Math.round(longest.fromUs / SECOND) + offset))}s`;
-  // Clients of a NodePort send requests to every node, so the loss of an empty one does fail some.
-  const hasNodePort = combinationOf(seed).files["scenario.yaml"]?.includes('"kind": "nodePort"');
+  // These entry points send requests to the NodePort of every node, so the loss of an empty one does fail some.
+  const hasNodePort = /"kind": "(nodePort|nginx|loadBalancer)"/.test(
+    combinationOf(seed).files["scenario.yaml"] ?? "",
+  );
   const after =
     seed % 3 === 2 || hasNodePort
       ? outcomeOf(seed, { actors: { at: at(5), do: [{ drain: SPARE_NODE }] } })

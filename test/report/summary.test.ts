@@ -243,7 +243,7 @@ describe("a mean recovery breakdown", () => {
 
 describe("the writes that a failover loses", () => {
   it("are reported for each copy that is the best in some run", () => {
-    const runs = ["b", "c", "b"].map((detail, replication) => {
+    const runs = ["b", "", "b"].map((detail, replication) => {
       const row = {
         of: "statefulset/shop/db",
         condition: "dataLost",
@@ -256,7 +256,7 @@ describe("the writes that a failover loses", () => {
     });
     expect(conditionSentences({ runs }, "default")).toEqual([
       expect.stringMatching(/to the copy in b loses 9 .* \(in 2 of 3 runs\)\.$/),
-      expect.stringMatching(/to the copy in c loses 9 .* \(in 1 of 3 runs\)\.$/),
+      expect.stringMatching(/to another copy loses 9 .* \(in 1 of 3 runs\)\.$/),
     ]);
   });
 });

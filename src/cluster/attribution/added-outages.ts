@@ -18,6 +18,7 @@ import {
   isBelow,
   lastTimeAbove,
   levelBefore,
+  lowestRate,
   type OutageRules,
   overlap,
   type Stretch,
@@ -127,7 +128,11 @@ export function mechanismOf({ kind, object }: Cause): string {
 /** Whether the harm begins with a removed failure, or is mostly of a kind that the paired run has not had. */
 function isNewHarm(pair: RunPair, worse: Stretch): boolean {
   const { own, paired, removed, rules } = pair;
-  if (removed.some(({ atUs }) => beginsAt(own, worse, atUs, rules))) return true;
+  // Any failure makes the simulation sample a rate that is falling anyway, as while DNS caches expire.
+  const lowestIn = ({ history }: UserView, lengthUs: Micros): number =>
+    lowestRate(history, { fromUs: worse.fromUs, untilUs: worse.fromUs + rules.lagUs + lengthUs });
+  const isDeeper = isBelow(lowestIn(own, 1), lowestIn(paired, SYNC_US), rules);
+  if (isDeeper && removed.some(({ atUs }) => beginsAt(own, worse, atUs, rules))) return true;
   const soFar = { fromUs: 0, untilUs: worse.untilUs + CHANCE_US };
   const known = new Set(paired.causes.filter((row) => overlap(row, soFar)).map(mechanismOf));
   const all = causesIn(own, worse, rules);

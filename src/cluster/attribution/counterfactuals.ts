@@ -7,7 +7,9 @@ import { NEVER_US } from "../failures/failure-times.js";
 import type { FailureModel } from "../model/failures.js";
 import type { ActorModel } from "../model/manual-actions.js";
 import type { Model } from "../model/model.js";
-import type { PairedRuns, UserRecord } from "../paired-runs.js";
+import type { PairedRuns, RunChange, UserRecord } from "../paired-runs.js";
+import { mergeHistories } from "../requests/success-history.js";
+import { levelBefore } from "./outage-periods.js";
 
 /** One occurrence of a failure. */
 export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {
@@ -45,14 +47,17 @@ export function counterfactualsOf(
   const simulate = (removed: readonly Suspect[], seed: number): UserRecord => {
     const reseededUs =
       seed === 0 ? ownUs : [...ownUs, present(suspects[0], "the run has a failure").atUs + seed];
-    const left = actors.map((actor) => withoutResponses(actor, suspects, removed));
-    const change = {
-      ...(reseededUs.length > 0 && { reseededUs }),
-      ...(left.some((one, index) => one !== actors[index]) && { actors: left }),
-    };
-    if (removed.length === suspects.length) return paired.withoutFailures(untilUs, change);
     const endUs = removed.length === 0 ? untilUs : singlyUntilUs;
-    return paired.simulate({ ...change, failures: failuresWithout(removed) }, endUs).recorder.users();
+    const run = (change: RunChange): UserRecord =>
+      removed.length === suspects.length
+        ? paired.withoutFailures(untilUs, change)
+        : paired.simulate({ ...change, failures: failuresWithout(removed) }, endUs).recorder.users();
+    const change = reseededUs.length > 0 ? { reseededUs } : {};
+    const left = actors.map((actor) => withoutResponses(actor, suspects, removed));
+    // The runbook may also answer something else, so harm happens anyway only if it does with and without it.
+    return left.every((one, index) => one === actors[index])
+      ? run(change)
+      : bestOf(run({ ...change, actors: left }), run(change));
   };
   return {
     without: (removed, seed = 0) => {
@@ -79,4 +84,15 @@ function withoutResponses(
     return reasons.length === 0 || reasons.some((one) => !removed.includes(one));
   });
   return timesUs.length === trigger.timesUs.length ? actor : { ...actor, trigger: { ...trigger, timesUs } };
+}
+
+/** Returns the first record with the higher of the two success rates at each time. It counts no requests. */
+function bestOf(first: UserRecord, second: UserRecord): UserRecord {
+  const histories = Array.from(first.histories, ([of, own]) => {
+    const both = [own, present(second.histories.get(of), "paired runs have the same Services")];
+    const merged = mergeHistories(both);
+    const successRates = merged.atUs.map((us) => Math.max(...both.map((one) => levelBefore(one, us + 1, 1))));
+    return [of, { ...merged, successRates }] as const;
+  });
+  return { ...first, histories: new Map(histories) };
 }

@@ -105,7 +105,8 @@ export class WholePath {
     if (!isDelayed && routes?.callerOf(pod) === undefined) return undefined;
     this.#observe();
     const centre = this.#core.model.topology.nodes[pod.node]?.centre ?? -1;
-    const timeoutUs = delays === undefined ? this.#clientWaitUs() : users.timeoutUs;
+    // A limit that depended on the horizon would let a longer run erase an outage.
+    const timeoutUs = delays === undefined ? UNTIMED_WAIT_US : users.timeoutUs;
     const response = outcomes.ofAccepted(pod);
     const spread = this.#spreadOf(response);
     // Without a timeout, the pod's own backlog does not count here, because it is settled at the end of the run.
@@ -139,11 +140,6 @@ export class WholePath {
     }
     this.#havePathsChanged = isChanging;
     this.#solveCycles();
-  }
-
-  /** Users without a timeout count as failed if the run ends before their response, after a long wait. */
-  #clientWaitUs(): Micros {
-    return Math.max(UNTIMED_WAIT_US, this.#core.model.horizonUs - this.#core.sim.now);
   }
 
   #observe(): void {

@@ -165,6 +165,13 @@ describe("an outage that the run without the failure has too", () => {
       "failure a",
     ],
     ["does not do so by beginning a moment earlier", "100=0:crash:a 102=1 106=0", "107=0", 7, "failure a"],
+    [
+      "happens anyway if the failure meets a falling rate",
+      "99=0.8 100=0.77 101=0.7 150=1",
+      "99=0.8 101=0.7 150=1",
+      0,
+      "anyway",
+    ],
     ["leaves a failure tested if it is only a pause", "99=0 102=1", "99=0 102=1", 0, "anyway"],
     ["counts from a failure in its midst that prolongs it", "50=0 400=1", "50=0 300=1", 300, "failure a"],
     ["leaves a harmless failure in its midst untested", "50=0 300=1", "50=0 300=1", null, "anyway"],
@@ -285,13 +292,13 @@ describe("the run without a failure from 100s to 200s", () => {
     const suspects = [
       { failure: "a", index: 0, atUs: seconds(100), overUs: seconds(200), impactsUs: [], mayNeedRunbook },
     ];
-    const withoutFailures = vi.fn();
+    const withoutFailures = vi.fn(() => recordOf(""));
     const paired = { withoutFailures, simulate: vi.fn(), isReference: false };
     counterfactualsOf(modelWith({ actors: [actor] }), suspects, paired, {
       untilUs: 1,
       singlyUntilUs: 1,
     }).without(suspects);
     const actors = [{ ...actor, trigger: { kind: "at", timesUs: [] } }];
-    expect(withoutFailures).toHaveBeenCalledWith(1, isLeftOut ? { actors } : {});
+    expect(withoutFailures).toHaveBeenNthCalledWith(1, 1, isLeftOut ? { actors } : {});
   });
 });

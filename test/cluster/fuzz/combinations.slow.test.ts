@@ -58,6 +58,7 @@ describe("random combinations of features", () => {
     ["a former primary brings lost writes back", 1798681779],
     ["an autoscaler removes the last node behind a NodePort", 1798710272],
     ["a rollout is in back-off after a quota refused its pod", 1798711987],
+    ["a promotion at a fixed time ends an outage from before the failure", 93200627],
     ["a quorum is lost while there is no scheduler", 1798701139],
   ])("break no property when %s", (_, seed) => {
     expect(faultOf(combinationOf(seed))).toBeUndefined();

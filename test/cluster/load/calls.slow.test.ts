@@ -131,6 +131,15 @@ describe("the load of calls", () => {
     expect(failedFraction({ objects, workload })).toBeGreaterThan(0.8);
   });
 
+  it("begins to fail those users at the same time, however long the run is", () => {
+    const workload = [`calls: [${call("web", "api")}]`, `load: [${cost("api", 55)}]`];
+    const [short, long] = ["6m", "12m"].map(
+      (horizon) => run({ objects, workload, horizon }).outages?.[0]?.fromUs,
+    );
+    expect(short).toBeGreaterThan(60_000_000);
+    expect(long).toBe(short);
+  });
+
   it("limits a caller that blocks to concurrency / response time", () => {
     const workload = (blocking: boolean): string[] => [
       `calls: [${call("web", "api", `blocking: ${blocking}`)}]`,

@@ -159,11 +159,12 @@ describe("the summary of a missed bound", () => {
   });
 
   it("names a scheduler that is down, and not its last answer", () => {
-    const failures =
-      "failures: [{ kind: power, scope: { node: a-w-0 }, at: 70s, for: 370s }, { kind: crash, scope: { scheduler: managed }, at: 430s }]";
+    const failures = `failures: [{ kind: power, scope: { nodeOf: ${WEB} }, at: 70s, for: 370s }, { kind: crash, scope: { scheduler: managed }, at: 430s }]`;
     const result = run({
-      nodes: [1],
-      objects: app("web", { replicas: 1 }),
+      nodes: [2],
+      objects: ["web", "big"].flatMap((name) =>
+        app(name, { replicas: 1, resources: "requests: { cpu: 1500m }" }),
+      ),
       spec: [MANAGED, failures],
       horizon: "12m",
     });
