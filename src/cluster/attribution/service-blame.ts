@@ -16,6 +16,7 @@ import type { Counterfactuals, Suspect } from "./counterfactuals.js";
 import {
   causesIn,
   dropsAt,
+  isBelow,
   lastTimeAbove,
   levelBefore,
   type OutageRules,
@@ -91,7 +92,7 @@ export class ServiceBlame {
     return { ...outage, charges, attribution: attributionOf(parts, charges) };
   }
 
-  /** Whether a failure began the outage, and no other cause joined it. The wait for the proxies ends any other wait. */
+  /** Whether a failure met a healthy Service, and no other cause joined it. Stale endpoints end any wait for a pod. */
   #needsNoControl(outage: Stretch): boolean {
     const { rules, isReference } = this.#context;
     // The demand of a load model can change in the same step as the failure.
@@ -99,6 +100,7 @@ export class ServiceBlame {
       failure !== undefined || kind === "staleEndpoints" || (rules.lagUs === 0 && fromUs === outage.fromUs);
     return (
       !isReference &&
+      !isBelow(levelBefore(this.own.history, outage.fromUs), 1, rules) &&
       this.#compared.atStartOf(outage).length > 0 &&
       causesIn(this.own, outage, rules).every(isLinked)
     );

@@ -177,6 +177,13 @@ describe("an outage that the run without the failure has too", () => {
     ["leaves a harmless failure in its midst untested", "50=0 300=1", "50=0 300=1", null, "anyway"],
     ["does so from its first seconds", "95=0 300=1", "95=0 300=1", null, "anyway"],
     ["does not end the failure's outage", "100=0:crash:a 110=0 300=1", "110=0 300=1", 200, "failure a"],
+    [
+      "does not hide a shallower one just after it",
+      "50=0 88=1 100=0.5:crash:a 200=1",
+      "50=0 88=1",
+      100,
+      "anyway, failure a",
+    ],
     ["lowers the level to return to", "0=0.8 100=0.4 105=0.8", "0=0.8", 5, "failure a"],
     ["does not hide a short one of another kind", "0=0.9 500=0:noPrimary 505=0.9", "0=0.9", 5, "failure a"],
   ])("%s", (_, own, none, rto, outages) => {
