@@ -7,6 +7,8 @@ export type StepTrait =
   | "routine"
   /** It can itself cause an outage or lose data. */
   | "disruptive"
+  /** It declares nodes dead, which no operator does without a failure. */
+  | "fencesNodes"
   /** After a repair, it belongs to the way back to normal operation. */
   | "returning"
   /** It acts on an application. */
@@ -29,7 +31,7 @@ const STEP_KINDS = {
   uncordon: ["routine", "returning"],
   drain: ["routine"],
   upgrade: ["routine"],
-  outOfService: [],
+  outOfService: ["fencesNodes"],
   inService: ["returning"],
   deleteNode: ["routine"],
   addNodes: [],

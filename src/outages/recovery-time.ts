@@ -72,6 +72,7 @@ export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failu
 
 /** Whether the failures tested nothing, because the Service was down anyway. */
 export function wasDownBefore(run: OutageRun, service: string): boolean {
+  if (run.outages?.some(({ of, hides }) => of === service && hides !== undefined)) return true;
   const atUs = firstFailureUs(run);
   const rows = rowsOf(run, service).map((row) => ({ row, ...recoveryIn(row, service) }));
   const down = rows.filter(({ preShare }) => isDown(preShare));

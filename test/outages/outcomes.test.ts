@@ -260,6 +260,24 @@ describe("a Service was down before the failure", () => {
       true,
     ],
     ["not if a bystander found it down", { failures: [down, failureRow({ atUs: seconds(200) })] }, false],
+    [
+      "if an outage hid the harm of any failure",
+      {
+        outages: [
+          {
+            of: SERVICE,
+            fromUs: 0,
+            untilUs: 1,
+            ongoing: false,
+            minShare: 0,
+            attribution: "anyway",
+            failures: [],
+            hides: ["other"],
+          },
+        ],
+      },
+      true,
+    ],
     ["if it has no row, and answers nothing since earlier", { backends: {}, ...unanswered(99, 1) }, true],
     ["not if that began with the failure", { backends: {}, ...unanswered(100, 1) }, false],
     ["not if it answers a part", { backends: {}, ...unanswered(99, 0.9) }, false],

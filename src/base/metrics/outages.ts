@@ -16,4 +16,6 @@ export interface OutageRow {
   readonly attribution: Attribution;
   /** The failures that began it or made it worse, named as in failures.csv. */
   readonly failures: readonly string[];
+  /** The failures that were not tested, because it hid their harm. */
+  readonly hides?: readonly string[];
 }

@@ -76,7 +76,11 @@ function withoutResponses(
   removed: readonly Suspect[],
 ): ActorModel {
   const { trigger, steps } = actor;
-  if (trigger.kind !== "at" || !steps.some(({ kind }) => isStep(kind, "disruptive"))) return actor;
+  if (
+    trigger.kind !== "at" ||
+    !steps.some(({ kind }) => isStep(kind, "disruptive") || isStep(kind, "fencesNodes"))
+  )
+    return actor;
   const timesUs = trigger.timesUs.filter((us) => {
     const earlier = suspects.filter(({ atUs, mayNeedRunbook }) => mayNeedRunbook && atUs <= us);
     const lasting = earlier.filter(({ overUs }) => overUs >= us);

@@ -7,7 +7,8 @@
  */
 import { present } from "../../base/assert.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
-import type { Attribution } from "../../base/metrics/outages.js";
+import { isDown } from "../../base/metrics/down.js";
+import type { Attribution, OutageRow } from "../../base/metrics/outages.js";
 import type { Micros } from "../../base/units/time.js";
 import type { UserRecord } from "../paired-runs.js";
 import { type AddedOutage, CHANCE_US } from "./added-outages.js";
@@ -47,8 +48,7 @@ export interface Charge extends AddedOutage {
   readonly isUnattributed?: true;
 }
 
-export interface BlamedOutage extends Stretch {
-  readonly attribution: Attribution;
+export interface BlamedOutage extends Stretch, Pick<OutageRow, "attribution" | "hides"> {
   readonly charges: readonly Charge[];
 }
 
@@ -89,7 +89,25 @@ export class ServiceBlame {
         this.#labelCauses(part, own, runs?.without(this.#context.suspects));
         return own;
       });
-    return { ...outage, charges, attribution: attributionOf(parts, charges) };
+    const hides = this.#hiddenIn(outage, charges);
+    return {
+      ...outage,
+      charges,
+      attribution: attributionOf(parts, charges),
+      ...(hides.length > 0 && { hides }),
+    };
+  }
+
+  /** Returns the failures whose lost pods failed requests while the Service was down anyway. */
+  #hiddenIn(outage: Stretch, charges: readonly Stretch[]): string[] {
+    const hidden = causesIn(this.own, outage, this.#context.rules).filter((row) => {
+      const lengthUs = row.untilUs - row.fromUs;
+      const isCounted = charges.some((one) => overlap(one, row));
+      return (
+        lengthUs > CHANCE_US && !isCounted && isDown(levelBefore(this.own.history, row.untilUs, lengthUs))
+      );
+    });
+    return [...new Set(hidden.flatMap(({ failure }) => failure ?? []))];
   }
 
   /** Whether a failure met a healthy Service, and no other cause joined it. Stale endpoints end any wait for a pod. */

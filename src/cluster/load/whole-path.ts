@@ -41,6 +41,9 @@ export interface PathResult {
   readonly spread: ResponseDistribution;
 }
 
+/** Fewer than one in 10^8 exponential service times exceed this multiple of their mean. */
+const SERVICE_TIMES_MAX = 20;
+
 export class WholePath {
   readonly callees: SlowCallees;
   readonly #core: ClusterCore;
@@ -48,6 +51,7 @@ export class WholePath {
   readonly #parts: DiagnosisParts;
   readonly #calls: CallLoad | undefined;
   readonly #isReference: boolean;
+  readonly #untimedWaitUs: Micros;
   readonly #spreads = new WeakMap<Outcome, ResponseDistribution>();
   #hasObserved = false;
   #havePathsChanged = true;
@@ -64,6 +68,7 @@ export class WholePath {
     this.#core = core;
     this.#traffic = traffic;
     this.#isReference = isReference;
+    this.#untimedWaitUs = untimedWaitUs(core.model);
     const { requests } = traffic;
     const discovery = traffic.outcomes.discovery?.calls.length ? traffic.outcomes.discovery : undefined;
     const timed = services.flatMap(({ service, users }) =>
@@ -105,8 +110,7 @@ export class WholePath {
     if (!isDelayed && routes?.callerOf(pod) === undefined) return undefined;
     this.#observe();
     const centre = this.#core.model.topology.nodes[pod.node]?.centre ?? -1;
-    // A limit that depended on the horizon would let a longer run erase an outage.
-    const timeoutUs = delays === undefined ? UNTIMED_WAIT_US : users.timeoutUs;
+    const timeoutUs = delays === undefined ? this.#untimedWaitUs : users.timeoutUs;
     const response = outcomes.ofAccepted(pod);
     const spread = this.#spreadOf(response);
     // Without a timeout, the pod's own backlog does not count here, because it is settled at the end of the run.
@@ -166,4 +170,15 @@ export class WholePath {
     this.#spreads.set(response, spread);
     return spread;
   }
+}
+
+/**
+ * Returns how long users without a timeout wait for calls: long enough that only a backlog fails them. A limit that
+ * depended on the horizon would let a longer run erase an outage.
+ */
+function untimedWaitUs({ load, discovery }: ClusterCore["model"]): Micros {
+  return [
+    ...Array.from(load?.costs.values() ?? [], ({ serviceUs }) => SERVICE_TIMES_MAX * serviceUs),
+    ...(discovery?.calls ?? []).map(({ timeoutUs = 0 }) => timeoutUs),
+  ].reduce((a, b) => Math.max(a, b), UNTIMED_WAIT_US);
 }

@@ -37,7 +37,8 @@ export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageR
     const heldUs = Math.max(1, rules.recoveryHoldUs);
     const staysDown =
       isDown(levelBefore(history, atUs, 1)) && isDown(levelBefore(history, atUs + heldUs, heldUs));
-    if (isDown(level) || staysDown) return NO_RECOVERY;
+    const isHidden = blame.outages.some(({ hides }) => hides?.includes(suspect.failure));
+    if (isDown(level) || staysDown || isHidden) return NO_RECOVERY;
     const time = isOngoing({ untilUs: atUs }, rules) ? { censoredAtUs: 0 } : { rtoUs: 0 };
     return { ...NO_RECOVERY, ...time, preShare: level, minShare: level };
   }

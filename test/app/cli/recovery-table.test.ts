@@ -150,7 +150,7 @@ describe("the recovery table", () => {
   it("says that nothing was tested if the database never started", async () => {
     const { answer, failures } = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s"), "64"));
     expect(answer.verdict.headline).toBe(
-      "db was already down before the failure, so its recovery was not tested.",
+      "db was already down before the failure took effect, so its recovery was not tested.",
     );
     expect(answer.verdict.text).not.toContain("No acknowledged write was lost");
     expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null });

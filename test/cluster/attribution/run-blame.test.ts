@@ -184,6 +184,13 @@ describe("an outage that the run without the failure has too", () => {
       100,
       "anyway, failure a",
     ],
+    [
+      "leaves a failure untested whose late harm it hides",
+      "120=0 140=0:nodeNotReady:a 400=0 450=1",
+      "120=0 450=1",
+      null,
+      "anyway",
+    ],
     ["lowers the level to return to", "0=0.8 100=0.4 105=0.8", "0=0.8", 5, "failure a"],
     ["does not hide a short one of another kind", "0=0.9 500=0:noPrimary 505=0.9", "0=0.9", 5, "failure a"],
   ])("%s", (_, own, none, rto, outages) => {
@@ -288,6 +295,7 @@ describe("the run without a failure from 100s to 200s", () => {
   it.each([
     ["lacks a fence during it", "fence", 150, true, true],
     ["lacks a fence after it", "fence", 260, true, true],
+    ["lacks an out-of-service taint", "outOfService", 150, true, true],
     ["keeps a fence before it", "fence", 50, true, false],
     ["keeps a fence if the failure took nothing", "fence", 150, false, false],
     ["keeps maintenance", "addNodes", 150, true, false],
@@ -301,7 +309,7 @@ describe("the run without a failure from 100s to 200s", () => {
     ];
     const withoutFailures = vi.fn(() => recordOf(""));
     const paired = { withoutFailures, simulate: vi.fn(), isReference: false };
-    counterfactualsOf(modelWith({ actors: [actor] }), suspects, paired, {
+    counterfactualsOf({ ...modelWith(), actors: [actor] }, suspects, paired, {
       untilUs: 1,
       singlyUntilUs: 1,
     }).without(suspects);

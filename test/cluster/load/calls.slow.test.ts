@@ -140,6 +140,13 @@ describe("the load of calls", () => {
     expect(long).toBe(short);
   });
 
+  it("does not fail those users if the callee is slow without a backlog", () => {
+    const load = "load: [{ of: deployment/default/api, cpu: 0ms, serviceTime: 70s, concurrency: 5000 }]";
+    expect(failedFraction({ objects, workload: [`calls: [${call("web", "api")}]`, load] })).toBeLessThan(
+      1e-3,
+    );
+  });
+
   it("limits a caller that blocks to concurrency / response time", () => {
     const workload = (blocking: boolean): string[] => [
       `calls: [${call("web", "api", `blocking: ${blocking}`)}]`,

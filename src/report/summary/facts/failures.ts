@@ -27,7 +27,7 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   const names = [...new Set(rows.map(({ of }) => nameText(of)))];
   if (names.length === 0) return [];
   const [verb, its] = names.length === 1 ? ["was", "its"] : ["were", "their"];
-  const sentence = `${listText(names)} ${verb} already down before the failure, so ${its} recovery was not tested.`;
+  const sentence = `${listText(names)} ${verb} already down before the failure took effect, so ${its} recovery was not tested.`;
   return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
 }
 
