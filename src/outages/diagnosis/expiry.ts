@@ -19,7 +19,7 @@ export interface Expiry {
   readonly step?: OutageStage | undefined;
 }
 
-/** Returns undefined if the outage had one cause and no reported wait, so that its diagnosis says it all. */
+/** Returns undefined if the diagnosis of the outage's main cause says it all. */
 export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry | undefined {
   const fromUs = outageStartUs(row);
   const [atUs, untilUs] = [fromUs + boundUs, fromUs + (row.rtoUs ?? Number.POSITIVE_INFINITY)];
@@ -37,9 +37,11 @@ export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): 
   );
   const step = lacksPods && lost ? nextReplacementStep(lost, atUs) : undefined;
   const wait = lacksPods ? podWaitAt(run, object, atUs, step, cluster) : undefined;
-  const hasOthers = rowsWithin(own, { fromUs, untilUs }).some(
-    (one) => one.failedRequests >= 1 && (one.kind !== cause.kind || one.object !== object),
-  );
+  const all = rowsWithin(own, { fromUs, untilUs });
+  const hasOthers =
+    step === undefined
+      ? mainCause(all)?.kind !== cause.kind
+      : all.some((one) => one.failedRequests >= 1 && (one.kind !== cause.kind || one.object !== object));
   if (wait === undefined && !hasOthers) return undefined;
   return { object, cause, wait, step };
 }

@@ -158,6 +158,15 @@ describe("the summary of a missed bound", () => {
     expect(expiryOf(result, "rto", 120)).toContain("until the lost pods are evicted");
   });
 
+  it("does not repeat the main cause", () => {
+    const result = run({
+      spec: [MANAGED, `failures: [{ kind: power, scope: { nodeOf: ${WEB} }, at: 70s }]`],
+      objects: app("web", { replicas: 1 }),
+      horizon: "12m",
+    });
+    expect(expiryOf(result, "rto", 10)).toBeUndefined();
+  });
+
   it("names a scheduler that is down, and not its last answer", () => {
     const failures = `failures: [{ kind: power, scope: { nodeOf: ${WEB} }, at: 70s, for: 370s }, { kind: crash, scope: { scheduler: managed }, at: 430s }]`;
     const result = run({
