@@ -26,7 +26,7 @@ import {
   type UserView,
 } from "./outage-periods.js";
 
-/** Each failure costs a run. After so many, outages are assigned by the links that the simulation traces. */
+/** Each failure costs a run. Beyond this number, outages are assigned by traced links. */
 export const TRIED_FAILURES_MAX = 8;
 
 export interface BlameContext {
