@@ -216,3 +216,25 @@ export interface RecoveryTable {
   /** It is undefined unless a failure has rates and a Service has traffic. */
   readonly yearly?: YearlyAvailability;
 }
+
+type Judged = "result" | "isUndecided" | "missed" | "bounded";
+
+/** A row before it is judged. */
+export type MeasuredRow = Omit<RecoveryRow, Judged>;
+
+/** A failure before it is judged. */
+export interface MeasuredFailure
+  extends Pick<
+    FailureOutcome,
+    | "failure"
+    | "didNotOccur"
+    | "noQuorum"
+    | "course"
+    | "quorums"
+    | "stores"
+    | "capacity"
+    | "carriedLoad"
+    | "timeline"
+  > {
+  readonly rows: readonly MeasuredRow[];
+}

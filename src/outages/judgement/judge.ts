@@ -1,0 +1,127 @@
+/**
+ * The only place that decides whether runs pass. An outcome says what happened, whatever was asked for, and the
+ * requirements say what was asked for. Every command calls {@link judge} with the two.
+ */
+import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
+import type { Course } from "../types.js";
+import { REASONS, RESULTS, type Reason, type Result, ranked } from "./reasons.js";
+import { type Requirements, requiresAnything } from "./requirements.js";
+import { type Harm, unmetRequirements } from "./shortfalls.js";
+
+/** A measured value beside the bound of its objective. */
+export type Measurement = Omit<Verdict, "mean" | "detail">;
+
+/** What the runs of one policy showed under one failure, or without any. It is plain data. */
+export interface Outcome {
+  /** Failures that share their runs share an outcome, with their names joined. */
+  readonly failure?: string;
+  /** The failures that occurred in the runs. */
+  readonly occurred?: readonly ClassifiedFailure[];
+  readonly verdicts: readonly Measurement[];
+  /** The worst course of the Services and the quorums. */
+  readonly course?: Course | undefined;
+  /** What may count against the outcome, depending on the objectives. */
+  readonly doubts?: readonly Reason[];
+  readonly harms?: readonly Harm[];
+}
+
+export interface Judgement {
+  readonly result: Result;
+  /** The first decides the result. */
+  readonly reasons: readonly Reason[];
+}
+
+/** The objectives on these metrics bound the outages of a Service. */
+export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
+
+export function judge(outcome: Outcome, requirements: Requirements): Judgement {
+  const { failure, verdicts, course, doubts = [] } = outcome;
+  const isRequired = requiresAnything(requirements);
+  const reasons = ranked([
+    ...verdicts.flatMap((verdict) => reasonOf(verdict, course) ?? []),
+    ...unmetRequirements(outcome, requirements),
+    ...doubts.filter((doubt) => counts(doubt, outcome, requirements)),
+  ])
+    .filter(({ kind }) => isRequired || REASONS[kind].always)
+    .map((reason) => (failure === undefined ? reason : { ...reason, failure }));
+  const [first] = reasons;
+  return { result: first ? REASONS[first.kind].result : isRequired ? "met" : "none", reasons };
+}
+
+/** Returns the judgement of a whole, such as all failures of a scenario. It is as bad as its worst part. */
+export function combined(parts: readonly Judgement[]): Judgement {
+  return {
+    result: RESULTS.find((result) => parts.some((part) => part.result === result)) ?? "none",
+    reasons: ranked(parts.flatMap(({ reasons }) => reasons)),
+  };
+}
+
+/** Adds doubts that concern no single outcome, such as input that is not simulated. */
+export function withDoubts(judgement: Judgement, doubts: readonly Reason[]): Judgement {
+  return combined([judgement, judge({ verdicts: [], doubts }, { objectives: [] })]);
+}
+
+/** Marks the reasons as those of one policy, variant or layout of a comparison. */
+export function ofCandidate({ result, reasons }: Judgement, candidate: string): Judgement {
+  return { result, reasons: reasons.map((reason) => ({ ...reason, candidate })) };
+}
+
+/** The label of a verdict. There is none if nothing is required and nothing is in doubt. */
+export type Status = "pass" | "warn" | "fail" | "none";
+
+const STATUSES: Readonly<Record<Result, Status>> = {
+  missed: "fail",
+  undecided: "fail",
+  untested: "warn",
+  warn: "warn",
+  met: "pass",
+  none: "none",
+};
+
+export function statusOf({ result }: Pick<Judgement, "result">): Status {
+  return STATUSES[result];
+}
+
+export function fails(judgement: Pick<Judgement, "result">): boolean {
+  return statusOf(judgement) === "fail";
+}
+
+function reasonOf(verdict: Measurement, course: Course | undefined): Reason | undefined {
+  const { objective, of, met, judged, sharedWith, untested, missedRuns, worst } = verdict;
+  const { metric, atMost = 0 } = objective;
+  if (untested) return { kind: "noSuchFailure", of };
+  if (sharedWith) return { kind: "sharedRuns", of, metric };
+  if (judged === false) return { kind: "noRun", of };
+  if (met) return missedRuns > 0 ? { kind: "missedRuns", of, metric } : undefined;
+  // Lost data is censored if no copy is left, which a longer run does not change.
+  const isCutShort = worst?.censored === true && worst.value <= atMost && !DATA_METRICS.includes(metric);
+  const mayStillHold = isCutShort && (metric === "rto" ? course === "unknown" : course !== "untilRepair");
+  return { kind: mayStillHold ? "runTooShort" : "objective", of, metric };
+}
+
+/** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
+function counts(doubt: Reason, { verdicts }: Outcome, { objectives }: Requirements): boolean {
+  switch (doubt.kind) {
+    case "dataLoss":
+      return !verdicts.some(
+        ({ of, objective }) => of === doubt.of && DATA_METRICS.includes(objective.metric),
+      );
+    case "uncoveredOutage":
+      return !objectives.some(
+        ({ metric, of }) =>
+          REQUEST_METRICS.includes(metric) &&
+          ["cluster", doubt.of, ...doubt.workloads].some((subject) => namePattern(of).test(subject)),
+      );
+    case "simplification":
+      return verdicts.some(
+        ({ met, of, objective }) =>
+          met &&
+          doubt.metrics.includes(objective.metric) &&
+          (of === "cluster" || doubt.subjects?.includes(of) !== false),
+      );
+    default:
+      return true;
+  }
+}

@@ -1,0 +1,90 @@
+/** Everything that can stand between an outcome and a plain PASS, and how much each weighs. */
+import type { ConditionName } from "../../base/metrics/conditions.js";
+import type { Reliance } from "../simplifications/table.js";
+import type { Harm } from "./shortfalls.js";
+
+/**
+ * From the worst to the best:
+ * - `missed`: a requirement is shown not to hold
+ * - `undecided`: the runs are outside a bound, but cannot show that the requirement is missed
+ * - `untested`: no run is outside a bound, but the runs did not put everything to the test
+ * - `warn`: the requirements hold, but there is harm that they do not cover, or doubt about the result
+ * - `met`: the requirements hold
+ * - `none`: nothing is required
+ */
+export const RESULTS = ["missed", "undecided", "untested", "warn", "met", "none"] as const;
+export type Result = (typeof RESULTS)[number];
+
+export interface ReasonRule {
+  readonly result: Exclude<Result, "met" | "none">;
+  /** Set if the reason counts even if nothing is required. */
+  readonly always?: true;
+}
+
+const TABLE = {
+  objective: { result: "missed", always: true },
+  requirement: { result: "missed", always: true },
+  runTooShort: { result: "undecided", always: true },
+  sharedRuns: { result: "undecided", always: true },
+  runError: { result: "untested", always: true },
+  noRun: { result: "untested", always: true },
+  noFailure: { result: "untested", always: true },
+  wasDown: { result: "untested", always: true },
+  didNotOccur: { result: "untested" },
+  noSuchFailure: { result: "untested", always: true },
+  unmeasured: { result: "untested", always: true },
+  openOutage: { result: "untested" },
+  missedRuns: { result: "warn", always: true },
+  pendingRunbook: { result: "warn" },
+  overload: { result: "warn", always: true },
+  simplification: { result: "warn" },
+  lastingOutage: { result: "warn" },
+  noQuorum: { result: "warn" },
+  dataLoss: { result: "warn", always: true },
+  uncoveredOutage: { result: "warn" },
+  untestedStore: { result: "warn" },
+  isolation: { result: "warn" },
+  badState: { result: "warn", always: true },
+  obstacle: { result: "warn" },
+  doubtfulChoice: { result: "warn", always: true },
+  unmodelled: { result: "warn", always: true },
+} as const satisfies Record<string, ReasonRule>;
+
+export type ReasonKind = keyof typeof TABLE;
+
+/** An earlier row outranks a later one. */
+export const REASONS: Readonly<Record<ReasonKind, ReasonRule>> = TABLE;
+
+interface Details {
+  objective: { readonly metric: string };
+  runTooShort: { readonly metric: string };
+  sharedRuns: { readonly metric: string };
+  unmeasured: { readonly metric: string };
+  missedRuns: { readonly metric: string };
+  requirement: { readonly harm: Harm };
+  simplification: Reliance;
+  uncoveredOutage: { readonly workloads: readonly string[] };
+  overload: { readonly seconds: number };
+  badState: { readonly condition: ConditionName };
+  obstacle: { readonly condition: ConditionName };
+}
+
+/** It is plain data, which results and shards store. */
+export type Reason<Kind extends ReasonKind = ReasonKind> = {
+  [One in Kind]: {
+    readonly kind: One;
+    /** The subject, such as `service/shop/web`, `etcd` or `cluster`. */
+    readonly of: string;
+    readonly failure?: string;
+    /** In a comparison: the policy, variant or layout. */
+    readonly candidate?: string;
+  } & (One extends keyof Details ? Details[One] : unknown);
+}[Kind];
+
+const KINDS = Object.keys(TABLE);
+
+/** Removes duplicates, and puts the weightiest first. Reasons of one kind keep their order. */
+export function ranked(reasons: readonly Reason[]): Reason[] {
+  const distinct = new Map(reasons.map((one) => [JSON.stringify(one), one]));
+  return [...distinct.values()].sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+}
