@@ -1,15 +1,16 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
 
 import { present } from "../base/assert.js";
-import { worseFirst } from "../base/metrics/run-values.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
-import type { Verdict } from "../experiments/runner/objectives.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
 import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
+import { dataLosses, hasLostData, worst } from "./data-losses.js";
+import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
+import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
+import { REASONS } from "./judgement/reasons.js";
 import {
-  endsWithoutQuorum,
   failingFractionOf,
   isWithoutQuorum,
   manualActionFor,
@@ -24,10 +25,10 @@ import {
 import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
-  type Course,
   type FailureOutcome,
   type ManualAction,
   type Measured,
+  type MeasuredRow,
   type RecoveryResult,
   type RecoveryRow,
   type RecoveryTable,
@@ -36,11 +37,9 @@ import {
 } from "./types.js";
 import { downtimePerYear, yearlyAvailability } from "./yearly.js";
 
-type RowVerdict = Omit<Verdict, "mean" | "detail">;
-
 export interface RecoverySources extends TrialFacts {
   readonly runs: readonly OutageRun[];
-  readonly verdicts: readonly RowVerdict[];
+  readonly verdicts: readonly Measurement[];
 }
 
 /** Returns null if none of the policy's runs had a failure. */
@@ -50,7 +49,6 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   const all = sources.verdicts.filter(
     (one) => one.policy === policy && one.judged !== false && !one.untested,
   );
-  const isTested = ({ runs, met }: RowVerdict): boolean => runs > 0 || !met;
   const byFailure = groupedBy(all, ({ failure }) => failure);
   const under = (failure: string) => [...(byFailure.get(failure) ?? []), ...(byFailure.get(undefined) ?? [])];
   const general = groupedBy(
@@ -93,39 +91,10 @@ export function worstTable(tables: readonly RecoveryTable[]): RecoveryTable | un
   return tables.toSorted((a, b) => worseOutcomeFirst(firstOf(a), firstOf(b)))[0];
 }
 
-/** Whether the row lost a whole write or, if their rate is unknown, any time of writes. A cache never has. */
-export function hasLostData({
-  rpo,
-  lostWrites,
-  isCache,
-}: Pick<RecoveryRow, "rpo" | "lostWrites" | "isCache">): boolean {
-  return (
-    !isCache &&
-    rpo !== null &&
-    (rpo.censored || (lostWrites === null ? rpo.value > 0 : lostWrites.value >= 0.5))
-  );
-}
-
-/** Whether objectives are not met, but only because the runs ended within their RTO, and a recovery may still come. */
-export function isUndecided(
-  verdicts: readonly Pick<Verdict, "objective" | "met" | "worst">[],
-  course: Course | undefined,
-): boolean {
-  const missed = verdicts.filter(({ met }) => !met);
-  return (
-    course === "unknown" &&
-    missed.length > 0 &&
-    missed.every(
-      ({ objective: { metric, atMost = 0 }, worst }) =>
-        metric === "rto" && worst?.censored && worst.value <= atMost,
-    )
-  );
-}
-
 /** The runs and the verdicts of one failure. */
 interface FailureSources extends RecoverySources {
   /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
-  readonly bounded: readonly Pick<RowVerdict, "of" | "objective">[];
+  readonly bounded: readonly Pick<Measurement, "of" | "objective">[];
   readonly didOccur: boolean;
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
@@ -150,11 +119,16 @@ function outcomeOf(
     ...rows.flatMap(({ rto }) => rto?.course ?? []),
     ...quorums.map(({ lostFor }) => lostFor.course),
   ]);
-  const undecided = isUndecided(verdicts, course) && ({ isUndecided: true } as const);
+  const capacity = capacityLeft(runs, sources);
+  const doubts = [...rows.flatMap(rowDoubts), ...quorumDoubts(runs)];
+  const { isUndecided, ...result } = resultOf(
+    { verdicts, course, capacityCourse: capacity.course, doubts },
+    bounded,
+  );
+  const undecided = isUndecided && { isUndecided };
   const settledUs = rows.some(({ rto }) => rto?.course === "unknown")
     ? runs.reduce((last, run) => Math.max(last, settledAtUs(run, sources)), 0)
     : 0;
-  const result = resultOf(verdicts, first.result === "warn", bounded);
   const shown = decidingRow({ ...result, rows }) ?? slowest;
   const disaster = didOccur ? disasterResults(runs, shown, sources) : {};
   const assumed = disaster.carriedLoad?.isAssumed && ({ assumesCapacity: true } as const);
@@ -182,7 +156,7 @@ function outcomeOf(
     ...(settledUs > horizonUs && { settlingHorizon: settledUs / SECOND }),
     quorums,
     stores,
-    capacity: capacityLeft(runs, sources),
+    capacity,
     ...disaster,
     ...assumed,
     rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
@@ -202,18 +176,18 @@ export function decidingRow({
 function storesOf({ runs, verdicts, bounded, didOccur, facts, caches }: FailureSources): StoreOutcome[] {
   const stores = dataLosses(runs).map((loss): StoreOutcome => {
     const { store } = loss;
-    const isTested = didOccur && (hasLostData(loss) || !facts?.untestedStores.includes(store));
+    const isKnown = didOccur && (hasLostData(loss) || !facts?.untestedStores.includes(store));
     const isOwn = ({ of, objective }: (typeof bounded)[number]): boolean =>
       of === store && DATA_METRICS.includes(objective.metric);
-    const isMissed = verdicts.some((one) => isOwn(one) && !one.met);
+    const misses = verdicts.filter(isOwn).some(isMissed);
     const failedOver = runs.some(({ causes = [] }) =>
       causes.some((cause) => cause.object === store && cause.facts?.outage === "failover"),
     );
     return {
-      ...(isTested ? loss : { ...NO_DATA, store }),
+      ...(isKnown ? loss : { ...NO_DATA, store }),
       ...(caches?.includes(store) && { isCache: true }),
       ...(failedOver && { failedOver }),
-      ...(bounded.some(isOwn) && { objective: isMissed ? "missed" : "met" }),
+      ...(bounded.some(isOwn) && { objective: misses ? "missed" : "met" }),
     };
   });
   return stores.sort(importantStoreFirst);
@@ -278,46 +252,6 @@ function serviceRecovery(
   };
 }
 
-/** A store that never accepted a write has no values. */
-function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
-  const values = runs.flatMap(({ replication, metrics }) => {
-    const stores = new Set(metrics.flatMap(({ metric, of }) => (DATA_METRICS.includes(metric) ? of : [])));
-    return metrics.filter(({ of }) => stores.has(of)).map((one) => ({ ...one, replication }));
-  });
-  return Array.from(
-    groupedBy(values, ({ of }) => of),
-    ([store, own]) => {
-      const worstOf = (name: string): Measured | null =>
-        worst(
-          own
-            .filter(({ metric, untouched }) => metric === name && untouched !== true)
-            .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
-        );
-      const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
-      const bounded = (loss: Measured | null): Measured | null =>
-        loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;
-      const rpo = bounded(worstOf("rpo"));
-      const clusters = clustersWithLoss(
-        runs.find(({ replication }) => replication === rpo?.replication),
-        store,
-      );
-      return {
-        store,
-        rpo: rpo && clusters.length > 0 ? { ...rpo, clusters } : rpo,
-        lostWrites: bounded(worstOf("writesLost")),
-        ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
-        ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
-      };
-    },
-  );
-}
-
-/** Each cluster has an etcd of its own. Returns those in which the store lost data. */
-export function clustersWithLoss(run: Pick<OutageRun, "conditions"> | undefined, store: string): string[] {
-  const rows = run?.conditions?.filter(({ of, condition }) => condition === "dataLost" && of === store) ?? [];
-  return [...new Set(rows.flatMap(({ cluster }) => cluster ?? []))];
-}
-
 /** It names the clusters that lost their quorum. If none did, it names those that outlived another. */
 function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
   const { conditions = [], replication, endUs = horizonUs, failures, unfelt = [] } = run;
@@ -335,36 +269,41 @@ function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
 
 /** Adds the result of the objectives on the row's subject and on the workloads behind it. */
 function judged(
-  row: Omit<RecoveryRow, "result" | "missed" | "bounded">,
+  row: MeasuredRow,
   workloads: readonly string[],
   { verdicts, bounded, didOccur, runs }: FailureSources,
 ): RecoveryRow {
-  const own = verdicts.filter(({ of }) => of === row.of || workloads.includes(of));
-  const isLossAccepted = own.some(
-    ({ of, objective }) => of === row.store && DATA_METRICS.includes(objective.metric),
+  const isOwn = ({ of }: Pick<Measurement, "of">): boolean => of === row.of || workloads.includes(of);
+  const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
+  const doubts = [...rowDoubts(measured), ...quorumDoubts(runs)];
+  // Whether a longer run could decide depends on the course of the whole failure.
+  const { isUndecided: _, ...result } = resultOf(
+    { verdicts: verdicts.filter(isOwn), doubts },
+    bounded.filter(isOwn),
   );
-  const hasNoQuorum = runs.some(endsWithoutQuorum);
-  const isStuck = hasNoQuorum || row.rto?.end === "repair" || row.rto?.end === "none";
-  const isUntested = !didOccur || row.wasDown || (row.store !== null && row.rpo === null && !row.isCache);
-  const warns = isUntested || isStuck || (hasLostData(row) && !isLossAccepted);
-  const applying = bounded.filter(({ of }) => of === row.of || workloads.includes(of));
-  return { ...row, ...(!didOccur && { didNotOccur: true }), ...resultOf(own, warns, applying) };
+  return { ...measured, ...result };
 }
 
+const COLUMN_VALUES = { missed: "missed", undecided: "missed", untested: "warn", warn: "warn" } as const;
+
+/** The column covers what the table shows, and warns even without objectives. The verdict covers the rest too. */
 function resultOf(
-  verdicts: readonly RowVerdict[],
-  warns: boolean,
+  outcome: Outcome,
   applying: FailureSources["bounded"],
-): Pick<RecoveryRow, "result" | "missed" | "bounded"> {
-  const bounded = [...new Set(applying.map(({ objective }) => objective.metric))];
-  const missed = [...new Set(verdicts.filter(({ met }) => !met).map(({ objective }) => objective.metric))];
-  if (missed.length > 0) return { result: "missed", missed, bounded };
-  if (warns || verdicts.some(({ missedRuns }) => missedRuns > 0)) return { result: "warn", missed, bounded };
-  return { result: bounded.length > 0 ? "met" : "none", missed, bounded };
-}
-
-function worst(values: readonly Measured[]): Measured | null {
-  return values.toSorted(worseFirst("lower"))[0] ?? null;
+): Pick<RecoveryRow, "result" | "missed" | "bounded" | "isUndecided"> {
+  const metricsOf = (some: typeof applying): string[] => [
+    ...new Set(some.map(({ objective }) => objective.metric)),
+  ];
+  const [bounded, missed] = [metricsOf(applying), metricsOf(outcome.verdicts.filter(isMissed))];
+  const [first] = reasonsFor(outcome, { objectives: [] });
+  if (first === undefined) return { result: bounded.length > 0 ? "met" : "none", missed, bounded };
+  const { result } = REASONS[first.kind];
+  return {
+    result: COLUMN_VALUES[result],
+    missed,
+    bounded,
+    ...(result === "undecided" && { isUndecided: true }),
+  };
 }
 
 function worstAction(actions: readonly ManualAction[]): ManualAction {

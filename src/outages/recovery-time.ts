@@ -39,6 +39,7 @@ export type OutageRun = Pick<
   | "facts"
   | "runbooks"
   | "failureCost"
+  | "isolation"
 > &
   Partial<Pick<Replication, "series">>;
 

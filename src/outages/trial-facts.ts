@@ -1,9 +1,9 @@
 /** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
 
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
-import type { FailureClass } from "../base/failures/failure-selectors.js";
+import type { ClassifiedFailure, FailureClass } from "../base/failures/failure-selectors.js";
 import { isStep } from "../base/step-kinds.js";
-import type { Micros } from "../base/units/time.js";
+import { type Micros, SECOND } from "../base/units/time.js";
 import { repairOf } from "../cluster/failures/node-repairs.js";
 import { clusterOfNode } from "../cluster/model/clusters.js";
 import { cachesOf } from "../cluster/model/data.js";
@@ -12,6 +12,7 @@ import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
 import type { MachinesTried } from "./types.js";
@@ -29,6 +30,10 @@ export interface TrialFacts {
   readonly caches?: readonly string[];
   /** Set if jobs arrive, whose end can free capacity for a Pending pod at any time. */
   readonly hasArrivals?: boolean;
+  /** The workloads whose pods are meant to wait. */
+  readonly placeholders?: readonly string[];
+  /** The Services whose users have no timeout, each with the response time that only a backlog can explain. */
+  readonly untimedServices?: readonly { readonly of: string; readonly slowSeconds: number }[];
   /** The actors that react to a state, or that have a step of a recovery or of the way back. */
   readonly runbooks?: readonly string[];
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
@@ -49,6 +54,7 @@ export interface FailureFacts {
   readonly name: string;
   readonly kind?: FailureKindName;
   readonly class?: FailureClass | undefined;
+  readonly classified?: ClassifiedFailure;
   readonly standsFor?: number | undefined;
   readonly settlingUs: Micros;
   /** Whether a runbook or the provider can end an outage that Kubernetes alone would not. */
@@ -68,6 +74,8 @@ export function trialFactsOf(model: Model): TrialFacts {
     applications: (model.applications ?? []).map(({ name }) => name),
     caches: cachesOf(model),
     hasArrivals: model.arrivals.length > 0,
+    placeholders: placeholdersOf(model),
+    ...(model.load && { untimedServices: untimedServicesOf(model) }),
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     failures: failureFactsOf(model),
@@ -122,11 +130,12 @@ function failureFactsOf(model: Model): FailureFacts[] {
       }),
     };
     known.set(key, times);
-    const { name, classes } = classifyFailure(failure, model.topology);
+    const classified = classifyFailure(failure, model.topology);
     return {
-      name,
+      name: failure.name,
       kind: failure.kind,
-      class: classes[0],
+      class: classified.classes[0],
+      classified,
       standsFor: failure.standsFor,
       ...times,
       untestedStores: storesOfLostMachines(model, failure),
@@ -144,4 +153,18 @@ function storesOfLostMachines({ data = [], topology }: Model, { kind, targets }:
   return data.flatMap(({ of, source }) =>
     source !== undefined && centres.includes(source.centre) ? of : [],
   );
+}
+
+/** Few users wait this long. A workload that is slow by nature gets ten times its service time. */
+const SLOW_RESPONSE_US = 5 * SECOND;
+
+function untimedServicesOf({ load, traffic }: Model): NonNullable<TrialFacts["untimedServices"]> {
+  const slowUs = [...(load?.costs.values() ?? [])].reduce(
+    (max, { serviceUs }) => Math.max(max, 10 * serviceUs),
+    SLOW_RESPONSE_US,
+  );
+  return traffic
+    .map(({ namespace, service }) => `${namespace}/${service}`)
+    .filter((name) => !Number.isFinite(load?.users.get(name)?.timeoutUs))
+    .map((name) => ({ of: `service/${name}`, slowSeconds: slowUs / SECOND }));
 }

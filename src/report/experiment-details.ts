@@ -5,8 +5,8 @@ import type { RunRow } from "../experiments/results/study-runs.js";
 import type { StudyHead } from "../experiments/results/study-tables.js";
 import type { Tuning } from "../experiments/results/tuning.js";
 import type { StudySummary } from "../experiments/statistics/study-summary.js";
+import type { LayoutsView } from "../outages/choices/layouts-view.js";
 import type { EtcdCause } from "./etcd-causes.js";
-import type { LayoutsView } from "./layouts-view.js";
 import type { Answer } from "./summary/types.js";
 
 export interface StudyDetails {

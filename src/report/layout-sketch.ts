@@ -11,8 +11,8 @@ import { type ClusterModel, clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.js";
 import { centreAt } from "../cluster/network/rules/locations.js";
+import type { LayoutSketch, SketchCentre, SketchCluster } from "../outages/choices/layouts-view.js";
 import type { Centre } from "../topology/topology.js";
-import type { LayoutSketch, SketchCentre, SketchCluster } from "./layouts-view.js";
 
 export function sketchOf(model: Model): LayoutSketch {
   const { sites, centres } = model.topology;

@@ -9,10 +9,23 @@ import { durationText } from "../base/units/duration-text.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
 import { boundsText, countText } from "../base/words.js";
 import { currencyPrefix } from "../kube/machines/currencies.js";
-import { hasLostData } from "../outages/recovery-table.js";
-import { type FailureOutcome, type StoreOutcome, worstCourse } from "../outages/types.js";
-import type { RatedLayout } from "./layout-ranking.js";
-import type { CommitLatency, LayoutCell, LayoutsView, LayoutView, SketchCentre } from "./layouts-view.js";
+import {
+  awaitsPromotion,
+  cellOf,
+  failuresOf,
+  hasClusters,
+  lossesOf,
+  outcomeOf,
+  shortfallOf,
+} from "../outages/choices/layout-outcomes.js";
+import type { RatedLayout } from "../outages/choices/layout-ranking.js";
+import type {
+  CommitLatency,
+  LayoutsView,
+  LayoutView,
+  SketchCentre,
+} from "../outages/choices/layouts-view.js";
+import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
 import type { ReportInput } from "./report-input.js";
@@ -20,70 +33,6 @@ import type { ReportInput } from "./report-input.js";
 export const DOWNTIME_HEADER = "downtime per year";
 export const PRICE_HEADER = "price a month";
 export const LATENCY_HEADER = "etcd write latency";
-
-/** What can be wrong with a layout after a failure, from the worst to the least. */
-export const SHORTFALLS = [
-  "notRun",
-  "wasDown",
-  "untilRepair",
-  "unknown",
-  "noPrimary",
-  "noQuorum",
-  "manual",
-  "dataLoss",
-  "pending",
-  "scaledDown",
-  "noTraffic",
-] as const;
-export type Shortfall = (typeof SHORTFALLS)[number];
-
-/** With these, the Services are not shown to work again. */
-export const OUTAGES: readonly Shortfall[] = ["notRun", "wasDown", "untilRepair", "unknown"];
-
-/** It is undefined if no run finished, or if the runs ended before the failure. */
-export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | undefined {
-  const outcome = result.recovery?.[0]?.failures[0];
-  if (outcome === undefined || !hasStandby) return outcome;
-  // A standby cluster has its own etcd and its own nodes, so it needs neither of the simulated one.
-  const capacity = { ...outcome.capacity, pendingPods: 0 };
-  return { ...outcome, quorums: outcome.quorums.filter(({ of }) => of !== "etcd"), capacity };
-}
-
-/** Returns the worst that applies, or null if everything recovered by itself in every run, and nothing was lost. */
-export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | null {
-  if (outcome === undefined || outcome.didNotOccur) return "notRun";
-  const { rto, wasDown, quorums, rows, capacity } = outcome;
-  if (wasDown) return "wasDown";
-  const course = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
-  if (course !== "recovers") return course;
-  const quorum = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
-  if (quorum === "unknown") return quorum;
-  if (quorum !== "recovers") return awaitsPromotion(outcome) ? "noPrimary" : "noQuorum";
-  if (rto?.end === "operator") return "manual";
-  if (lossesOf(outcome).length > 0) return "dataLoss";
-  if (capacity.pendingPods > 0) return "pending";
-  if (isScaledDown(outcome)) return "scaledDown";
-  return rto === null ? "noTraffic" : null;
-}
-
-/** Whether a store has only a standby cluster left, which nothing has promoted. */
-function awaitsPromotion({ quorums }: FailureOutcome): boolean {
-  return quorums.some(({ cause, lostFor }) => cause === "notPromoted" && lostFor.course !== "recovers");
-}
-
-/** Whether the clusters that took over from a lost one kept fewer replicas than the load needs. */
-export function isScaledDown(outcome: FailureOutcome): boolean {
-  return outcome.carriedLoad?.bottleneck?.resource === "pods" && (carriedFraction(outcome) ?? 1) < 1;
-}
-
-/** The fraction of the load that the remaining nodes and replicas can hold in the end, if that was measured. */
-export function carriedFraction({ carriedLoad }: FailureOutcome): number | undefined {
-  return carriedLoad?.later?.fraction ?? carriedLoad?.fraction;
-}
-
-export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
-  return stores.filter(hasLostData);
-}
 
 export function storeName({ store }: Pick<StoreOutcome, "store">): string {
   return store === "etcd" ? store : parseSubject(store).name;
@@ -127,11 +76,6 @@ export function lossTexts(outcome: FailureOutcome | undefined): string[] {
   });
 }
 
-/** Whether any of the layouts has several clusters. */
-export function hasClusters(layouts: readonly LayoutView[]): boolean {
-  return layouts.some(({ sketch }) => (sketch?.clusters?.length ?? 0) > 1);
-}
-
 /** Whether the layout has `network.standby`, whose nodes, capacity and cost are unknown. */
 export function hasStandIn({ cells }: LayoutView): boolean {
   return cells.some(({ hasStandby }) => hasStandby);
@@ -143,15 +87,6 @@ export function priceText(layout: LayoutView): string {
   if (sketch?.pricePerHour === undefined || hasStandIn(layout)) return "";
   const amount = amountText(Math.round(sketch.pricePerHour * HOURS_PER_MONTH), "times");
   return currencyPrefix(sketch.currency ?? "") + amount;
-}
-
-export function cellOf({ cells }: LayoutView, failure: string): LayoutCell | undefined {
-  return cells.find((cell) => cell.failure === failure);
-}
-
-/** Returns the distinct failure names, in the order in which the layouts list them. */
-export function failuresOf({ layouts }: LayoutsView): string[] {
-  return [...new Set(layouts.flatMap(({ cells }) => cells.map(({ failure }) => failure)))];
 }
 
 /** Returns the comparison table. A dash means that the layout does not define that failure. */
@@ -198,15 +133,6 @@ export function applicationLatencies(
       return ms === undefined ? "–" : `+${Number(ms.toPrecision(2))}ms`;
     }),
   }));
-}
-
-/**
- * Whether the layouts replicate the application differently. If not, its write latency differs only by where its primary
- * happens to run, or by the distances, which etcd's latency shows without such noise.
- */
-export function isReplicatedDifferently(application: string, layouts: readonly LayoutView[]): boolean {
-  const modes = layouts.map(({ sketch }) => sketch?.replication?.find(({ of }) => of === application)?.mode);
-  return new Set(modes).size > 1;
 }
 
 /** Returns the columns of the layouts' expected downtime and of their cost, as far as any layout has a value. */

@@ -3,13 +3,12 @@ import { isJobMetric } from "../base/metrics/job-metrics.js";
 import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
 import { counted } from "../base/text-table.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
-import type { Fault, PolicyChoice, PolicyFigures } from "./policy-choice.js";
+import type { Fault, PolicyChoice, PolicyFigures } from "../outages/choices/policy-choice.js";
+import { gainOf } from "../outages/choices/policy-doubts.js";
 import { rtoCell } from "./recovery-text.js";
-import { gainOf } from "./summary/choice-text.js";
-import { showsDifference, tieSentences } from "./summary/ranking-text.js";
-import { closeAmountText, metricTitle, runValueText } from "./summary/spread.js";
+import { EXACT_SENTENCES, showsDifference, tieSentences } from "./summary/ranking-text.js";
+import { closeAmountText, metricTitle, runValueText, waitText } from "./summary/spread.js";
 import type { Summary } from "./summary/types.js";
-import { EXACT_SENTENCES, waitText } from "./summary/users.js";
 import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
 
 export interface RankingTable {

@@ -1,15 +1,15 @@
 /** Puts the diagnoses of bad states into words, for the summary and for diagnoses.csv. */
 
-import { type BadState, impliesFailure, isAboutRollout, isQueueing } from "../base/metrics/bad-states.js";
+import { type BadState, impliesFailure, isAboutRollout } from "../base/metrics/bad-states.js";
 import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
-import type { RolloutWait } from "../base/metrics/wait-reasons.js";
 import { durationText } from "../base/units/duration-text.js";
-import { MINUTE, type Micros } from "../base/units/time.js";
+import type { Micros } from "../base/units/time.js";
 import { capitalised, countText, subjectText } from "../base/words.js";
 import { causeText, chainText } from "../outages/diagnosis/root-text.js";
 import { diagnoseStates, rootCauseOf } from "../outages/diagnosis/states.js";
 import type { DiagnosedRun, Root, StateDiagnosis } from "../outages/diagnosis/types.js";
+import { needsAttention } from "../outages/judgement/states.js";
 import { adviceFor } from "../remedies/advice.js";
 import { locationText } from "./causes.js";
 import { inCluster } from "./condition-sentences.js";
@@ -66,11 +66,6 @@ const STATE_TEXTS: Readonly<Record<BadState["condition"], string>> = {
   requestFailed: "fails",
 };
 
-const ORDINARY_WAITS: readonly RolloutWait["waitsFor"][] = ["newPods", "oldPods", "minReadySeconds"];
-
-/** The default of progressDeadlineSeconds. A rollout that only waits is not stuck before then. */
-const PROGRESS_DEADLINE_US = 10 * MINUTE;
-
 /** Returns the explanation of each bad state of a run, by its row. `endUs` is the end of the run. */
 export function explainStates(
   run: DiagnosedRun,
@@ -95,7 +90,7 @@ export function explainStates(
         failures,
         alsoWithoutFailures: withoutFailures !== undefined || (isCaused ? false : null),
         ...(endWithoutFailuresUs(diagnosis) !== null && { endsWithoutFailures: true }),
-        warns: warns(diagnosis, endUs),
+        warns: needsAttention(diagnosis, endUs),
         reason: [reasonSentence(diagnosis), failureSentence(diagnosis)].join(" ").trimEnd(),
         remedy: advice === "" ? "" : `${capitalised(advice)}.`,
       };
@@ -113,17 +108,6 @@ export function adviceSentences({ setting, location, remedy }: ExplainedState): 
 /** Whether the sentence about the condition itself already gives the reason. */
 export function isSelfExplanatory({ state, cause }: ExplainedState): boolean {
   return cause === "strictReconfigCheck" || (state === "noLeader" && cause === "leaderless");
-}
-
-/** A kill or eviction for lack of memory or disk needs attention even if the pods have come back. */
-function warns({ row, chain }: StateDiagnosis, endUs: Micros): boolean {
-  const { condition, untilUs, facts } = row;
-  // An objective judges the latency itself, and a ResourceQuota is a limit that the user chose.
-  if (condition === "slowResponses" || condition === "overQuota" || isQueueing(row)) return false;
-  const root = chain.at(-1);
-  if (root?.kind === "rolloutWait" && ORDINARY_WAITS.includes(root.waitsFor))
-    return untilUs === null && endUs - (facts?.rollout?.progressUs ?? 0) >= PROGRESS_DEADLINE_US;
-  return untilUs === null || facts?.problem?.shortage !== undefined;
 }
 
 function reasonSentence({ row, object, cause, chain }: StateDiagnosis): string {
@@ -160,4 +144,17 @@ function failureSentence(diagnosis: StateDiagnosis): string {
   }
   const isMilder = row.unit === "pods" && !isAboutRollout(row) && withoutFailures.amount < row.amount;
   return `It happens without any failure too${isMilder ? `, to ${countText(withoutFailures.amount, "pod")}` : ""}.`;
+}
+
+const OBSTACLE_TEXTS: Readonly<Partial<Record<ConditionRow["condition"], string>>> = {
+  ...STATE_TEXTS,
+  unanswered: "still fails requests at the end",
+  stepRefused: "has a step that was refused",
+  jobFailed: "has failed",
+  drain: "cannot be drained",
+};
+
+/** Continues the name of the subject. */
+export function stateText(condition: ConditionRow["condition"]): string {
+  return OBSTACLE_TEXTS[condition] ?? `has the condition ${condition}`;
 }

@@ -5,14 +5,10 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { UserStage } from "../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { capacityLeft, quorumOutcomes } from "../../src/outages/aftermath.js";
+import { hasLostData } from "../../src/outages/data-losses.js";
+import { judge, type Measurement } from "../../src/outages/judgement/judge.js";
 import { recoveryCsv } from "../../src/outages/recovery-csv.js";
-import {
-  hasLostData,
-  isUndecided,
-  type RecoverySources,
-  recoveryTable,
-  worstTable,
-} from "../../src/outages/recovery-table.js";
+import { type RecoverySources, recoveryTable, worstTable } from "../../src/outages/recovery-table.js";
 import {
   failingFractionOf,
   manualActionFor,
@@ -438,12 +434,14 @@ describe("the result of a failure", () => {
     ["rto", 900, true, "untilRepair", false],
     ["rpo", 900, true, "unknown", false],
   ] as const)("with a missed %s of %d (a lower bound: %s) and the course %s is undecided: %s", (metric, value, censored, course, expected) => {
+    const resultOf = (verdicts: Measurement[]) =>
+      judge({ verdicts, course }, { objectives: verdicts.map(({ objective }) => objective) }).result;
     const met = verdict("availability", SERVICE, true);
     const open = verdict("rto", DB, false, { worst: { value: 1, censored: true } });
-    expect(
-      isUndecided([met, open, verdict(metric, WEB, false, { worst: { value, censored } })], course),
-    ).toBe(expected);
-    expect(isUndecided([met], course)).toBe(false);
+    expect(resultOf([met, open, verdict(metric, WEB, false, { worst: { value, censored } })])).toBe(
+      expected ? "undecided" : "missed",
+    );
+    expect(resultOf([met])).toBe("met");
   });
 });
 

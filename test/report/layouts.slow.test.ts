@@ -3,10 +3,11 @@ import { describe, expect, it } from "vitest";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { rankLayouts } from "../../src/outages/choices/layout-ranking.js";
+import type { LayoutView } from "../../src/outages/choices/layouts-view.js";
+import { judgeVerdicts } from "../../src/outages/judgement/results.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
 import { layoutsReport } from "../../src/report/data/layouts.js";
-import { rankLayouts } from "../../src/report/layout-ranking.js";
-import type { LayoutView } from "../../src/report/layouts-view.js";
 import { layoutsAnswer } from "../../src/report/summary/variants.js";
 import { layoutTables } from "../../src/report/terminal/layouts.js";
 import { plainText } from "../../src/report/terminal/styles.js";
@@ -56,7 +57,7 @@ function layout(
 
 function compared(...layouts: LayoutView[]) {
   const view = { layouts, replications: 1 };
-  const answer = layoutsAnswer(view, []);
+  const answer = layoutsAnswer(view, judgeVerdicts([]));
   const output = { ...layoutTables(view, 80), verdict: answer.verdict, verdicts: [], report: "report.html" };
   return {
     text: answer.verdict.text,

@@ -8,6 +8,7 @@ import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.j
 import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import { judgeVerdicts } from "../../src/outages/judgement/results.js";
 import { adviceOf } from "../../src/report/summary/choice-text.js";
 import { studyAnswer } from "../../src/report/summary/variants.js";
 import { listAxis } from "../../src/scenario/variants.js";
@@ -118,7 +119,7 @@ describe("the winner of a study", () => {
       { metric: "nodesUsed", of: "cluster" },
     ]);
     const choice = { chosen, passes: true, ranked: ["new", "old"], steps: [] };
-    return studyAnswer({ question: "", tuning }, rankings, choice, []).verdict;
+    return studyAnswer({ question: "", tuning }, rankings, choice, judgeVerdicts([])).verdict;
   }
 
   it("is recommended if nothing is in doubt", () => {

@@ -7,7 +7,7 @@ import { VERSION } from "../../base/version.js";
 import type { Execution } from "../../experiments/execution/execute.js";
 import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
 import { withoutRuns } from "../../experiments/statistics/summary.js";
-import { rankLayouts } from "../../report/layout-ranking.js";
+import { rankLayouts } from "../../outages/choices/layout-ranking.js";
 import { layoutsTable } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { Answer } from "../../report/summary/types.js";

@@ -26,14 +26,15 @@ import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { withDoubts } from "../../outages/judgement/judge.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
+import { judgeVerdicts } from "../../outages/judgement/results.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
-import { type EtcdCause, etcdCauses } from "../../report/etcd-causes.js";
+import { etcdCauses } from "../../report/etcd-causes.js";
 import type { EtcdDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { explainStates } from "../../report/states.js";
-import { worstStatus } from "../../report/summary/objectives.js";
-import type { Answer } from "../../report/summary/types.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { reportFile } from "./report-page.js";
@@ -65,16 +66,20 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
       })),
     );
     const rankings = etcdRankings(result);
+    const causes = etcdCauses(result);
+    const states = causes.flatMap(({ diagnosis }): Reason[] =>
+      diagnosis?.warns ? [{ kind: "badState", of: diagnosis.of, condition: diagnosis.state }] : [],
+    );
     const answer = studyAnswer(
       study,
       rankings,
       etcdChoice(result, verdicts),
-      verdicts,
+      withDoubts(judgeVerdicts(verdicts), states),
       etcdRival(result, rankings[0]),
     );
     const details: EtcdDetails = {
       kind: "EtcdStudy",
-      answer: withCauses(answer, etcdCauses(result)),
+      answer: { ...answer, causes },
       result,
     };
     return {
@@ -107,14 +112,6 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
     return { variant: name, replication, error, repeat: commandLine(words) };
   },
 };
-
-/** A bad state that lasts in any variant makes the verdict at least WARN. */
-function withCauses(answer: Answer, causes: readonly EtcdCause[]): EtcdDetails["answer"] {
-  const { verdict } = answer;
-  const warns = causes.some(({ diagnosis }) => diagnosis?.warns);
-  const status = warns ? worstStatus([verdict.status, "warn"]) : verdict.status;
-  return { ...answer, verdict: { ...verdict, status }, causes };
-}
 
 function diagnosesOf({ study, runs }: EtcdExperimentResult): Table {
   const horizonsUs = new Map(study.cells.map(({ name, horizonUs }) => [name, horizonUs]));

@@ -10,9 +10,9 @@ import type { Table } from "../../experiments/results/columns.js";
 import { writeTables } from "../../experiments/results/csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
+import type { LayoutsView } from "../../outages/choices/layouts-view.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
-import type { LayoutsView } from "../../report/layouts-view.js";
 
 /** The tables that every result has. */
 export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "latencies.csv"];

@@ -29,14 +29,17 @@ import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/r
 import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
+import { withWorstLosses } from "../../outages/choices/layout-ranking.js";
+import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
+import { withDoubts } from "../../outages/judgement/judge.js";
+import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
-import { withWorstLosses } from "../../report/layout-ranking.js";
 import { sketchOf } from "../../report/layout-sketch.js";
-import type { LayoutSketch, LayoutsView, LayoutView } from "../../report/layouts-view.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
@@ -91,7 +94,12 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const unmodelled = new Map(
       setup.layouts.flatMap((layout) => layout.unmodelled ?? []).map((one) => [JSON.stringify(one), one]),
     );
-    const answer = withUnmodelled(layoutsAnswer(view, verdicts), [...unmodelled.values()]);
+    const binding = view.layouts.filter((_, index) => !setup.layouts[index]?.isAdvisory);
+    const judgement = withDoubts(
+      judgeLayouts({ ...view, layouts: binding }),
+      unmodelledDoubts([...unmodelled.values()]),
+    );
+    const answer = withUnmodelled(layoutsAnswer(view, judgement), [...unmodelled.values()]);
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
     return {
       details,
@@ -266,12 +274,16 @@ function evaluateLayout(
   );
   const hasStandby = sketch?.sites.some(({ centres }) => centres.some(({ isStandby }) => isStandby)) === true;
   const verdicts: VariantVerdict[] = [];
-  const byFailure = results.flatMap(({ variant, failure, outputs }) => {
+  const measured = results.flatMap(({ variant, failure, outputs }) => {
     if (failure === undefined) return [];
     const runs = outputs.filter((output) => "metrics" in output).map(({ series: _, ...run }) => run);
-    const summary = summarise(header.policies, runs).rows;
-    // A recovery objective does not apply to a failure that did not affect the workload.
-    const applicable = objectives.filter((objective) => !isUntested(objective, summary));
+    return { variant, failure, runs, summary: summarise(header.policies, runs).rows };
+  });
+  // A recovery objective does not apply to a failure that did not affect the workload. If it applies to none, it is
+  // evaluated as in `seatrial run`.
+  const unmeasured = objectives.filter((one) => measured.every(({ summary }) => isUntested(one, summary)));
+  const byFailure = measured.flatMap(({ variant, failure, runs, summary }) => {
+    const applicable = objectives.filter((one) => unmeasured.includes(one) || !isUntested(one, summary));
     const evaluated = evaluateObjectives(
       applicable,
       header.policies,
@@ -296,6 +308,7 @@ function evaluateLayout(
       comparison: [],
       objectives: evaluated,
       recovery,
+      trialFacts: known,
     };
     return [{ failure: failure.name, result, hasStandby }];
   });

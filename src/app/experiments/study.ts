@@ -34,6 +34,8 @@ import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import { withDoubts } from "../../outages/judgement/judge.js";
+import { judgeVerdicts, unmodelledDoubts } from "../../outages/judgement/results.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -59,8 +61,9 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const ended = outcomes.filter((run) => run.status !== "skipped");
     const { summary, runs, verdicts, choice, warnings } = summariseStudy(head, ended);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
+    const judgement = withDoubts(judgeVerdicts(verdicts), unmodelledDoubts(head.caveats?.unmodelled));
     const answer = withUnmodelled(
-      studyAnswer({ ...head, tuning }, studyRankings(head, summary), choice, verdicts),
+      studyAnswer({ ...head, tuning }, studyRankings(head, summary), choice, judgement),
       head.caveats?.unmodelled,
     );
     const details: StudyDetails = {

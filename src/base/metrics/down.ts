@@ -9,3 +9,6 @@ const DOWN_RATE_MAX = 0.005;
 export function isDown(successRate: number): boolean {
   return successRate < DOWN_RATE_MAX;
 }
+
+/** Requests are a continuous flow, so less than this rounds to no failed request. */
+export const FAILED_MIN = 0.5;

@@ -31,6 +31,8 @@ export interface Verdict {
   readonly judged?: false;
   /** The items of the objective's `under` for which no failure occurred. The verdict then has no runs. */
   readonly untested?: readonly FailureSelector[];
+  /** Set if the failures hit their targets and did the subject no harm. That meets the objective, without a value. */
+  readonly unharmed?: true;
   /** Set if runs exceeded the bound, but also had these failures, to which the objective does not apply. */
   readonly sharedWith?: readonly string[];
   /**
@@ -73,7 +75,7 @@ export function evaluateObjectives(
   const finished = new Map<string, number>();
   for (const { policy, n, censored } of summary)
     finished.set(policy, Math.max(finished.get(policy) ?? 0, n + censored));
-  return objectives.flatMap((objective) => {
+  const verdicts = objectives.flatMap((objective) => {
     const pattern = namePattern(objective.of);
     // Only some groups are measured unless they are named, and placeholder pods are meant to wait.
     const rows = summary
@@ -94,7 +96,16 @@ export function evaluateObjectives(
         : [missing(objective, policy)];
     });
   });
+  // A failure that found no target has harmed nothing either.
+  if (!("failures" in scenario) || context.failures.length > 0) return verdicts;
+  return verdicts.map(({ unharmed, ...one }) =>
+    unharmed
+      ? { ...one, detail: `${one.objective.metric} of ${one.of}: not tested, ${NEVER_AFFECTED}` }
+      : one,
+  );
 }
+
+const NEVER_AFFECTED = "no failure affected it in any run";
 
 export const DATA_METRICS: readonly string[] = ["rpo", "writesLost"];
 
@@ -123,10 +134,9 @@ function verdictsUnder(
   const verdicts = groups.flatMap(({ failure, others }) => {
     if (rows.length === 0) return [missing(objective, policy)];
     return rows.map(({ of }): Verdict => {
-      const verdict = all.find((one) => one.of === of && (one.failure ?? failure) === failure) ?? {
-        ...notTested({ ...objective, of }, policy, `${failure} did not affect it`),
-        objective,
-      };
+      const verdict =
+        all.find((one) => one.of === of && (one.failure ?? failure) === failure) ??
+        unaffected(objective, policy, of, `${failure} did not affect it`);
       const own = { ...verdict, ...(failure !== undefined && { failure }) };
       // A run's value is that of its worst failure, so a bound that holds for the run holds for each of them.
       if (own.met || others.length === 0) return own;
@@ -172,10 +182,7 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
   const { atLeast, atMost, runsFraction } = objective;
   assert((atLeast === undefined) !== (atMost === undefined), "an objective has exactly one bound");
   const { policy, metric, of, unit, mean, n, censored } = row;
-  if (n + censored === 0) {
-    const detail = `${metric} of ${of}: not tested, no failure affected it in any run`;
-    return { objective, policy, of, met: true, ...NO_VALUE, unit, detail };
-  }
+  if (n + censored === 0) return { ...unaffected(objective, policy, of, NEVER_AFFECTED), unit };
   assert(row.runs !== undefined || runsFraction === undefined, "an objective over runs needs their values");
   const isWithin = (value: number): boolean => value >= (atLeast ?? value) && value <= (atMost ?? value);
   // A run in which no failure affected the subject has no value, and is within the bound.
@@ -206,9 +213,9 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
     };
   }
   const allowed = runs - Math.ceil(runsFraction * runs - ROUNDING);
-  const unaffected =
+  const spared =
     atLeast === undefined && worstFirst.length < runs ? { value: 0, censored: false } : undefined;
-  const deciding = worstFirst[allowed] ?? unaffected ?? worstFirst.at(-1);
+  const deciding = worstFirst[allowed] ?? spared ?? worstFirst.at(-1);
   const value = deciding === undefined || deciding.censored ? null : deciding.value;
   const open = metric === "rto" && censored > 0 ? `; ${censored} ended before the recovery` : "";
   const detail = `${metric} of ${of}: missed in ${missedRuns} of ${runs} runs, ${expected}${open}`;
@@ -217,6 +224,17 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
 
 /** Keeps a product such as 0.07 × 100 from being rounded up to the next whole run. */
 const ROUNDING = 1e-9;
+
+/** A time after a failure has no value if there was no harm. Lost data has none if the store accepted no write. */
+function unaffected(objective: Objective, policy: string, of: string, reason: string): Verdict {
+  const { metric, atMost } = objective;
+  const verdict = { ...notTested({ ...objective, of }, policy, reason), objective };
+  return atMost !== undefined &&
+    METRICS.Scenario.find(metric)?.onlyAfterFailure &&
+    !DATA_METRICS.includes(metric)
+    ? { ...verdict, unharmed: true, detail: `${metric} of ${of}: ${reason}` }
+    : verdict;
+}
 
 function notTested(objective: Objective, policy: string, reason: string): Verdict {
   const { metric, of } = objective;

@@ -5,6 +5,7 @@
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
+import type { Objective } from "../../scenario/objectives.js";
 import type { Course } from "../types.js";
 import { REASONS, RESULTS, type Reason, type Result, ranked } from "./reasons.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
@@ -17,11 +18,15 @@ export type Measurement = Omit<Verdict, "mean" | "detail">;
 export interface Outcome {
   /** Failures that share their runs share an outcome, with their names joined. */
   readonly failure?: string;
+  /** Set if the failures take turns. */
+  readonly hasOwnRuns?: true;
   /** The failures that occurred in the runs. */
   readonly occurred?: readonly ClassifiedFailure[];
   readonly verdicts: readonly Measurement[];
   /** The worst course of the Services and the quorums. */
   readonly course?: Course | undefined;
+  /** The course of the missing and Pending pods. */
+  readonly capacityCourse?: Course | undefined;
   /** What may count against the outcome, depending on the objectives. */
   readonly doubts?: readonly Reason[];
   readonly harms?: readonly Harm[];
@@ -37,17 +42,20 @@ export interface Judgement {
 export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
 
 export function judge(outcome: Outcome, requirements: Requirements): Judgement {
-  const { failure, verdicts, course, doubts = [] } = outcome;
   const isRequired = requiresAnything(requirements);
-  const reasons = ranked([
-    ...verdicts.flatMap((verdict) => reasonOf(verdict, course) ?? []),
-    ...unmetRequirements(outcome, requirements),
-    ...doubts.filter((doubt) => counts(doubt, outcome, requirements)),
-  ])
-    .filter(({ kind }) => isRequired || REASONS[kind].always)
-    .map((reason) => (failure === undefined ? reason : { ...reason, failure }));
+  const reasons = reasonsFor(outcome, requirements).filter(({ kind }) => isRequired || REASONS[kind].always);
   const [first] = reasons;
   return { result: first ? REASONS[first.kind].result : isRequired ? "met" : "none", reasons };
+}
+
+/** The ranked reasons, including those that count only if something is required. */
+export function reasonsFor(outcome: Outcome, requirements: Requirements): Reason[] {
+  const { failure, verdicts, doubts = [] } = outcome;
+  return ranked([
+    ...verdicts.flatMap((verdict) => reasonOf(verdict, outcome) ?? []),
+    ...unmetRequirements(outcome, requirements),
+    ...doubts.filter((doubt) => counts(doubt, outcome, requirements)),
+  ]).map((reason) => (failure === undefined ? reason : { ...reason, failure }));
 }
 
 /** Returns the judgement of a whole, such as all failures of a scenario. It is as bad as its worst part. */
@@ -88,7 +96,15 @@ export function fails(judgement: Pick<Judgement, "result">): boolean {
   return statusOf(judgement) === "fail";
 }
 
-function reasonOf(verdict: Measurement, course: Course | undefined): Reason | undefined {
+export function isMissed({ met, judged }: Measurement): boolean {
+  return !met && judged !== false;
+}
+
+export function isTested({ runs, unharmed, met }: Measurement): boolean {
+  return runs > 0 || unharmed === true || !met;
+}
+
+function reasonOf(verdict: Measurement, { course, capacityCourse }: Outcome): Reason | undefined {
   const { objective, of, met, judged, sharedWith, untested, missedRuns, worst } = verdict;
   const { metric, atMost = 0 } = objective;
   if (untested) return { kind: "noSuchFailure", of };
@@ -97,31 +113,52 @@ function reasonOf(verdict: Measurement, course: Course | undefined): Reason | un
   if (met) return missedRuns > 0 ? { kind: "missedRuns", of, metric } : undefined;
   // Lost data is censored if no copy is left, which a longer run does not change.
   const isCutShort = worst?.censored === true && worst.value <= atMost && !DATA_METRICS.includes(metric);
-  const mayStillHold = isCutShort && (metric === "rto" ? course === "unknown" : course !== "untilRepair");
+  const mayStillHold =
+    isCutShort &&
+    (metric === "rto" ? course === "unknown" : ![course, capacityCourse].includes("untilRepair"));
   return { kind: mayStillHold ? "runTooShort" : "objective", of, metric };
 }
 
 /** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
 function counts(doubt: Reason, { verdicts }: Outcome, { objectives }: Requirements): boolean {
+  // An objective for all failures has no verdict under one that did not affect its subject.
+  const applying = objectives.filter(
+    (one) => !one.under || verdicts.some(({ objective }) => objective === one),
+  );
   switch (doubt.kind) {
     case "dataLoss":
       return !verdicts.some(
         ({ of, objective }) => of === doubt.of && DATA_METRICS.includes(objective.metric),
       );
     case "uncoveredOutage":
-      return !objectives.some(
-        ({ metric, of }) =>
-          REQUEST_METRICS.includes(metric) &&
-          ["cluster", doubt.of, ...doubt.workloads].some((subject) => namePattern(of).test(subject)),
+      return !objectives.some((one) => isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]));
+    case "lateFailure":
+      return (
+        !verdicts.some(({ objective, runs }) => objective.metric === "rto" && runs > 0) &&
+        applying.some(({ metric }) => metric === "rto")
       );
     case "simplification":
-      return verdicts.some(
-        ({ met, of, objective }) =>
-          met &&
-          doubt.metrics.includes(objective.metric) &&
-          (of === "cluster" || doubt.subjects?.includes(of) !== false),
+      return applying.some(
+        (one) =>
+          isAbout(one, doubt.metrics, doubt.subjects) &&
+          !verdicts.some((verdict) => verdict.objective === one && isMissed(verdict)),
       );
     default:
       return true;
   }
+}
+
+function isAbout(
+  { metric, of }: Objective,
+  metrics: readonly string[],
+  subjects?: readonly string[],
+): boolean {
+  if (!metrics.includes(metric)) return false;
+  const pattern = namePattern(of);
+  return subjects === undefined || ["cluster", ...subjects].some((subject) => pattern.test(subject));
+}
+
+export function worseStatusFirst(a: Status, b: Status): number {
+  const order = RESULTS.map((result) => STATUSES[result]);
+  return order.indexOf(a) - order.indexOf(b);
 }

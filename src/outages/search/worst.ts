@@ -15,12 +15,7 @@ import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
-import {
-  DATA_METRICS,
-  evaluateObjectives,
-  isUntested,
-  type Verdict,
-} from "../../experiments/runner/objectives.js";
+import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { planRuns } from "../../experiments/runner/runs.js";
@@ -30,7 +25,12 @@ import type { Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { compileWithFailures } from "../compile-failures.js";
+import { isMissed, isTested, judge, type Outcome } from "../judgement/judge.js";
+import { outcomesOf } from "../judgement/outcomes.js";
+import type { Reason } from "../judgement/reasons.js";
+import { requirementsOf } from "../judgement/requirements.js";
 import { longestUs, settlingUs } from "../settling.js";
+import { type TrialFacts, trialFactsOf } from "../trial-facts.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
 
 export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
@@ -59,11 +59,19 @@ export type WorstCase =
       readonly tried: number;
     }
   /** `untested` lists the objectives whose metric no run produced, or whose failures no schedule had. */
-  | { readonly kind: "notFound"; readonly tried: number; readonly untested: readonly Objective[] };
+  | {
+      readonly kind: "notFound";
+      readonly tried: number;
+      readonly untested: readonly Objective[];
+      /** Those on which the result of some schedule rests. */
+      readonly simplifications: readonly Reason[];
+    };
+
+type Miss = Verdict & { readonly isUndecided: boolean };
 
 type Schedule = readonly ScheduledFailure[];
 
-interface Candidate {
+interface ScheduleRun {
   readonly failures: Schedule;
   /** Set if the run must be longer than the scenario's. */
   readonly horizonUs?: Micros | undefined;
@@ -101,13 +109,21 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   if (out !== undefined) checkSingleResult(out, UNSEALED_STUDY);
   const untested = new Set(objectives);
   const policy = scenario.policies[0]?.name ?? "";
-  const missesIn = async (candidates: readonly Candidate[]): Promise<Verdict[][]> =>
-    (await runCandidates(opened, candidates, options)).map(({ rows, context }) => {
+  const simplifications = new Map<string, Reason>();
+  const missesIn = async (candidates: readonly ScheduleRun[]): Promise<Miss[][]> =>
+    (await runCandidates(opened, candidates, options)).map(({ rows, context, facts, outcome }) => {
       const applicable = objectives.filter((objective) => !isUntested(objective, rows));
       const verdicts = evaluateObjectives(applicable, [policy], rows, context);
-      for (const { objective, runs } of verdicts)
-        if (objective.under === undefined || runs > 0) untested.delete(objective);
-      return verdicts.filter(({ met, judged }) => !met && judged !== false);
+      for (const verdict of verdicts)
+        if (isTested(verdict) && verdict.judged !== false) untested.delete(verdict.objective);
+      const tried = verdicts.filter((one) => one.untested === undefined);
+      const { reasons } = judge({ ...outcome, verdicts: tried }, requirementsOf(objectives, facts));
+      for (const { failure: _, ...reason } of reasons)
+        if (reason.kind === "simplification") simplifications.set(reason.name, reason);
+      return verdicts.filter(isMissed).map((verdict) => ({
+        ...verdict,
+        isUndecided: judge({ ...outcome, verdicts: [verdict] }, { objectives }).result === "undecided",
+      }));
     });
   const missedBy = (schedules: readonly Schedule[]) => firstMisses(opened, schedules, missesIn);
   const [withoutFailure] = await missedBy([[]]);
@@ -128,7 +144,13 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       return (await missedBy(schedules)).map((miss) => miss !== undefined);
     },
   );
-  if (worst === undefined) return { kind: "notFound", tried, untested: [...untested] };
+  if (worst === undefined)
+    return {
+      kind: "notFound",
+      tried,
+      untested: [...untested],
+      simplifications: [...simplifications.values()],
+    };
   const { failures } = worst;
   const [miss] = await missedBy([failures]);
   if (out !== undefined) {
@@ -150,12 +172,12 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
 async function firstMisses(
   opened: OpenedScenario,
   schedules: readonly Schedule[],
-  missesIn: (candidates: readonly Candidate[]) => Promise<Verdict[][]>,
+  missesIn: (candidates: readonly ScheduleRun[]) => Promise<Miss[][]>,
 ): Promise<({ readonly detail: string; readonly horizonUs?: Micros } | undefined)[]> {
   const first = await missesIn(schedules.map((failures) => ({ failures })));
   const longer = schedules.flatMap((failures, index) => {
     const misses = first[index] ?? [];
-    if (misses.length === 0 || !misses.every(isEndedFirst)) return [];
+    if (misses.length === 0 || !misses.every(({ isUndecided }) => isUndecided)) return [];
     const { model } = compiledWith(opened, { failures });
     const horizonUs = Math.max(...model.failures.map((failure) => settledAtUs(model, failure)));
     return horizonUs > model.horizonUs ? { index, failures, horizonUs } : [];
@@ -164,15 +186,11 @@ async function firstMisses(
   return first.map((misses, index) => {
     const place = longer.findIndex((one) => one.index === index);
     const rerun = longer[place];
-    if (rerun === undefined) return misses.find((one) => !isEndedFirst(one)) ?? misses[0];
+    if (rerun === undefined) return misses.find((one) => !one.isUndecided) ?? misses[0];
     // Other objectives, such as the availability, are about a run of the scenario's length.
     const miss = second[place]?.find(({ objective }) => misses.some((one) => one.objective === objective));
     return miss && { detail: miss.detail, horizonUs: rerun.horizonUs };
   });
-}
-
-function isEndedFirst({ objective: { metric, atMost = 0 }, worst }: Verdict): boolean {
-  return worst?.censored === true && worst.value <= atMost && !DATA_METRICS.includes(metric);
 }
 
 function settledAtUs(model: Model, failure: FailureModel): Micros {
@@ -180,34 +198,47 @@ function settledAtUs(model: Model, failure: FailureModel): Micros {
   return atUs + longestUs(failure.repairUs) + settlingUs(model, failure);
 }
 
-/** Simulates one replication for each failure schedule, and returns each run's metrics as summary rows. */
+interface ScheduleFacts {
+  readonly context: ObjectiveContext;
+  readonly facts: TrialFacts;
+}
+
+interface ScheduleResult {
+  readonly rows: readonly SummaryRow[];
+  readonly outcome: Outcome | undefined;
+}
+
+/** Simulates one replication for each failure schedule. */
 async function runCandidates(
   opened: OpenedScenario,
-  candidates: readonly Candidate[],
+  candidates: readonly ScheduleRun[],
   options: PoolOptions,
-): Promise<{ readonly rows: readonly SummaryRow[]; readonly context: ObjectiveContext }[]> {
-  const contexts: ObjectiveContext[] = [];
-  const outcomes = await runPlan<"clusterSummary", readonly SummaryRow[]>(
+): Promise<(ScheduleFacts & ScheduleResult)[]> {
+  const known: ScheduleFacts[] = [];
+  const factsOf = (variant: number): ScheduleFacts => present(known[variant], "the schedule was compiled");
+  const outcomes = await runPlan<"clusterSummary", ScheduleResult>(
     {
       variantCount: candidates.length,
       simulation: (variant) => {
         const scenario = compiledWith(opened, present(candidates[variant], "every variant is a schedule"));
-        contexts[variant] = objectiveContext(scenario.model);
+        known[variant] = { context: objectiveContext(scenario.model), facts: trialFactsOf(scenario.model) };
         return { kind: "clusterSummary", ...scenario };
       },
       runs: () => planRuns(1, 1),
-      keep: (run) => summarise([run.policy], [run]).rows,
+      keep: ({ series: _, ...run }, { variant }) => ({
+        rows: summarise([run.policy], [run]).rows,
+        outcome: outcomesOf({ ...factsOf(variant).facts, runs: [run], verdicts: [] }, run.policy)[0],
+      }),
     },
     options,
   );
   return outcomes.map((run) => {
-    if (run.status === "done")
-      return { rows: run.read(), context: present(contexts[run.variant], "the schedule was compiled") };
+    if (run.status === "done") return { ...run.read(), ...factsOf(run.variant) };
     throw run.status === "failed" ? new Error(run.error) : options.signal?.reason;
   });
 }
 
-function compiledWith(opened: OpenedScenario, { failures, horizonUs }: Candidate): ScenarioModel {
+function compiledWith(opened: OpenedScenario, { failures, horizonUs }: ScheduleRun): ScenarioModel {
   const { scenario } = opened.parsed;
   const spec = { ...scenario.spec, failures: parseFailures(failures) };
   const parsed = withDerivedScenario(opened.parsed, { ...scenario, spec });
@@ -245,7 +276,7 @@ const UNSEALED_STUDY =
 
 /** A Study with one variant, in which these failures replace those of the scenario. */
 function studyText(
-  { failures, horizonUs }: Candidate,
+  { failures, horizonUs }: ScheduleRun,
   scenario: string,
   out: string,
   metric: string,

@@ -3,9 +3,9 @@ import type { CauseKindName } from "../../base/metrics/cause-kinds.js";
 import { failedIn } from "../../base/metrics/causes.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Model } from "../../cluster/model/model.js";
+import { hasLostData } from "../../outages/data-losses.js";
 import { diagnose, diagnosePending } from "../../outages/diagnosis/diagnose.js";
 import type { Diagnosis, Root } from "../../outages/diagnosis/types.js";
-import { hasLostData } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";
 import {
   MORE_MEMBERS,

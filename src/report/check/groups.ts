@@ -4,9 +4,10 @@ import { type CheckReview, productionOf, type ReviewedFinding } from "../../base
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { ruleOf } from "../../check/rules/list.js";
+import { isSerious } from "../../check/status.js";
 import { environmentsText } from "./production.js";
 import { isTabulated } from "./single-replicas.js";
-import { isChanged, isSerious } from "./words.js";
+import { isChanged } from "./words.js";
 
 /** Findings with the same severity and rule, or all single replicas, the most harmful first. */
 export type FindingGroup = readonly [first: ReviewedFinding, ...similar: ReviewedFinding[]];

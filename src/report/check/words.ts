@@ -27,7 +27,8 @@ import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
-import type { Status } from "../summary/types.js";
+import { checkStatus, isSerious } from "../../check/status.js";
+import type { Status } from "../../outages/judgement/judge.js";
 import { intentText } from "./gate.js";
 import {
   hasOtherEnvironments,
@@ -56,7 +57,7 @@ export interface CheckVerdict {
 
 export function checkVerdict(whole: CheckReview): CheckVerdict {
   const review = productionOf(whole);
-  const { passed, services, findings } = review;
+  const { services, findings } = review;
   const { lost, gaps } = uncheckedParts(review);
   const now = presentAnswer(findings);
   if (services.length === 0 && now === "") {
@@ -69,11 +70,10 @@ export function checkVerdict(whole: CheckReview): CheckVerdict {
       capitalised(gapsText(gaps.filter(({ type }) => type !== "service"))),
     ];
     const headline = `${sentences.filter((text) => text !== "").join(". ")}.`;
-    return { status: passed ? "warn" : "fail", label: "NOT CHECKED", headline };
+    return { status: checkStatus(review, false), label: "NOT CHECKED", headline };
   }
   const waived = review.accepted.filter(({ accepted }) => accepted.isNew);
-  const isClean = lost.length === 0 && gaps.length === 0 && ![...findings, ...waived].some(isSerious);
-  const status = !passed ? "fail" : isClean ? "pass" : "warn";
+  const status = checkStatus(review, lost.length === 0 && gaps.length === 0);
   const answer = review.baseline === undefined ? findingsAnswer(review) : baselineAnswer(review, lost);
   const waiver = waived.length === 0 ? "" : `, apart from ${severityCounts(waived)} that the change accepts`;
   const missing = missingText(review, gaps);
@@ -125,10 +125,6 @@ function lostAnswer(lost: readonly LostSubject[]): string {
   if (lost.length === 0) return "";
   const names = listText(lost.map(({ subject }) => subjectText(subject)));
   return `${names} ${lost.length === 1 ? "was" : "were"} checked in the baseline, but cannot be checked now`;
-}
-
-export function isSerious({ severity }: Finding): boolean {
-  return severity !== "info";
 }
 
 /** True if the finding is new or worse than in the baseline. */

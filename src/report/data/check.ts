@@ -12,6 +12,7 @@ import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
 import { ruleOf } from "../../check/rules/list.js";
+import { isSerious } from "../../check/status.js";
 import { gateText } from "../check/gate.js";
 import { groupFindings, hintText } from "../check/groups.js";
 import { choiceText, missingText, OUTSIDE_TITLE, placedTitle } from "../check/production.js";
@@ -31,7 +32,6 @@ import {
   checkVerdict,
   coverageText,
   fixText,
-  isSerious,
   lostTexts,
   outcomeText,
 } from "../check/words.js";

@@ -7,6 +7,7 @@ import type { Assessment } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
 import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
+import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { designAnswer } from "../designs/answer.js";
 import {
   addedLatencyText,
@@ -18,7 +19,6 @@ import {
 } from "../designs/table.js";
 import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
 import { sketchOf } from "../layout-sketch.js";
-import type { LayoutSketch } from "../layouts-view.js";
 import type { AnyChart } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
 import type { PlanReport } from "./plan.js";

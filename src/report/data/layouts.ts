@@ -4,44 +4,46 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText, nameText } from "../../base/words.js";
+import { missedIn } from "../../outages/choices/layout-judgement.js";
+import {
+  carriedFraction,
+  cellOf,
+  hasClusters,
+  isScaledDown,
+  lossesOf,
+  outcomeOf,
+  type Shortfall,
+  shortfallOf,
+} from "../../outages/choices/layout-outcomes.js";
+import {
+  failuresByInterest,
+  isRecommended,
+  type LayoutRanking,
+  type RatedLayout,
+  rankLayouts,
+} from "../../outages/choices/layout-ranking.js";
+import type { LayoutCell, LayoutSketch, LayoutView } from "../../outages/choices/layouts-view.js";
 import { fractionText } from "../disaster-text.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import {
-  failuresByInterest,
-  type LayoutRanking,
-  missedIn,
-  type RatedLayout,
-  rankLayouts,
-} from "../layout-ranking.js";
-import {
   applicationLatencies,
-  carriedFraction,
-  cellOf,
   DOWNTIME_HEADER,
-  hasClusters,
   hasStandIn,
-  isScaledDown,
   LATENCY_HEADER,
   latencyText,
   layoutsTable,
-  lossesOf,
   lossTexts,
-  outcomeOf,
   PRICE_HEADER,
   priceText,
   quorumText,
-  type Shortfall,
-  shortfallOf,
   storeName,
   timeParts,
   timeText,
   valueColumns,
 } from "../layouts.js";
-import type { LayoutCell, LayoutSketch, LayoutView } from "../layouts-view.js";
 import { rpoCell, yearlyCell } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
 import { openingOf } from "../summary/choice-text.js";
-import { isRecommended } from "../summary/layouts.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";

@@ -4,8 +4,9 @@ import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
+import { isMissed } from "../../outages/judgement/judge.js";
 import type { EvaluatedObjective } from "../report-input.js";
-import { isMissed, objectiveHealth, worstVerdict } from "../summary/objectives.js";
+import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
 import { metricTitle } from "../summary/spread.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { AnyChart, HeatCell, Limit } from "./chart-types.js";

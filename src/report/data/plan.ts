@@ -1,6 +1,6 @@
 /** The data of the report of `seatrial plan`. */
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { LayoutSketch } from "../layouts-view.js";
+import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";
 import type { PlanBlock } from "../plan/questions.js";

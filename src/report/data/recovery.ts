@@ -1,7 +1,9 @@
 /** The recovery table that opens a report, with every value formatted. */
 
 import { nameText, rangeText } from "../../base/words.js";
-import { decidingRow, hasLostData } from "../../outages/recovery-table.js";
+import { hasLostData } from "../../outages/data-losses.js";
+import { decidingRow } from "../../outages/recovery-table.js";
+import { areObjectivesAssumed } from "../../outages/scenario-results.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { failureGroups, worstStores } from "../failure-groups.js";
 import {
@@ -23,7 +25,6 @@ import {
   yearlySentences,
 } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
-import { areObjectivesAssumed } from "../summary/objectives.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { Health } from "./report.js";
 

@@ -1,6 +1,6 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 import type { TextTable } from "../../base/text-table.js";
-import type { Status } from "../summary/types.js";
+import type { Status } from "../../outages/judgement/judge.js";
 import type { CheckReport } from "./check.js";
 import type { CompareReport } from "./compare.js";
 import type { EtcdReport } from "./etcd.js";

@@ -1,6 +1,8 @@
 /** The matrix of the mean wait of each user under each policy. */
+
+import { userWaits } from "../../outages/choices/user-waits.js";
 import type { ReportInput } from "../report-input.js";
-import { userWaits, waitText } from "../summary/users.js";
+import { waitText } from "../summary/spread.js";
 import type { AnyChart } from "./chart-types.js";
 
 export function userWaitChart(input: Pick<ReportInput, "summary" | "policies">): AnyChart[] {

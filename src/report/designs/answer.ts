@@ -15,7 +15,7 @@ import { outagesText } from "../../capacity/detail-text.js";
 import { currentCounts } from "../../capacity/pools.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { hasLostData } from "../../outages/recovery-table.js";
+import { hasLostData } from "../../outages/data-losses.js";
 import { fullReference } from "../../scenario/scalars.js";
 import { fractionText } from "../disaster-text.js";
 import { changesFromToday, storeTexts } from "./changes.js";

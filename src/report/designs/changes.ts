@@ -12,8 +12,8 @@ import type { StoreChoice } from "../../capacity/designs/stores.js";
 import { isIntact, type Trial } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
 import type { Model } from "../../cluster/model/model.js";
+import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { sketchOf } from "../layout-sketch.js";
-import type { LayoutSketch } from "../layouts-view.js";
 
 /** `model` is that of the design. */
 export function changesFromToday(

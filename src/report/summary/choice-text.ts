@@ -3,19 +3,28 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import {
   type Fault,
   MEAN_WAIT,
   type PolicyChoice,
   type PolicyFigures,
   recoverySeconds,
-} from "../policy-choice.js";
+} from "../../outages/choices/policy-choice.js";
+import {
+  figuresOf,
+  type Gain,
+  gainOf,
+  isConfirmed,
+  lastFault,
+  rowsOf,
+  slowerThanRival,
+} from "../../outages/choices/policy-doubts.js";
+import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
@@ -77,9 +86,9 @@ export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Ad
 }
 
 function adviceByMerit(choice: PolicyChoice, doubts: readonly string[]): Advice {
-  const { chosen, steps } = choice;
-  const merit = steps.map((step) => step.merit).findLast((one) => typeof one === "string");
-  if (merit === undefined || merit === "finished") return NO_ADVICE;
+  const { chosen } = choice;
+  const merit = lastFault(choice);
+  if (merit === undefined) return NO_ADVICE;
   const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
   const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
   const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
@@ -123,14 +132,6 @@ function adviceByGain(
   return { sentences, recommended: isAdvised ? names : [] };
 }
 
-/** A policy can also lose by being behind in each of a few runs, which is no test. A censored rival needs none. */
-function isConfirmed({ best, rival }: Gain): boolean {
-  if (rival.mean === null) return true;
-  if (rival.isBaseline) return best.difference?.significant === true;
-  if (best.isBaseline) return rival.difference?.significant === true;
-  return rival.isBehindBest || !rival.isAlwaysBehind;
-}
-
 export function clairvoyantSentence(policy: string): string {
   return `${policy} plans with the actual run times of jobs, which no real scheduler knows.`;
 }
@@ -147,43 +148,6 @@ export function unfairSentence({ policy, filters }: LenientPolicy): string {
 
 export function riskSentence({ name, rival, runsWithPending, runs }: PendingRisk): string {
   return `${name} left pods Pending at the end of ${runsWithPending} of ${runs} runs, and ${rival} never did; add replications before you choose it.`;
-}
-
-interface Gain {
-  readonly ranking: Ranking;
-  readonly best: RankedRow;
-  readonly rival: RankedRow;
-}
-
-/**
- * Finds the metric by which the baseline lost, or else the last that separated the policies. If only faults did, it is
- * the first metric, provided that the chosen policy leads there too.
- */
-export function gainOf({ chosen, steps }: PolicyChoice, rankings: readonly Ranking[]): Gain | undefined {
-  const against = (ranking: Ranking, behind: readonly RankedRow[]): Gain[] => {
-    const [best] = rowsOf(ranking, chosen);
-    const rival = behind.find(({ isBaseline }) => isBaseline) ?? behind[0];
-    return best && rival ? [{ ranking, best, rival }] : [];
-  };
-  const decisive = steps.flatMap(({ merit, removed }) =>
-    rankings
-      .filter((ranking) => typeof merit !== "string" && isOf(merit, ranking))
-      .flatMap((ranking) => against(ranking, rowsOf(ranking, removed))),
-  );
-  const [leading] = rankings
-    .slice(0, 1)
-    .filter(({ rows }) => rows[0]?.name === chosen[0])
-    .flatMap((ranking) =>
-      against(
-        ranking,
-        ranking.rows.filter((row) => row.isBehindBest && !chosen.includes(row.name)),
-      ),
-    );
-  return decisive.find(({ rival }) => rival.isBaseline) ?? decisive.at(-1) ?? leading;
-}
-
-function rowsOf({ rows }: Ranking, names: readonly string[]): RankedRow[] {
-  return names.flatMap((name) => rows.find((row) => row.name === name) ?? []);
 }
 
 /** For example `Choose a or b: each`. */
@@ -294,15 +258,12 @@ function lossIn(ranking: Ranking, name: string, rival: string): { text: string; 
 
 /** Describes the slowest recovery of a chosen policy, if that of any other policy is clearly shorter. */
 export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]): string | undefined {
-  const own = figuresOf(name, choice)?.slowest;
-  const unfinished = choice.steps.find(({ merit }) => merit === "finished")?.removed ?? [];
-  const [fastest] = choice.figures
-    .filter(({ policy }) => !unfinished.includes(policy))
-    .map(({ policy, slowest }) => ({ policy, seconds: recoverySeconds(slowest) }))
-    .sort((a, b) => a.seconds - b.seconds || 0);
-  return own && fastest && isClearlyLower(fastest.seconds, recoverySeconds(own), WORST_RTO_RESOLUTION_SECONDS)
-    ? `${outageText(own)}; the worst RTO with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
-    : undefined;
+  const { own, fastest } = slowerThanRival(choice, name) ?? {};
+  return (
+    own &&
+    fastest &&
+    `${outageText(own)}; the worst RTO with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
+  );
 }
 
 /** Only the first of the policies is described, unless all have the same fault. */
@@ -361,10 +322,6 @@ function outageText({ of, rto, wasDown }: NonNullable<PolicyFigures["slowest"]>)
     untilRepair: "did not recover before the repair",
   };
   return `${nameText(of)} ${courses[rto.course]}`;
-}
-
-function figuresOf(policy: string | undefined, { figures }: PolicyChoice): PolicyFigures | undefined {
-  return figures.find((one) => one.policy === policy);
 }
 
 const VERDICT_SENTENCES = 2;

@@ -2,18 +2,12 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
+import { choosePolicy, type PolicyChoice } from "../../outages/choices/policy-choice.js";
+import { isJobFailure } from "../../outages/judgement/states.js";
 import { describedConditions } from "../condition-sentences.js";
-import { choosePolicy, type PolicyChoice } from "../policy-choice.js";
 import { horizonText } from "../recovery-text.js";
 import type { ReportInput } from "../report-input.js";
-import {
-  adviceOf,
-  clairvoyantSentence,
-  NO_ADVICE,
-  slowerRecoveryText,
-  unfairSentence,
-} from "./choice-text.js";
-import { isJobFailure } from "./facts/conditions.js";
+import { adviceOf, clairvoyantSentence, NO_ADVICE, unfairSentence } from "./choice-text.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
 import { jobCounts, requeueSentences } from "./facts/jobs.js";
@@ -33,8 +27,6 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
-  /** Set if a policy leads the ranking, or ties, although it did less of the work, is fair only by delay, or lacks a filter, and if the advice is in doubt or costs recovery time. */
-  readonly warns?: boolean;
 }
 
 /** A comparison leads with the choice, or else says that the policies tie. */
@@ -75,22 +67,10 @@ export function comparisonAnswer(
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
     ...(rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`]),
   ];
-  const idle = choice.steps.flatMap(({ merit, removed }) =>
-    merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
-  );
-  // An RTO objective says which recovery is acceptable.
-  const hasRtoObjective = input.objectives.some(({ objective }) => objective.metric === "rto");
-  const warns =
-    (chosen.length > 0 && !hasRtoObjective && slowerRecoveryText(choice) !== undefined) ||
-    lenientPolicies.length > 0 ||
-    isDoubted === true ||
-    choice.isFairByDelay === true ||
-    rankings[0]?.rows.some(({ name, isBehindBest }) => !isBehindBest && idle.includes(name)) === true;
   const facts = baseline.facts.filter(
     ({ sentences: [first = ""] }) => !sentences.includes(withPolicy(baseline.results.policy, first)),
   );
   return {
-    warns,
     sentences,
     baseline: statedSentences(facts).join(" "),
     facts,

@@ -20,7 +20,7 @@ export function withFailedRuns(
     ...summary,
     verdict: {
       ...verdict,
-      ...verdictOf(verdict.status === "fail" ? "fail" : "warn", [...lead, ...verdict.sentences]),
+      ...verdictOf(verdict.status, [...lead, ...verdict.sentences]),
     },
     opening: { sentences: all.slice(0, 2), notes: [...all.slice(2), ...opening.notes] },
   };

@@ -1,32 +1,32 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 import { listText } from "../../base/words.js";
-import { choose } from "../../experiments/statistics/choice.js";
-import type { FailureOutcome } from "../../outages/types.js";
-import { fractionText } from "../disaster-text.js";
+import { isMissedIn, isUndecidedIn, missedIn } from "../../outages/choices/layout-judgement.js";
 import {
-  AVOIDED_MAX,
-  decidingCell,
-  isMissedIn,
-  isUndecidedIn,
-  type LayoutRanking,
-  type Merit,
-  missedIn,
-  type RatedLayout,
-  writeCriteria,
-} from "../layout-ranking.js";
-import {
-  applicationLatencies,
   hasClusters,
-  hasStandIn,
   isReplicatedDifferently,
-  LATENCY_HEADER,
-  latencyText,
   OUTAGES,
   outcomeOf,
-  priceText,
   SHORTFALLS,
   type Shortfall,
   shortfallOf,
+} from "../../outages/choices/layout-outcomes.js";
+import {
+  AVOIDED_MAX,
+  decidingCell,
+  fastestWriters,
+  isRecommended,
+  type LayoutRanking,
+  type Merit,
+  type RatedLayout,
+} from "../../outages/choices/layout-ranking.js";
+import type { FailureOutcome } from "../../outages/types.js";
+import { fractionText } from "../disaster-text.js";
+import {
+  applicationLatencies,
+  hasStandIn,
+  LATENCY_HEADER,
+  latencyText,
+  priceText,
   timeParts,
 } from "../layouts.js";
 import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.js";
@@ -120,13 +120,6 @@ function lessTestedSentences({ ranked }: LayoutRanking): string[] {
   return names.length === 0
     ? []
     : [`${listText(names)} ${verb} objectives or failures that another layout was tested with.`];
-}
-
-/** Whether the choice is a recommendation. It is none if all tie, or if the best recovers from nothing and is no more available. */
-export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: LayoutRanking): boolean {
-  const works =
-    hasObjectives || (best?.recovered ?? 0) > 0 || steps.some(({ merit }) => merit === "availability");
-  return passes && steps.length > 0 && works;
 }
 
 function choiceSentence(ranking: LayoutRanking): string {
@@ -230,7 +223,7 @@ function yearSentences({ ranked, shared, rated }: LayoutRanking): string[] {
 function tradeOff({ chosen, steps }: LayoutRanking): string[] {
   const lossy = steps.find(({ merit }) => merit === "data")?.removed ?? [];
   const [best] = chosen;
-  const fastest = choose([...chosen, ...lossy], [], writeCriteria([...chosen, ...lossy])).chosen;
+  const fastest = fastestWriters([...chosen, ...lossy]);
   const [faster] = fastest;
   if (best === undefined || faster === undefined || fastest.some((one) => chosen.includes(one))) return [];
   const [application] = applicationLatencies([faster, best]).filter(({ of }) =>

@@ -21,6 +21,8 @@ export interface ObjectiveVerdicts {
   readonly failureCount: number;
   /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
   readonly needsRepair: boolean;
+  /** Whether the objective is met because the failures did no harm. */
+  readonly isUnharmed: boolean;
   readonly unit: string;
   readonly terms: TopologyTerms | undefined;
 }
@@ -28,6 +30,7 @@ export interface ObjectiveVerdicts {
 /** For example `8s for db under zone-a, in 1 of 3 runs; also under zone-b`. */
 export function measuredText(verdicts: ObjectiveVerdicts): string {
   const { worst, group } = verdicts;
+  if (verdicts.isUnharmed) return "not affected";
   if (worst.runs === 0) return untestedText(verdicts);
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
@@ -44,6 +47,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     short === undefined && metric
       ? metricPhrase(metric, worst.of)
       : metricTitle(short ?? objective.metric, worst.of);
+  if (verdicts.isUnharmed) return `The objective on the ${title} is met, because no failure affected it.`;
   if (worst.runs === 0)
     return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
   const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
@@ -108,7 +112,7 @@ function whereText(verdicts: ObjectiveVerdicts): string {
 }
 
 /** The names of the standard failures are phrases such as `site city lost`. Those in a file have no spaces. */
-function whenText(verdict: EvaluatedObjective): string {
+export function whenText(verdict: Pick<EvaluatedObjective, "failure">): string {
   const [, subject, state] = /^(.+) (lost|isolated|down)$/.exec(verdict.failure ?? "") ?? [];
   return subject === undefined ? underText(verdict) : ` when ${subject} is ${state}`;
 }

@@ -4,14 +4,12 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { isUndecided } from "../../outages/recovery-table.js";
+import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../outages/judgement/judge.js";
+import { judgeObjective } from "../../outages/judgement/results.js";
 import type { Health } from "../data/report.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { measuredText, objectiveSentence } from "./objective-text.js";
-import { isHarmed, REQUEST_METRICS } from "./services.js";
-import type { ObjectiveResult, ServiceRow, Status } from "./types.js";
-
-const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
+import type { ObjectiveResult } from "./types.js";
 
 /**
  * Returns one result for each objective, the missed ones first. Meeting objectives that the user did not choose
@@ -19,24 +17,20 @@ const WORST_FIRST: readonly Status[] = ["fail", "warn", "pass", "none"];
  */
 export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
-  input: Pick<ReportInput, "assumptions" | "separateFailures" | "terms" | "recovery"> = {},
+  input: ReportInput,
 ): ObjectiveResult[] {
-  const areAssumed = areObjectivesAssumed(input);
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
     .flatMap((group) => resultOf(group, hasPolicies, input))
-    .map(
-      (result): ObjectiveResult =>
-        areAssumed && result.status === "pass" ? { ...result, status: "none" } : result,
-    )
-    .sort((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
+    .sort((a, b) => worseStatusFirst(a.status, b.status));
 }
 
 /** Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. */
 export function statedObjectives(results: readonly ObjectiveResult[]): ObjectiveResult[] {
   const rank = ({ status, metric, untested }: ObjectiveResult): number =>
-    2 * WORST_FIRST.indexOf(untested ? "pass" : status) + Number(metric !== "rto" && metric !== "rpo");
+    (status === "fail" ? 0 : status === "warn" && !untested ? 2 : 4) +
+    Number(metric !== "rto" && metric !== "rpo");
   return results
     .filter(({ status, untested }) => status !== "none" && untested !== "all")
     .sort((a, b) => rank(a) - rank(b))
@@ -44,27 +38,6 @@ export function statedObjectives(results: readonly ObjectiveResult[]): Objective
 }
 
 const STATED_MAX = 2;
-
-/** Returns the Services that had a total outage, and whose requests no objective bounds. A PASS must not approve it. */
-export function uncoveredOutages(
-  services: readonly ServiceRow[],
-  objectives: readonly EvaluatedObjective[],
-): ServiceRow[] {
-  const covered = new Set(
-    objectives.flatMap(({ objective, of }) => (REQUEST_METRICS.includes(objective.metric) ? of : [])),
-  );
-  if (covered.has("cluster")) return [];
-  return services.filter(
-    (service) =>
-      isHarmed(service) &&
-      service.outageRuns > 0 &&
-      ![service.of, ...service.workloads].some((of) => covered.has(of)),
-  );
-}
-
-export function worstStatus(statuses: readonly Status[]): Status {
-  return WORST_FIRST.find((status) => statuses.includes(status)) ?? "none";
-}
 
 /** Returns the verdict that is furthest from meeting its objective. */
 export function worstVerdict(verdicts: readonly EvaluatedObjective[]): EvaluatedObjective | undefined {
@@ -75,23 +48,20 @@ export function worstVerdict(verdicts: readonly EvaluatedObjective[]): Evaluated
   const rank = (one: EvaluatedObjective): number =>
     isMissed(one) ? 3 : one.sharedWith ? 2 : Number(one.missedRuns > 0);
   return verdicts.toSorted(
-    (a, b) => rank(b) - rank(a) || excess(b) - excess(a) || b.missedRuns - a.missedRuns,
+    (a, b) =>
+      rank(b) - rank(a) ||
+      excess(b) - excess(a) ||
+      b.missedRuns - a.missedRuns ||
+      Number(isTested(b)) - Number(isTested(a)),
   )[0];
-}
-
-export function isMissed({ met, judged }: EvaluatedObjective): boolean {
-  return !met && judged !== false;
 }
 
 function resultOf(
   group: readonly EvaluatedObjective[],
   hasPolicies: boolean,
-  {
-    separateFailures = [],
-    terms,
-    recovery = [],
-  }: Pick<ReportInput, "separateFailures" | "terms" | "recovery">,
+  input: ReportInput,
 ): ObjectiveResult[] {
+  const { separateFailures = [], terms, recovery = [] } = input;
   const worst = worstVerdict(group);
   if (worst === undefined) return [];
   const { metric, of, under } = worst.objective;
@@ -108,8 +78,12 @@ function resultOf(
     recovery
       .find(({ policy }) => policy === verdict.policy)
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
-  const fails = missed.length > 0 || worst.sharedWith !== undefined;
-  const isOpen = fails && missed.every((one) => isUndecided([one], outcomeOf(one)?.course));
+  const judgement = judgeObjective(input, group);
+  const [isFailed, isOpen] = [fails(judgement), judgement.result === "undecided"];
+  const isUnharmed =
+    worst.unharmed === true &&
+    !judgement.reasons.some(({ kind }) => kind === "lateFailure" || kind === "wasDown");
+  const hasResult = worst.runs > 0 || isUnharmed;
   const outages =
     outcomeOf(worst)?.rows.flatMap(({ rto, missed }) => (missed.includes("rto") && rto) || []) ?? [];
   // The worst verdict is about an outage that did not end, or else about the longest one.
@@ -126,6 +100,7 @@ function resultOf(
     unit,
     terms,
     needsRepair,
+    isUnharmed,
   };
   const untested = worst.untested ? undefined : group.find((one) => one.untested)?.untested;
   const notes = [
@@ -135,19 +110,19 @@ function resultOf(
     ...(untested ? [`not tested for ${selectorsText(untested, terms)}`] : []),
   ];
   const measured = [measuredText(words), ...notes].join("; ");
-  const outcome =
-    worst.runs === 0 ? measured : `${isOpen ? "not decided" : fails ? "missed" : "met"} (${measured})`;
-  const isDoubtful = worst.missedRuns > 0 || worst.runs === 0 || notes.length > 0;
+  const outcome = hasResult
+    ? `${isOpen ? "not decided" : isFailed ? "missed" : "met"} (${measured})`
+    : measured;
   const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   return [
     {
       metric,
       of,
       bound,
-      status: fails ? "fail" : isDoubtful ? "warn" : "pass",
+      status: statusOf(judgement),
       ...(isOpen && { isUndecided: true }),
       ...(worst.untested && { untested: "all" }),
-      ...(untested && !fails && worst.missedRuns === 0 && worst.runs > 0 && { untested: "some" }),
+      ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
       title,
       measured,
       outcome,
@@ -157,15 +132,10 @@ function resultOf(
   ];
 }
 
-/** Whether the objectives were generated, and not chosen by the user. */
-export function areObjectivesAssumed({ assumptions = [] }: Pick<ReportInput, "assumptions">): boolean {
-  return assumptions.some(({ field }) => field === "objectives");
-}
-
 /** An objective counts as healthy only if the user chose it and every run met it. */
 export function objectiveHealth(verdict: EvaluatedObjective, isAssumed: boolean): Health {
   if (verdict.judged === false) return "unknown";
   if (!verdict.met) return "down";
   if (verdict.missedRuns > 0) return "degraded";
-  return isAssumed || verdict.runs === 0 ? "unknown" : "ok";
+  return isAssumed || !isTested(verdict) ? "unknown" : "ok";
 }

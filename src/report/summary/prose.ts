@@ -1,9 +1,10 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
+import type { Status } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
-import type { Headline, Status, Summary } from "./types.js";
+import type { Headline, Summary } from "./types.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   pass: "PASS",

@@ -244,3 +244,8 @@ export function rankingSentences(
     ranking ? sentencesOf(ranking, noun, index === 0) : [],
   );
 }
+
+export const EXACT_SENTENCES = [
+  "The result is exact for this workload, because no random number affected it.",
+  "Other workloads may differ; to sample some, import the log with --resample.",
+];

@@ -1,6 +1,6 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
-import { isDown } from "../../base/metrics/down.js";
+import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
@@ -12,12 +12,6 @@ import type { Health } from "../data/report.js";
 import type { ReportInput } from "../report-input.js";
 import type { PolicyResults } from "./spread.js";
 import type { FailureHarm, ServiceRow } from "./types.js";
-
-/** The sentences about the Services cover these metrics. */
-export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
-
-/** Requests are a continuous flow, so less than this rounds to no failed request. */
-const FAILED_MIN = 0.5;
 
 /** Returns a row for each Service with traffic, the most harmed first. */
 export function serviceRows(results: PolicyResults): ServiceRow[] {

@@ -166,3 +166,7 @@ export function lowerCased(label: string): string {
     ? label
     : label.slice(0, 1).toLowerCase() + label.slice(1);
 }
+
+export function waitText({ seconds, censored = false }: { seconds: number; censored?: boolean }): string {
+  return `${censored ? "> " : ""}${closeAmountText(seconds, "s")}`;
+}

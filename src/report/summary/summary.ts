@@ -3,6 +3,9 @@
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
+import { isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
+import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
@@ -12,10 +15,10 @@ import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
 import { withFailedRuns } from "./failed-runs.js";
-import { isMissed, objectiveResults, worstVerdict } from "./objectives.js";
+import { objectiveResults, worstVerdict } from "./objectives.js";
 import { findingsOf, statedSentences } from "./prose.js";
 import { scenarioVerdict } from "./scenario-verdict.js";
-import { failureRows, isHarmed, REQUEST_METRICS, serviceRows } from "./services.js";
+import { failureRows, isHarmed, serviceRows } from "./services.js";
 import { PolicyResults } from "./spread.js";
 import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { withUnmodelled } from "./unmodelled.js";
@@ -52,8 +55,10 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const { baseline, facts } = answer;
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
+  const judgement = judgeResults(input, answer.choice && isChoiceDoubtful(answer.choice, input));
   const summary = {
-    ...scenarioVerdict(answer, policies, objectiveResults(verdicts, input)),
+    ...scenarioVerdict(judgement, answer, policies, objectiveResults(verdicts, input)),
+    judgement,
     question,
     rankings,
     ...(answer.choice && { choice: answer.choice }),

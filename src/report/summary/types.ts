@@ -8,22 +8,14 @@ import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
+import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
+import type { Judgement, Status } from "../../outages/judgement/judge.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import type { RankedCause } from "../causes.js";
-import type { PolicyChoice } from "../policy-choice.js";
 import type { ExplainedState } from "../states.js";
 import type { RankedFact } from "./facts/table.js";
-
-/**
- * - `fail`: an objective was missed
- * - `warn`: all were met, but a run missed a bound, a Service never recovered, or some could not be tested.
- *   Also, with or without objectives, if a bad state lasted or something that matters was not simulated.
- * - `pass`: all were met
- * - `none`: the user set no objectives
- */
-export type Status = "pass" | "warn" | "fail" | "none";
 
 export interface Headline {
   readonly status: Status;
@@ -42,6 +34,8 @@ export interface Headline {
 /** What the summaries of all kinds of experiment have in common. */
 export interface Answer {
   readonly verdict: Headline;
+  /** Why the verdict has its label. */
+  readonly judgement: Judgement;
   /** The question that the file's author wrote, or "". */
   readonly question: string;
   /** The metric that decides comes first. A scenario with one policy has none. */

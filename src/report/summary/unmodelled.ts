@@ -6,17 +6,14 @@ import type { Answer } from "./types.js";
 /** The warnings name the others. */
 const NAMED_MAX = 2;
 
-/** Makes every verdict but FAIL a WARN, and says why. */
+/** Adds the sentences that name the input. */
 export function withUnmodelled<Result extends Answer>(
   answer: Result,
   unmodelled: readonly Unmodelled[] = [],
 ): Result {
   if (unmodelled.length === 0) return answer;
   const { status, sentences } = answer.verdict;
-  const verdict = verdictOf(status === "fail" ? status : "warn", [
-    ...sentences,
-    ...unmodelledSentences(unmodelled),
-  ]);
+  const verdict = verdictOf(status, [...sentences, ...unmodelledSentences(unmodelled)]);
   return { ...answer, verdict: { ...answer.verdict, ...verdict }, unmodelled };
 }
 

@@ -5,9 +5,11 @@ import { listText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import type { VariantChoice } from "../../experiments/results/rankings.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
-import { isMissedIn, rankLayouts } from "../layout-ranking.js";
-import type { LayoutsView } from "../layouts-view.js";
-import type { EvaluatedObjective } from "../report-input.js";
+import { isMissedIn, judgeLayouts } from "../../outages/choices/layout-judgement.js";
+import { rankLayouts } from "../../outages/choices/layout-ranking.js";
+import type { LayoutsView } from "../../outages/choices/layouts-view.js";
+import { judgeChoice, withoutTie } from "../../outages/choices/variant-doubts.js";
+import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
 import {
   adviceVerb,
   alternativesText,
@@ -20,11 +22,11 @@ import {
   unfairSentence,
 } from "./choice-text.js";
 import { layoutSentences } from "./layouts.js";
-import { objectiveResults, worstStatus } from "./objectives.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
+import { doubtSentences } from "./reason-text.js";
 import { tuningDoubts, tuningSentences } from "./tuning.js";
-import type { Answer, Status } from "./types.js";
+import type { Answer } from "./types.js";
 
 /**
  * `rankBy` is the parameter whose values were ranked by their worst variant, if there is one. `rival` is then a value
@@ -43,7 +45,7 @@ export function studyAnswer(
   },
   rankings: readonly Ranking[],
   choice: VariantChoice,
-  verdicts: readonly EvaluatedObjective[],
+  variants: Judgement,
   rival?: Rival,
 ): Answer {
   const sentences = rankingSentences(rankings, rankBy === undefined ? "variants" : `values of ${rankBy}`);
@@ -61,17 +63,12 @@ export function studyAnswer(
   const [first = "", ...rest] = ruling.length === 0 || (passes && unfair.length > 0) ? sentences : ruling;
   const own = [...unfair, first, ...cautions, ...rest];
   const doubts = tuning === undefined ? [] : tuningDoubts(tuning, choice.risk);
-  // A variant that is only first among equals has not won.
-  const isTied = tuning?.outcome === "notHeld" && chosen.includes(tuning.baseline.name);
-  const shown: Tuning | undefined = isTied ? { outcome: "noWinner" } : tuning;
+  const shown = withoutTie(tuning, choice);
   const lead = shown === undefined ? own : withTuning(own, shown, choice, doubts, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
-  const status = statusOf(verdicts);
-  const isUnconfirmed = shown?.outcome === "notHeld" || shown?.outcome === "notRun";
-  // A confirmed winner is judged against its own baseline, which need not be the first variant.
-  const warns = isUnconfirmed || unfair.length + (shown?.outcome === "held" ? doubts : cautions).length > 0;
-  const verdict = verdictOf(warns ? worstStatus([status, "warn"]) : status, all);
-  return { verdict, question, rankings, choice: { chosen, passes } };
+  const judgement = judgeChoice(variants, choice, tuning, lenientPolicies);
+  const verdict = verdictOf(statusOf(judgement), all.toSpliced(1, 0, ...doubtSentences(judgement, chosen)));
+  return { verdict, judgement, question, rankings, choice: { chosen, passes } };
 }
 
 function cautionSentences({ slower, risk, clairvoyant }: VariantChoice): string[] {
@@ -132,17 +129,17 @@ const REQUIREMENTS = {
   objectives: ["meet every objective", "misses an objective"],
 } as const;
 
-export function layoutsAnswer(view: LayoutsView, verdicts: readonly EvaluatedObjective[]): Answer {
+/** `judgement` decides the label. It leaves out objectives that only guide the choice. */
+export function layoutsAnswer(view: LayoutsView, judgement: Judgement): Answer {
   const ranking = rankLayouts(view);
-  const status = statusOf(verdicts);
-  const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
-  // An outcome that is not known is no pass.
-  const verdict = verdictOf(status === "pass" && missing > 0 ? "warn" : status, layoutSentences(ranking));
-  const label = status === "fail" && failLabel(missing, view.layouts.length);
   const choice = { chosen: ranking.chosen.map(({ name }) => name), passes: ranking.passes };
-  return { verdict: { ...verdict, ...label }, question: "", rankings: [], choice };
-}
-
-function statusOf(verdicts: readonly EvaluatedObjective[]): Status {
-  return worstStatus(objectiveResults(verdicts).map(({ status }) => status));
+  const sentences = layoutSentences(ranking).toSpliced(
+    1,
+    0,
+    ...doubtSentences({ ...judgeLayouts(view), result: judgement.result }, choice.chosen),
+  );
+  const verdict = verdictOf(statusOf(judgement), sentences);
+  const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
+  const label = fails(judgement) && failLabel(missing, view.layouts.length);
+  return { verdict: { ...verdict, ...label }, judgement, question: "", rankings: [], choice };
 }

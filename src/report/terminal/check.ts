@@ -2,6 +2,7 @@ import type { Severity } from "../../base/check/result.js";
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
 import { withProgram } from "../../base/command-line.js";
 import { listText, nameText } from "../../base/words.js";
+import type { Status } from "../../outages/judgement/judge.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
 import { gateText } from "../check/gate.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
@@ -30,7 +31,6 @@ import {
   NEWLY_ACCEPTED_TITLE,
   ruleText,
 } from "../check/words.js";
-import type { Status } from "../summary/types.js";
 import { sharedFixText, singleReplicaRows } from "./single-replicas.js";
 import { joinedSections, type Line, labelledLines, type Span, type Style, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";

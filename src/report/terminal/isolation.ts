@@ -7,7 +7,8 @@ import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table
 import { fittedTableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { keptMinimum, SECOND_LOSS_TEXT } from "../summary/facts/isolation.js";
+import { keptMinimum } from "../../outages/judgement/isolation.js";
+import { SECOND_LOSS_TEXT } from "../summary/facts/isolation.js";
 import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";
 

@@ -2,31 +2,33 @@
 
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { fractionText } from "../disaster-text.js";
+import { missedIn } from "../../outages/choices/layout-judgement.js";
 import {
-  decidingFailures,
-  failuresByInterest,
-  missedIn,
-  type RatedLayout,
-  rankLayouts,
-} from "../layout-ranking.js";
-import {
-  applicationLatencies,
   carriedFraction,
   cellOf,
   hasClusters,
   isReplicatedDifferently,
-  LATENCY_HEADER,
-  latencyText,
   lossesOf,
   outcomeOf,
+} from "../../outages/choices/layout-outcomes.js";
+import {
+  decidingFailures,
+  failuresByInterest,
+  type RatedLayout,
+  rankLayouts,
+} from "../../outages/choices/layout-ranking.js";
+import type { LayoutsView } from "../../outages/choices/layouts-view.js";
+import { fractionText } from "../disaster-text.js";
+import {
+  applicationLatencies,
+  LATENCY_HEADER,
+  latencyText,
   priceText,
   quorumText,
   storeName,
   timeText,
   valueColumns,
 } from "../layouts.js";
-import type { LayoutsView } from "../layouts-view.js";
 import { quorumCell, rpoCell } from "../recovery-text.js";
 import { NONE } from "./estimates.js";
 import type { VariantTables } from "./variant-output.js";

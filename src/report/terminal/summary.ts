@@ -7,6 +7,7 @@ import { SECOND } from "../../base/units/time.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
+import { REQUEST_METRICS, type Status } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
 import { withCourses } from "../course-text.js";
 import { disasterCaveats } from "../disaster-text.js";
@@ -29,8 +30,8 @@ import {
   verdictOf,
   withPolicy,
 } from "../summary/prose.js";
-import { isHarmed, REQUEST_METRICS } from "../summary/services.js";
-import type { Headline, ObjectiveResult, Opening, Status, Summary } from "../summary/types.js";
+import { isHarmed } from "../summary/services.js";
+import type { Headline, ObjectiveResult, Opening, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { courseParagraphs } from "./course.js";
 import { improvementLines } from "./improvements.js";

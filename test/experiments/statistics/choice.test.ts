@@ -10,6 +10,7 @@ import { isClearlyLower } from "../../../src/experiments/statistics/clearly-bett
 import { placingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
 import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
+import { judgeVerdicts } from "../../../src/outages/judgement/results.js";
 import { studyAnswer } from "../../../src/report/summary/variants.js";
 
 describe("the choice among candidates", () => {
@@ -150,7 +151,8 @@ describe("a study", () => {
     const choice = studyChoice(plan, summary, ({ variant }) => verdicts[variant] ?? []);
     return {
       summary,
-      text: studyAnswer(plan, studyRankings(plan, summary), choice, verdicts.flat()).verdict.text,
+      text: studyAnswer(plan, studyRankings(plan, summary), choice, judgeVerdicts(verdicts.flat())).verdict
+        .text,
     };
   }
 

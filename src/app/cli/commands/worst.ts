@@ -5,11 +5,11 @@
 
 import type { Command } from "commander";
 import { searchWorstCase } from "../../../outages/search/worst.js";
+import { reasonSentence } from "../../../report/summary/reason-text.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
-import type { Terminal } from "../terminal.js";
-import { commandFor } from "../terminal.js";
+import { commandFor, type Terminal } from "../terminal.js";
 
 interface Options extends StudyOptions {
   readonly tries: number;
@@ -60,14 +60,13 @@ async function searchAndShow(file: string, options: Options, terminal: Terminal)
       return EXIT.missed;
     case "notFound":
       for (const { metric, of, under } of result.untested) {
-        const reason = under
-          ? "no schedule had only its failures and affected it"
-          : "no run produced this metric";
+        const reason = under ? "no schedule had only its failures" : "no run produced this metric";
         terminal.err(`warning: ${metric} of ${of}: not evaluated, because ${reason}`);
       }
       terminal.out(
         `None of ${result.tried} schedules of up to ${options.maxFailures} failures breaks an objective.`,
       );
+      for (const reason of result.simplifications) terminal.out(reasonSentence(reason));
       return EXIT.success;
     case "found": {
       const { failures, tried, detail } = result;

@@ -3,6 +3,12 @@ import type { ConditionName, ConditionRow } from "../../../base/metrics/conditio
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
+import {
+  isJobFailure,
+  isLastingObstacle,
+  isObstacle,
+  START_OBSTACLES,
+} from "../../../outages/judgement/states.js";
 import { isWithoutQuorum } from "../../../outages/recovery-time.js";
 import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
@@ -59,16 +65,10 @@ export function conditionFacts(sources: FactSources): Fact[] {
   const explain = explainerFor(sources);
   return conditions.map((condition): Fact => {
     const { row, subjects, sentences } = condition;
-    const warnsAlways = explain(condition)?.warns === true;
-    const warns =
-      warnsAlways ||
-      row.condition === "unanswered" ||
-      row.condition === "stepRefused" ||
-      isJobFailure(row) ||
-      isStuck(row);
+    const reason = explain(condition)?.warns ? "badState" : isObstacle(row) ? "obstacle" : undefined;
     const fact = leading.get(condition)?.fact(sources) ?? { severity: "detail" };
     const of = subjects.length === 1 && { of: subjects[0] ?? row.of };
-    return { ...fact, ...of, sentences, isFinding: true, warns, ...(warnsAlways && { warnsAlways }) };
+    return { ...fact, ...of, sentences, isFinding: true, reason };
   });
 }
 
@@ -79,7 +79,9 @@ function lengthOf({ fromUs, untilUs }: ConditionRow): number {
 /** A failure that found nothing to affect must not pass for one that the cluster survived. */
 export function missedTargetFacts({ results }: FactSources): Fact[] {
   const missed = incidentsOf(results).find(({ scope }) => scope === "");
-  return missed ? [{ severity: "problem", sentences: [capitalised(incidentSentence([missed]))] }] : [];
+  return missed
+    ? [{ severity: "problem", sentences: [capitalised(incidentSentence([missed]))], reason: "didNotOccur" }]
+    : [];
 }
 
 const CONTROL_PLANE_CONDITIONS: readonly ConditionName[] = [
@@ -128,24 +130,6 @@ function merged(described: readonly DescribedCondition[]): (DescribedCondition &
         : `conditions.csv has ${similar.length - 1} more like this.`;
     return { ...one, subjects, sentences: [one.sentence, more] };
   });
-}
-
-export function isJobFailure({ condition }: ConditionRow): boolean {
-  return condition === "jobFailed";
-}
-
-/** These keep a pod that has a node from starting, so the metric of Pending pods does not count it. */
-const START_OBSTACLES: readonly ConditionName[] = ["address", "image", "volume"];
-const OBSTACLES: readonly ConditionName[] = [...START_OBSTACLES, "refused", "overQuota", "drain"];
-
-/** Whether the row is an obstacle that still kept pods from starting or leaving when the run ended. */
-function isLastingObstacle({ condition, untilUs }: ConditionRow): boolean {
-  return untilUs === null && OBSTACLES.includes(condition);
-}
-
-/** A ResourceQuota is a limit that the user chose, so the pods that it holds back are not stuck. */
-function isStuck(row: ConditionRow): boolean {
-  return isLastingObstacle(row) && row.condition !== "overQuota";
 }
 
 function stuckPodsNumber({ results }: FactSources): FactNumber | undefined {

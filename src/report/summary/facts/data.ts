@@ -6,7 +6,7 @@ import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
 import { inClustersText, nameText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { clustersWithLoss, hasLostData } from "../../../outages/recovery-table.js";
+import { clustersWithLoss, hasLostData } from "../../../outages/data-losses.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
@@ -38,12 +38,20 @@ export function dataFacts(sources: FactSources): Fact[] {
     if (isBounded(of)) return [{ severity: "result", of, isEssential: true, sentences: [sentence] }];
     const sentences = [sentence, "No RPO objective covers that."];
     const number = of === "etcd" ? undefined : lossNumber(results, of);
-    return [{ ...fact, sentences, number, warns: true, warnsAlways: true }];
+    return [{ ...fact, sentences, number, reason: "dataLoss" }];
   }
   const untested = subjects.find((one) => !tested.includes(one));
   if (untested !== undefined) {
     const sentence = `The RPO of ${nameText(untested)} was not tested, because it never accepted a write.`;
-    return [{ severity: "problem", of: untested, sentences: [sentence], isEssential: true, warns: true }];
+    return [
+      {
+        severity: "problem",
+        of: untested,
+        sentences: [sentence],
+        isEssential: true,
+        reason: "untestedStore",
+      },
+    ];
   }
   if (tested.length === 0) return [];
   const sentence = `No acknowledged write was lost${caches.length > 0 ? " outside the caches" : ""}.`;

@@ -6,7 +6,8 @@ import { nameText, subjectText } from "../../../base/words.js";
 import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
 import { causeText, chainText } from "../../../outages/diagnosis/root-text.js";
 import { OUTAGE_STAGES } from "../../../outages/diagnosis/stages.js";
-import { isMissed, worstVerdict } from "../objectives.js";
+import { isMissed } from "../../../outages/judgement/judge.js";
+import { worstVerdict } from "../objectives.js";
 import type { Fact, FactSources } from "./fact.js";
 
 const BOUNDS = [

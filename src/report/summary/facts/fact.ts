@@ -1,5 +1,6 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
 import { secondsText } from "../../../base/units/duration-text.js";
+import type { ReasonKind } from "../../../outages/judgement/reasons.js";
 import type { Course, FailureOutcome, RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
@@ -34,10 +35,8 @@ export interface Fact {
   readonly isEssential?: boolean;
   /** It is listed among the findings. */
   readonly isFinding?: boolean;
-  /** It makes a PASS a WARN. */
-  readonly warns?: boolean;
-  /** It gives a WARN even to a scenario without objectives, and leads that verdict. */
-  readonly warnsAlways?: boolean;
+  /** The kind of reason against a PASS that its sentences explain. */
+  readonly reason?: ReasonKind | undefined;
   readonly number?: FactNumber | undefined;
   readonly metric?: KeyNumber;
   readonly highlight?: Highlight;

@@ -16,7 +16,7 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
       "No failure occurred in these runs, so no recovery was tested.",
       "--each-failure injects the standard ones.",
     ];
-    return [{ severity: "answer", sentences, warns: true, warnsAlways: true }];
+    return [{ severity: "answer", sentences, reason: "noFailure" }];
   }
   const all = (recovery?.failures ?? []).flatMap((failure) => failure.rows);
   // A miss under another failure matters more, and the table still says "was down".
@@ -28,7 +28,7 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   if (names.length === 0) return [];
   const [verb, its] = names.length === 1 ? ["was", "its"] : ["were", "their"];
   const sentence = `${listText(names)} ${verb} already down before the failure took effect, so ${its} recovery was not tested.`;
-  return [{ severity: "answer", sentences: [sentence], warns: true, warnsAlways: true }];
+  return [{ severity: "answer", sentences: [sentence], reason: "wasDown" }];
 }
 
 /** A fence or a promotion can cause a longer outage than the failure did. */
@@ -38,7 +38,7 @@ export function pendingRunbookFacts(sources: FactSources): Fact[] {
   if (names.length === 0 || result === "missed") return [];
   const subject = `${names.length > 1 ? "runbooks" : "runbook"} ${listText(names)}`;
   const sentence = `The run ended before ${subject} could finish. Later steps can cause an outage or lose data, so raise the horizon.`;
-  return [{ severity: "problem", sentences: [sentence], warns: true, isEssential: true }];
+  return [{ severity: "problem", sentences: [sentence], reason: "pendingRunbook", isEssential: true }];
 }
 
 /** The table names the failures too, so a long list would only lengthen the verdict. */
@@ -54,10 +54,20 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
       const sentences = [
         `etcd did not get its quorum back${inClustersText(noQuorum?.clusters)}, so the cluster needs manual action.`,
       ];
-      return noQuorum ? [{ severity: "problem", of: "etcd", sentences, warns: true, isEssential: true }] : [];
+      return noQuorum
+        ? [{ severity: "problem", of: "etcd", sentences, reason: "noQuorum", isEssential: true }]
+        : [];
     }
     const sentence = untilRepairSentence(repaired, services);
-    return [{ severity: "problem", of: repaired.of, sentences: [sentence], warns: true, isEssential: true }];
+    return [
+      {
+        severity: "problem",
+        of: repaired.of,
+        sentences: [sentence],
+        reason: "lastingOutage",
+        isEssential: true,
+      },
+    ];
   }
   const manual = failures.filter(({ manualAction }) => manualAction === "yes");
   const open = failures.filter((one) => !manual.includes(one) && one.rto?.end === "none");
@@ -75,11 +85,9 @@ export function manualActionFacts({ recovery, underFailures, services }: FactSou
     ...(absent.length === 0 ? [] : [`${some(absent)} did not occur or found no target${names(absent)}.`]),
     ...(shared.length === 0 ? [] : [sharedText(shared)]),
   ];
-  const warns = failures.some(
-    ({ rto, noQuorum, didNotOccur }) =>
-      rto?.end === "repair" || rto?.end === "none" || noQuorum?.censored || didNotOccur,
-  );
-  return sentences.length === 0 ? [] : [{ severity: "problem", sentences, warns, isEssential: true }];
+  return sentences.length === 0
+    ? []
+    : [{ severity: "problem", sentences, reason: undefined, isEssential: true }];
 }
 
 /** The other sentences describe the Service's longest outage, which need not be the one that waited for a repair. */

@@ -1,7 +1,7 @@
 /** Which isolation rules held. */
-import type { Replication } from "../../../base/metrics/replication.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { listText, nameText } from "../../../base/words.js";
+import { keptMinimum, ruleRows } from "../../../outages/judgement/isolation.js";
 import type { Health } from "../../data/report.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import { type Fact, type FactSources, rowsFact, titleFor } from "./fact.js";
@@ -11,22 +11,22 @@ const RULES_MAX = 12;
 export function isolationFacts({ results }: FactSources): Fact[] {
   const { rules, broken } = isolationRules(results);
   const [held, runs] = [rules.length - broken.length, results.runs.length];
-  const warns = broken.length > 0;
+  const isBroken = broken.length > 0;
   const rows = isolationResults(results).map(({ rule, text, health }) => ({
     label: rule,
     value: text,
     health,
   }));
   const title = titleFor(results, "Isolation rules", "worst run");
-  return rowsFact(warns ? "problem" : "result", title, rows, RULES_MAX).map((fact): Fact => {
+  return rowsFact(isBroken ? "problem" : "result", title, rows, RULES_MAX).map((fact): Fact => {
     if (rules.length === 0) return fact;
     const text = `${held} of ${rules.length}`;
     const sentence =
       rules.length === 1
-        ? `The required isolation rule ${listText(rules.map(nameText))} ${warns ? "was violated" : "held in every run"}.`
-        : `${text} required isolation rules held in every run${warns ? `; ${listText(broken.map(nameText))} did not` : ""}.`;
+        ? `The required isolation rule ${listText(rules.map(nameText))} ${isBroken ? "was violated" : "held in every run"}.`
+        : `${text} required isolation rules held in every run${isBroken ? `; ${listText(broken.map(nameText))} did not` : ""}.`;
     const notes = runs > 1 ? [`in all ${runs} runs`] : [];
-    const health = warns ? "down" : "ok";
+    const health = isBroken ? "down" : "ok";
     const number = {
       label: "Isolation rules held",
       value: held,
@@ -35,7 +35,13 @@ export function isolationFacts({ results }: FactSources): Fact[] {
       notes,
       health,
     } as const;
-    return { ...fact, sentences: [sentence], isEssential: warns, warns, number };
+    return {
+      ...fact,
+      sentences: [sentence],
+      isEssential: isBroken,
+      reason: isBroken ? "isolation" : undefined,
+      number,
+    };
   });
 }
 
@@ -53,18 +59,6 @@ function violatedRuns(results: PolicyResults, of: string): number[] {
   return results
     .values({ metric: "violation", of })
     .flatMap(({ value, replication }) => (value > 0 ? replication : []));
-}
-
-/** Whether a rule's violations in a run, if any, only mean that a second loss is not tolerated. */
-export function keptMinimum(run: Pick<Replication, "isolation"> | undefined, of: string): boolean {
-  return ruleRows(run, of)?.every(({ violatedUs, facts }) => violatedUs === 0 || facts?.keptMinimum) ?? false;
-}
-
-/** A rule has a row for each of its workloads, in each period between failures. */
-function ruleRows(run: Pick<Replication, "isolation"> | undefined, of: string) {
-  return run?.isolation?.rules.filter(
-    ({ rule, source }) => source === "scenario" && rule === qualifiedName(of),
-  );
 }
 
 export const SECOND_LOSS_TEXT = "held; a second loss is not tolerated";

@@ -3,9 +3,10 @@ import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.js";
 import { hasExactValue } from "../../../experiments/statistics/ranking.js";
+import { userWaits } from "../../../outages/choices/user-waits.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
-import { type PolicyResults, runValueText } from "../spread.js";
-import { EXACT_SENTENCES, userWaits, waitText } from "../users.js";
+import { EXACT_SENTENCES } from "../ranking-text.js";
+import { type PolicyResults, runValueText, waitText } from "../spread.js";
 import type { Fact, FactSources } from "./fact.js";
 
 /** Leads with the waits if the workload is a log of jobs. A comparison has them in its table. */

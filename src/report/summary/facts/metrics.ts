@@ -8,11 +8,13 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
+import { isMissed, REQUEST_METRICS } from "../../../outages/judgement/judge.js";
 import { importantStoreFirst } from "../../../outages/recovery-table.js";
+import { areObjectivesAssumed } from "../../../outages/scenario-results.js";
 import type { Course } from "../../../outages/types.js";
 import { type EvaluatedObjective, measuredText } from "../../report-input.js";
-import { areObjectivesAssumed, isMissed, objectiveHealth, worstVerdict } from "../objectives.js";
-import { isHarmed, REQUEST_METRICS } from "../services.js";
+import { objectiveHealth, worstVerdict } from "../objectives.js";
+import { isHarmed } from "../services.js";
 import { metricPhrase, metricTitle, metricTitleParts, runValueText } from "../spread.js";
 import type { KeyNumber, Spread } from "../types.js";
 import {

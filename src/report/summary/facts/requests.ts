@@ -40,7 +40,7 @@ export function requestFacts(sources: FactSources): Fact[] {
       sentences,
       namesFailure,
       number,
-      warns: services.some(isUnrecovered),
+      reason: services.some(isUnrecovered) ? unrecoveredReason(sources) : undefined,
     },
     ...serviceTables(sources, "answer"),
     ...causeFacts(sources),
@@ -134,4 +134,8 @@ function causeFacts({ causes }: FactSources): Fact[] {
   const title = `Cause of ${Math.round(100 * cause.share)} % of the failed requests`;
   const sentences = [cause.sentence, ...(cause.remedy === "" ? [] : [`Fix: ${cause.remedy}`])];
   return [{ severity: "answer", highlight: { title, rows: [], sentences } }];
+}
+
+function unrecoveredReason(sources: FactSources): Fact["reason"] {
+  return outcomeIn(sources)?.rto?.course === "unknown" ? "openOutage" : "lastingOutage";
 }

@@ -1,5 +1,6 @@
 /** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
 
+import { REASONS } from "../../../outages/judgement/reasons.js";
 import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";
@@ -63,6 +64,9 @@ export interface RankedFact extends Fact {
   readonly sentences: readonly string[];
   /** Whether the verdict states it. In a comparison, it may be the outcome under the baseline that does. */
   readonly isStated: boolean;
+  /** These two keys of the JSON output say that it has a `reason`, and one that counts even without objectives. */
+  readonly warns?: boolean;
+  readonly warnsAlways?: boolean;
 }
 
 /** A fact that is not essential is stated only if it ends within about five lines of the verdict. */
@@ -75,7 +79,9 @@ export function rankedFacts(sources: FactSources): RankedFact[] {
   const placeOf = ({ severity, failure = "" }: Fact): number =>
     (severity === "detail" && places.get(failure)) || 0;
   const facts = (Object.keys(FACT_KINDS) as RankedFact["kind"][])
-    .flatMap((kind) => FACT_KINDS[kind](sources).map((fact) => ({ kind, sentences: [], ...fact })))
+    .flatMap((kind) =>
+      FACT_KINDS[kind](sources).map((fact) => ({ kind, sentences: [], ...fact, ...flagsOf(fact) })),
+    )
     .sort(
       (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) || placeOf(a) - placeOf(b),
     );
@@ -88,4 +94,10 @@ export function rankedFacts(sources: FactSources): RankedFact[] {
     if (!isEssential) optional++;
     return { ...fact, isStated: isEssential || (optional <= OPTIONAL_MAX && length <= LENGTH_MAX) };
   });
+}
+
+function flagsOf(fact: Fact): Pick<RankedFact, "warns" | "warnsAlways"> {
+  if (!("reason" in fact)) return {};
+  const { reason } = fact;
+  return { warns: reason !== undefined, ...(reason && REASONS[reason].always && { warnsAlways: true }) };
 }

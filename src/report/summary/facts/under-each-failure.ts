@@ -17,7 +17,7 @@ export function underEachFailure(find: FactFinder): FactFinder {
       .map((own) => find(own).map((fact) => ({ fact, failure: own.input.failure ?? "" })))
       .sort((a, b) => topRank(a) - topRank(b));
     const [first = [], ...others] = groups;
-    const findings = others.flat().filter(({ fact }) => fact.isFinding || fact.warns);
+    const findings = others.flat().filter(({ fact }) => fact.isFinding || fact.reason);
     const alike = groupedBy(groups.flat(), ({ fact }) => fact.sentences?.join(" "));
     const stated = new Set<string | undefined>();
     return [...first, ...findings.map(({ fact, failure }) => ({ fact: asFinding(fact), failure }))].flatMap(

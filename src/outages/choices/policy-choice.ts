@@ -1,11 +1,11 @@
 /** Chooses among the policies of a comparison, and collects the figures that are shown for each of them. */
-import type { ConditionRow } from "../base/metrics/conditions.js";
-import { isJobMetric } from "../base/metrics/job-metrics.js";
-import { METRICS } from "../base/metrics/metric-table.js";
-import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
-import { contestOf } from "../experiments/results/rankings.js";
-import { type Choice, choose, measured, meetingObjectives } from "../experiments/statistics/choice.js";
-import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../experiments/statistics/clearly-better.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { isJobMetric } from "../../base/metrics/job-metrics.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
+import { contestOf } from "../../experiments/results/rankings.js";
+import { type Choice, choose, measured, meetingObjectives } from "../../experiments/statistics/choice.js";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
 import {
   completingAsMany,
   PENDING_METRIC,
@@ -13,16 +13,17 @@ import {
   pendingRisk,
   placingAsMuch,
   workingAsMuch,
-} from "../experiments/statistics/placed-work.js";
-import { bestMean } from "../experiments/statistics/ranking.js";
-import { isOf } from "../experiments/statistics/study-summary.js";
-import type { FailureOutcome, RecoveryRow } from "../outages/types.js";
-import { inputUnder, type ReportInput } from "./report-input.js";
-import { isJobFailure } from "./summary/facts/conditions.js";
-import { isolationRules } from "./summary/facts/isolation.js";
-import { isMissed } from "./summary/objectives.js";
-import { PolicyResults } from "./summary/spread.js";
-import { type UserWait, userWaits } from "./summary/users.js";
+} from "../../experiments/statistics/placed-work.js";
+import { bestMean } from "../../experiments/statistics/ranking.js";
+import { isOf } from "../../experiments/statistics/study-summary.js";
+import { brokenRulesIn } from "../judgement/isolation.js";
+import { fails, isMissed } from "../judgement/judge.js";
+import { REASONS } from "../judgement/reasons.js";
+import { judgePolicy } from "../judgement/results.js";
+import { isJobFailure } from "../judgement/states.js";
+import { inputUnder, type ReportInput } from "../scenario-results.js";
+import type { FailureOutcome, RecoveryRow } from "../types.js";
+import { type UserWait, userWaits } from "./user-waits.js";
 
 /** Why a policy is ruled out, apart from the mean of a metric. */
 export type Fault =
@@ -75,8 +76,8 @@ export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 export function choosePolicy(input: ReportInput): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
   const { summary, runs: ranked } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
-  const results = (policy: string): PolicyResults => new PolicyResults(input, policy);
-  const broken = new Map(policies.map((policy) => [policy, isolationRules(results(policy)).broken.length]));
+  const brokenRules = (policy: string): number =>
+    new Set(input.runs.filter((run) => run.policy === policy).flatMap(brokenRulesIn)).size;
   const means = rankings.flatMap(({ metric, of, comparisons }) =>
     contestOf(METRICS.Scenario, { metric, of }, policies, summary).map((contest) =>
       bestMean({ metric, of }, contest, comparisons),
@@ -99,9 +100,10 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       ...(isJobMetric(rankings[0]?.metric ?? "") ? [completingAsMany(summary)] : []),
       workingAsMuch(placeholders.length > 0 ? [] : summary, rankings[0]?.metric),
       ...meetingObjectives((policy: string) => input.objectives.filter((one) => one.policy === policy)),
+      { merit: "objectives", cost: (policy) => Number(fails(judgePolicy(input, policy))) },
     ],
     [
-      { merit: "isolation", cost: (policy) => broken.get(policy) ?? 0 },
+      { merit: "isolation", cost: brokenRules },
       // The user's own metric decides. Without one, an outage weighs more than any mean.
       ...(declaredMetrics.length > 0 ? [...means.slice(0, 1), ...harms] : [...harms, ...means]),
     ],
@@ -112,19 +114,14 @@ export function choosePolicy(input: ReportInput): PolicyChoice {
       null;
     const verdicts = input.objectives.filter((one) => one.policy === policy);
     const missed = verdicts.filter(isMissed);
-    const missing = failuresOf(input, policy).filter(({ result }) => result === "missed");
-    const tested = new Set(
-      verdicts.flatMap(({ objective, runs }) => (runs > 0 ? JSON.stringify(objective) : [])),
-    );
+    const { result, reasons } = judgePolicy(input, policy);
     const [worstUser] = userWaits({ summary }, policy);
     return {
       policy,
       ...(worstUser && { worstUser }),
       missedObjectives: new Set(missed.map(({ objective }) => JSON.stringify(objective))).size,
-      isUndecided: missing.length > 0 && missing.every(({ isUndecided }) => isUndecided),
-      hasUntested: verdicts.some(
-        ({ objective, untested }) => untested || !tested.has(JSON.stringify(objective)),
-      ),
+      isUndecided: result === "undecided" && reasons[0]?.kind === "runTooShort",
+      hasUntested: reasons.some(({ kind }) => REASONS[kind].result === "untested"),
       slowest: slowestOf(input, policy),
       successRate: mean("availability"),
       pendingPods: mean(PENDING_METRIC),

@@ -1,19 +1,19 @@
 /** Chooses among layouts. They are compared on the failures that all of them have, so that none gains by what its file leaves out. */
 
-import type { FailureClass } from "../base/failures/failure-selectors.js";
-import { SECOND, YEAR } from "../base/units/time.js";
+import type { FailureClass } from "../../base/failures/failure-selectors.js";
+import { SECOND, YEAR } from "../../base/units/time.js";
 import {
   type Choice,
   type Criterion,
   choose,
   measured,
   meetingObjectives,
-} from "../experiments/statistics/choice.js";
-import { isClearlyLower } from "../experiments/statistics/clearly-better.js";
-import { commonCurrency } from "../kube/machines/currencies.js";
-import { isUndecided } from "../outages/recovery-table.js";
-import type { FailureOutcome, ServiceYear } from "../outages/types.js";
-import { yearlyAvailability } from "../outages/yearly.js";
+} from "../../experiments/statistics/choice.js";
+import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import { commonCurrency } from "../../kube/machines/currencies.js";
+import type { FailureOutcome, ServiceYear } from "../types.js";
+import { yearlyAvailability } from "../yearly.js";
+import { isMissedIn } from "./layout-judgement.js";
 import {
   carriedFraction,
   cellOf,
@@ -26,7 +26,7 @@ import {
   SHORTFALLS,
   type Shortfall,
   shortfallOf,
-} from "./layouts.js";
+} from "./layout-outcomes.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 export interface RatedLayout extends LayoutView {
@@ -206,31 +206,15 @@ export function severityOf(cell: LayoutCell): number {
   return shortfall === null ? 0 : SHORTFALLS.length - SHORTFALLS.indexOf(shortfall);
 }
 
-export function writeCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
+export function fastestWriters(layouts: readonly RatedLayout[]): readonly RatedLayout[] {
+  return choose(layouts, [], writeCriteria(layouts)).chosen;
+}
+
+function writeCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
   return [
     measured("writes", (layout) => replicationMs(layout, layouts), 1),
     measured("writes", ({ latencies }) => Math.max(0, ...latencies.map(({ medianUs }) => medianUs)), 1_000),
   ];
-}
-
-/** Whether an objective applies to the failure, and is missed or not shown to hold. */
-export function isMissedIn(cell: LayoutCell): boolean {
-  const shortfall = shortfallOf(outcomeOf(cell));
-  const isOpen = shortfall === "unknown" || shortfall === "notRun" || shortfall === "wasDown";
-  return cell.result.objectives.some(({ met }) => !met || isOpen);
-}
-
-/** Whether the objectives are not shown to hold, but not shown to be missed either, because the run ended first. */
-export function isUndecidedIn(cell: LayoutCell): boolean {
-  const { objectives } = cell.result;
-  return objectives.every(({ met }) => met)
-    ? isMissedIn(cell)
-    : isUndecided(objectives, outcomeOf(cell)?.course);
-}
-
-/** Returns the objectives that are known to be missed. */
-export function missedIn(cell: LayoutCell | undefined): LayoutCell["result"]["objectives"] {
-  return cell === undefined || isUndecidedIn(cell) ? [] : cell.result.objectives.filter(({ met }) => !met);
 }
 
 /** A layout may lack a particular failure, such as that of a third centre, but not a whole class, such as the loss of a site. */
@@ -282,10 +266,8 @@ function capacity(layouts: readonly RatedLayout[]): LayoutCriterion {
         cell !== undefined && !cell.hasStandby && !OUTAGES.some((one) => one === shortfallOf(outcomeOf(cell)))
       );
     });
-  // A standby that stays scaled down has no Pending pods, and still cannot carry the load.
-  const lacking = hasClusters(layouts) ? uncarriedFraction : pendingFraction;
   const costs = new Map(
-    layouts.map((layout) => [layout, Math.max(0, ...layout.cells.filter(isServed).map(lacking))]),
+    layouts.map((layout) => [layout, Math.max(0, ...layout.cells.filter(isServed).map(uncarriedFraction))]),
   );
   const cost = (layout: RatedLayout): number => costs.get(layout) ?? 0;
   return { merit: "capacity", cost, isBehind: (one, best) => isClearlyLower(1 - cost(one), 1 - cost(best)) };
@@ -387,4 +369,11 @@ function replicationMs({ cells }: RatedLayout, layouts: readonly RatedLayout[]):
     0,
     ...rows.flatMap(({ of, mean }) => (isReplicatedDifferently(of, layouts) ? (mean ?? []) : [])),
   );
+}
+
+/** Whether the choice is a recommendation. It is none if all tie, or if the best recovers from nothing and is no more available. */
+export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: LayoutRanking): boolean {
+  const works =
+    hasObjectives || (best?.recovered ?? 0) > 0 || steps.some(({ merit }) => merit === "availability");
+  return passes && steps.length > 0 && works;
 }

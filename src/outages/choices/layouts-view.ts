@@ -1,9 +1,9 @@
 /**
- * The input of the report that compares layouts, which are alternative arrangements of a cluster across
+ * The results of a comparison of layouts, which are alternative arrangements of a cluster across
  * centres and sites.
  */
-import type { Micros } from "../base/units/time.js";
-import type { ReportInput } from "./report-input.js";
+import type { Micros } from "../../base/units/time.js";
+import type { ReportInput } from "../scenario-results.js";
 
 export interface CommitLatency {
   readonly centre: string;

@@ -1,6 +1,5 @@
-/** The metrics by which the schedulers of a job log are compared, overall and for each user. */
-import type { ReportInput } from "../report-input.js";
-import { closeAmountText } from "./spread.js";
+/** The mean wait of each user of a job log. */
+import type { ReportInput } from "../scenario-results.js";
 
 export interface UserWait {
   readonly user: string;
@@ -23,12 +22,3 @@ export function userWaits({ summary }: Pick<ReportInput, "summary">, policy: str
     }))
     .sort((a, b) => b.seconds - a.seconds);
 }
-
-export function waitText({ seconds, censored = false }: { seconds: number; censored?: boolean }): string {
-  return `${censored ? "> " : ""}${closeAmountText(seconds, "s")}`;
-}
-
-export const EXACT_SENTENCES = [
-  "The result is exact for this workload, because no random number affected it.",
-  "Other workloads may differ; to sample some, import the log with --resample.",
-];

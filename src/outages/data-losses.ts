@@ -1,0 +1,63 @@
+/** Finds what each data store lost in its worst run. */
+import { worseFirst } from "../base/metrics/run-values.js";
+import { groupedBy } from "../base/units/lists.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
+import type { OutageRun } from "./recovery-time.js";
+import type { Measured, RecoveryRow, StoreOutcome } from "./types.js";
+
+/** A store that never accepted a write has no values. */
+export function dataLosses(runs: readonly OutageRun[]): StoreOutcome[] {
+  const values = runs.flatMap(({ replication, metrics }) => {
+    const stores = new Set(metrics.flatMap(({ metric, of }) => (DATA_METRICS.includes(metric) ? of : [])));
+    return metrics.filter(({ of }) => stores.has(of)).map((one) => ({ ...one, replication }));
+  });
+  return Array.from(
+    groupedBy(values, ({ of }) => of),
+    ([store, own]) => {
+      const worstOf = (name: string): Measured | null =>
+        worst(
+          own
+            .filter(({ metric, untouched }) => metric === name && untouched !== true)
+            .map(({ value, censored = false, replication }) => ({ value, censored, replication })),
+        );
+      const [singleCopy, strandedWrites] = [worstOf("singleCopy"), worstOf("writesStranded")];
+      const bounded = (loss: Measured | null): Measured | null =>
+        loss && strandedWrites?.value ? { ...loss, isUpperBound: true } : loss;
+      const rpo = bounded(worstOf("rpo"));
+      const clusters = clustersWithLoss(
+        runs.find(({ replication }) => replication === rpo?.replication),
+        store,
+      );
+      return {
+        store,
+        rpo: rpo && clusters.length > 0 ? { ...rpo, clusters } : rpo,
+        lostWrites: bounded(worstOf("writesLost")),
+        ...(singleCopy !== null && singleCopy.value > 0 && { singleCopy }),
+        ...(strandedWrites !== null && strandedWrites.value > 0 && { strandedWrites }),
+      };
+    },
+  );
+}
+
+/** Whether the row lost a whole write or, if their rate is unknown, any time of writes. A cache never has. */
+export function hasLostData({
+  rpo,
+  lostWrites,
+  isCache,
+}: Pick<RecoveryRow, "rpo" | "lostWrites" | "isCache">): boolean {
+  return (
+    !isCache &&
+    rpo !== null &&
+    (rpo.censored || (lostWrites === null ? rpo.value > 0 : lostWrites.value >= 0.5))
+  );
+}
+
+/** Each cluster has an etcd of its own. Returns those in which the store lost data. */
+export function clustersWithLoss(run: Pick<OutageRun, "conditions"> | undefined, store: string): string[] {
+  const rows = run?.conditions?.filter(({ of, condition }) => condition === "dataLost" && of === store) ?? [];
+  return [...new Set(rows.flatMap(({ cluster }) => cluster ?? []))];
+}
+
+export function worst(values: readonly Measured[]): Measured | null {
+  return values.toSorted(worseFirst("lower"))[0] ?? null;
+}

@@ -1,0 +1,125 @@
+/** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
+import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
+import { failureNameOf, injectedIn } from "../../experiments/statistics/failure-runs.js";
+import { hasLostData } from "../data-losses.js";
+import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
+import { reliancesIn } from "../simplifications/table.js";
+import type { TrialFacts } from "../trial-facts.js";
+import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../types.js";
+import { brokenRulesIn } from "./isolation.js";
+import type { Reason } from "./reasons.js";
+import { stateDoubts } from "./states.js";
+
+/** `measured` is undefined if no failure found a target. */
+export function doubtsIn(
+  runs: readonly OutageRun[],
+  measured: MeasuredFailure | undefined,
+  facts: TrialFacts,
+): Reason[] {
+  return [
+    ...(measured ? recoveryDoubts(measured) : []),
+    ...quorumDoubts(runs),
+    ...reliancesIn(runs, measured, facts).map((one): Reason => ({ kind: "simplification", ...one })),
+    ...overloadsIn(runs, facts),
+    ...runs.flatMap((run) => [
+      ...totalOutagesIn(run),
+      ...stateDoubts(run, facts),
+      ...brokenRulesIn(run).map((of): Reason => ({ kind: "isolation", of })),
+    ]),
+    ...idleFailures(runs, facts),
+  ];
+}
+
+/** These hold for several runs only if they hold for each. */
+export const UNANIMOUS_KINDS: readonly Reason["kind"][] = [
+  "noFailure",
+  "didNotOccur",
+  "lateFailure",
+  "untestedStore",
+];
+
+export function rowDoubts(row: MeasuredRow): Reason[] {
+  const { of, rto, wasDown, didNotOccur, store } = row;
+  if (didNotOccur) return [{ kind: "didNotOccur", of: "cluster" }];
+  const doubts: Reason[] = store === null ? [] : storeDoubts({ ...row, store });
+  if (wasDown) doubts.push({ kind: "wasDown", of });
+  if (rto?.course === "unknown") doubts.push({ kind: "openOutage", of });
+  if (rto?.course === "untilRepair") doubts.push({ kind: "lastingOutage", of });
+  return doubts;
+}
+
+export function quorumDoubts(runs: readonly OutageRun[]): Reason[] {
+  return runs.some(endsWithoutQuorum) ? [{ kind: "noQuorum", of: "etcd" }] : [];
+}
+
+function storeDoubts(store: StoreOutcome): Reason[] {
+  if (hasLostData(store)) return [{ kind: "dataLoss", of: store.store }];
+  return store.rpo === null && !store.isCache ? [{ kind: "untestedStore", of: store.store }] : [];
+}
+
+function recoveryDoubts({ rows, stores, quorums, timeline, didNotOccur }: MeasuredFailure): Reason[] {
+  return [
+    ...rows.flatMap(rowDoubts),
+    // A row shows only one of the stores behind its Service.
+    ...(didNotOccur ? [] : stores.flatMap(storeDoubts)),
+    ...quorums.flatMap(({ of, lostFor: { censored, course } }): Reason[] =>
+      censored ? [{ kind: course === "unknown" ? "openOutage" : "noQuorum", of }] : [],
+    ),
+    ...(timeline?.unfinished ?? []).map((of): Reason => ({ kind: "pendingRunbook", of })),
+  ];
+}
+
+/** A planned switchover or a restore can lose writes without any failure. */
+export function lossesWithoutFailure(stores: readonly StoreOutcome[], { caches = [] }: TrialFacts): Reason[] {
+  return stores.filter(({ store }) => !caches.includes(store)).flatMap(storeDoubts);
+}
+
+/** The failures that tested nothing: they did not occur, found no target, or came too late for Kubernetes to react. */
+function idleFailures(
+  runs: readonly OutageRun[],
+  { failures = [], graceUs = 0, horizonUs }: TrialFacts,
+): Reason[] {
+  const all = runs.flatMap(({ failures: felt, unfelt = [], endUs = horizonUs, isSettled }) =>
+    [...felt, ...unfelt].map(({ failure, atUs, endedUs }) => ({
+      name: failureNameOf(failure),
+      isLate: !isSettled && endedUs === null && endUs - atUs <= graceUs,
+    })),
+  );
+  if (all.length === 0) return failures.length > 0 ? [{ kind: "noFailure", of: "cluster" }] : [];
+  const injected = new Set(injectedIn(runs));
+  if (all.some(({ name }) => !injected.has(name))) return [{ kind: "didNotOccur", of: "cluster" }];
+  return all.every(({ isLate }) => isLate) ? [{ kind: "lateFailure", of: "cluster" }] : [];
+}
+
+/**
+ * Without a timeout, a request succeeds however long it waits, so neither the RTO nor the availability shows an
+ * overload. The slowest Service comes first.
+ */
+export function overloadsIn(
+  runs: readonly Pick<OutageRun, "metrics">[],
+  { untimedServices = [] }: Pick<TrialFacts, "untimedServices">,
+): Reason<"overload">[] {
+  if (untimedServices.length === 0) return [];
+  const times = runs.flatMap(({ metrics }) => metrics.filter(({ metric }) => metric === "responseTimeMax"));
+  return untimedServices
+    .flatMap(({ of, slowSeconds }) => {
+      const seconds = times.reduce((max, one) => (one.of === of ? Math.max(max, one.value) : max), 0);
+      return seconds > slowSeconds ? ({ kind: "overload", of, seconds } as const) : [];
+    })
+    .sort((a, b) => b.seconds - a.seconds);
+}
+
+function totalOutagesIn(run: OutageRun): Reason[] {
+  return run.metrics.flatMap(({ metric, of, value }): Reason | [] => {
+    const workloads = run.backends?.[of];
+    if (metric !== "requestsLost" || value < FAILED_MIN || workloads === undefined) return [];
+    // Runs that version 0.4.0 or earlier stored have only the rows of their failures.
+    const periods = [
+      ...(run.outages?.filter((outage) => outage.of === of) ?? []),
+      ...rowsOf(run, of)
+        .map((row) => recoveryIn(row, of))
+        .filter(({ preShare }) => preShare > 0),
+    ];
+    return periods.some(({ minShare }) => isDown(minShare)) ? { kind: "uncoveredOutage", of, workloads } : [];
+  });
+}

@@ -1,0 +1,103 @@
+/** Divides the runs of a policy into one outcome for each failure, and judges them together. */
+import { groupedBy } from "../../base/units/lists.js";
+import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
+import { dataLosses } from "../data-losses.js";
+import { type RecoverySources, recoveryTable } from "../recovery-table.js";
+import { type MeasuredFailure, worstCourse } from "../types.js";
+import { doubtsIn, lossesWithoutFailure, UNANIMOUS_KINDS } from "./doubts.js";
+import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";
+import { type Reason, ranked } from "./reasons.js";
+import type { Requirements } from "./requirements.js";
+import { harmsIn } from "./shortfalls.js";
+
+export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {
+  const verdicts = sources.verdicts.filter((one) => one.policy === policy);
+  return judgeOutcomes(outcomesOf(sources, policy), verdicts, requirements);
+}
+
+/** The outcomes are in the order of `failures`. There is one without a name if nothing failed, and none without a run. */
+export function outcomesOf(
+  sources: RecoverySources,
+  policy: string,
+  failures: readonly MeasuredFailure[] = recoveryTable(sources, policy)?.failures ?? [],
+): Outcome[] {
+  const { separateFailures = [] } = sources;
+  const all = sources.runs.filter((run) => run.policy === policy);
+  if (all.length === 0) return [];
+  const verdicts = sources.verdicts.filter((one) => one.policy === policy);
+  if (failures.length === 0) {
+    const doubts = ranked([
+      ...doubtsIn(all, undefined, sources),
+      ...lossesWithoutFailure(dataLosses(all), sources),
+    ]);
+    return withVerdicts([{ verdicts: [], doubts, harms: harmsIn(all, undefined, sources) }], verdicts);
+  }
+  const turns = groupedBy(all, ({ replication }) => failureOfRun(replication, separateFailures));
+  const classes = new Map(sources.failures?.map(({ name, classified }) => [name, classified]));
+  const outcomes = failures.map((measured): Outcome => {
+    const runs = turns.get(measured.failure) ?? all;
+    return {
+      failure: measured.failure,
+      ...(separateFailures.length > 1 && { hasOwnRuns: true }),
+      occurred: injectedIn(runs).flatMap((name) => classes.get(name) ?? []),
+      verdicts: [],
+      course: measured.course,
+      capacityCourse: measured.capacity.course,
+      // The row of a failure that missed its turn says so itself.
+      doubts: ranked(doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure")),
+      harms: harmsIn(runs, measured, sources),
+    };
+  });
+  return withVerdicts(outcomes, verdicts);
+}
+
+/** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs. */
+export function mergedOutcomes(outcomes: readonly Outcome[]): Outcome[] {
+  const groups = groupedBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
+  return Array.from(groups.values(), (same): Outcome => {
+    const injected = same.filter(({ doubts }) => !doubts?.some(({ kind }) => kind === "noFailure"));
+    const holds = ({ kind, of }: Reason): boolean =>
+      !UNANIMOUS_KINDS.includes(kind) ||
+      (kind === "noFailure" ? same : injected).every(({ doubts }) =>
+        doubts?.some((one) => one.kind === kind && one.of === of),
+      );
+    const occurred = new Map(same.flatMap((one) => one.occurred ?? []).map((one) => [one.name, one]));
+    return {
+      ...same.find(({ failure }) => failure !== undefined),
+      occurred: [...occurred.values()],
+      verdicts: [],
+      course: worstCourse(same.flatMap(({ course }) => course ?? [])),
+      capacityCourse: worstCourse(same.flatMap(({ capacityCourse }) => capacityCourse ?? [])),
+      doubts: ranked(same.flatMap(({ doubts }) => doubts ?? [])).filter(holds),
+      harms: same.flatMap(({ harms }) => harms ?? []),
+    };
+  });
+}
+
+/** `verdicts` are all of one policy. They replace those that the outcomes have. */
+export function judgeOutcomes(
+  outcomes: readonly Outcome[],
+  verdicts: readonly Measurement[],
+  requirements: Requirements,
+): Judgement {
+  const parts = withVerdicts(outcomes, verdicts);
+  const placed = new Set(parts.flatMap((part) => part.verdicts));
+  const rest = { verdicts: verdicts.filter((one) => !placed.has(one)), doubts: unmeasured(verdicts) };
+  return combined([...parts, rest].map((part) => judge(part, requirements)));
+}
+
+/** An objective is tested if it was for any of its subjects, under any of its failures. */
+function unmeasured(verdicts: readonly Measurement[]): Reason[] {
+  return [...groupedBy(verdicts, ({ objective }) => objective)].flatMap(([{ metric, of }, own]): Reason[] =>
+    own.some((one) => isTested(one) || one.untested) ? [] : [{ kind: "unmeasured", of, metric }],
+  );
+}
+
+function withVerdicts(outcomes: readonly Outcome[], verdicts: readonly Measurement[]): Outcome[] {
+  const tried = verdicts.filter(({ untested }) => untested === undefined);
+  const byFailure = groupedBy(tried, ({ failure }) => failure);
+  return outcomes.map((outcome) => ({
+    ...outcome,
+    verdicts: outcome.hasOwnRuns ? (byFailure.get(outcome.failure) ?? []) : tried,
+  }));
+}

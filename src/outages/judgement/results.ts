@@ -1,0 +1,87 @@
+/** Judges the results of a scenario: each policy, each objective, and the whole. */
+import { groupedBy } from "../../base/units/lists.js";
+import type { Unmodelled } from "../../base/unmodelled.js";
+import { areObjectivesAssumed, type ReportInput } from "../scenario-results.js";
+import type { TrialFacts } from "../trial-facts.js";
+import {
+  combined,
+  type Judgement,
+  type Measurement,
+  type Outcome,
+  ofCandidate,
+  withDoubts,
+} from "./judge.js";
+import { judgeOutcomes, outcomesOf } from "./outcomes.js";
+import type { Reason } from "./reasons.js";
+import { type Requirements, requirementsOf } from "./requirements.js";
+
+export function judgeResults(results: ReportInput, isChoiceDoubtful = false): Judgement {
+  const { policies, failedRuns = [], unmodelled } = results;
+  const parts = policies.map((policy) =>
+    policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
+  );
+  return withDoubts(combined(parts), [
+    ...(failedRuns.length > 0 ? [{ kind: "runError", of: "cluster" } as const] : []),
+    ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
+    ...unmodelledDoubts(unmodelled),
+  ]);
+}
+
+export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
+
+export function unmodelledDoubts(unmodelled: readonly Unmodelled[] = []): Reason[] {
+  return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
+}
+
+export function judgePolicy(results: ReportInput, policy: string): Judgement {
+  const verdicts = results.objectives.filter((one) => one.policy === policy);
+  return judgeOutcomes(outcomesIn(results, policy), verdicts, requirementsIn(results));
+}
+
+/** Judges the verdicts of one objective alone. Of the doubts, only those count that deny that it was tested. */
+export function judgeObjective(results: ReportInput, verdicts: readonly Measurement[]): Judgement {
+  const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
+  const hasValue = verdicts.some(({ runs }) => runs > 0);
+  const parts = Array.from(
+    groupedBy(verdicts, ({ policy }) => policy),
+    ([policy, own]) => {
+      const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
+        ...outcome,
+        doubts: doubts.filter(({ kind }) => !hasValue && (kind === "lateFailure" || kind === "wasDown")),
+      }));
+      return judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
+    },
+  );
+  return combined(parts);
+}
+
+/** Judges bounds alone, for runs of which nothing else is known. */
+export function judgeVerdicts(verdicts: readonly Measurement[]): Judgement {
+  return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
+}
+
+export function requirementsIn(results: ReportInput): Requirements {
+  const objectives = results.objectives.map(({ objective }) => objective);
+  return requirementsOf(objectives, factsOf(results), areObjectivesAssumed(results));
+}
+
+/** Finding the doubts takes a diagnosis of every run, and a summary asks for them once for each objective. */
+const KNOWN = new WeakMap<ReportInput, Map<string, Outcome[]>>();
+
+export function outcomesIn(results: ReportInput, policy: string): Outcome[] {
+  const known = KNOWN.get(results) ?? new Map<string, Outcome[]>();
+  const outcomes = known.get(policy) ?? findOutcomes(results, policy);
+  KNOWN.set(results, known.set(policy, outcomes));
+  return outcomes;
+}
+
+function findOutcomes(results: ReportInput, policy: string): Outcome[] {
+  const { runs, objectives: verdicts, recovery, separateFailures } = results;
+  const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
+  const own = failures.filter(({ failure }) => failure === (results.failure ?? failure));
+  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts }, policy, own);
+}
+
+function factsOf({ trialFacts, horizonUs, placeholders = [] }: ReportInput): TrialFacts {
+  return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
+}

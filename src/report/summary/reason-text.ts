@@ -1,0 +1,112 @@
+/** Puts the reasons of a judgement into words, for every command. */
+import { unreachable } from "../../base/assert.js";
+import { secondsText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { nameText, subjectText } from "../../base/words.js";
+import { type Judgement, statusOf } from "../../outages/judgement/judge.js";
+import type { Reason, ReasonKind } from "../../outages/judgement/reasons.js";
+import { METRIC_NAMES } from "../recovery-text.js";
+import { stateText } from "../states.js";
+import { whenText } from "./objective-text.js";
+import { withPolicy } from "./prose.js";
+
+/** Each follows "All objectives are met, but". A reason without an entry leaves something untested. */
+export const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
+  openOutage: "a run ended before the recovery",
+  simplification: "that rests on a simplification",
+  missedRuns: "not in every run",
+  pendingRunbook: "a runbook had not finished",
+  overload: "a Service is overloaded",
+  lastingOutage: "not everything recovers by itself",
+  noQuorum: "a quorum or a primary stays lost",
+  dataLoss: "data without an objective is lost",
+  uncoveredOutage: "a Service without one goes down",
+  untestedStore: "a possible data loss was not tested",
+  isolation: "an isolation rule is broken",
+  badState: "a problem remains",
+  obstacle: "a problem remains",
+  unmodelled: "part of the input was not simulated",
+};
+
+/** The answers have sentences of their own for these. */
+export const SELF_EXPLAINED: readonly ReasonKind[] = ["runError", "noRun", "doubtfulChoice", "unmodelled"];
+
+/** For a comparison: why its label is WARN, and on which simplifications the result of the chosen candidate rests. */
+export function doubtSentences(judgement: Judgement, chosen: readonly string[]): string[] {
+  const all = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
+  const own = all.filter(({ candidate }) => candidate === undefined || chosen.includes(candidate));
+  const first = statusOf(judgement) === "warn" ? [...own, ...all].slice(0, 1) : [];
+  return [...new Set([...first, ...simplificationsAmong(own)])].map(reasonSentence);
+}
+
+/** Returns the first reason of each simplification. */
+export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
+  const all = reasons.filter((one) => one.kind === "simplification");
+  return [...groupedBy(all, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1));
+}
+
+export function reasonSentence(reason: Reason): string {
+  const sentence = `${clauseOf(reason)}.`;
+  return reason.candidate === undefined ? sentence : withPolicy(reason.candidate, sentence);
+}
+
+function clauseOf(reason: Reason): string {
+  const [name, when] = [nameText(reason.of), whenText(reason)];
+  const objective =
+    "metric" in reason ? `The ${METRIC_NAMES[reason.metric] ?? reason.metric} objective of ${name}` : "";
+  switch (reason.kind) {
+    case "objective":
+      return `${objective} is missed${when}`;
+    case "requirement":
+      return `${name} misses a requirement${when}`;
+    case "runTooShort":
+    case "sharedRuns":
+      return `${objective} is not decided${when}`;
+    case "runError":
+    case "noRun":
+      return "Some runs did not finish";
+    case "noFailure":
+      return "No failure occurred, so no recovery was tested";
+    case "wasDown":
+      return `${name} was already down, so its recovery was not tested${when}`;
+    case "didNotOccur":
+      return `A failure did not occur or found no target${reason.failure === undefined ? "" : `: ${reason.failure}`}`;
+    case "lateFailure":
+      return `The run ended too soon to show any harm${when}; raise the horizon`;
+    case "noSuchFailure":
+      return "An objective names a failure that did not occur";
+    case "unmeasured":
+      return `${objective} was not tested`;
+    case "openOutage":
+      return `The run ended before ${name} had recovered${when}`;
+    case "simplification":
+      return `The result${when} assumes that ${reason.text} (${reason.field})`;
+    case "missedRuns":
+      return `${objective} is missed in some runs${when}`;
+    case "pendingRunbook":
+      return `The run ended before runbook "${reason.of}" could finish${when}`;
+    case "overload":
+      return `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`;
+    case "lastingOutage":
+      return `${name} does not recover by itself${when}`;
+    case "noQuorum":
+      return `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`;
+    case "dataLoss":
+      return `${name} loses acknowledged writes${when}, and no RPO objective covers that`;
+    case "uncoveredOutage":
+      return `No objective covers the outage of ${name}${when}`;
+    case "untestedStore":
+      return `The runs do not show whether ${name} loses writes${when}`;
+    case "isolation":
+      return `The required isolation rule ${name} is broken${when}`;
+    case "badState":
+    case "obstacle":
+      return `${subjectText(reason.of)} ${stateText(reason.condition)}${when}`;
+    case "doubtfulChoice":
+      return "The choice is in doubt";
+    case "unmodelled":
+      return "Some input was not simulated";
+    default:
+      return unreachable(reason);
+  }
+}
