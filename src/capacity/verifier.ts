@@ -4,7 +4,7 @@ import { counted } from "../base/text-table.js";
 import type { KnownOutage, Outage } from "../outages/survivals.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
-import type { PendingPod } from "../snapshot/pools/plan-cluster.js";
+import type { PendingPod } from "../snapshot/pools/pending-pods.js";
 import { Baseline } from "./baseline.js";
 import { gatheringText, objectivesText, outagesText, strandedText } from "./detail-text.js";
 import type { Findings, Harm } from "./findings.js";

@@ -7,7 +7,7 @@ import {
 } from "../../experiments/runner/objectives.js";
 import type { Outage } from "../../outages/survivals.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { PendingPod } from "../../snapshot/pools/plan-cluster.js";
+import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
 import type { Basis } from "./basis.js";
 import { type Goal, isAmong } from "./goal.js";
 import type { Obstacle } from "./sizes.js";

@@ -15,7 +15,7 @@ import { trialFactsOf } from "../../outages/trial-facts.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { PendingPod } from "../../snapshot/pools/plan-cluster.js";
+import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
 import { findingsOf } from "../findings.js";
 import type { Basis } from "./basis.js";
 import type { Goal } from "./goal.js";

@@ -9,7 +9,7 @@ import { locationsOf } from "../failures/failure-targets.js";
 import type { Model } from "../model/model.js";
 import { locationName, nodeAt } from "../network/rules/locations.js";
 import type { LeaderOf } from "../observer.js";
-import type { ActiveFailure } from "./recovery.js";
+import type { ActiveFailure } from "./failed-nodes.js";
 import { formatNames } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;

@@ -10,8 +10,8 @@ import { zoneState } from "../nodes/zone-disruption.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import type { CapacityHolders } from "./capacity-holders.js";
+import type { FailedNodes } from "./failed-nodes.js";
 import type { Rejection } from "./pod-waits.js";
-import type { RecoveryTracker } from "./recovery.js";
 import { nodesOfPods, REPORT_MIN_US, waitsForOldPod } from "./waiting-owners.js";
 
 type Reason = Pick<ConditionRow, "cause" | "detail">;
@@ -23,13 +23,13 @@ type Reason = Pick<ConditionRow, "cause" | "detail">;
 export function waitingPodRows(
   model: Model,
   store: ClusterStore,
-  recovery: RecoveryTracker,
+  failedNodes: FailedNodes,
   hasNoControllers: boolean,
   filterMessages: ReadonlyMap<string, string>,
   holders: CapacityHolders,
 ): ConditionRow[] {
   const groups = new Map<string, { readonly reason: Reason; readonly pods: PodRecord[] }>();
-  const byNode = reasonsOfNodes(model, store, recovery, hasNoControllers);
+  const byNode = reasonsOfNodes(model, store, failedNodes, hasNoControllers);
   for (const pod of store.pods) {
     const reason = whyPodWaits(store, pod, byNode);
     if (reason === undefined) continue;
@@ -40,7 +40,7 @@ export function waitingPodRows(
     else group.pods.push(pod);
   }
   return [...groups.values()].map(({ reason: { cause, detail }, pods }): ConditionRow => {
-    const since = pods.map((pod) => (pod.deletingUs >= 0 ? pod.deletingUs : waitsSince(pod, recovery)));
+    const since = pods.map((pod) => (pod.deletingUs >= 0 ? pod.deletingUs : waitsSince(pod, failedNodes)));
     const schedulerMessage =
       cause === "message" ? mostFrequent(pods.map(({ message }) => message)) : undefined;
     const filterMessage = filterMessages.get(schedulerMessage ?? "");
@@ -94,10 +94,10 @@ export function latePodRows(
   });
 }
 
-function waitsSince(pod: PodRecord, recovery: RecoveryTracker): Micros {
+function waitsSince(pod: PodRecord, failedNodes: FailedNodes): Micros {
   if (pod.node < 0) return pod.createdUs;
   // A lost pod stays Ready if no controller marks it, so its own times can be older than the failure.
-  return Math.max(pod.boundUs, pod.ready ? 0 : pod.readyChangedUs, recovery.affectedSince(pod.node) ?? 0);
+  return Math.max(pod.boundUs, pod.ready ? 0 : pod.readyChangedUs, failedNodes.affectedSince(pod.node) ?? 0);
 }
 
 function whyPodWaits(
@@ -122,14 +122,14 @@ function whyPodWaits(
 function reasonsOfNodes(
   { horizonUs, topology, controlPlane }: Model,
   store: ClusterStore,
-  recovery: RecoveryTracker,
+  failedNodes: FailedNodes,
   hasNoControllers: boolean,
 ): Map<number, Reason> {
   const { unhealthyZoneThreshold, largeClusterSizeThreshold } = controlPlane.controllerManager;
   const lost = store.nodes.filter(({ id, exists, ready }) =>
     hasNoControllers
-      ? exists && recovery.isDown(id)
-      : exists && ready !== "True" && recovery.isAffected(id, horizonUs),
+      ? exists && failedNodes.isDown(id)
+      : exists && ready !== "True" && failedNodes.isAffected(id, horizonUs),
   );
   const reasons = new Map<number, Reason>();
   if (lost.length === 0) return reasons;

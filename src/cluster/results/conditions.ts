@@ -26,13 +26,13 @@ import {
 import { latePodRows, waitingPodRows } from "./conditions-pods.js";
 import { failingServiceRows } from "./conditions-users.js";
 import { failedJobRows } from "./failed-jobs.js";
+import type { FailedNodes } from "./failed-nodes.js";
 import { gracePeriodsOf } from "./grace-periods.js";
 import { LeaderGaps } from "./leader-gaps.js";
 import { missedRunRows } from "./missed-runs.js";
 import { PodProblems } from "./pod-problems.js";
 import { PodWaits } from "./pod-waits.js";
 import { preemptionRows } from "./preemptions.js";
-import type { RecoveryTracker } from "./recovery.js";
 import { RolloutTracker, withDeadlineWaits } from "./rollout-progress.js";
 import { unprobedRows } from "./unprobed.js";
 import { WaitLog } from "./wait-log.js";
@@ -81,7 +81,7 @@ export class Conditions {
   readonly rollouts: RolloutTracker;
   readonly #model: Model;
   readonly #store: ClusterStore;
-  readonly #recovery: RecoveryTracker;
+  readonly #failedNodes: FailedNodes;
   #rows: ConditionRow[] = [];
   /** Since when and why etcd has no leader; undefined if it has one or has never had one. */
   #leaderless: { readonly sinceUs: Micros; reason: Reason } | undefined;
@@ -99,12 +99,12 @@ export class Conditions {
   /** The latest shortage of each node that has been under pressure. */
   readonly #shortages = new Map<number, Shortage>();
 
-  constructor(model: Model, store: ClusterStore, recovery: RecoveryTracker) {
+  constructor(model: Model, store: ClusterStore, failedNodes: FailedNodes) {
     this.#model = model;
     const { members } = model.controlPlane.etcd;
     this.#voters = [...members.keys()].filter((id) => members[id]?.isLearner !== true);
     this.#store = store;
-    this.#recovery = recovery;
+    this.#failedNodes = failedNodes;
     this.problems = new PodProblems(model, store);
     this.pods = new PodWaits(model, store, this.problems, this.log);
     this.rollouts = new RolloutTracker(store, this.log, this.pods);
@@ -131,7 +131,7 @@ export class Conditions {
   /** Records the exit of a control plane process. `name` is `component/instance`. */
   processEnded(name: string, now: Micros): void {
     this.#gaps.processExited(name, now, (of) =>
-      whyComponentHasNoLeader(this.#model, this.#recovery.activeFailures, of),
+      whyComponentHasNoLeader(this.#model, this.#failedNodes.activeFailures, of),
     );
   }
 
@@ -186,10 +186,10 @@ export class Conditions {
       return;
     }
     if (this.#inMaintenance.has(node) || this.#downMachines.has(node)) return;
-    if (this.#recovery.isDisrupted(node, now)) return;
+    if (this.#failedNodes.isDisrupted(node, now)) return;
     // Only a kubelet sets Ready to False, so the node was not misjudged for want of heartbeats.
     if (ready === "False") return;
-    const failures = this.#recovery.activeFailures.map(({ model }) => model.name);
+    const failures = this.#failedNodes.activeFailures.map(({ model }) => model.name);
     const detail = failures.join(", ");
     let group = this.#falseNotReady.get(detail);
     if (group === undefined) {
@@ -206,7 +206,7 @@ export class Conditions {
       this.#falseNotReady.set(detail, group);
     }
     group.nodes.add(node);
-    group.isClockSkew &&= this.#recovery.isClockSkewed(node);
+    group.isClockSkew &&= this.#failedNodes.isClockSkewed(node);
     group.stillNotReady.add(node);
     group.wereAllNotReady ||= this.#store.nodes.every((one) => !one.exists || one.ready !== "True");
   }
@@ -269,7 +269,7 @@ export class Conditions {
       ...this.#rows.filter(isLeaderless),
       ...(quorum === undefined ? [] : [leaderlessRow("etcd", quorum.sinceUs, null, quorum.reason)]),
     ]);
-    const lost = quorum === undefined ? lostProcessRows(this.#model, this.#recovery.activeFailures) : [];
+    const lost = quorum === undefined ? lostProcessRows(this.#model, this.#failedNodes.activeFailures) : [];
     const isFull = reported.some(({ condition, untilUs }) => condition === "noSpace" && untilUs === null);
     const hasNoControllers = quorum !== undefined || lost.length > 0 || isFull;
     const hadNoControllers = (atUs: Micros): boolean => this.#gaps.isOpenAt("kube-controller-manager", atUs);
@@ -292,7 +292,7 @@ export class Conditions {
       ...waitingPodRows(
         this.#model,
         this.#store,
-        this.#recovery,
+        this.#failedNodes,
         hasNoControllers,
         this.#filterMessages,
         holdersAtEnd,
@@ -348,7 +348,7 @@ export class Conditions {
   }
 
   #whyLeaderless(): Reason {
-    return whyEtcdHasNoLeader(this.#model, this.#recovery.activeFailures, this.#voters);
+    return whyEtcdHasNoLeader(this.#model, this.#failedNodes.activeFailures, this.#voters);
   }
 }
 

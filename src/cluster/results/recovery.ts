@@ -18,16 +18,15 @@
  * stages whose durations add up to the total.
  */
 
-import type { FailureTarget } from "../../base/failures/targets.js";
 import type { InjectedFailure, StageName } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
 import { isActive } from "../controllers/pods.js";
-import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
+import { FailedNodes } from "./failed-nodes.js";
 import { describeFailure, failureRows, type RowContext } from "./failure-rows.js";
 import { gracePeriodsOf } from "./grace-periods.js";
 import { neededPods } from "./lost-clusters.js";
@@ -52,16 +51,10 @@ import { WorkloadLoss } from "./workload-loss.js";
  */
 const CONTROL_PLANE_OUTAGE_MIN_US = 10 * SECOND;
 
-export interface ActiveFailure {
-  readonly model: FailureModel;
-  /** The resolved targets of this occurrence. */
-  readonly targets: readonly FailureTarget[];
-  readonly atUs: Micros;
-}
-
 type ServicesOf = (pod: number) => readonly number[];
 
 export class RecoveryTracker {
+  readonly failedNodes: FailedNodes;
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #longestGraceUs: Micros;
@@ -89,6 +82,11 @@ export class RecoveryTracker {
     this.#longestGraceUs = Math.max(...gracePeriodsOf(model));
     this.#model = model;
     this.#trafficWorkloads = trafficWorkloads;
+    this.failedNodes = new FailedNodes(
+      model,
+      () => this.#open,
+      (now) => this.#settle(now),
+    );
     // A Service that follows a role, such as the primary, leaves out pods that work as they should. One with
     // publishNotReadyAddresses lists a pod before it is Ready.
     const byRole = new Set(
@@ -340,63 +338,6 @@ export class RecoveryTracker {
   /** Whether the recovery from any failure is still being tracked. */
   get hasOpenFailures(): boolean {
     return this.#open.length > 0;
-  }
-
-  /** Whether an active failure has stopped the node that the pod was bound to. */
-  isStopped(pod: PodRecord): boolean {
-    return this.#open.some(
-      (open) => open.endedUs === null && hasTaken(open, pod) && hasTraitOf(this.#model, open, "stopsNodes"),
-    );
-  }
-
-  /** Whether the node is affected by a failure that is active or was repaired recently (see `SETTLE_US`). */
-  isAffected(node: number, now: Micros): boolean {
-    this.#settle(now);
-    return this.#open.some((open) => !open.settled && open.affectedNodes.has(node));
-  }
-
-  /**
-   * Whether an active or recently repaired failure disrupts the node's pods. If not, the node counts as
-   * healthy, whatever its status in the API.
-   */
-  isDisrupted(node: number, now: Micros): boolean {
-    this.#settle(now);
-    return this.#open.some(
-      (open) =>
-        !open.settled && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "disruptsPods"),
-    );
-  }
-
-  /** Whether an active or recently repaired failure skews the node's clock. */
-  isClockSkewed(node: number): boolean {
-    return this.#open.some(
-      (open) => !open.settled && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "skewsClocks"),
-    );
-  }
-
-  /** Returns when the failure began that affects the node, preferring the oldest one that is still active. */
-  affectedSince(node: number): Micros | undefined {
-    const affecting = this.#open.filter(({ affectedNodes }) => affectedNodes.has(node));
-    return (affecting.find(({ endedUs }) => endedUs === null) ?? affecting.at(-1))?.atUs;
-  }
-
-  /** Whether an active failure keeps the node from running. */
-  isDown(node: number): boolean {
-    return this.#open.some(
-      (open) =>
-        open.endedUs === null && open.affectedNodes.has(node) && hasTraitOf(this.#model, open, "stopsNodes"),
-    );
-  }
-
-  /** The failures that have not been repaired. */
-  get activeFailures(): readonly ActiveFailure[] {
-    return this.#open
-      .filter(({ endedUs }) => endedUs === null)
-      .map(({ failure, targets, atUs }) => ({
-        model: this.#model.failures[failure] as FailureModel,
-        targets,
-        atUs,
-      }));
   }
 
   /** Returns the rows of failures.csv, and the blame for the outages. */

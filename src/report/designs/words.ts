@@ -17,7 +17,7 @@ import { outagesText } from "../../capacity/detail-text.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { PendingPod } from "../../snapshot/pools/plan-cluster.js";
+import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
 import { fractionText } from "../disaster-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;

@@ -4,18 +4,13 @@
  * lost together. It uses the real scheduler logic, but no time passes.
  */
 
-import { present } from "../../base/assert.js";
-import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
-import { namePattern } from "../../base/name-pattern.js";
 import type { Model } from "../../cluster/model/model.js";
-import { newMetadata } from "../../kube/api/metadata.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Pod } from "../../kube/api/pods.js";
 import type { Service } from "../../kube/api/services.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
-import { isWorkload, subjectOf, workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import {
   type KnownOutage,
   type Loss,
@@ -23,19 +18,16 @@ import {
   type Outage,
   type Survival,
 } from "../../outages/survivals.js";
-import { pendingReasonsOf } from "../../policies/framework/failure.js";
-import { withObstacles } from "../../policies/framework/obstacles.js";
-import { LABEL_HOSTNAME, LABEL_RACK, type Topology, type TopologyNode } from "../../topology/topology.js";
-import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
-import { Displacement, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import type { Topology } from "../../topology/topology.js";
+import { type ClusterOptions, PlacementCluster } from "../cluster.js";
+import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { pendingPods as pendingInCluster } from "../explain.js";
 import { isDrained } from "../nodes.js";
-import { schedulePending } from "../schedule.js";
 import { scheduleAfterChanges } from "../schedule-after-changes.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
-import { drainOf, drainSets, permanentRefusals, podsToPlace } from "./drains.js";
+import { drainOf, drainSets, permanentRefusals } from "./drains.js";
 import {
   type Exposure,
   exposuresOf,
@@ -44,19 +36,20 @@ import {
   outagesOf,
   type Sample,
 } from "./gathering.js";
+import { afterLoss, nodeLossCheck } from "./node-losses.js";
+import {
+  keepingBarePods,
+  type PendingPod,
+  type PendingRuleOptions,
+  PendingRules,
+  pendingPods,
+  selects,
+} from "./pending-pods.js";
+import { type Pools, poolNodes, poolsOf } from "./pool-nodes.js";
 import { inHardOrder } from "./replacement-order.js";
 import type { ReplicaRule } from "./replica-rules.js";
 import { Sampler } from "./sampler.js";
 import { withVolumeLimits } from "./volume-limits.js";
-
-/** A pod that stays Pending. */
-export interface PendingPod {
-  /** `namespace/name` */
-  readonly pod: string;
-  readonly message: string;
-  /** The rejection reasons of `message` in structured form. They are not written to plan.json. */
-  readonly reasons?: PendingReasons | undefined;
-}
 
 /** One of several clusters, at its usual size or at the one that the runbooks give it. */
 export interface ClusterPart {
@@ -89,18 +82,11 @@ export interface FitResult extends Partial<ClusterPart> {
   readonly outages?: readonly Outage[];
 }
 
-export interface PlanClusterOptions extends ClusterOptions {
+export interface PlanClusterOptions extends ClusterOptions, PendingRuleOptions {
   readonly survive: readonly Survival[];
   /** The names of the losses of centres and sites that need not be survived, such as `site city`. */
   readonly exemptLosses?: readonly string[];
   readonly part?: ClusterPart;
-  /**
-   * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
-   * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
-   */
-  readonly allowPending?: readonly string[];
-  /** Their pods may stay Pending only after a loss. `keepingServices` sets it. */
-  readonly served?: readonly Service[];
   /**
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
    */
@@ -126,9 +112,6 @@ const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [12, 600];
 /** Today's nodes are placed only once in a plan, so they can afford this many times the samples. */
 const TODAY_FACTOR = 4;
 
-/** The annotation that gives the run time of a Job's pods. */
-const DURATION = "seatrial.dev/duration";
-
 /** With more losses than this, single-node losses are first checked without a copy of the cluster. */
 const COPIED_LOSSES_MAX = 24;
 
@@ -136,8 +119,8 @@ export class PlanCluster {
   readonly #topology: Topology;
   readonly #objects: readonly KubernetesObject[];
   readonly #options: PlanClusterOptions;
-  readonly #pools: ReadonlyMap<string, readonly TopologyNode[]>;
-  readonly #allowPending: readonly RegExp[];
+  readonly #pools: Pools;
+  readonly #pending: PendingRules;
   readonly #objectAt: ObjectLookup;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
@@ -145,16 +128,8 @@ export class PlanCluster {
     this.#topology = model.topology;
     this.#objects = model.objects;
     this.#options = options;
-    const pools = new Map<string, TopologyNode[]>();
-    for (const node of model.topology.nodes) {
-      if (node.pool === "") continue;
-      const name = poolOf(model.topology, node);
-      const nodes = pools.get(name) ?? [];
-      pools.set(name, nodes);
-      if (nodes.length === 0 || node.joinsAtUs === undefined) nodes.push(node);
-    }
-    this.#pools = pools;
-    this.#allowPending = (options.allowPending ?? []).map(namePattern);
+    this.#pools = poolsOf(model.topology);
+    this.#pending = new PendingRules(options);
     const byKey = new Map(model.objects.map((object) => [keyOf(object), object]));
     this.#objectAt = (key) => byKey.get(key);
   }
@@ -235,7 +210,7 @@ export class PlanCluster {
     now: Counts,
     objects: readonly KubernetesObject[],
   ): PlanCluster {
-    if (this.#allowPending.length === 0 || services.length === 0) return this;
+    if (!this.#options.allowPending?.length || services.length === 0) return this;
     const pending = [...this.with({ objects }).place(now).pods].filter(({ node }) => node === undefined);
     return this.with({
       served: services.filter((one) => !pending.some(({ object }) => selects(one, object))),
@@ -266,28 +241,8 @@ export class PlanCluster {
     return this.#objects;
   }
 
-  /** A pool that `counts` does not list keeps the count of the model. */
   nodes(counts: Counts): Node[] {
-    const { centres, racks, sites } = this.#topology;
-    const nodes: Node[] = [];
-    for (const centre of centres) {
-      const centreRacks = racks.filter((rack) => rack.centre === centre.id);
-      let machine = 0;
-      for (const [name, templates] of this.#pools) {
-        const [template] = templates;
-        if (template?.centre !== centre.id) continue;
-        const count = counts[name] ?? templates.filter(({ joinsAtUs }) => joinsAtUs === undefined).length;
-        // Like layOutTopology, this assigns racks round robin across all pools of the centre.
-        for (let ordinal = 0; ordinal < count; ordinal++, machine++) {
-          const rack = centreRacks.length === 0 ? undefined : centreRacks[machine % centreRacks.length];
-          nodes.push(nodeOf(template, `${centre.name}-${template.pool}-${ordinal}`, rack?.name));
-        }
-      }
-    }
-    present(sites[0], "a topology has a site");
-    for (const node of this.#topology.nodes)
-      if (node.pool === "" && node.joinsAtUs === undefined) nodes.push(nodeOf(node, node.name, undefined));
-    return nodes;
+    return poolNodes(this.#topology, this.#pools, counts);
   }
 
   /**
@@ -332,47 +287,24 @@ export class PlanCluster {
       cluster.nodes.map((node) => [poolOfNode.get(node.metadata.name) ?? node.metadata.name, node]),
     );
     return demandOf(cluster, nodes, {
-      mayStayPending: ({ key, object }) => this.#mayStayPending(key, object) && !this.#isServed(object),
+      mayStayPending: ({ key, object }) =>
+        this.#pending.mayStayPending(key, object) && !this.#pending.isServed(object),
       isReplaced: ({ key, object }) =>
-        !this.#mayStayPending(key, object) && fateOnFailedNode(object, this.#objectAt) === "replaced",
+        !this.#pending.mayStayPending(key, object) && fateOnFailedNode(object, this.#objectAt) === "replaced",
       isReplacedInDrain: ({ key, object }) =>
-        !this.#mayStayPending(key, object) &&
+        !this.#pending.mayStayPending(key, object) &&
         isDrained(object) &&
         controllerOf(object.metadata) !== undefined,
     });
   }
 
-  /**
-   * Returns a copy of the cluster in which the nodes have lost power and the replacement pods are scheduled
-   * where they fit.
-   */
   lose(
     placed: PlacementCluster,
     nodes: readonly string[],
     drained: readonly string[] = [],
     order = pendingInCluster,
   ): PlacementCluster {
-    const cluster = placed.copy(podsToPlace(placed, [...nodes, ...drained]));
-    this.#displace(cluster, nodes, drained);
-    keepingBarePods(cluster, () => schedulePending(cluster, order(cluster)));
-    return cluster;
-  }
-
-  /**
-   * Returns the pods that got a replacement. The drain has ended when the nodes fail, so the budgets are checked
-   * without the failure, in `drainOf`.
-   */
-  #displace(cluster: PlacementCluster, failed: readonly string[], drained: readonly string[]): string[] {
-    const displaced = new Displacement(cluster);
-    const podsOn = (name: string): Pod[] => cluster.podsOn(name).map(({ object }) => object);
-    for (const node of drained.flatMap((name) => cluster.node(name) ?? []))
-      displaced.drain(node, podsOn(node.metadata.name));
-    for (const node of failed.flatMap((name) => cluster.node(name) ?? [])) {
-      const { name } = node.metadata;
-      displaced.markUnreachable(node);
-      for (const pod of podsOn(name)) displaced.failPod(pod, name, this.#objectAt);
-    }
-    return [...displaced.moved.keys()];
+    return afterLoss(placed, this.#objectAt, nodes, drained, order);
   }
 
   /** Returns the refusals of budgets that keep a drain from ending, whatever the number of nodes. */
@@ -443,7 +375,10 @@ export class PlanCluster {
   ): FitResult | undefined {
     const count = this.drained;
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
-    const survivesNode = losses.length > COPIED_LOSSES_MAX ? this.#nodeLossCheck(placed) : undefined;
+    const survivesNode =
+      count === 0 && losses.length > COPIED_LOSSES_MAX
+        ? nodeLossCheck(placed, this.#objectAt, this.#pending)
+        : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
       for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
@@ -457,117 +392,11 @@ export class PlanCluster {
     return undefined;
   }
 
-  /**
-   * Returns a quick check of single-node losses. Copying a large cluster for each of its nodes takes quadratic
-   * time, so the check loses a node in one shared copy and then undoes the loss. A result of false is not final:
-   * the caller then repeats the loss on a fresh copy.
-   */
-  #nodeLossCheck(placed: PlacementCluster): ((name: string) => boolean) | undefined {
-    if (this.drained > 0) return undefined;
-    const scratch = placed.copy();
-    return (name) => {
-      const node = present(scratch.node(name), "a lost node is in the cluster");
-      const pods = scratch.podsOn(name);
-      // The deletion of an ephemeral claim cannot be undone.
-      if (pods.some(({ object }) => object.spec.volumes.some(({ ephemeral }) => ephemeral))) return false;
-      const replaced = this.#displace(scratch, [name], []);
-      const fits = replaced.every((key) => {
-        const { info, object } = scratch.pod(key);
-        if (this.#mayStayPending(key, object)) return true;
-        const decision = scratch.framework(info)?.schedule(info);
-        if (decision?.kind === "scheduled") scratch.bind(key, scratch.cache.node(decision.node).name);
-        return decision?.kind === "scheduled";
-      });
-      for (const key of replaced) scratch.removePod(key);
-      scratch.restoreNode(node, pods);
-      return fits;
-    };
-  }
-
   losses(counts: Counts): Loss[] {
     return lossesOf(this.nodes(counts), this.survive).filter(({ name }) => !this.exemptLosses.includes(name));
   }
 
-  /** Returns the Pending pods that are not allowed to wait. `isIntact` means that no node is lost or drained. */
   left(cluster: PlacementCluster, isIntact = false): PendingPod[] {
-    const pods = [...cluster.pods].filter(
-      ({ key, object, info, node }) =>
-        node === undefined &&
-        !info.terminating &&
-        (!this.#mayStayPending(key, object) || (isIntact && this.#isServed(object))),
-    );
-    return pendingPods(cluster, pods);
+    return this.#pending.left(cluster, isIntact);
   }
-
-  #isServed(pod: Pod): boolean {
-    return this.#options.served?.some((service) => selects(service, pod)) === true;
-  }
-
-  #mayStayPending(key: string, { metadata }: Pod): boolean {
-    const ofJob = workloadKindOf(controllerOf(metadata)?.kind ?? "")?.controller === "Job";
-    if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
-    return this.#allowPending.some((pattern) => pattern.test(key));
-  }
-}
-
-function selects({ metadata, selector = {} }: Service, { metadata: { namespace, labels } }: Pod): boolean {
-  const wanted = Object.entries(selector);
-  return (
-    namespace === metadata.namespace &&
-    wanted.length > 0 &&
-    wanted.every(([key, value]) => labels[key] === value)
-  );
-}
-
-/** A preempted pod without a controller is gone and not Pending. It is added again, so that it still needs a node. */
-function keepingBarePods(cluster: PlacementCluster, schedule: () => unknown): void {
-  const bare = [...cluster.pods].filter(({ object }) => controllerOf(object.metadata) === undefined);
-  schedule();
-  const preempted = bare.filter(({ key }) => cluster.find(key) === undefined);
-  for (const { object } of preempted) {
-    const { nodeName, ...spec } = object.spec;
-    cluster.addPod({ ...object, spec, status: { phase: "Pending", ready: false } });
-  }
-  if (preempted.length > 0) keepingBarePods(cluster, () => schedulePending(cluster));
-}
-
-function pendingPods(cluster: PlacementCluster, pods: readonly PlacedPod[]): PendingPod[] {
-  // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
-  // reason is cached. Pods with volumes are not cached, because their claims differ.
-  const known = new Map<number, Omit<PendingPod, "pod">>();
-  return pods.map((pod) => {
-    const { shape } = pod.info;
-    const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
-    if (shape.volumes.length === 0) known.set(shape.id, refusal);
-    return { pod: pod.key, ...refusal };
-  });
-}
-
-/** The message is empty if the scheduler accepts the pod, which then waits for a gate or for its PodGroup. */
-function refusalOf(cluster: PlacementCluster, { info, object }: PlacedPod): Omit<PendingPod, "pod"> {
-  const decision = cluster.framework(info)?.schedule(info);
-  if (decision?.kind !== "unschedulable") return { message: "" };
-  return {
-    message: decision.message,
-    reasons: withObstacles(pendingReasonsOf(decision), cluster, info, object.spec),
-  };
-}
-
-function poolOf({ centres }: Topology, { centre, pool }: TopologyNode): string {
-  return `${present(centres[centre], "a node is in a centre").name}/${pool}`;
-}
-
-function nodeOf(template: TopologyNode, name: string, rack: string | undefined): Node {
-  const { labels, taints, unschedulable, allocatable } = template;
-  return {
-    kind: "Node",
-    metadata: newMetadata(name, {
-      labels: { ...labels, [LABEL_HOSTNAME]: name, ...(rack === undefined ? {} : { [LABEL_RACK]: rack }) },
-    }),
-    taints,
-    unschedulable,
-    allocatable,
-    images: [],
-    ready: true,
-  };
 }

@@ -8,9 +8,9 @@ import { Conditions } from "../../../src/cluster/results/conditions.js";
 import { waitingPodRows } from "../../../src/cluster/results/conditions-pods.js";
 import { earlyStopRows, failingServiceRows } from "../../../src/cluster/results/conditions-users.js";
 import { failedJobRows } from "../../../src/cluster/results/failed-jobs.js";
+import type { ActiveFailure, FailedNodes } from "../../../src/cluster/results/failed-nodes.js";
 import { missedRunRows } from "../../../src/cluster/results/missed-runs.js";
 import { preemptionRows } from "../../../src/cluster/results/preemptions.js";
-import type { ActiveFailure, RecoveryTracker } from "../../../src/cluster/results/recovery.js";
 import { SplitBrains } from "../../../src/cluster/results/split-brains.js";
 import { unprobedRows } from "../../../src/cluster/results/unprobed.js";
 import {
@@ -82,7 +82,7 @@ const STATEFUL = { workload: DB, owner: { kind: "StatefulSet", id: 0 } } as cons
 const EVICTED = { deletingUs: seconds(400), disruptionReason: "DeletionByTaintManager" };
 
 describe("the pods that are stuck at the end", () => {
-  const recovery = partly<RecoveryTracker>({
+  const failedNodes = partly<FailedNodes>({
     isDown: (node: number) => node === 1,
     isAffected: (node: number) => node !== 2,
     affectedSince: () => seconds(100),
@@ -92,7 +92,7 @@ describe("the pods that are stuck at the end", () => {
     waitingPodRows(
       model,
       store,
-      recovery,
+      failedNodes,
       hasNoControllers,
       new Map(),
       new CapacityHolders(model, store, new Map()),
@@ -252,7 +252,7 @@ describe("a rollout at 100s", () => {
       }),
     };
     const store = storeOf({ faults: { of: () => undefined } });
-    const { rollouts } = new Conditions(modelWith(), store, partly<RecoveryTracker>({}));
+    const { rollouts } = new Conditions(modelWith(), store, partly<FailedNodes>({}));
     for (const [at, event, id = 0] of [[100, "rollout"] satisfies Step, ...steps]) {
       const pod = present(pods[id], "the pod exists");
       if (event === "deleting") pod.deletingUs = seconds(at);
@@ -553,14 +553,14 @@ describe("the conditions that are recorded during a run", () => {
   /** A failure disrupts node 4, and skews the clock of node 3. */
   function conditionsOf(fields: Partly<Model> = {}, lost: number[] = []) {
     const activeFailures: ActiveFailure[] = [];
-    const recovery = partly<RecoveryTracker>({
+    const failedNodes = partly<FailedNodes>({
       activeFailures,
       isDisrupted: (node: number) => node === 4,
       isClockSkewed: (node: number) => node === 3,
       isDown: () => false,
       isAffected: () => false,
     });
-    const conditions = new Conditions(modelWith(fields), storeOf({}, lost), recovery);
+    const conditions = new Conditions(modelWith(fields), storeOf({}, lost), failedNodes);
     const powerOff = (...centres: number[]): void => {
       const targets = centres.map((centre) => ({ kind: "centre", centre }) as const);
       activeFailures.push({ model: failureModel("power", targets), targets, atUs: seconds(50) });

@@ -6,8 +6,8 @@ import {
   whyComponentHasNoLeader,
   whyEtcdHasNoLeader,
 } from "../../../src/cluster/results/conditions-leaders.js";
+import type { ActiveFailure } from "../../../src/cluster/results/failed-nodes.js";
 import { LeaderGaps } from "../../../src/cluster/results/leader-gaps.js";
-import type { ActiveFailure } from "../../../src/cluster/results/recovery.js";
 import { CONTROL_PLANE, conditionRow, failureModel, modelWith, seconds } from "../../hand-made.js";
 
 const active = (kind: FailureKindName, targets: FailureTarget[], atUs = 0): ActiveFailure => ({

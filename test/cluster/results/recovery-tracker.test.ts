@@ -249,15 +249,15 @@ describe("a failure", () => {
   ] as const)("of the kind %s marks its nodes until the grace period and a minute after its repair", (kind, expected) => {
     const { tracker } = failureOf([], kind);
     const stateOf = (node: number, time: number) => [
-      tracker.isDown(node),
-      tracker.isStopped(podRecord(0, { node, boundUs: plus(0) })),
-      tracker.isAffected(node, plus(time)),
-      tracker.isDisrupted(node, plus(time)),
-      tracker.isClockSkewed(node),
+      tracker.failedNodes.isDown(node),
+      tracker.failedNodes.isStopped(podRecord(0, { node, boundUs: plus(0) })),
+      tracker.failedNodes.isAffected(node, plus(time)),
+      tracker.failedNodes.isDisrupted(node, plus(time)),
+      tracker.failedNodes.isClockSkewed(node),
     ];
     expect(stateOf(1, 5)).toEqual(expected);
     expect(stateOf(2, 5)).not.toContain(true);
-    expect(tracker.isStopped(podRecord(0, { boundUs: plus(1) }))).toBe(false);
+    expect(tracker.failedNodes.isStopped(podRecord(0, { boundUs: plus(1) }))).toBe(false);
     tracker.end(0, 0, plus(10));
     expect(stateOf(1, 109)).toEqual([false, false, ...expected.slice(2)]);
     expect(stateOf(1, 110)).not.toContain(true);
@@ -267,8 +267,11 @@ describe("a failure", () => {
     const { tracker, begin } = failureOf([]);
     for (const occurrence of [1, 2]) begin(occurrence, 10 * occurrence);
     tracker.end(0, 0, plus(30));
-    expect([tracker.affectedSince(0), tracker.affectedSince(2)]).toEqual([plus(10), undefined]);
-    expect(tracker.activeFailures.map(({ atUs }) => atUs)).toEqual([plus(10), plus(20)]);
+    expect([tracker.failedNodes.affectedSince(0), tracker.failedNodes.affectedSince(2)]).toEqual([
+      plus(10),
+      undefined,
+    ]);
+    expect(tracker.failedNodes.activeFailures.map(({ atUs }) => atUs)).toEqual([plus(10), plus(20)]);
     expect(tracker.failuresWithoutImpact().map(({ failure, endedUs }) => [failure, endedUs])).toEqual([
       ["power", plus(30)],
       ["power#2", null],

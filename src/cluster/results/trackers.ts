@@ -1,0 +1,173 @@
+/** The trackers of one run, and how their output is combined into the tables of the run. */
+
+import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { Replication } from "../../base/metrics/replication.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Model } from "../model/model.js";
+import type { PairedRuns, UserRecord } from "../paired-runs.js";
+import type { Losses } from "../requests/pod-losses.js";
+import type { ClusterStore } from "../store/store.js";
+import { withFacts } from "./cause-facts.js";
+import { Conditions } from "./conditions.js";
+import { earlyStopRows } from "./conditions-users.js";
+import { jobRows } from "./job-rows.js";
+import { jobMetrics, jobOutcomes, jobWaitMetrics } from "./jobs.js";
+import { PodOutcomes } from "./recorder-pods.js";
+import { TransitionLog } from "./recorder-transitions.js";
+import type { SuccessRates } from "./recorder-users.js";
+import { RecoveryTracker } from "./recovery.js";
+import { RecoveryCauses } from "./recovery-causes.js";
+import { recoveryMetrics } from "./recovery-time.js";
+import { RemainingCapacities } from "./remaining-capacity.js";
+import { SplitBrains } from "./split-brains.js";
+import { Usage } from "./usage.js";
+import { schedulingWaitMetrics, waitHistograms, waitsBySubject } from "./waits.js";
+
+/** The cluster's metrics that count events after the warm-up, in the order of their rows. */
+const COUNTED = ["evictions", "preemptions", "unschedulableAttempts", "bindings", "leaderChanges"] as const;
+
+type CountedMetric = (typeof COUNTED)[number];
+
+export class Trackers {
+  readonly log: TransitionLog;
+  readonly pods: PodOutcomes;
+  readonly users: SuccessRates;
+  readonly usage: Usage;
+  readonly recovery: RecoveryTracker;
+  readonly causes: RecoveryCauses;
+  readonly capacities: RemainingCapacities;
+  readonly conditions: Conditions;
+  readonly losses: Losses;
+  readonly splitBrains = new SplitBrains();
+  readonly #model: Model;
+  readonly #store: ClusterStore;
+  readonly #now: () => Micros;
+  readonly #counts = new Map<CountedMetric, number>();
+
+  constructor(
+    model: Model,
+    store: ClusterStore,
+    now: () => Micros,
+    users: SuccessRates,
+    losses: Losses,
+    keepEvents: boolean,
+    fractionOf: (cluster: number) => number,
+  ) {
+    this.#model = model;
+    this.#store = store;
+    this.#now = now;
+    this.log = new TransitionLog(model, store, keepEvents);
+    this.pods = new PodOutcomes(model, store);
+    this.users = users;
+    this.usage = new Usage(model, this.users.services);
+    this.recovery = new RecoveryTracker(model, store, this.users.workloads);
+    this.causes = new RecoveryCauses(store);
+    this.capacities = new RemainingCapacities(
+      model,
+      store,
+      this.users.workloads,
+      (node) => this.recovery.failedNodes.isDown(node),
+      fractionOf,
+    );
+    this.conditions = new Conditions(model, store, this.recovery.failedNodes);
+    this.losses = losses;
+    losses.onProblem((pod, problem) => {
+      this.conditions.problems.failed(pod, problem, now());
+      this.conditions.pods.failed(pod, problem, now());
+    });
+  }
+
+  /** Copies the records of a shared warm-up, so that the results cover the whole run. */
+  takeOver(warm: Trackers): boolean {
+    this.log.takeOver(warm.log);
+    this.pods.takeOver(warm.pods);
+    this.usage.takeOver(warm.usage);
+    this.causes.takeOver(warm.causes);
+    return this.users.takeOver(warm.users) && this.conditions.takeOver(warm.conditions);
+  }
+
+  /** Returns the tables of the run. */
+  finish(
+    policy: string,
+    replication: number,
+    seed: string,
+    steps: number,
+    warnings: readonly string[],
+    pendingReasons = false,
+    paired?: PairedRuns,
+  ): Replication {
+    const { horizonUs } = this.#model;
+    const { failures, blame } = this.recovery.rows({
+      record: this.userRecord(),
+      paired,
+      servicesOf: (workload) => this.users.namesOf(workload),
+      userBreakdownOf: (workload, fault, rtoUs) =>
+        this.causes.breakdown(this.users.servicesOf(workload), fault, rtoUs),
+    });
+    const causes = withFacts(blame.causes(), this.#model, this.#store, (failure) =>
+      this.losses.failures.nodesOf(failure),
+    );
+    const conditions = this.conditions.rows(this.users.histories());
+    const withoutImpact = this.recovery.failuresWithoutImpact();
+    const [pods, jobs] = [this.pods.waits(), jobOutcomes(this.#model, this.#store)];
+    const [podGroups, jobGroups] = [waitsBySubject(this.#model, pods), waitsBySubject(this.#model, jobs)];
+    return {
+      policy,
+      replication,
+      seed,
+      metrics: [
+        ...this.users.metrics(),
+        ...this.usage.metrics(horizonUs),
+        ...this.pods.metrics(),
+        ...this.#countMetrics(),
+        ...this.pods.completions(),
+        ...jobMetrics(jobs),
+        ...recoveryMetrics(failures, horizonUs),
+        ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
+        ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
+      ],
+      backends: this.users.backends(),
+      facts: {
+        remainingCapacity: this.capacities.results(),
+        waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
+        waitLog: this.conditions.log.waits(),
+      },
+      failures,
+      ...(withoutImpact.length === 0 ? {} : { unfelt: withoutImpact }),
+      conditions: [
+        ...conditions,
+        ...earlyStopRows(causes, (workload) => this.losses.earlyExits(workload)),
+        ...(this.#model.clusters === undefined ? this.splitBrains.rows(horizonUs) : []),
+      ],
+      requests: this.users.totals(),
+      causes,
+      outages: blame.outages(),
+      pods: this.pods.rows(pendingReasons),
+      ...(jobs.length === 0 ? {} : { jobs: jobRows(this.#model, jobs) }),
+      nodes: this.usage.nodeRows(horizonUs),
+      series: this.usage.series(horizonUs),
+      ...this.log.tables(),
+      steps,
+      warnings,
+    };
+  }
+
+  /** Returns only what the users saw. Call it in place of `finish`. */
+  userRecord(): UserRecord {
+    this.users.finishCounting(this.#model.horizonUs);
+    return { histories: this.serviceHistories(), causes: this.users.causes() };
+  }
+
+  serviceHistories(): UserRecord["histories"] {
+    return new Map(Array.from(this.users.histories(), ([name, history]) => [`service/${name}`, history]));
+  }
+
+  #countMetrics(): Measurement[] {
+    return COUNTED.map((metric) => measurement(metric, "cluster", this.#counts.get(metric) ?? 0));
+  }
+
+  /** Increments a counter, except during the warm-up. */
+  count(name: CountedMetric): void {
+    if (this.#now() >= this.#model.warmUpUs) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+  }
+}

@@ -1,0 +1,111 @@
+/** Decides which Pending pods count against a plan, and says why the scheduler rejects them. */
+
+import type { PendingReasons } from "../../base/metrics/pending-reasons.js";
+import { namePattern } from "../../base/name-pattern.js";
+import type { Pod } from "../../kube/api/pods.js";
+import type { Service } from "../../kube/api/services.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
+import { workloadKindOf } from "../../kube/rules/workload-kinds.js";
+import { pendingReasonsOf } from "../../policies/framework/failure.js";
+import { withObstacles } from "../../policies/framework/obstacles.js";
+import type { PlacedPod, PlacementCluster } from "../cluster.js";
+import { schedulePending } from "../schedule.js";
+
+/** A pod that stays Pending. */
+export interface PendingPod {
+  /** `namespace/name` */
+  readonly pod: string;
+  readonly message: string;
+  /** The rejection reasons of `message` in structured form. They are not written to plan.json. */
+  readonly reasons?: PendingReasons | undefined;
+}
+
+export interface PendingRuleOptions {
+  /**
+   * The pods that may stay Pending, as `namespace/name` patterns with `*` as a wildcard. In addition, a Job's
+   * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
+   */
+  readonly allowPending?: readonly string[];
+  /** Their pods may stay Pending only after a loss. `keepingServices` sets it. */
+  readonly served?: readonly Service[];
+}
+
+/** The annotation that gives the run time of a Job's pods. */
+const DURATION = "seatrial.dev/duration";
+
+export class PendingRules {
+  readonly #allowPending: readonly RegExp[];
+  readonly #served: readonly Service[];
+
+  constructor({ allowPending = [], served = [] }: PendingRuleOptions) {
+    this.#allowPending = allowPending.map(namePattern);
+    this.#served = served;
+  }
+
+  /** Returns the Pending pods that are not allowed to wait. `isIntact` means that no node is lost or drained. */
+  left(cluster: PlacementCluster, isIntact = false): PendingPod[] {
+    const pods = [...cluster.pods].filter(
+      ({ key, object, info, node }) =>
+        node === undefined &&
+        !info.terminating &&
+        (!this.mayStayPending(key, object) || (isIntact && this.isServed(object))),
+    );
+    return pendingPods(cluster, pods);
+  }
+
+  isServed(pod: Pod): boolean {
+    return this.#served.some((service) => selects(service, pod));
+  }
+
+  mayStayPending(key: string, { metadata }: Pod): boolean {
+    const ofJob = workloadKindOf(controllerOf(metadata)?.kind ?? "")?.controller === "Job";
+    if (ofJob && Object.hasOwn(metadata.annotations, DURATION)) return true;
+    return this.#allowPending.some((pattern) => pattern.test(key));
+  }
+}
+
+export function selects(
+  { metadata, selector = {} }: Service,
+  { metadata: { namespace, labels } }: Pod,
+): boolean {
+  const wanted = Object.entries(selector);
+  return (
+    namespace === metadata.namespace &&
+    wanted.length > 0 &&
+    wanted.every(([key, value]) => labels[key] === value)
+  );
+}
+
+/** A preempted pod without a controller is gone and not Pending. It is added again, so that it still needs a node. */
+export function keepingBarePods(cluster: PlacementCluster, schedule: () => unknown): void {
+  const bare = [...cluster.pods].filter(({ object }) => controllerOf(object.metadata) === undefined);
+  schedule();
+  const preempted = bare.filter(({ key }) => cluster.find(key) === undefined);
+  for (const { object } of preempted) {
+    const { nodeName, ...spec } = object.spec;
+    cluster.addPod({ ...object, spec, status: { phase: "Pending", ready: false } });
+  }
+  if (preempted.length > 0) keepingBarePods(cluster, () => schedulePending(cluster));
+}
+
+export function pendingPods(cluster: PlacementCluster, pods: readonly PlacedPod[]): PendingPod[] {
+  // Pods with the same scheduling requirements (the same shape) are rejected for the same reason, so the
+  // reason is cached. Pods with volumes are not cached, because their claims differ.
+  const known = new Map<number, Omit<PendingPod, "pod">>();
+  return pods.map((pod) => {
+    const { shape } = pod.info;
+    const refusal = known.get(shape.id) ?? refusalOf(cluster, pod);
+    if (shape.volumes.length === 0) known.set(shape.id, refusal);
+    return { pod: pod.key, ...refusal };
+  });
+}
+
+/** The message is empty if the scheduler accepts the pod, which then waits for a gate or for its PodGroup. */
+function refusalOf(cluster: PlacementCluster, { info, object }: PlacedPod): Omit<PendingPod, "pod"> {
+  const decision = cluster.framework(info)?.schedule(info);
+  if (decision?.kind !== "unschedulable") return { message: "" };
+  return {
+    message: decision.message,
+    reasons: withObstacles(pendingReasonsOf(decision), cluster, info, object.spec),
+  };
+}
