@@ -10,10 +10,10 @@ import type { PodInfo } from "../../src/policies/framework/pod-info.js";
 import type { DisruptionBudget } from "../../src/policies/framework/post-filter.js";
 import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
 import {
-  type Candidate,
   type DryRun,
   defaultPreemption,
   dryRun,
+  type PreemptionCandidate,
   pickOne,
 } from "../../src/policies/kubernetes/default-preemption.js";
 import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
@@ -339,11 +339,11 @@ describe("DefaultPreemption picks one candidate", () => {
   const candidate = (
     pdbViolations: number,
     ...victims: readonly [priority: number, startTimeUs: number][]
-  ): Candidate => {
+  ): PreemptionCandidate => {
     const list = victims.map(([priority, startTimeUs]) => cluster.pod({ priority, startTimeUs }));
     return { node: next++, victims: list, pdbViolations };
   };
-  const pick = (...candidates: Candidate[]) =>
+  const pick = (...candidates: PreemptionCandidate[]) =>
     candidates.findIndex((each) => each === pickOne(candidates, (id) => `n${1000 - id}`));
 
   it.each<[string, number, number]>([

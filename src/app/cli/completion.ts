@@ -6,7 +6,7 @@ export const COMPLETE_COMMAND = "__complete";
 
 const help = new Help();
 
-type Candidate = readonly [word: string, description: string];
+type Completion = readonly [word: string, description: string];
 
 /** Returns one line for each completion: the word, a tab and a description. With none, the shell offers files. */
 export function completions(program: Command, words: readonly string[]): string[] {
@@ -16,7 +16,7 @@ export function completions(program: Command, words: readonly string[]): string[
     .map(([word, description]) => `${word}\t${description}`);
 }
 
-function candidates(program: Command, before: readonly string[], typed: string): readonly Candidate[] {
+function candidates(program: Command, before: readonly string[], typed: string): readonly Completion[] {
   let command = program;
   let argumentCount = 0;
   let awaitingValue: Option | undefined;
@@ -32,7 +32,7 @@ function candidates(program: Command, before: readonly string[], typed: string):
     else if (subcommand !== undefined && argumentCount === 0) command = subcommand;
     else argumentCount++;
   }
-  const choices = (values: readonly string[] = []): Candidate[] => values.map((value) => [value, ""]);
+  const choices = (values: readonly string[] = []): Completion[] => values.map((value) => [value, ""]);
   if (awaitingValue !== undefined) return choices(awaitingValue.argChoices);
   if (typed.startsWith("-")) {
     return help
@@ -41,7 +41,7 @@ function candidates(program: Command, before: readonly string[], typed: string):
   }
   const subcommands = argumentCount === 0 ? help.visibleCommands(command) : [];
   return [
-    ...subcommands.map((each): Candidate => [each.name(), help.subcommandDescription(each)]),
+    ...subcommands.map((each): Completion => [each.name(), help.subcommandDescription(each)]),
     ...choices(command.registeredArguments[argumentCount]?.argChoices),
   ];
 }

@@ -9,7 +9,7 @@ import { objectiveContext } from "../../experiments/runner/objective-context.js"
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import type { Trial } from "../../remedies/improvements/effects.js";
+import type { VersionResults } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
 import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
@@ -27,7 +27,10 @@ export function tryFixes(
   screens = true,
 ): Promise<Improvements> {
   const isEachFailure = opened.options.eachFailure === true;
-  const trialOf = ({ compiled, objectives }: Scenario, ended: readonly RunOutcome<CompactRun>[]): Trial => {
+  const trialOf = (
+    { compiled, objectives }: Scenario,
+    ended: readonly RunOutcome<CompactRun>[],
+  ): VersionResults => {
     const { model } = compiled;
     const result = resultOf(compiled, ended.map(scenarioOutcome));
     const { policies } = result.header;

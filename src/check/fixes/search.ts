@@ -8,7 +8,12 @@
 import { type Finding, SEVERITIES } from "../../base/check/result.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
-import { type Candidate, type Change, questionsOf, stepsOf } from "../../remedies/workloads/candidates.js";
+import {
+  type Change,
+  questionsOf,
+  type RemedyCombination,
+  stepsOf,
+} from "../../remedies/workloads/candidates.js";
 import type { ClusterTraits } from "../../remedies/workloads/remedy.js";
 import { worsening } from "../baseline.js";
 import { ruleOf } from "../rules/list.js";
@@ -262,7 +267,7 @@ function* resolve(
 
 /** Returns the ways to apply a candidate to the finding's workloads. */
 function changesFor(
-  candidate: Candidate,
+  candidate: RemedyCombination,
   state: State,
   finding: Finding,
   { cluster }: SearchOptions,

@@ -6,7 +6,7 @@ import type { Service } from "../../kube/api/services.js";
 import type { PodIndex } from "../../kube/rules/pod-index.js";
 import type { ServiceClients } from "../../kube/rules/service-clients.js";
 import type { OutageDiagnosis } from "../../outages/diagnosis/types.js";
-import type { Candidate } from "../../remedies/workloads/candidates.js";
+import type { RemedyCombination } from "../../remedies/workloads/candidates.js";
 import type { Remedy } from "../../remedies/workloads/remedy.js";
 import type { Dependents } from "../dependents.js";
 import type { TitleParts } from "../titles.js";
@@ -149,7 +149,7 @@ export interface AllOutcomes {
 /** The remedies for a rule, from the smallest change to the largest. */
 export interface Treatment {
   /** A candidate counts only if it removes the finding. */
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly RemedyCombination[];
   /** It only reduces the harm. It is the fix if no candidate counts. */
   readonly mitigation?: Remedy;
   /** Simulates the mitigation even next to a fix, which is only worth it if the fix costs resources. */

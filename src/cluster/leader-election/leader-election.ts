@@ -44,7 +44,7 @@ export interface LeaderCallbacks {
   onResumed(centre: number): void;
 }
 
-interface Candidate {
+interface LeaseCandidate {
   readonly index: number;
   readonly centre: number;
   running: boolean;
@@ -109,7 +109,7 @@ export abstract class LeaderElection {
   readonly #component: LeaderOf;
   readonly #model: LeaderElectionModel;
   readonly #callbacks: LeaderCallbacks;
-  readonly #candidates: Candidate[];
+  readonly #candidates: LeaseCandidate[];
   readonly #lease: Lease = { holder: -1, version: 0, transitions: 0 };
   readonly #events: ElectionEvents;
   readonly #requestTimeoutUs: Micros;
@@ -310,7 +310,7 @@ export abstract class LeaderElection {
     this.#tickAfter(candidate, 0);
   }
 
-  #tryToAcquire(candidate: Candidate): void {
+  #tryToAcquire(candidate: LeaseCandidate): void {
     const canWrite = this.#canWrite(candidate);
     if (this.#poll(candidate, canWrite)) {
       // Every attempt takes one random number, so that the polls of others at this instant do not depend on its outcome.
@@ -320,7 +320,7 @@ export abstract class LeaderElection {
   }
 
   /** Returns whether the candidate can acquire the lease. While etcd is full, it can still read it. */
-  #poll(candidate: Candidate, canWrite: boolean): boolean {
+  #poll(candidate: LeaseCandidate, canWrite: boolean): boolean {
     if (canWrite) return this.#observeLease(candidate);
     const { etcd, api } = this.#core;
     const canRead = etcd.isFull && etcd.leader() >= 0 && api.attached(candidate.centre) >= 0;
@@ -329,7 +329,7 @@ export abstract class LeaderElection {
   }
 
   /** The candidate reads the lease. Returns whether it is free or has expired. */
-  #observeLease(candidate: Candidate): boolean {
+  #observeLease(candidate: LeaseCandidate): boolean {
     const { now } = this.#core.sim;
     if (candidate.observedVersion !== this.#lease.version) {
       candidate.observedVersion = this.#lease.version;
@@ -339,12 +339,12 @@ export abstract class LeaderElection {
   }
 
   /** Returns the delay after a poll that did not acquire the lease. */
-  #nextPollUs(candidate: Candidate, canWrite: boolean): Micros {
+  #nextPollUs(candidate: LeaseCandidate, canWrite: boolean): Micros {
     const waitUs = this.#model.retryPeriodUs * (1 + JITTER_FACTOR * this.#core.noise.uniform("elector-poll"));
     return Math.round(waitUs) + this.#hangTimeUs(candidate, canWrite);
   }
 
-  #becomeLeader(candidate: Candidate): void {
+  #becomeLeader(candidate: LeaseCandidate): void {
     const { observer } = this.#core;
     this.#lease.holder = candidate.index;
     this.#lease.version++;
@@ -356,7 +356,7 @@ export abstract class LeaderElection {
     this.#tickAfter(candidate, this.#model.retryPeriodUs);
   }
 
-  #renewLease(candidate: Candidate): void {
+  #renewLease(candidate: LeaseCandidate): void {
     const { sim } = this.#core;
     const { retryPeriodUs, renewDeadlineUs } = this.#model;
     if (this.#lease.holder === candidate.index && this.#canWrite(candidate)) {
@@ -370,7 +370,7 @@ export abstract class LeaderElection {
   }
 
   /** Records a successful renewal, and returns the delay until the next one. */
-  #renewed(candidate: Candidate): Micros {
+  #renewed(candidate: LeaseCandidate): Micros {
     this.#lease.version++;
     candidate.failingSinceUs = Number.POSITIVE_INFINITY;
     return this.#model.retryPeriodUs;
@@ -381,7 +381,7 @@ export abstract class LeaderElection {
    * unanswered request adds no time, so a short outage costs only one attempt. Each further one waits for the
    * request timeout.
    */
-  #hangTimeUs(candidate: Candidate, canWrite = this.#canWrite(candidate)): Micros {
+  #hangTimeUs(candidate: LeaseCandidate, canWrite = this.#canWrite(candidate)): Micros {
     const isRefused = candidate.expired > 0 || candidate.cannotConnect || this.#core.etcd.isFull;
     const isUnresponsive = !canWrite && !isRefused && this.#core.api.attached(candidate.centre) >= 0;
     candidate.hanging = isUnresponsive && candidate.unanswered;
@@ -390,7 +390,7 @@ export abstract class LeaderElection {
   }
 
   /** Whether a write by this process would succeed now. */
-  #canWrite({ centre, expired, cannotConnect }: Candidate): boolean {
+  #canWrite({ centre, expired, cannotConnect }: LeaseCandidate): boolean {
     return expired === 0 && !cannotConnect && this.#core.api.writable(centre);
   }
 
@@ -412,7 +412,7 @@ export abstract class LeaderElection {
     }
   }
 
-  #loseLease(candidate: Candidate): void {
+  #loseLease(candidate: LeaseCandidate): void {
     const { api } = this.#core;
     this.#stopLeading(candidate);
     this.#hasStuckRenewal = this.#lease.holder === candidate.index && api.keepsWrites(candidate.centre);
@@ -426,7 +426,7 @@ export abstract class LeaderElection {
   }
 
   /** The process exits by itself and is restarted. */
-  #exitAndRestart(candidate: Candidate): void {
+  #exitAndRestart(candidate: LeaseCandidate): void {
     this.#exit(candidate);
     this.#restartLater(candidate);
   }
@@ -436,7 +436,7 @@ export abstract class LeaderElection {
     this.#lease.version++;
   }
 
-  #exit(candidate: Candidate): void {
+  #exit(candidate: LeaseCandidate): void {
     candidate.generation++;
     if (!candidate.running) return;
     candidate.running = false;
@@ -448,29 +448,29 @@ export abstract class LeaderElection {
     if (candidate.leading) this.#stopLeading(candidate);
   }
 
-  #stopLeading(candidate: Candidate): void {
+  #stopLeading(candidate: LeaseCandidate): void {
     candidate.leading = false;
     this.#callbacks.onStoppedLeading(candidate.centre);
   }
 
-  #restartLater(candidate: Candidate): void {
+  #restartLater(candidate: LeaseCandidate): void {
     const { sim, noise } = this.#core;
     candidate.generation++;
     const delay = noise.us("elector-restart", this.#model.restartUs);
     sim.after(delay, sim.kinds[this.#events.restart], candidate.index, candidate.generation);
   }
 
-  #tickAfter(candidate: Candidate, delay: Micros): void {
+  #tickAfter(candidate: LeaseCandidate, delay: Micros): void {
     const { sim } = this.#core;
     candidate.generation++;
     sim.after(delay, sim.kinds[this.#events.tick], candidate.index, candidate.generation);
   }
 
-  #name(candidate: Candidate): string {
+  #name(candidate: LeaseCandidate): string {
     return `${this.#component}/${locationName(this.#core.model, candidate.centre)}`;
   }
 
-  #candidate(index: number): Candidate {
+  #candidate(index: number): LeaseCandidate {
     const candidate = this.#candidates[index];
     if (candidate === undefined) fail(`candidate ${index} exists`);
     return candidate;
@@ -478,6 +478,6 @@ export abstract class LeaderElection {
 }
 
 /** Whether the candidate cannot do any work, because it is paused or its certificate has expired. */
-function isStalled({ paused, expired }: Candidate): boolean {
+function isStalled({ paused, expired }: LeaseCandidate): boolean {
   return paused || expired > 0;
 }

@@ -5,7 +5,7 @@ import type { Requests } from "../requests/requests.js";
 import type { Hops } from "./hops.js";
 import type { PodLoads } from "./load-pods.js";
 import { Attempts } from "./rules/attempts.js";
-import type { Demand } from "./rules/demand.js";
+import type { RatePattern } from "./rules/demand.js";
 import { ResponseTimes } from "./rules/histogram.js";
 import { DEFAULT_USERS, type UsersModel } from "./rules/model.js";
 import type { Responses } from "./rules/responses.js";
@@ -16,7 +16,7 @@ export interface ServiceLoad {
   readonly service: number;
   readonly name: string;
   readonly users: UsersModel;
-  readonly demand: Demand;
+  readonly demand: RatePattern;
   /** The fraction of requests that use keep-alive connections. */
   readonly keepAliveFraction: number;
   readonly groups: readonly UserGroup[];
@@ -107,7 +107,7 @@ export function waitingRequests({ groups }: ServiceLoad): number {
   return groups.reduce((sum, { attempts }) => sum + attempts.waiting, 0);
 }
 
-type Burst = NonNullable<Demand["bursts"]>[number];
+type Burst = NonNullable<RatePattern["bursts"]>[number];
 
 /** Generates all bursts of the run in advance. The gaps between them are exponentially distributed. */
 function randomBursts({ streams, model }: ClusterCore, name: string, { bursts }: UsersModel): Burst[] {

@@ -17,7 +17,7 @@ export type Amounts = Readonly<Record<"cpu" | "memory", number>>;
 
 type Placement = Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
 
-export interface Demand {
+export interface WorkloadDemand {
   readonly workload: string;
   readonly spec: Placement;
   /** The other workloads behind the same Service, such as a standby, can carry the load on their own nodes. */
@@ -33,7 +33,7 @@ export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints
   readonly cluster?: number;
 }
 
-export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode[]): CapacityFit {
+export function capacityFit(demands: readonly WorkloadDemand[], nodes: readonly FreeNode[]): CapacityFit {
   const alike = groupedBy(demands, ({ spec, peers = [], clusters }) =>
     JSON.stringify(
       [spec, ...peers].map((one) => [
@@ -65,7 +65,7 @@ export function capacityFit(demands: readonly Demand[], nodes: readonly FreeNode
 }
 
 /** The demands have the same rules. */
-function usableNodes([first]: readonly Demand[], nodes: readonly FreeNode[]): FreeNode[] {
+function usableNodes([first]: readonly WorkloadDemand[], nodes: readonly FreeNode[]): FreeNode[] {
   if (first === undefined) return [];
   const tests = [first.spec, ...(first.peers ?? [])].map(({ nodeSelector, affinity, tolerations }) => {
     const matches = compileRequiredNodeAffinity(nodeSelector, affinity?.nodeAffinity);
@@ -77,7 +77,7 @@ function usableNodes([first]: readonly Demand[], nodes: readonly FreeNode[]): Fr
   );
 }
 
-function bottlenecksOf(demands: readonly Demand[], nodes: readonly FreeNode[]): Bottleneck[] {
+function bottlenecksOf(demands: readonly WorkloadDemand[], nodes: readonly FreeNode[]): Bottleneck[] {
   return (["cpu", "memory"] as const).flatMap((resource) => {
     const scale = resource === "cpu" ? 1000 : 1;
     const requested = demands.reduce((sum, { requests }) => sum + requests[resource], 0) / scale;
@@ -86,6 +86,6 @@ function bottlenecksOf(demands: readonly Demand[], nodes: readonly FreeNode[]): 
   });
 }
 
-function workloadsOf(demands: readonly Demand[]): string[] {
+function workloadsOf(demands: readonly WorkloadDemand[]): string[] {
   return [...new Set(demands.map(({ workload }) => workload))];
 }

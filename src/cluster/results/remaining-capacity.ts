@@ -23,7 +23,7 @@ import type { Model } from "../model/model.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
-import { type Amounts, capacityFit, type Demand, type FreeNode } from "./capacity-fit.js";
+import { type Amounts, capacityFit, type FreeNode, type WorkloadDemand } from "./capacity-fit.js";
 import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
 import { lostClustersOf } from "./lost-clusters.js";
@@ -180,7 +180,7 @@ export class RemainingCapacities {
       sharesOf(this.#model, one, loss).flatMap(({ pods, ...where }) =>
         Array.from(
           groupedBy(pods, ({ template }) => template.spec),
-          ([spec, alike]): Demand => ({
+          ([spec, alike]): WorkloadDemand => ({
             workload: one.workload,
             spec,
             peers: [

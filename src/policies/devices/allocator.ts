@@ -14,7 +14,13 @@ import {
   type DeviceConstraint,
   type NodeSelection,
 } from "../../kube/api/devices.js";
-import { type Candidate, type Candidates, candidatesFor, defectOf, type Inventory } from "./candidates.js";
+import {
+  type Candidates,
+  candidatesFor,
+  type DeviceCandidate,
+  defectOf,
+  type Inventory,
+} from "./candidates.js";
 import { addCharges, type Charge, canCharge } from "./charges.js";
 
 export interface Allocation extends NodeSelection {
@@ -47,7 +53,7 @@ export function allocate(
   return new Search(claims, inventory, options).run();
 }
 
-interface Choice extends Candidate {
+interface Choice extends DeviceCandidate {
   readonly request: DeviceAlternative;
 }
 
@@ -129,7 +135,7 @@ class Search {
     const { list, error } = this.#candidatesOf(request);
     const end = error === undefined ? list.length - missing + 1 : list.length;
     for (let at = from; at < end; at++) {
-      const choice = { ...(list[at] as Candidate), request };
+      const choice = { ...(list[at] as DeviceCandidate), request };
       if (!this.#isFree(choice, slot) || !keepsConstraints(choice, slot)) continue;
       if (this.#tryWith(choice, slot, () => this.#fill(index, request, have + 1, at + 1))) return true;
     }
@@ -138,7 +144,7 @@ class Search {
 
   #fillAll(index: number, request: DeviceAlternative, have: number): boolean {
     const slot = this.#slots[index] as Slot;
-    const choice = { ...(this.#candidatesOf(request).list[have] as Candidate), request };
+    const choice = { ...(this.#candidatesOf(request).list[have] as DeviceCandidate), request };
     if (!choice.isAvailable || !this.#isFree(choice, slot)) return false;
     if (!keepsConstraints(choice, slot)) {
       const text = `, request ${request.name.split("/")[0]}: cannot add device ${choice.device.id} because a claim constraint would not be satisfied`;

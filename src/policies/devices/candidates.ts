@@ -18,7 +18,7 @@ export interface Inventory {
   readonly skipsBrokenPools: boolean;
 }
 
-export interface Candidate {
+export interface DeviceCandidate {
   readonly device: PoolDevice;
   readonly charges: readonly Charge[];
   /** False if other claims use the device, or if it has a taint that the request does not tolerate. */
@@ -27,7 +27,7 @@ export interface Candidate {
 
 export interface Candidates {
   /** In the order of the search. For a request with a count, only available devices are listed. */
-  readonly list: readonly Candidate[];
+  readonly list: readonly DeviceCandidate[];
   /**
    * The error that ended the list. kube-scheduler evaluates devices as it searches, so the error counts only if
    * the search gets beyond the list. The text follows the claim's name in the message.
@@ -36,7 +36,7 @@ export interface Candidates {
 }
 
 export function candidatesFor(request: DeviceAlternative, inventory: Inventory): Candidates {
-  const list: Candidate[] = [];
+  const list: DeviceCandidate[] = [];
   const wantsAll = request.count === "All";
   for (const pool of inventory.pools) {
     if (inventory.skipsBrokenPools && pool.stateInCluster === "outdated") continue;
@@ -97,7 +97,7 @@ function candidateOf(
   request: DeviceAlternative,
   device: PoolDevice,
   used: UsedAmounts,
-): Candidate | undefined {
+): DeviceCandidate | undefined {
   const consumed = consumedBy(request, device);
   if (consumed === undefined) return undefined;
   const charges = chargesOf(device, consumed);

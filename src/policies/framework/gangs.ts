@@ -34,7 +34,7 @@ interface Attempt {
   readonly counted: readonly PodInfo[];
 }
 
-interface Trial {
+interface GangAttempt {
   readonly plan: Map<PodInfo, Decision>;
   /** The members that found a node, possibly by preemption. */
   readonly placed: readonly PodInfo[];
@@ -149,7 +149,7 @@ export class Gangs {
   /** Takes the best domain of the first tier in which the gang fits. Such a gang never preempts. */
   #planInDomains(attempt: Attempt, tiers: readonly DomainOf[], usedNodes: readonly number[]): GangPlan {
     const cache = this.#cache;
-    const failed: Trial[] = [];
+    const failed: GangAttempt[] = [];
     for (const domainOf of tiers) {
       const used = usedNodes
         .filter((node) => cache.nodePosition(node) >= 0)
@@ -179,7 +179,11 @@ export class Gangs {
   }
 
   /** Places the Pending members in the cache, on `nodes` or anywhere, and then takes them out again. */
-  #try({ framework, pending }: Attempt, nodes: readonly number[] | undefined, mayPreempt: boolean): Trial {
+  #try(
+    { framework, pending }: Attempt,
+    nodes: readonly number[] | undefined,
+    mayPreempt: boolean,
+  ): GangAttempt {
     const cache = this.#cache;
     const plan = new Map<PodInfo, Decision>();
     const placed: PodInfo[] = [];
@@ -252,9 +256,9 @@ function isEnough({ pending, counted }: Attempt, placed: readonly PodInfo[]): bo
 }
 
 /** Adds the scores of NodeResourcesFit and PodGroupPodsCount. Kubernetes breaks ties at random; here the first wins. */
-function bestTrial(trials: readonly Trial[], bound: number): Trial | undefined {
+function bestTrial(trials: readonly GangAttempt[], bound: number): GangAttempt | undefined {
   const most = trials.reduce((count, { placed }) => Math.max(count, bound + placed.length), 0);
-  const score = ({ placed, allocation }: Trial): number =>
+  const score = ({ placed, allocation }: GangAttempt): number =>
     allocation + Math.floor((MAX_NODE_SCORE * (bound + placed.length)) / most);
   return trials.toSorted((a, b) => score(b) - score(a))[0];
 }

@@ -50,7 +50,7 @@ export const defaultPreemption: PluginFactory = {
 };
 
 /** A node and the pods that would have to be preempted on it. */
-export interface Candidate {
+export interface PreemptionCandidate {
   readonly node: number;
   /** The most important victim comes first. The list is never empty. */
   readonly victims: readonly PodInfo[];
@@ -63,7 +63,7 @@ export interface Candidate {
  * tried.
  */
 export interface DryRun {
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly PreemptionCandidate[];
   readonly failures: ReadonlyMap<number, Rejection>;
 }
 
@@ -108,13 +108,13 @@ export function dryRun(
 ): DryRun {
   const { view } = context;
   const { nodes, byNode } = unschedulable(view, rejections);
-  const candidates: Candidate[] = [];
+  const candidates: PreemptionCandidate[] = [];
   const failedNodes: number[] = [];
   const priorRejection: Rejection[] = [];
   if (nodes.length === 0) return { candidates, failures: new Map() };
   const offset = context.below(nodes.length);
   const wanted = candidatesWanted(nodes.length, limits);
-  const trial = new Trial(context, pod, budgets);
+  const trial = new PreemptionDryRun(context, pod, budgets);
   let nonViolating = false;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[(offset + i) % nodes.length] as number;
@@ -153,7 +153,7 @@ function candidatesWanted(nodes: number, limits: DefaultPreemptionArgs): number 
 }
 
 /** Runs the dry run on one node after another, reusing one overlay. */
-class Trial {
+class PreemptionDryRun {
   readonly #context: PostFilterContext;
   readonly #pod: PodInfo;
   readonly #overlay: OverlayView;
@@ -171,7 +171,7 @@ class Trial {
    * as many as the preemptor allows. The pods that cannot be added back are the victims. Returns a rejection
    * if preemption does not help on this node.
    */
-  selectVictims(node: number, priorRejection: Rejection): Candidate | Rejection {
+  selectVictims(node: number, priorRejection: Rejection): PreemptionCandidate | Rejection {
     const context = this.#context;
     if (context.isBeyondHelp(node, priorRejection)) return priorRejection;
     const overlay = this.#overlay;
@@ -246,10 +246,10 @@ function byImportance(a: PodInfo, b: PodInfo): number {
  * random.
  */
 export function pickOne(
-  candidates: readonly Candidate[],
+  candidates: readonly PreemptionCandidate[],
   nameOf: (node: number) => string,
-): Candidate | undefined {
-  return leastHarmful(candidates).reduce<Candidate | undefined>(
+): PreemptionCandidate | undefined {
+  return leastHarmful(candidates).reduce<PreemptionCandidate | undefined>(
     (lowest, next) => (lowest === undefined || nameOf(next.node) < nameOf(lowest.node) ? next : lowest),
     undefined,
   );
@@ -259,7 +259,7 @@ export function pickOne(
  * Returns the candidates whose victims matter least (pickOneNodeForPreemption in preemption.go). Each
  * criterion only breaks the ties left by the previous ones.
  */
-export function leastHarmful(candidates: readonly Candidate[]): readonly Candidate[] {
+export function leastHarmful(candidates: readonly PreemptionCandidate[]): readonly PreemptionCandidate[] {
   let best = candidates;
   for (const cost of COSTS) {
     if (best.length <= 1) break;
@@ -276,7 +276,7 @@ export function leastHarmful(candidates: readonly Candidate[]): readonly Candida
  */
 const PRIORITY_OFFSET = 2_147_483_648;
 
-const COSTS: readonly ((candidate: Candidate) => number)[] = [
+const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   (candidate) => candidate.pdbViolations,
   (candidate) => highestPriority(candidate),
   (candidate) => candidate.victims.reduce((sum, victim) => sum + victim.shape.priority + PRIORITY_OFFSET, 0),
@@ -285,12 +285,12 @@ const COSTS: readonly ((candidate: Candidate) => number)[] = [
   (candidate) => -earliestStartUs(candidate),
 ];
 
-function highestPriority(candidate: Candidate): number {
+function highestPriority(candidate: PreemptionCandidate): number {
   return candidate.victims[0]?.shape.priority ?? Number.NEGATIVE_INFINITY;
 }
 
 /** Earliest start among the victims of the highest priority. */
-function earliestStartUs(candidate: Candidate): number {
+function earliestStartUs(candidate: PreemptionCandidate): number {
   const highest = highestPriority(candidate);
   let earliest = Number.POSITIVE_INFINITY;
   for (const { shape, startTimeUs } of candidate.victims) {

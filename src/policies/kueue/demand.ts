@@ -3,7 +3,7 @@ import type { KueueSettings, PodSet } from "../../kube/api/kueue.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { podRequestsOf } from "../framework/pod-requests.js";
 import { amountOf } from "./quota-tree.js";
-import type { Demand, PodSetRequest } from "./types.js";
+import type { PodSetRequest, QuotaDemand } from "./types.js";
 
 /** The resource that counts pods. It applies only in a ClusterQueue that covers it. */
 export const PODS = "pods";
@@ -16,7 +16,7 @@ export function demandOf(
   podSets: readonly PodSet[],
   { excludeResourcePrefixes }: KueueSettings,
   devicesOf: DeviceCounter,
-): Demand {
+): QuotaDemand {
   let refusal: string | undefined;
   const requests = podSets.map((podSet): PodSetRequest => {
     const amounts = new Map<string, number>();

@@ -24,7 +24,7 @@ import { demandOf } from "./demand.js";
 import { claimedDevices } from "./devices.js";
 import { flavorMismatch } from "./flavors.js";
 import type { Kueue } from "./kueue.js";
-import type { Demand, Submission, Workload } from "./types.js";
+import type { QuotaDemand, Submission, Workload } from "./types.js";
 
 /** The kinds that create Jobs and that Kueue admits as a whole (pkg/controller/jobs). Their Jobs get no Workload. */
 const ADMITTED_OWNERS: ReadonlySet<string> = new Set([
@@ -40,7 +40,7 @@ const ADMITTED_OWNERS: ReadonlySet<string> = new Set([
 /** A Job's place in Kueue. */
 export interface JobRequest {
   readonly queueName: string;
-  readonly demand: Demand;
+  readonly demand: QuotaDemand;
 }
 
 export class KueueJobs {
@@ -133,7 +133,7 @@ export class KueueJobs {
     return { queueName, demand: { ...demand, refusal } };
   }
 
-  demandOf(namespace: string, priority: number, podSets: readonly PodSet[]): Demand {
+  demandOf(namespace: string, priority: number, podSets: readonly PodSet[]): QuotaDemand {
     const templateOf = (name: string) => this.#claimTemplates.get(`${namespace}/${name}`);
     return demandOf(priority, podSets, this.settings, (spec) =>
       claimedDevices(spec, templateOf, this.settings),

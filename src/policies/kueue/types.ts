@@ -16,7 +16,7 @@ export interface PodSetRequest extends PodSet {
 }
 
 /** What a Workload asks for. Workloads that were created from one template share it. */
-export interface Demand {
+export interface QuotaDemand {
   readonly priority: number;
   readonly podSets: readonly PodSetRequest[];
   /** Equal for Workloads that Kueue considers equivalent for scheduling (computeSchedulingHash). */
@@ -31,7 +31,7 @@ export interface Submission {
   /** Breaks ties in all orders. */
   readonly uid: string;
   readonly queueName: string;
-  readonly demand: Demand;
+  readonly demand: QuotaDemand;
   /** The time that orders the Workload in its queue, which is normally its creation time. */
   readonly queuedUs: Micros;
 }
@@ -39,7 +39,7 @@ export interface Submission {
 /** `queuedUs` and `demand` may change only while the Workload is not waiting in a queue. */
 export interface Workload extends Submission {
   queuedUs: Micros;
-  demand: Demand;
+  demand: QuotaDemand;
   /** Undefined if the LocalQueue or its ClusterQueue does not exist. */
   readonly queue: Queue | undefined;
   admission: Admission | undefined;

@@ -10,7 +10,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import type { Effect, Improvement, Level, Measure } from "./types.js";
 
 /** The results of one version of the files. */
-export interface Trial {
+export interface VersionResults {
   readonly model: Model;
   readonly runs: readonly CompactRun[];
   readonly verdicts: readonly Verdict[];
@@ -24,7 +24,7 @@ export interface Trial {
  */
 export function comparedAs(
   failure: string,
-  { model, isEachFailure }: Pick<Trial, "model" | "isEachFailure">,
+  { model, isEachFailure }: Pick<VersionResults, "model" | "isEachFailure">,
 ): string {
   const kind = model.failures.find(({ name }) => name === failure)?.targets[0]?.kind;
   return isEachFailure && (kind === "node" || kind === "rack") ? `any ${kind} lost` : failure;
@@ -41,7 +41,10 @@ const DIFFERENCES_MIN: Readonly<Record<Measure, number>> = {
   writeLatency: 0.0001,
 };
 
-export function effectsBetween(before: Trial, after: Trial): Pick<Improvement, "better" | "worse"> {
+export function effectsBetween(
+  before: VersionResults,
+  after: VersionResults,
+): Pick<Improvement, "better" | "worse"> {
   const [old, now] = [readingsOf(before), readingsOf(after)];
   const effects = [...new Map([...old, ...now])].flatMap(([key, { level: _, ...subject }]): Effect[] => {
     // Only the missed objectives have a reading.
@@ -57,12 +60,12 @@ export function effectsBetween(before: Trial, after: Trial): Pick<Improvement, "
   return { better: sorted.filter((one) => gainOf(one) > 0), worse: sorted.filter((one) => gainOf(one) < 0) };
 }
 
-export function missedIn(trial: Trial): number {
+export function missedIn(trial: VersionResults): number {
   return [...readingsOf(trial).values()].filter(({ measure }) => measure === "objective").length;
 }
 
 /** Whether fewer objectives are missed afterwards, or the same number with a clearly better RTO or RPO for one. */
-export function isCloser(before: Trial, after: Trial): boolean {
+export function isCloser(before: VersionResults, after: VersionResults): boolean {
   if (missedIn(after) !== missedIn(before)) return missedIn(after) < missedIn(before);
   const isMissed = ({ measure, failure }: Effect): boolean =>
     after.verdicts.some(
@@ -117,7 +120,7 @@ function sizeOf(measure: Measure, { value, censored, end, wasDown }: Level): num
 type Reading = Omit<Effect, "before" | "after"> & { readonly level: Level };
 
 /** Returns the worst value of each measure for each failure and subject. */
-function readingsOf(trial: Trial): Map<string, Reading> {
+function readingsOf(trial: VersionResults): Map<string, Reading> {
   const readings = new Map<string, Reading>();
   const add = (
     measure: Measure,

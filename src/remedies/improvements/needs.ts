@@ -17,7 +17,7 @@ import {
 } from "../workloads/candidates.js";
 import { shorterTolerations } from "../workloads/pods.js";
 import { oneMoreReplica } from "../workloads/replicas.js";
-import { comparedAs, type Trial } from "./effects.js";
+import { comparedAs, type VersionResults } from "./effects.js";
 import { FAILSAFE, FASTER_FAILOVER, SYNCHRONOUS_COPIES, SYNCHRONOUS_REPLICAS } from "./remedies/data.js";
 import { OTHER_ETCD_LAYOUT } from "./remedies/etcd-layout.js";
 import { REROUTING, SERVICE_CHECK } from "./remedies/partitions.js";
@@ -41,7 +41,7 @@ export interface Need {
 const FRACTION_MIN = 0.02;
 
 /** The needs of the worst failure come first, and among them that of the cause which ends its outage. */
-export function needsOf(trial: Trial): Need[] {
+export function needsOf(trial: VersionResults): Need[] {
   const { table, model } = trial;
   const found = table.failures.flatMap((outcome) => {
     const { failure, rows, noQuorum, result } = outcome;
@@ -72,7 +72,7 @@ interface Wanted {
 }
 
 /** Diagnoses the worst run of a row. The cause that lasts longest comes first. */
-function outageRemedies({ of, rto }: RecoveryRow, { runs, model }: Trial): Wanted[] {
+function outageRemedies({ of, rto }: RecoveryRow, { runs, model }: VersionResults): Wanted[] {
   const run = runs.find(({ replication }) => replication === rto?.replication);
   if (run === undefined || rto?.value === 0) return [];
   // A replica that never found a node fails no request itself, but would have kept the Service up.

@@ -6,7 +6,7 @@
  */
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { yearlyAvailability } from "../../outages/yearly.js";
-import { comparedAs, effectsBetween, type Trial } from "./effects.js";
+import { comparedAs, effectsBetween, type VersionResults } from "./effects.js";
 import { type Need, needsOf } from "./needs.js";
 import type { Effect } from "./types.js";
 
@@ -19,7 +19,7 @@ export type FailureNames = ReadonlySet<string>;
  * or if no run would be saved.
  */
 export function failuresToScreen(
-  base: Trial,
+  base: VersionResults,
   added: readonly Need[],
   harms: readonly Effect[] = [],
 ): FailureNames | undefined {
@@ -43,7 +43,7 @@ export function failuresToScreen(
 /** Returns whether a replication simulates one of the failures. All do if the failures do not take turns. */
 export function runsUnder(
   failures: FailureNames,
-  trial: Pick<Trial, "model" | "isEachFailure">,
+  trial: Pick<VersionResults, "model" | "isEachFailure">,
 ): (replication: number) => boolean {
   const separate = separateFailuresOf(trial.model);
   return (replication) => {
@@ -57,13 +57,13 @@ export function runsUnder(
  * the other failures count as unchanged.
  */
 export function screenedEffects(
-  base: Trial,
-  screened: Trial,
+  base: VersionResults,
+  screened: VersionResults,
   failures: FailureNames,
 ): ReturnType<typeof effectsBetween> {
   const isAddressed = runsUnder(failures, base);
   const others = base.runs.filter(({ replication }) => !isAddressed(replication));
-  const narrowed = (trial: Trial): Trial => {
+  const narrowed = (trial: VersionResults): VersionResults => {
     const isKept = ({ failure }: { readonly failure?: string | undefined }): boolean =>
       failure !== undefined && failures.has(comparedAs(failure, trial));
     const isOwn = runsUnder(failures, trial);

@@ -15,7 +15,7 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../../experiments/input/open-scenario.js";
 import { addedResources } from "../manifests/added-resources.js";
-import { bestFirst, comparedAs, effectsBetween, isCloser, missedIn, type Trial } from "./effects.js";
+import { bestFirst, comparedAs, effectsBetween, isCloser, missedIn, type VersionResults } from "./effects.js";
 import type { EditedFiles } from "./files.js";
 import { type Need, needsOf } from "./needs.js";
 import type { Change, Proposal } from "./remedies/remedy.js";
@@ -33,7 +33,7 @@ const EARLY_CHANGES_MAX = 18;
  */
 export type SimulateFailures = (
   failures?: FailureNames,
-) => Promise<Trial | { readonly error: string } | undefined>;
+) => Promise<VersionResults | { readonly error: string } | undefined>;
 
 /** `count` numbers the changes from 1. */
 export type Simulate = (
@@ -49,7 +49,7 @@ interface Move {
 /** The files after some moves, and what the simulation made of them. */
 interface State {
   readonly moves: readonly Move[];
-  readonly trial: Trial;
+  readonly trial: VersionResults;
   readonly improvement: Improvement;
   /** Set if screening discarded the change. `trial` then has only the runs of those failures. */
   readonly screened?: UnhelpfulChange["screened"];
@@ -60,7 +60,7 @@ type Measured = Pick<State, "trial" | "screened"> & Pick<Improvement, "missed" |
 /** Without `screens`, every change is simulated under all failures, which is the reference for the tests. */
 export async function findImprovements(
   files: EditedFiles,
-  original: Trial,
+  original: VersionResults,
   simulate: Simulate,
   screens: boolean,
 ): Promise<Improvements> {
@@ -74,7 +74,11 @@ export async function findImprovements(
 }
 
 /** Tries the change together with the first remedy that then applies to the same outages. */
-async function extend({ moves, trial, screened }: State, original: Trial, search: Search): Promise<void> {
+async function extend(
+  { moves, trial, screened }: State,
+  original: VersionResults,
+  search: Search,
+): Promise<void> {
   const outages = moves.flatMap(({ need }) => [...need.outages]);
   // Under the failures that were not simulated, the original runs show which objects need a remedy.
   const elsewhere = screened === undefined ? [] : needsOf(original);
@@ -121,14 +125,14 @@ async function combine(search: Search): Promise<void> {
 class Search {
   limit = EARLY_CHANGES_MAX;
   readonly #files: EditedFiles;
-  readonly #original: Trial;
+  readonly #original: VersionResults;
   readonly #simulate: Simulate;
   readonly #screens: boolean;
   readonly #states = new Map<string, State | undefined>();
   readonly #notTried = new Set<string>();
   #stoppedBy: Improvements["stoppedBy"] = null;
 
-  constructor(files: EditedFiles, original: Trial, simulate: Simulate, screens: boolean) {
+  constructor(files: EditedFiles, original: VersionResults, simulate: Simulate, screens: boolean) {
     this.#files = files;
     this.#original = original;
     this.#simulate = simulate;
@@ -201,7 +205,8 @@ class Search {
       const simpler = kept
         .filter((one) => isPartOf(one, state.moves, state.improvement.edits))
         .map(({ trial }) => trial);
-      const gainsOver = (other: Trial): boolean => effectsBetween(other, state.trial).better.length > 0;
+      const gainsOver = (other: VersionResults): boolean =>
+        effectsBetween(other, state.trial).better.length > 0;
       if ([this.#original, ...simpler].every(gainsOver)) kept.push(state);
     }
     return kept;
@@ -273,8 +278,8 @@ class Search {
     return { trial, missed: missedIn(trial), ...effectsBetween(this.#original, trial) };
   }
 
-  #costOf(moves: readonly Move[], files: EditedFiles, { model }: Trial): Improvement["cost"] {
-    const added = (count: (one: Trial["model"]) => number): number =>
+  #costOf(moves: readonly Move[], files: EditedFiles, { model }: VersionResults): Improvement["cost"] {
+    const added = (count: (one: VersionResults["model"]) => number): number =>
       count(model) - count(this.#original.model);
     const subjects = moves.flatMap(({ need }) => need.subjects);
     return {
@@ -287,7 +292,7 @@ class Search {
   }
 }
 
-function missedFailures(trial: Trial): string[] {
+function missedFailures(trial: VersionResults): string[] {
   const missed = trial.table.failures.filter(({ result }) => result === "missed");
   return [...new Set(missed.map(({ failure }) => comparedAs(failure, trial)))];
 }

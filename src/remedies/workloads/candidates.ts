@@ -20,7 +20,7 @@ import type { ClusterTraits, Obstacle, Remedy, RemedyStep } from "./remedy.js";
 import { oddMembers, secondReplica, thirdReplica } from "./replicas.js";
 
 /** Remedies that are tried together. The first one must apply, and the others are added if they do. */
-export type Candidate = readonly [Remedy, ...Remedy[]];
+export type RemedyCombination = readonly [Remedy, ...Remedy[]];
 
 /** A step, with the workload that it was made for. */
 export interface Change extends RemedyStep {
@@ -31,7 +31,7 @@ export interface Change extends RemedyStep {
 
 /** Applies a candidate to one workload. The list is empty if it does not apply. */
 export function stepsOf(
-  [first, ...others]: Candidate,
+  [first, ...others]: RemedyCombination,
   target: FixTarget,
   cluster: ClusterTraits,
 ): Change[] | Obstacle {
@@ -56,24 +56,37 @@ export function stepsOf(
   }));
 }
 
-export const SPREAD: readonly Candidate[] = [[preferSpread], [requireSpread], [requireSpreadOverNodes]];
-export const UNPIN: readonly Candidate[] = [[unpin, preferSpread]];
-export const SPREAD_REPLICAS: readonly Candidate[] = [...SPREAD, ...UNPIN];
-export const SPREAD_MEMBERS: readonly Candidate[] = [
+export const SPREAD: readonly RemedyCombination[] = [
+  [preferSpread],
+  [requireSpread],
+  [requireSpreadOverNodes],
+];
+export const UNPIN: readonly RemedyCombination[] = [[unpin, preferSpread]];
+export const SPREAD_REPLICAS: readonly RemedyCombination[] = [...SPREAD, ...UNPIN];
+export const SPREAD_MEMBERS: readonly RemedyCombination[] = [
   [spreadAllMembers],
   ...SPREAD,
   [unpin, requireSpread],
   [oddMembers, requireSpread],
 ];
-export const MORE_MEMBERS: readonly Candidate[] = [[oddMembers], [oddMembers, requireSpread]];
-export const MORE_REPLICAS: readonly Candidate[] = [
+export const MORE_MEMBERS: readonly RemedyCombination[] = [[oddMembers], [oddMembers, requireSpread]];
+export const MORE_REPLICAS: readonly RemedyCombination[] = [
   [secondReplica, preferSpread],
   [thirdReplica, requireSpread],
 ];
-export const UNBLOCK: readonly Candidate[] = [[honorTaints], [dropMinDomains], [unpin], [relaxAntiAffinity]];
+export const UNBLOCK: readonly RemedyCombination[] = [
+  [honorTaints],
+  [dropMinDomains],
+  [unpin],
+  [relaxAntiAffinity],
+];
 export const PRE_STOP_SECONDS = [5, 15, 60];
-export const PRE_STOP = PRE_STOP_SECONDS.map((seconds): Candidate => [preStopSleep(seconds)]);
-export const ANY_OUTAGE: readonly Candidate[] = [...MORE_REPLICAS, ...SPREAD_REPLICAS, [shorterTolerations]];
+export const PRE_STOP = PRE_STOP_SECONDS.map((seconds): RemedyCombination => [preStopSleep(seconds)]);
+export const ANY_OUTAGE: readonly RemedyCombination[] = [
+  ...MORE_REPLICAS,
+  ...SPREAD_REPLICAS,
+  [shorterTolerations],
+];
 
 /** A change is safe if the manifests leave no question about it. */
 export function questionsOf(changes: readonly Change[]): string[] {

@@ -13,7 +13,12 @@ import {
 } from "../../cluster/isolation/rules/dimensions.js";
 import { Enforcement } from "../../cluster/isolation/rules/enforce.js";
 import type { IsolationModel } from "../../cluster/isolation/rules/model.js";
-import type { Bound, Demand, IsolationRule, SurvivorMinimum } from "../../cluster/isolation/rules/rules.js";
+import type {
+  Bound,
+  IsolationDemand,
+  IsolationRule,
+  SurvivorMinimum,
+} from "../../cluster/isolation/rules/rules.js";
 import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isolation/rules/workloads.js";
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { NodeSelectorRequirement } from "../../kube/api/affinity.js";
@@ -146,7 +151,7 @@ function ruleOf(
  */
 function checkSubjects(
   { apartFrom }: IsolationRuleInput,
-  demand: Demand,
+  demand: IsolationDemand,
   found: readonly Workload[],
   place: Place,
   problems: Problems,
@@ -175,7 +180,7 @@ function checkSubjects(
   }
 }
 
-function dimensionOf(demand: Demand): Dimension {
+function dimensionOf(demand: IsolationDemand): Dimension {
   switch (demand.kind) {
     case "spread":
     case "survivors":
@@ -208,7 +213,7 @@ function demandOf(
   topology: Topology,
   place: Place,
   problems: Problems,
-): Demand {
+): IsolationDemand {
   const { over, skew = 1, survivors, apart, apartFrom, only, exclusive } = input;
   if (over !== undefined) {
     if (survivors !== undefined) return { kind: "survivors", over, least: parseSurvivors(survivors) };
@@ -249,7 +254,7 @@ function atMostOf(
   { nodes }: Topology,
   place: Place,
   problems: Problems,
-): Demand {
+): IsolationDemand {
   const [, namespace = ""] = (typeof of === "string" ? /^namespace\/([^*]+)$/.exec(of) : null) ?? [];
   if (namespace === "") {
     const message = "expected one namespace/NAME, because a ResourceQuota applies to a whole namespace";

@@ -6,7 +6,7 @@
 import { wholeValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
 import type { RequestCost } from "../../cluster/load/rules/cost.js";
-import type { Demand, DemandStep } from "../../cluster/load/rules/demand.js";
+import type { DemandStep, RatePattern } from "../../cluster/load/rules/demand.js";
 import type { LoadModel, MemoryUse, UsersModel } from "../../cluster/load/rules/model.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Job } from "../../kube/api/workloads.js";
@@ -128,7 +128,12 @@ function costOf(input: RequestCostInput, place: Place, { problems }: ObjectConte
   };
 }
 
-function demandOf(shape: ShapeInput, ratePerSecond: number, place: Place, context: ObjectContext): Demand {
+function demandOf(
+  shape: ShapeInput,
+  ratePerSecond: number,
+  place: Place,
+  context: ObjectContext,
+): RatePattern {
   const { daily, steps, series } = shape;
   const input = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
   checkOrder(input, placeBelow(place, "steps"), context);

@@ -17,7 +17,7 @@ import { hostPortsOf } from "../../policies/framework/shape.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 
-export interface Demand {
+export interface PodDemand {
   readonly spec: PodSpec;
   /** The most pods at the same time, without the surge of a rollout. */
   readonly count: number;
@@ -26,7 +26,7 @@ export interface Demand {
 }
 
 export interface PodDemands {
-  readonly demands: readonly Demand[];
+  readonly demands: readonly PodDemand[];
   readonly daemons: readonly PodSpec[];
   /** The keys of the node labels that some pod selects. */
   readonly selectedLabels: readonly string[];
@@ -52,7 +52,7 @@ export function podDemandsOf(
       raise(`${workload.toLowerCase()}/${namespace}/${name}`, replicas);
   }
   const daemons: PodSpec[] = [];
-  const demands: Demand[] = [];
+  const demands: PodDemand[] = [];
   for (const object of topLevelObjects(objects)) {
     const spec = podSpecOf(object);
     if (spec === undefined) continue;
@@ -68,7 +68,7 @@ export function podDemandsOf(
   return { demands, daemons, selectedLabels: [...new Set(keys)].filter((key) => key !== LABEL_HOSTNAME) };
 }
 
-function demandOf(spec: PodSpec, count: number): Demand {
+function demandOf(spec: PodSpec, count: number): PodDemand {
   const { required = [], preferred = [] } = spec.affinity?.podAntiAffinity ?? {};
   const rules = [
     ...required,

@@ -8,7 +8,7 @@ import { simulate } from "../../cluster/simulate.js";
 export const TRIAL_US = 15 * MINUTE;
 const PENDING_PODS_SHOWN = 5;
 
-export interface Trial {
+export interface StartupResult {
   /** Whether a pod stayed Pending that more nodes would help. */
   readonly lacksCapacity: boolean;
   /** When the last pod became Ready. Pods that never did are ignored. */
@@ -17,7 +17,7 @@ export interface Trial {
 }
 
 /** A scenario that did not compile has no pods. Its errors appear when the finished scenario is compiled. */
-export function runTrial(scenario: ScenarioModel | undefined): Trial {
+export function runTrial(scenario: ScenarioModel | undefined): StartupResult {
   const policy = scenario?.policies[0];
   const pods = scenario && policy ? simulate(scenario.model, policy, 0, { pendingReasons: true }).pods : [];
   const pending = pods.filter(({ scheduledUs, endedUs }) => scheduledUs === null && endedUs === null);

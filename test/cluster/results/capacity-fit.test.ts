@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { fittingFraction } from "../../../src/base/metrics/remaining-capacity.js";
-import { capacityFit, type Demand, type FreeNode } from "../../../src/cluster/results/capacity-fit.js";
+import {
+  capacityFit,
+  type FreeNode,
+  type WorkloadDemand,
+} from "../../../src/cluster/results/capacity-fit.js";
 import type { Toleration } from "../../../src/kube/api/tolerations.js";
 import { partly } from "../../hand-made.js";
 
@@ -10,7 +14,12 @@ function node(name: string, cores: number, gib: number, fields: Partial<FreeNode
   return { name, labels: {}, taints: [], free: { cpu: 1000 * cores, memory: gib * GIB }, ...fields };
 }
 
-function demand(workload: string, cores: number, gib: number, spec: Partial<Demand["spec"]> = {}): Demand {
+function demand(
+  workload: string,
+  cores: number,
+  gib: number,
+  spec: Partial<WorkloadDemand["spec"]> = {},
+): WorkloadDemand {
   const requests = { cpu: 1000 * cores, memory: gib * GIB };
   return { workload, requests, spec: { nodeSelector: {}, tolerations: [], ...spec } };
 }

@@ -5,9 +5,9 @@ import type { Decision, Rejection } from "../../../src/policies/framework/decisi
 import type { Diagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
 import {
-  type Candidate,
   type DryRun,
   leastHarmful,
+  type PreemptionCandidate,
 } from "../../../src/policies/kubernetes/default-preemption.js";
 import type { Differences } from "./differences.js";
 import type { RecordedNode, RecordedPreemption, RecordedRejection, RecordedStep } from "./recording.js";
@@ -201,7 +201,7 @@ export function compareDryRun(
 ): void {
   const plugin = "DefaultPreemption";
   if (recorded.candidates !== undefined) {
-    const ours = new Map<string, Candidate>(
+    const ours = new Map<string, PreemptionCandidate>(
       found.candidates.map((candidate) => [cache.node(candidate.node).name, candidate]),
     );
     for (const node of new Set([...ours.keys(), ...Object.keys(recorded.candidates)])) {

@@ -6,10 +6,10 @@ import { costText, locationText } from "../../../report/check/words.js";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import type { Navigation } from "./navigation.js";
-import type { Trial } from "./session.js";
+import type { OpenedFinding } from "./session.js";
 
 interface FixProps {
-  readonly trial: Trial;
+  readonly trial: OpenedFinding;
   /** True if the replay is the one with the fix. */
   readonly isApplied: boolean;
   readonly navigation: Navigation;

@@ -37,11 +37,11 @@ export type Origin =
   | {
       readonly kind: "manifests";
       readonly findings: readonly Finding[];
-      readonly trial?: Trial;
+      readonly trial?: OpenedFinding;
     };
 
 /** The trial of a finding, which rests on the assumptions of its check. */
-export interface Trial {
+export interface OpenedFinding {
   readonly finding: Finding;
   /** False if there is no trial with the fix, as for a fix that only adds nodes. */
   readonly canCompare: boolean;
@@ -235,7 +235,7 @@ function findingsOf({ report: { review } }: Checked): readonly Finding[] {
   return [...review.findings, ...review.accepted, ...(review.addOns ?? [])].filter(({ replay }) => replay);
 }
 
-export function trialOf(view: View): Trial | undefined {
+export function trialOf(view: View): OpenedFinding | undefined {
   return view.kind === "experiment" && view.origin.kind === "manifests" ? view.origin.trial : undefined;
 }
 

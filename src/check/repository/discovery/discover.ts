@@ -14,7 +14,7 @@ import { chartSources, valuesFilesIn } from "./chart-roots.js";
 import type { Scan } from "./scan.js";
 import { isInside } from "./walk.js";
 
-interface Candidate {
+interface SourceCandidate {
   readonly source: Source;
   /** The files that a tree must have read to make this candidate redundant. */
   readonly marks: readonly string[];
@@ -22,7 +22,7 @@ interface Candidate {
   readonly rank: number;
 }
 
-interface Expanded extends Candidate {
+interface Expanded extends SourceCandidate {
   readonly tree: Tree;
   readonly reach: Reach;
 }
@@ -92,7 +92,7 @@ export function filesOfRelease({ files, source }: Tree["releases"][number]): str
   return [...files, ...definitionOf(source.chart), ...valuesFilesIn(source)];
 }
 
-function candidatesOf(scanned: Scan, from: FileSource): Candidate[] {
+function candidatesOf(scanned: Scan, from: FileSource): SourceCandidate[] {
   const kindOf = (file: string) =>
     /\.ya?ml$/.test(file) ? deployersIn(from.readFile(file) ?? "") : undefined;
   const rankOf = (folder: string, files: readonly string[], otherwise: number): number => {

@@ -8,13 +8,13 @@ import { changesPods, keyOfManifest } from "../../../remedies/manifests/edits.js
 import type { Change } from "../../../remedies/workloads/candidates.js";
 import { textAt } from "../render/documents.js";
 import { selects, subjectOfManifest } from "./differences.js";
-import type { Trial, Wish } from "./placement.js";
+import type { Wish, WriteAttempt } from "./placement.js";
 import type { ExpectedEdit, Mismatch } from "./verify.js";
 
 /** Records the mismatch in the trial that explains it, if it is such a budget. */
 export function adoptBudget(
   { environment, release, difference }: Mismatch,
-  batch: readonly Trial[],
+  batch: readonly WriteAttempt[],
 ): boolean {
   const { added, kind, name } = difference ?? {};
   const limits = ["minAvailable", "maxUnavailable"].flatMap((key) => valueAt(added, ["spec", key]) ?? []);
@@ -41,7 +41,7 @@ export function adoptBudget(
 
 /** Returns each wish as it renders. A later change that sets the workload's budget replaces an added one. */
 export function outcomesOf(
-  trials: readonly Trial[],
+  trials: readonly WriteAttempt[],
 ): { wish: Wish; simulated: Change; expected: ExpectedEdit[] }[] {
   const keyOf = ({ environment, change }: Wish): string => `${environment.name} ${change.workload}`;
   const setsBudget = ({ change }: Wish): boolean =>

@@ -5,7 +5,7 @@ import type { Assignment, ProbedChart } from "./chart-probes.js";
 import { dataIn, deepValue, entriesBelow, identityOf, isEmpty, isScalar } from "./data.js";
 import type { Need } from "./origins.js";
 
-export interface Candidate {
+export interface ValueCandidate {
   readonly path: YamlPath;
   readonly shape: "scalar" | "mapping" | "list";
   /** The values that must change with it, such as a switch. */
@@ -18,26 +18,32 @@ export type Limit = (typeof LIMITS)[number];
 export const REPLICA_NAMES = /replica(?:s|Count)$|^instances$/i;
 
 /** The fields that charts copy from their values, and what such values are called. `related` ones may serve as well. */
-const FIELDS: readonly { field: RegExp; shape: Candidate["shape"]; names: RegExp; related?: RegExp }[] = [
-  { field: /^(?:replicas|instances)$/, shape: "scalar", names: REPLICA_NAMES },
-  { field: /^topologySpreadConstraints$/, shape: "list", names: /spread/i, related: /spread|antiAffinity/i },
-  { field: /^tolerations$/, shape: "list", names: /tolerations$/i },
-  { field: /affinity$/i, shape: "mapping", names: /affinity$/i, related: /affinity/i },
-  { field: /^nodeSelector$/, shape: "mapping", names: /nodeSelector$/i },
-  { field: /^(?:lifecycle|preStop)$/, shape: "mapping", names: /lifecycle|preStop/i },
-  { field: /^(?:strategy|rollingUpdate)$/, shape: "mapping", names: /strategy$|^rollingUpdate$/i },
-  { field: /^readinessProbe$/, shape: "mapping", names: /readiness/i },
-  { field: /^terminationGracePeriodSeconds$/, shape: "scalar", names: /gracePeriod/i },
-  { field: /^max(?:Surge|Unavailable)$/, shape: "scalar", names: /max(?:Surge|Unavailable)$/i },
-  { field: /^priorityClassName$/, shape: "scalar", names: /priorityClassName$/i },
-  { field: /^values(?:Object)?$/, shape: "mapping", names: /values(?:Object)?$/i },
-];
+const FIELDS: readonly { field: RegExp; shape: ValueCandidate["shape"]; names: RegExp; related?: RegExp }[] =
+  [
+    { field: /^(?:replicas|instances)$/, shape: "scalar", names: REPLICA_NAMES },
+    {
+      field: /^topologySpreadConstraints$/,
+      shape: "list",
+      names: /spread/i,
+      related: /spread|antiAffinity/i,
+    },
+    { field: /^tolerations$/, shape: "list", names: /tolerations$/i },
+    { field: /affinity$/i, shape: "mapping", names: /affinity$/i, related: /affinity/i },
+    { field: /^nodeSelector$/, shape: "mapping", names: /nodeSelector$/i },
+    { field: /^(?:lifecycle|preStop)$/, shape: "mapping", names: /lifecycle|preStop/i },
+    { field: /^(?:strategy|rollingUpdate)$/, shape: "mapping", names: /strategy$|^rollingUpdate$/i },
+    { field: /^readinessProbe$/, shape: "mapping", names: /readiness/i },
+    { field: /^terminationGracePeriodSeconds$/, shape: "scalar", names: /gracePeriod/i },
+    { field: /^max(?:Surge|Unavailable)$/, shape: "scalar", names: /max(?:Surge|Unavailable)$/i },
+    { field: /^priorityClassName$/, shape: "scalar", names: /priorityClassName$/i },
+    { field: /^values(?:Object)?$/, shape: "mapping", names: /values(?:Object)?$/i },
+  ];
 const BUDGET_NAMES = /^pdb$|disruptionBudget$/i;
 /** A mapping with one of these keys probably holds the settings of a workload. */
 const WORKLOAD_KEYS = /^(?:image|resources|replicas|replicaCount|nodeSelector|tolerations|affinity)$/;
 
 /** Returns the existing values that have the name of a needed field, or the content that it has now. */
-export function knownCandidates({ values }: ProbedChart, needs: readonly Need[]): Candidate[] {
+export function knownCandidates({ values }: ProbedChart, needs: readonly Need[]): ValueCandidate[] {
   const entries = entriesBelow(values);
   const named = fieldsOf(needs).flatMap(({ shape, names }) =>
     entries.flatMap(({ path, value }) =>
@@ -51,7 +57,7 @@ export function knownCandidates({ values }: ProbedChart, needs: readonly Need[])
       .map(String),
   );
   const parents = [...new Set(needs.flatMap(({ document, path }) => parentsOf(document.data, path)))];
-  const equal = entries.flatMap(({ path, value }): Candidate[] => {
+  const equal = entries.flatMap(({ path, value }): ValueCandidate[] => {
     if (isScalar(value)) return scalars.has(String(value)) ? [{ path, shape: "scalar" }] : [];
     const isCopied = isMapping(value) && !isEmpty(value) && parents.some((parent) => isPartOf(value, parent));
     return isCopied ? [{ path, shape: "mapping" }] : [];
@@ -60,7 +66,7 @@ export function knownCandidates({ values }: ProbedChart, needs: readonly Need[])
 }
 
 /** Returns the values that the templates may read although nothing sets them. */
-export function guessedCandidates(chart: ProbedChart, needs: readonly Need[]): Candidate[] {
+export function guessedCandidates(chart: ProbedChart, needs: readonly Need[]): ValueCandidate[] {
   return distinct(
     fieldsOf(needs).flatMap(({ shape, names, keys }) =>
       unsetPaths(chart, needs, names, keys).map((path) => ({ path, shape })),
@@ -69,7 +75,7 @@ export function guessedCandidates(chart: ProbedChart, needs: readonly Need[]): C
 }
 
 /** Returns `limit` in each section for a PodDisruptionBudget, with the switch that enables the section. */
-export function budgetCandidates(chart: ProbedChart, needs: readonly Need[], limit: Limit): Candidate[] {
+export function budgetCandidates(chart: ProbedChart, needs: readonly Need[], limit: Limit): ValueCandidate[] {
   const entries = entriesBelow(chart.values);
   const named = entries
     .filter(({ path, value }) => BUDGET_NAMES.test(String(path.at(-1))) && fits(value, "mapping"))
@@ -152,7 +158,7 @@ function parentsOf(data: unknown, path: YamlPath): unknown[] {
     .filter(isMapping);
 }
 
-function fits(value: unknown, shape: Candidate["shape"]): boolean {
+function fits(value: unknown, shape: ValueCandidate["shape"]): boolean {
   if (isEmpty(value) || value === "") return true;
   if (shape === "scalar") return isScalar(value) && typeof value !== "boolean";
   return shape === "list" ? Array.isArray(value) : isMapping(value);
@@ -163,6 +169,6 @@ function isPartOf(part: unknown, whole: unknown): boolean {
   return Object.keys(part).every((key) => isPartOf(part[key], whole[key]));
 }
 
-function distinct(candidates: readonly Candidate[]): Candidate[] {
+function distinct(candidates: readonly ValueCandidate[]): ValueCandidate[] {
   return [...new Map(candidates.map((one) => [identityOf(one.path), one])).values()];
 }

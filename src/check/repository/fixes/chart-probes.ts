@@ -9,11 +9,11 @@ import { listOf, textAt } from "../render/documents.js";
 import {
   budgetCandidates,
   budgetSwitches,
-  type Candidate,
   guessedCandidates,
   knownCandidates,
   LIMITS,
   type Limit,
+  type ValueCandidate,
 } from "./chart-candidates.js";
 import { deepValue, differingPaths, withDeepValue } from "./data.js";
 import { counterpartOf, selects } from "./differences.js";
@@ -55,7 +55,7 @@ export interface OwnBudget {
 export async function findValues(chart: ProbedChart, needs: readonly Need[]): Promise<FoundValues> {
   const found = new Map<Need, Assignment[]>();
   let failures = 0;
-  const probe = async (start: unknown, candidates: readonly Candidate[], open: readonly Need[]) => {
+  const probe = async (start: unknown, candidates: readonly ValueCandidate[], open: readonly Need[]) => {
     if (candidates.length === 0 || open.length === 0 || failures >= FAILURES_MAX) return;
     // The gaps keep a template that adds 1 to a marker from producing another one.
     const marked = candidates.map((candidate, index) => ({ ...candidate, marker: 23 + 7 * index }));
@@ -134,7 +134,7 @@ function budgetsOf(workload: YamlDocument, documents: readonly YamlDocument[]): 
   );
 }
 
-type Marked = Candidate & { readonly marker: number };
+type Marked = ValueCandidate & { readonly marker: number };
 
 function withMarker(values: unknown, { path, shape, marker, companions = [] }: Marked): unknown {
   const start = companions.reduce((data, one) => withValue(data, one.path, one.value ?? null), values);
@@ -149,7 +149,7 @@ function assignmentsFor(
   documents: readonly YamlDocument[],
   values: unknown,
 ): Assignment[] | undefined {
-  const markedWith = (shape: Candidate["shape"], value: unknown): Marked | undefined =>
+  const markedWith = (shape: ValueCandidate["shape"], value: unknown): Marked | undefined =>
     marked.find((one) => one.shape === shape && String(one.marker) === String(value));
   if (need.isNewObject) {
     const limit = ["spec", limitOf(need) ?? ""];

@@ -25,7 +25,7 @@ export interface Wish extends Omit<Variant, "needs"> {
 }
 
 /** The same writes for one or more wishes, as when several environments share a base. */
-export interface Trial {
+export interface WriteAttempt {
   readonly route: Route;
   readonly wishes: readonly Wish[];
   /** The PodDisruptionBudgets that the writes turn out to add. */
@@ -33,12 +33,12 @@ export interface Trial {
 }
 
 export interface Placement {
-  readonly accepted: readonly Trial[];
+  readonly accepted: readonly WriteAttempt[];
   /** For each change that cannot be written, one of its forms and the reason. */
   readonly obstacles: ReadonlyMap<Wish, string>;
 }
 
-export function writesOf(trials: readonly Trial[]): Write[] {
+export function writesOf(trials: readonly WriteAttempt[]): Write[] {
   return trials.flatMap(({ route }) => route.writes);
 }
 
@@ -116,9 +116,9 @@ function remaining([failed, ...others]: readonly Attempt[], { isOfForm }: Reject
  * The changes of a workload build on each other. Those after a rejected one therefore leave the batch with it, and are
  * not blamed for what they render. They are blamed for changing another release, which no earlier change explains.
  */
-function sortOut(batch: readonly Trial[], rejected: ReadonlyMap<Trial, Rejection>) {
-  const kept: Trial[] = [];
-  const blamed = new Map<Trial, Rejection>();
+function sortOut(batch: readonly WriteAttempt[], rejected: ReadonlyMap<WriteAttempt, Rejection>) {
+  const kept: WriteAttempt[] = [];
+  const blamed = new Map<WriteAttempt, Rejection>();
   const failed = new Set<string>();
   for (const trial of batch) {
     const rejection = rejected.get(trial);
@@ -136,7 +136,7 @@ function workloadsOf(wishes: readonly Wish[]): string[] {
   return [...new Set(wishes.map(({ environment, change }) => `${environment.name} ${change.workload}`))];
 }
 
-function hasSeveralOfOneWorkload(trials: readonly Trial[]): boolean {
+function hasSeveralOfOneWorkload(trials: readonly WriteAttempt[]): boolean {
   const workloads = trials.flatMap(({ wishes }) => workloadsOf(wishes));
   return new Set(workloads).size < workloads.length;
 }
@@ -145,7 +145,7 @@ function nextBatch(
   attempts: readonly Attempt[],
   suspected: ReadonlySet<Wish>,
   stepwise: ReadonlySet<string>,
-): Trial[] {
+): WriteAttempt[] {
   const waiting = new Set<string>();
   const taken = new Set<Release>();
   const reserved = new Set<Release>();
@@ -176,12 +176,12 @@ interface Rejection {
 }
 
 async function rejections(
-  batch: readonly Trial[],
-  accepted: readonly Trial[],
+  batch: readonly WriteAttempt[],
+  accepted: readonly WriteAttempt[],
   files: SourceFiles,
   verify: Verify,
-): Promise<Map<Trial, Rejection>> {
-  const rejected = new Map<Trial, Rejection>();
+): Promise<Map<WriteAttempt, Rejection>> {
+  const rejected = new Map<WriteAttempt, Rejection>();
   const all = [...accepted, ...batch];
   const { texts, problems } = files.edit(writesOf(all));
   for (const [file, obstacle] of problems) {
@@ -212,9 +212,9 @@ async function rejections(
   return rejected;
 }
 
-function suspectsOf({ release, difference }: Mismatch, batch: readonly Trial[]) {
-  const editsOf = ({ wishes }: Trial): ExpectedEdit[] => wishes.flatMap(({ expected }) => expected);
-  const isOwn = (trial: Trial): boolean => editsOf(trial).some((one) => one.release === release);
+function suspectsOf({ release, difference }: Mismatch, batch: readonly WriteAttempt[]) {
+  const editsOf = ({ wishes }: WriteAttempt): ExpectedEdit[] => wishes.flatMap(({ expected }) => expected);
+  const isOwn = (trial: WriteAttempt): boolean => editsOf(trial).some((one) => one.release === release);
   const isRead = ({ file }: Write): boolean => lineageOf(release).some(({ files }) => files.has(file));
   const reaching = batch.filter((trial) => isOwn(trial) || trial.route.writes.some(isRead));
   const editing = reaching.filter((trial) =>
@@ -228,7 +228,7 @@ function suspectsOf({ release, difference }: Mismatch, batch: readonly Trial[]) 
   return { suspects: ranked.find((trials) => trials.length > 0) ?? batch, isCertain: editing.length > 0 };
 }
 
-function mismatchText(mismatch: Mismatch, { route, wishes }: Trial): string {
+function mismatchText(mismatch: Mismatch, { route, wishes }: WriteAttempt): string {
   const { environment, release, difference, isUnderOtherName } = mismatch;
   const [{ file, value } = { file: "" }] = route.places;
   const subject = `Changing ${value === undefined ? file : `${value} in ${file}`}`;

@@ -19,11 +19,11 @@ export interface IsolationRule {
    * workloads together, and other rules apply to each workload separately.
    */
   readonly of: readonly string[];
-  readonly demand: Demand;
+  readonly demand: IsolationDemand;
 }
 
 /** The requirement that a rule imposes. */
-export type Demand =
+export type IsolationDemand =
   /** The failure domains with the most and the fewest pods of the workload differ by at most `skew` pods. */
   | { readonly kind: "spread"; readonly over: Domain; readonly skew: number }
   /**

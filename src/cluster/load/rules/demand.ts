@@ -1,6 +1,6 @@
 /** Describes how the request rate varies over time, as a factor on the configured rate. Times are in µs. */
 
-export interface Demand {
+export interface RatePattern {
   /** A daily cycle that rises to `peak` times the rate. It peaks at `atUs` and every 24 hours after that. */
   readonly daily?: { readonly peak: number; readonly atUs: number };
   /**
@@ -19,7 +19,7 @@ export interface DemandStep {
 
 const DAY_US = 86_400_000_000;
 
-export function demandAt({ daily, steps, bursts }: Demand, atUs: number): number {
+export function demandAt({ daily, steps, bursts }: RatePattern, atUs: number): number {
   let factor = 1;
   if (daily !== undefined) factor *= 1 + (daily.peak - 1) * dayShape(atUs - daily.atUs);
   if (steps !== undefined && steps.length > 0) factor *= stepAt(steps, atUs);

@@ -1,6 +1,6 @@
 /** The compiled load settings of a scenario, as plain data. Times are in µs. */
 import type { RequestCost } from "./cost.js";
-import type { Demand } from "./demand.js";
+import type { RatePattern } from "./demand.js";
 
 export interface LoadModel {
   /** The length of one simulation step for the queues. */
@@ -27,7 +27,7 @@ export interface MemoryUse {
 
 /** The demand pattern, timeout and retries of one Service's clients. */
 export interface UsersModel {
-  readonly demand: Demand;
+  readonly demand: RatePattern;
   /** Random bursts in addition to the fixed ones in `demand`. */
   readonly bursts?: BurstsModel;
   /** A request that takes longer than this fails. Infinity means no timeout. */

@@ -4,7 +4,7 @@
  */
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import { leastFreeCards } from "../../framework/gpu-cards.js";
-import { type Demand, type GpuNode, gpuCountKey } from "./gpu-node.js";
+import { type GpuNode, type GpuPodDemand, gpuCountKey } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
@@ -61,7 +61,7 @@ export const fgdGpuPacking = defineGpuPolicy({
 
 const PACKING = { idleNode: 33, idleCard: 50, usedCard: 100 };
 
-function packingScore(node: GpuNode, demand: Demand): number {
+function packingScore(node: GpuNode, demand: GpuPodDemand): number {
   if (demand.gpus === 0) return 0;
   const { free } = node;
   const idle = free.filter((left) => left === GPU_MILLI_PER_GPU).length;
@@ -83,7 +83,7 @@ export const fgdGpuClustering = defineGpuPolicy({
   rule: () => ({ score: clusteringScore }),
 });
 
-function clusteringScore({ freeMilli, pods }: GpuNode, demand: Demand): number {
+function clusteringScore({ freeMilli, pods }: GpuNode, demand: GpuPodDemand): number {
   if (demand.gpus === 0) return 0;
   const fullness = Math.trunc((25 * (GPU_MILLI_MAX - freeMilli)) / GPU_MILLI_MAX);
   const kinds = new Set(pods.flatMap(({ shape }) => (shape.gpus === 0 ? [] : gpuCountKey(shape))));

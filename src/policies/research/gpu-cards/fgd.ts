@@ -1,7 +1,7 @@
 import { GPU_MILLI_PER_GPU } from "../../../kube/api/well-known.js";
 import { leastFreeCards } from "../../framework/gpu-cards.js";
 import { Fragmentation, type GpuFree } from "./fragmentation.js";
-import type { Demand, GpuNode } from "./gpu-node.js";
+import type { GpuNode, GpuPodDemand } from "./gpu-node.js";
 import { defineGpuPolicy } from "./gpu-policy.js";
 
 /**
@@ -31,7 +31,7 @@ interface Placement {
  * Returns the GPU cards on this node that the pod should use, and the score of that placement. Ties go to the
  * card with the lowest index.
  */
-function bestPlacement(node: GpuNode, demand: Demand, fragmentation: Fragmentation): Placement {
+function bestPlacement(node: GpuNode, demand: GpuPodDemand, fragmentation: Fragmentation): Placement {
   const before = fragmentation.of(node);
   const free = [...node.free];
   const shared = demand.gpus === 1 && demand.gpuMilli < GPU_MILLI_PER_GPU;
@@ -56,7 +56,11 @@ function bestPlacement(node: GpuNode, demand: Demand, fragmentation: Fragmentati
   return { score, cards: best < 0 ? [] : [best] };
 }
 
-function afterPlacing(node: GpuNode, free: readonly number[], { cpuMilli, gpus, gpuMilli }: Demand): GpuFree {
+function afterPlacing(
+  node: GpuNode,
+  free: readonly number[],
+  { cpuMilli, gpus, gpuMilli }: GpuPodDemand,
+): GpuFree {
   return {
     cpuFreeMilli: node.cpuFreeMilli - cpuMilli,
     free,

@@ -5,7 +5,7 @@ import type { PodInfo, PodShape } from "../../framework/pod-info.js";
 import { CPU } from "../../framework/resource-ids.js";
 import type { NodeInfo, SchedulerView } from "../../framework/view.js";
 
-export interface Demand extends GpuDemand {
+export interface GpuPodDemand extends GpuDemand {
   readonly cpuMilli: number;
 }
 
@@ -21,7 +21,7 @@ export interface GpuNode {
   readonly model: string;
 }
 
-export function demandOf(shape: PodShape): Demand {
+export function demandOf(shape: PodShape): GpuPodDemand {
   return { cpuMilli: shape.requestOf(CPU), gpus: shape.gpus, gpuMilli: shape.gpuMilli };
 }
 

@@ -12,7 +12,7 @@ import type { PodInfo, PodShape } from "../../framework/pod-info.js";
 import { podNumber } from "../../framework/pod-number.js";
 import type { SchedulerView } from "../../framework/view.js";
 import type { TypicalPod } from "./fragmentation.js";
-import { type Demand, demandOf, type GpuNode, gpuNodeOf } from "./gpu-node.js";
+import { demandOf, type GpuNode, type GpuPodDemand, gpuNodeOf } from "./gpu-node.js";
 
 export interface GpuPolicyArgs {
   /** Replaces the typical pods of the workload. Only Fgd uses them. */
@@ -27,12 +27,12 @@ export interface GpuRule {
    * Returns an integer score for the node, where higher is better. It must depend only on the node and the
    * demand, because it is cached.
    */
-  score(node: GpuNode, demand: Demand): number;
+  score(node: GpuNode, demand: GpuPodDemand): number;
   /**
    * Chooses the pod's GPU cards on a node. If absent, the fitting cards with the least free capacity are
    * chosen.
    */
-  readonly choose?: (node: GpuNode, demand: Demand, pod: PodInfo) => readonly number[];
+  readonly choose?: (node: GpuNode, demand: GpuPodDemand, pod: PodInfo) => readonly number[];
 }
 
 /** The inputs from which a GPU policy creates its scoring and card selection functions. */
@@ -89,7 +89,7 @@ export function defineGpuPolicy({
 
 /** The scores of the nodes for one demand, each with the state of the node for which it was computed. */
 interface Scores {
-  readonly demand: Demand;
+  readonly demand: GpuPodDemand;
   readonly nodes: GpuNode[];
   readonly scores: number[];
 }

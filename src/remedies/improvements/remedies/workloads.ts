@@ -8,7 +8,7 @@ import { clustersOf } from "../../../cluster/model/clusters.js";
 import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import { untoleratedTaints } from "../../../kube/api/tolerations.js";
 import { manifestKey } from "../../manifests/edits.js";
-import { type Candidate, questionsOf, stepsOf } from "../../workloads/candidates.js";
+import { questionsOf, type RemedyCombination, stepsOf } from "../../workloads/candidates.js";
 import { setMembers } from "../../workloads/remedy.js";
 import { changeOf, type Proposal, type Remedy } from "./remedy.js";
 
@@ -17,7 +17,7 @@ const OWN_MANIFESTS = {
 };
 
 /** Applies each candidate to all the workloads that it suits, so that their number does not multiply the simulations. */
-export function ofManifests(candidates: readonly Candidate[]): Remedy {
+export function ofManifests(candidates: readonly RemedyCombination[]): Remedy {
   return candidates.map((candidate) => ({ files, model, subjects }) => {
     if (!files.canEditManifests) return OWN_MANIFESTS;
     // The clusters share the manifests, and the one with the most centres has the most to gain from them.

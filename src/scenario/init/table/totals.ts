@@ -22,13 +22,13 @@ const BARE_LABEL = new RegExp(`^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|compl
 const AGGREGATE = /\s(?:r[ée]sult(?:aa?t|ado)?|risultato|count|average|max|min|anzahl|mittelwert)$/i;
 
 /** A row whose label or numbers suggest a total, and what it is taken for. */
-interface Candidate {
+interface PossibleTotal {
   readonly line: number;
   readonly label: string;
   readonly kind: "total" | "service" | "unclear";
 }
 
-export function totalsAmong(rows: readonly Row[]): Candidate[] {
+export function totalsAmong(rows: readonly Row[]): PossibleTotal[] {
   const labelled = rows.filter((row) => labelOf(row) !== "");
   const totals = new Set(labelled.filter(cannotBeService));
   // A sum over several groups is found only after their subtotals.
@@ -36,7 +36,7 @@ export function totalsAmong(rows: readonly Row[]): Candidate[] {
     before = totals.size;
     for (const row of labelled) if (!totals.has(row) && isSum(row, rows, totals)) totals.add(row);
   }
-  return rows.flatMap((row): Candidate | [] => {
+  return rows.flatMap((row): PossibleTotal | [] => {
     const [line, label] = [row.cells.line, labelOf(row) || nameOf(row)];
     if (totals.has(row)) return { line, label, kind: "total" };
     const above = sideOf(row, -1, rows, totals);

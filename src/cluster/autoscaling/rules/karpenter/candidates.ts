@@ -50,7 +50,7 @@ export interface Stay {
   readonly detail?: string;
 }
 
-export interface Candidate {
+export interface DisruptionCandidate {
   readonly node: NodeState;
   readonly claim: ClaimState;
   readonly pool: PoolState;
@@ -60,7 +60,11 @@ export interface Candidate {
 }
 
 /** Returns the node as a candidate for a method, or the first reason why it is none. */
-export function candidateOf(cluster: KarpenterCluster, node: NodeState, method: Method): Candidate | Stay {
+export function candidateOf(
+  cluster: KarpenterCluster,
+  node: NodeState,
+  method: Method,
+): DisruptionCandidate | Stay {
   const { nowUs } = cluster.state;
   const managed = disruptable(node, nowUs);
   if ("reason" in managed) return managed;
@@ -81,7 +85,10 @@ export function candidateOf(cluster: KarpenterCluster, node: NodeState, method: 
 }
 
 /** The conditions that a node must meet for any method (ValidateNodeDisruptable). */
-export function disruptable(node: NodeState, nowUs: Micros): Pick<Candidate, "claim" | "pool"> | Stay {
+export function disruptable(
+  node: NodeState,
+  nowUs: Micros,
+): Pick<DisruptionCandidate, "claim" | "pool"> | Stay {
   const { claim, pool } = node;
   if (claim === undefined) return { reason: "not-managed" };
   if (!node.hasNode) return { reason: "no-node" };
@@ -140,9 +147,9 @@ export function allowedDisruptions(state: KarpenterState, reason: DisruptionReas
 
 /** Keeps the first candidates of each NodePool, as many as its budget and the minimum of their pool allow. */
 export function withinBudgets(
-  candidates: readonly Candidate[],
+  candidates: readonly DisruptionCandidate[],
   allowed: ReadonlyMap<PoolState, number>,
-): Candidate[] {
+): DisruptionCandidate[] {
   const left = new Map(allowed);
   const spares = new Map<string, number>();
   return candidates.filter(({ pool, claim }) => {

@@ -3,7 +3,7 @@
  * nodes and on at most one new node, which must be cheaper than the set.
  */
 import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.js";
-import { type Candidate, podName, type Stay } from "./candidates.js";
+import { type DisruptionCandidate, podName, type Stay } from "./candidates.js";
 import type { KarpenterCluster } from "./cluster.js";
 import { priceOfNode, unmetMinValues, withOnlySpot, worstLaunchPrice } from "./instance-types.js";
 import { ANY_VALUE, allows } from "./requirements.js";
@@ -16,7 +16,7 @@ export const SPOT_TYPES_MIN = 15;
 const MULTI_NODE_MAX = 100;
 
 export interface Consolidation {
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly DisruptionCandidate[];
   /** The NodeClaim that must be initialised before the nodes are drained. */
   readonly replacement: PlannedClaim | undefined;
   /** Where the simulation put pods on existing nodes. */
@@ -27,7 +27,7 @@ export interface Consolidation {
 
 export function consolidate(
   cluster: KarpenterCluster,
-  candidates: readonly Candidate[],
+  candidates: readonly DisruptionCandidate[],
 ): Consolidation | Stay {
   const removal = simulateRemoval(cluster, candidates);
   if ("reason" in removal || removal.replacement === undefined) return removal;
@@ -38,7 +38,7 @@ export function consolidate(
 /** Searches by bisection for the longest prefix of at least two candidates that can be consolidated. */
 export function consolidateSeveral(
   cluster: KarpenterCluster,
-  candidates: readonly Candidate[],
+  candidates: readonly DisruptionCandidate[],
 ): Consolidation | undefined {
   let found: Consolidation | undefined;
   for (let low = 1, high = Math.min(candidates.length - 1, MULTI_NODE_MAX); low <= high; ) {
@@ -54,7 +54,7 @@ export function consolidateSeveral(
 /** Schedules the candidates' pods, and all other pods that need a node, without regard to prices. */
 export function simulateRemoval(
   cluster: KarpenterCluster,
-  candidates: readonly Candidate[],
+  candidates: readonly DisruptionCandidate[],
 ): Consolidation | Stay {
   const moved = scheduleWithout(cluster, new Set(candidates.map(({ node }) => node)));
   if ("reason" in moved) return moved;
@@ -93,13 +93,13 @@ export function refusalsText(refusals: readonly Refusal[]): string {
   return refusals.map(({ pool, detail }) => (pool === "" ? detail : `NodePool ${pool} ${detail}`)).join("; ");
 }
 
-export function priceOf({ claim, node }: Pick<Candidate, "claim" | "node">): number | undefined {
+export function priceOf({ claim, node }: Pick<DisruptionCandidate, "claim" | "node">): number | undefined {
   return claim.instanceType && priceOfNode(claim.instanceType, node.labels);
 }
 
 function cheaperReplacement(
   { state }: KarpenterCluster,
-  candidates: readonly Candidate[],
+  candidates: readonly DisruptionCandidate[],
   claim: PlannedClaim,
 ): PlannedClaim | Stay {
   const prices = candidates.map(priceOf);

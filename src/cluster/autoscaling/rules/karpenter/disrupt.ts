@@ -6,8 +6,8 @@ import { groupedBy } from "../../../../base/units/lists.js";
 import { type Micros, SECOND } from "../../../../base/units/time.js";
 import {
   allowedDisruptions,
-  type Candidate,
   candidateOf,
+  type DisruptionCandidate,
   type Method,
   type Stay,
   withinBudgets,
@@ -27,7 +27,7 @@ export interface MethodResult {
   readonly method: Method;
   readonly allowed: ReadonlyMap<PoolState, number>;
   /** The lowest cost comes first. Karpenter breaks ties at random, and this model by name. */
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly DisruptionCandidate[];
   /** By node name: why the node is no candidate, or why it could not be consolidated alone. */
   readonly stays: ReadonlyMap<string, Stay>;
   readonly command: Command | undefined;
@@ -41,7 +41,7 @@ export function runMethod(cluster: KarpenterCluster, method: Method): MethodResu
 
 export function candidatesFor(cluster: KarpenterCluster, method: Method) {
   const stays = new Map<string, Stay>();
-  const candidates: Candidate[] = [];
+  const candidates: DisruptionCandidate[] = [];
   for (const node of cluster.state.nodes) {
     const found = candidateOf(cluster, node, method);
     if ("reason" in found) stays.set(node.name, found);
@@ -71,13 +71,13 @@ function search(
   return undefined;
 }
 
-function deletionOf(candidates: readonly Candidate[]): Consolidation | undefined {
+function deletionOf(candidates: readonly DisruptionCandidate[]): Consolidation | undefined {
   if (candidates.length === 0) return undefined;
   return { candidates, replacement: undefined, placed: new Map(), stillPending: [] };
 }
 
 /** The NodePools take turns. Karpenter orders them at random, and this model by their cheapest candidate. */
-function takingTurns(candidates: readonly Candidate[]): Candidate[] {
+function takingTurns(candidates: readonly DisruptionCandidate[]): DisruptionCandidate[] {
   return [...groupedBy(candidates, ({ pool }) => pool).values()]
     .flatMap((ofPool) => ofPool.map((candidate, turn) => ({ candidate, turn })))
     .sort((a, b) => a.turn - b.turn)
