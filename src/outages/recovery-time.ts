@@ -197,8 +197,8 @@ const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
 
 /** Kubernetes works around these only by marking nodes NotReady. If it has not done so in time, it never will. */
 const NETWORK_CAUSES: readonly CauseKindName[] = ["partition", "packetLoss", "slowNetwork"];
-/** The time beyond the grace period in which the control plane elects its leaders and the proxies follow. */
-const REACTION_US = 2 * MINUTE;
+/** This long after the grace period, a node will not be marked NotReady any more, even if leaders had to be elected. */
+const NOT_READY_OVERDUE_US = 2 * MINUTE;
 
 export function isLasting(row: ConditionRow): boolean {
   return row.untilUs === null && (isWithoutQuorum(row) || LASTING_CONDITIONS.includes(row.cause));
@@ -229,7 +229,7 @@ function isStuckWithoutHelp(
     (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null && isInvolved(row)) ||
     causes.some(({ kind }) => kind === "noCentreLeft") ||
     causes.some(
-      (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + REACTION_US,
+      (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + NOT_READY_OVERDUE_US,
     ) ||
     (run.conditions ?? []).some((row) => objects.has(row.of) && isLasting(row) && isInvolved(row))
   );

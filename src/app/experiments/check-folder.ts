@@ -10,16 +10,11 @@ import { VERSION } from "../../base/version.js";
 import { ORIGINAL_FILE } from "../../check/fixes/kustomize.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import type { Written } from "../../experiments/results/csv.js";
-import {
-  checkClaim,
-  makeFolder,
-  realPathOf,
-  withResultsFolder,
-} from "../../experiments/results/results-folder.js";
+import { checkClaim, makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
 import { isSetAsideName } from "../../experiments/results/set-aside.js";
 import { isSystemError } from "../../experiments/results/system-errors.js";
 import { isRelativeName } from "../../experiments/results/unrecorded-results.js";
-import { type FileSource, fileSource } from "../../kube/read/files.js";
+import { type FileSource, fileSource, realPathOf } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { checkJunit } from "../../report/check/junit.js";
 import { checkMarkdown } from "../../report/check/markdown.js";

@@ -13,8 +13,9 @@ import { moveIntoSubFolder, shardFolders } from "../../experiments/execution/sha
 import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { resultsFolder } from "../../experiments/input/open-scenario.js";
-import { makeFolder, realPathOf, withResultsFolder } from "../../experiments/results/results-folder.js";
+import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
 import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.js";
+import { realPathOf } from "../../kube/read/files.js";
 import { ETCD_STUDY } from "./etcd.js";
 import { LAYOUTS } from "./layouts.js";
 import type { ExperimentDetails } from "./open.js";

@@ -25,7 +25,7 @@ import { routeSentence, type SubsetOutage, subsetOutages } from "./subsets.js";
  */
 export const OUTAGE_MIN_US = 1.5 * SECOND;
 /** The time for a changed label or endpoint to reach every client after a failover. */
-const PROPAGATION_US = 10 * SECOND;
+const FAILOVER_TO_CLIENTS_US = 10 * SECOND;
 /** The outage of a subset with a smaller fraction of the requests, such as a canary, is at most a warning. */
 const CRITICAL_FRACTION_MIN = 0.5;
 
@@ -137,5 +137,5 @@ function failoverTimeUs(impact: Impact): Micros {
     : [leaderLossUs(application, longest), removalUs(application, longest)];
   if (!hasFailover && followerUs === 0) return 0;
   const cacheUs = impact.setup.model.discovery?.dns.cacheUs ?? 0;
-  return Math.max(hasFailover ? leaderUs : 0, followerUs) + cacheUs + PROPAGATION_US;
+  return Math.max(hasFailover ? leaderUs : 0, followerUs) + cacheUs + FAILOVER_TO_CLIENTS_US;
 }

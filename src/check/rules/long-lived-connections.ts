@@ -16,7 +16,7 @@ import type { Symptom } from "../trials/types.js";
 import type { Detected, Rule } from "./rule.js";
 
 /** New connections fail until the node is marked NotReady, and for up to this long until every proxy knows. */
-const PROPAGATION_US = 15 * SECOND;
+const NOT_READY_TO_PROXIES_US = 15 * SECOND;
 
 /** The defaults of gRPC are from its doc/keepalive.md. */
 export const longLivedConnections: Rule = {
@@ -46,7 +46,7 @@ function lengthText(seconds: number): string {
 }
 
 function hungConnections(setup: TrialSetup, simulator: Simulator, placement: Placement): Detected<Symptom>[] {
-  const limitUs = detectionTimeUs(setup) + PROPAGATION_US;
+  const limitUs = detectionTimeUs(setup) + NOT_READY_TO_PROXIES_US;
   const slow = setup.job.longLived.filter(({ timeoutUs = Infinity }) => timeoutUs > limitUs);
   return longLivedTrials(setup, simulator, placement, slow).flatMap((trial) =>
     symptomOf(setup, trial, limitUs),

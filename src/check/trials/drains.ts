@@ -1,14 +1,12 @@
 /** Finds the drains in the run of an upgrade, and the period in which each of them decides a Service's fate. */
 import { parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import type { Micros } from "../../base/units/time.js";
 import { intervalsOf } from "../../cluster/requests/success-history.js";
+import { PROPAGATION_US } from "../../outages/propagation.js";
 import { isDegraded } from "./measure.js";
 import { podsAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
-
-/** The time after a drain until the proxies know that its pods are gone. */
-const PROPAGATION_US = 2 * SECOND;
 
 export interface Drain {
   readonly node: string;

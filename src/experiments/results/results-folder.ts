@@ -11,12 +11,12 @@ import {
   existsSync,
   lstatSync,
   readdirSync,
-  realpathSync,
   rmdirSync,
   rmSync,
   statSync,
 } from "node:fs";
 import { join, posix } from "node:path";
+import { realPathOf } from "../../kube/read/files.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { BadInput, type Warn } from "../input/bad-input.js";
 import { createFolder } from "./create-folder.js";
@@ -91,10 +91,7 @@ export class ResultsFolder {
 
   /** Adds files and inputs that became known later. Throws like the constructor. */
   claim({ files, inputs = [] }: Claim): void {
-    for (const input of inputs) {
-      const real = realPathOf(input);
-      if (real !== undefined) this.#inputs.add(real);
-    }
+    for (const input of inputs) if (existsSync(input)) this.#inputs.add(realPathOf(input));
     const lines = new Set(files.flatMap((file) => this.#collisionOf(file) ?? []));
     if (lines.size > 0) throw new BadInput([...lines]);
   }
@@ -176,9 +173,7 @@ export class ResultsFolder {
 
   /** Whether the command reads the file, or a sub-folder of the results that holds it. */
   #isInput(file: string): boolean {
-    return [file, ...parentsOf(file)].some((name) =>
-      this.#inputs.has(realPathOf(join(this.path, name)) ?? ""),
-    );
+    return [file, ...parentsOf(file)].some((name) => this.#inputs.has(realPathOf(join(this.path, name))));
   }
 
   #removeEmptyFolders(file: string): void {
@@ -234,11 +229,6 @@ function parentsOf(file: string): string[] {
 export function isOtherThanFolder(path: string): boolean {
   const exists = unlessSystemError(() => lstatSync(path)) !== undefined;
   return exists && unlessSystemError(() => statSync(path).isDirectory()) !== true;
-}
-
-/** Returns undefined if the path does not exist. */
-export function realPathOf(path: string): string | undefined {
-  return unlessSystemError(() => realpathSync.native(path));
 }
 
 function textOf(error: unknown): string {

@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   readSync,
+  realpathSync,
   statSync,
 } from "node:fs";
 import nodePath from "node:path";
@@ -114,6 +115,13 @@ export function attempt<Value>(read: () => Value): Value | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Resolves the links in a path, as far as it exists. */
+export function realPathOf(path: string): string {
+  const real = attempt(() => realpathSync.native(path));
+  const parent = nodePath.dirname(path);
+  return real ?? (parent === path ? path : nodePath.join(realPathOf(parent), nodePath.basename(path)));
 }
 
 const MANIFEST_NAME = /\.(yaml|yml|json)$/;

@@ -13,6 +13,7 @@ import { type Milestone, spansUpTo, USER_STAGES } from "../../base/metrics/recov
 import type { FailureRow, StageName } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
+import { PROPAGATION_US } from "../propagation.js";
 import type { DiagnosedRun, Period } from "./types.js";
 
 /** Each stage with the event that ends it. */
@@ -87,8 +88,6 @@ const LOST_PODS: readonly CauseKindName[] = [
 
 /** A load model notices a recovery only at its next step. */
 const SAME_TIME_US = SECOND / 10;
-/** A pod gets requests about this long after it is Ready, given kube-proxy's minSyncPeriod of 1 s. */
-const PROPAGATION_US = 2 * SECOND;
 
 /** `rows` are the causes of the Service's failed requests in `periods`, which are disjoint and in order. */
 export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: readonly Period[]): Stage[] {

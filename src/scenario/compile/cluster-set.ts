@@ -12,26 +12,21 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { compileApplications } from "../applications/compile.js";
 import type { ResolvedServices } from "../applications/services.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
-import { warnOfUnreachedCosts } from "../call-graph.js";
 import { checkScenario } from "../checks.js";
-import { compileDiscovery } from "../discovery.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { placeBelow } from "../shape.js";
 import { withInstances } from "./across-clusters.js";
 import { compileActors } from "./actors.js";
-import { type CompiledCluster, compileCluster, compileServices, type ModelInput } from "./cluster.js";
+import { type CompiledCluster, compileCluster, type ModelInput } from "./cluster.js";
 import { addClusterProblems, checkCluster, checkSharedFields, checkTotals } from "./cluster-checks.js";
 import { warnOfDifferences } from "./cluster-differences.js";
 import { sizesOf, withClusterReplicas } from "./cluster-replicas.js";
 import { assignCentres, clusterSpecs, hasOwnObjects } from "./cluster-specs.js";
-import { compileNetwork } from "./control-plane.js";
 import { compileData } from "./data.js";
-import { whereItRuns, withDefaultTraffic } from "./default-traffic.js";
+import { whereItRuns } from "./default-traffic.js";
 import { compileDisks } from "./disks.js";
 import { compileFailures } from "./failures.js";
 import { compileGlobalServices } from "./global-services.js";
-import { compileInitContainers } from "./init-containers.js";
-import { compileLoad } from "./load.js";
 import {
   clusterModels,
   firstOf,
@@ -39,14 +34,15 @@ import {
   mergedObjects,
   mergedTopology,
 } from "./merge-clusters.js";
-import { compileMesh } from "./meshes.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
-import { compileRequestPath } from "./request-path.js";
-import { noteRequestPathLimits } from "./request-path-limits.js";
+import {
+  callFields,
+  compilePaths,
+  compileRequests,
+  compileServices,
+  withWorkloadTimings,
+} from "./services.js";
 import { withHomeClusters } from "./stores.js";
-import { compileTimings } from "./timings.js";
-import { warnOfUnreachablePorts } from "./unreachable-ports.js";
-import { compileTraffic } from "./workload.js";
 
 export function compileClusterSet(
   spec: ScenarioSpec,
@@ -101,7 +97,6 @@ function compileShared(
   context: ObjectContext,
 ): Model {
   const { place, problems } = context;
-  const { workload = {} } = spec;
   const written = {
     ...present(compiled[0], "a set has a cluster").written,
     objects: mergedObjects(compiled.map((one) => one.written.objects)),
@@ -109,7 +104,8 @@ function compileShared(
     complete: compiled.every((one) => one.written.complete),
   };
   warnOfDifferences(spec, compiled, place, problems);
-  const { found, resolved, users, loaded } = compileServices(spec, written, context);
+  const services = compileServices(spec, written, context);
+  const { found, resolved, loaded } = services;
   const clusters = clusterModels(compiled.map(({ model }) => withServicesOf(resolved, model))).map(
     (one, index) => ({
       ...one,
@@ -117,21 +113,18 @@ function compileShared(
     }),
   );
   const [topology, controlPlane] = [mergedTopology(clusters), mergedControlPlane(clusters)];
-  const listed = compileTraffic(users, loaded, topology, place, problems);
-  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems).map(
-    (users) => (listed.includes(users) ? users : whereItRuns(users, clusters)),
-  );
   const jobs = compiled.flatMap((one) => one.jobs);
-  const load = compileLoad(workload, users, traffic, loaded, jobs, context);
-  const network = compileRequestPath(spec, topology, loaded, context);
+  const served = { ...services, topology, jobs };
+  const { traffic, load } = compileRequests(spec, served, context, (users) => whereItRuns(users, clusters));
   // The NetworkPolicies of any one cluster make the requests of the set depend on discovery.
   const denying = clusters.find(({ model }) => model.discovery?.denied.length)?.model.discovery;
-  const discovery =
-    compileDiscovery(spec, loaded, place, problems, users, network.container) ??
-    (denying && { ...denying, later: [] });
-  noteRequestPathLimits(spec, users, loaded, place, problems);
-  warnOfUnreachablePorts(workload, users, traffic, loaded, place, problems);
-  warnOfUnreachedCosts(workload, traffic, discovery, loaded, place, problems);
+  const { network, discovery } = compilePaths(
+    spec,
+    served,
+    traffic,
+    context,
+    denying && { ...denying, later: [] },
+  );
   const { name, kubernetesVersion, terms, seed, warmUpUs, horizonUs, kubelet, metrics } = firstOf(clusters);
   const { objects } = loaded;
   const { entryPoints } = network;
@@ -156,12 +149,8 @@ function compileShared(
     topology,
     ...(downNodes.length > 0 && { downNodes }),
     controlPlane,
-    kubelet: {
-      ...kubelet,
-      ...compileTimings(workload.timings ?? [], kubelet, loaded, jobs, context),
-      ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
-    },
-    network: { ...compileNetwork(spec.network ?? {}), ...network, ...globalServices },
+    kubelet: withWorkloadTimings(kubelet, spec, served, context),
+    network: { ...network, ...globalServices },
     objects: mergedObjects([objects, ...clusters.map(({ model }) => model.objects)]),
     arrivals: clusters.flatMap(({ model }) => model.arrivals),
     rollouts: clusters.flatMap(({ model }) => model.rollouts),
@@ -175,11 +164,7 @@ function compileShared(
       problems,
     ),
     metrics,
-    ...(discovery && { discovery }),
-    ...compileMesh(
-      { objects, traffic, ...(load && { load }), calls: discovery?.calls ?? [], entryPoints },
-      context,
-    ),
+    ...callFields(served, { traffic, load }, { network, discovery }, context),
     // The component for applications also keeps a workload from serving in a cluster that has none of its copies.
     ...(spec.data?.some(({ copies }) => copies) && { applications }),
     ...compileData(spec, applications, {

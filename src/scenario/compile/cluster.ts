@@ -6,14 +6,10 @@ import type { Job } from "../../kube/api/workloads.js";
 import { type Topology, withSurgeNodes } from "../../topology/topology.js";
 import { topologyTermsOf } from "../aliases.js";
 import { compileApplications } from "../applications/compile.js";
-import { findApplications } from "../applications/find.js";
-import { resolveServices } from "../applications/services.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
-import { warnOfUnreachedCosts } from "../call-graph.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { controlPlaneOf } from "../detected-control-plane.js";
-import { compileDiscovery } from "../discovery.js";
 import { latencyBoundsOf, needsMeasurement } from "../objectives.js";
 import { durationUs } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
@@ -22,7 +18,6 @@ import type { ScenarioSpec } from "../schema/scenario.js";
 import { scenarioSchema } from "../schema/scenario.js";
 import { type Place, placeBelow } from "../shape.js";
 import { checkStandby } from "../standby.js";
-import { usersOfServices } from "../traffic.js";
 import { withTypicalPods } from "../typical-pods.js";
 import type { OperatedCluster } from "./actors.js";
 import { compileActors, type PolicyLookup } from "./actors.js";
@@ -30,42 +25,34 @@ import { withAddedNodes } from "./added-nodes.js";
 import { compileAutoscaling } from "./autoscaling.js";
 import type { Resized } from "./cluster-replicas.js";
 import type { CompileOverrides } from "./compile.js";
-import {
-  compileControlPlane,
-  compileKubelet,
-  compileMetrics,
-  compileNetwork,
-  defaultTolerations,
-} from "./control-plane.js";
+import { compileControlPlane, compileKubelet, compileMetrics, defaultTolerations } from "./control-plane.js";
 import { compileCronJobs } from "./cron.js";
 import { compileData } from "./data.js";
-import { withDefaultTraffic } from "./default-traffic.js";
 import { compileDescheduler } from "./descheduler.js";
-import { checkClaims, withDevices } from "./devices.js";
+import { checkClaims } from "./devices.js";
 import { compileDisks } from "./disks.js";
 import { compileDownNodes } from "./down-nodes.js";
 import { compileFailures } from "./failures.js";
 import { withFargate } from "./fargate.js";
-import { compileInitContainers } from "./init-containers.js";
 import { compileIsolation, type Isolated } from "./isolation.js";
-import { compileLoad } from "./load.js";
-import { compileMesh } from "./meshes.js";
 import { compileNodeGroups } from "./node-groups.js";
 import type { WrittenObjects } from "./objects.js";
 import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjects } from "./objects.js";
-import { withOverriddenSizes, withOverrides } from "./overrides.js";
+import { withOverrides } from "./overrides.js";
 import { compilePlacement } from "./placement.js";
 import { compileProvider, hasSurgeUpgrade } from "./provider.js";
-import { compileRequestPath } from "./request-path.js";
-import { noteRequestPathLimits } from "./request-path-limits.js";
-import { withWellKnownZones } from "./storage-zones.js";
+import {
+  callFields,
+  compilePaths,
+  compileRequests,
+  compileServices,
+  withWorkloadTimings,
+} from "./services.js";
 import { withStandbyGaps } from "./stores.js";
-import { compileTimings } from "./timings.js";
 import { compileTopology, poolNodeTest } from "./topology.js";
 import { fittingIntervalUs, horizonWithTraces } from "./trace-end.js";
-import { warnOfUnreachablePorts } from "./unreachable-ports.js";
 import { checkNodeVersions, versionOf } from "./version.js";
-import { compileRollouts, compileTraces, compileTraffic } from "./workload.js";
+import { compileRollouts, compileTraces } from "./workload.js";
 
 export interface ModelInput {
   readonly parsed: ScenarioFile;
@@ -120,11 +107,8 @@ export function compileCluster(
     compileObjects(workload.manifests ?? [], workload.objects ?? [], context),
   );
   const resized: Resized = entry?.resize(written) ?? { objects: written.objects, fullSizes: [] };
-  const { found, resolved, users, loaded } = compileServices(
-    spec,
-    { ...written, objects: resized.objects },
-    context,
-  );
+  const services = compileServices(spec, { ...written, objects: resized.objects }, context);
+  const { found, resolved, loaded } = services;
   const { objects, nodes } = loaded;
   if (overrides.kubernetesVersion === undefined) checkNodeVersions(spec, nodes, place, problems);
   const traces = compileTraces(workload.traces ?? [], overrides.tracesFolder, givenHorizonUs, context);
@@ -156,15 +140,10 @@ export function compileCluster(
     resized.fullSizes,
   );
   const { topology } = nodeGroups;
-  const listed = compileTraffic(users, loaded, topology, place, problems);
-  const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems);
-  const load = compileLoad(workload, users, traffic, loaded, jobs, context);
+  const served = { ...services, topology, jobs };
+  const { traffic, load } = compileRequests(spec, served, context);
   const autoscaling = compileAutoscaling(spec, load, loaded, nodeGroups, context);
-  const network = compileRequestPath(spec, topology, loaded, context);
-  const discovery = compileDiscovery(spec, loaded, place, problems, users, network.container);
-  noteRequestPathLimits(spec, users, loaded, place, problems);
-  warnOfUnreachablePorts(workload, users, traffic, loaded, place, problems);
-  warnOfUnreachedCosts(workload, traffic, discovery, loaded, place, problems);
+  const { network, discovery } = compilePaths(spec, served, traffic, context);
   const isolated = applyIsolation(
     spec,
     loaded,
@@ -223,12 +202,8 @@ export function compileCluster(
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
     controlPlane,
-    kubelet: {
-      ...kubelet,
-      ...compileTimings(workload.timings ?? [], kubelet, loaded, jobs, context),
-      ...compileInitContainers(workload.initContainers ?? [], loaded, jobs, context),
-    },
-    network: { ...compileNetwork(spec.network ?? {}), ...network },
+    kubelet: withWorkloadTimings(kubelet, spec, served, context),
+    network,
     rollouts,
     traffic,
     failures: compileFailures(spec.failures ?? [], cluster, place, problems),
@@ -241,17 +216,7 @@ export function compileCluster(
     },
     ...compileDescheduler(spec.descheduler, written.deschedulerPolicies, objects, context),
     ...(cronJobs.length === 0 ? {} : { cronJobs }),
-    ...(discovery === undefined ? {} : { discovery }),
-    ...compileMesh(
-      {
-        objects,
-        traffic,
-        ...(load && { load }),
-        calls: discovery?.calls ?? [],
-        entryPoints: network.entryPoints,
-      },
-      context,
-    ),
+    ...callFields(served, { traffic, load }, { network, discovery }, context),
     ...compileData(spec, compileApplications(found, resolved, topology, problems), {
       topology,
       loaded,
@@ -264,18 +229,6 @@ export function compileCluster(
     ...(autoscaling === undefined ? {} : { autoscaling }),
   };
   return { model: withStandbyGaps(model), written, jobs, operated: cluster };
-}
-
-/** Finds the applications and the users, and completes the Services and volumes for them. */
-export function compileServices(spec: ScenarioSpec, written: WrittenObjects, context: ObjectContext) {
-  const overrides = spec.workload?.overrides ?? [];
-  const found = withOverriddenSizes(findApplications(spec.applications, written, context), overrides);
-  const resolved = resolveServices(found.found, written.objects);
-  const zoned = withWellKnownZones(resolved.objects, spec.topology, written.nodes);
-  const applied = { ...written, objects: withDevices(zoned, spec.topology) };
-  const { users, missing } = usersOfServices(spec, applied, context.place, context.problems);
-  const loaded = missing.length === 0 ? applied : { ...applied, objects: [...applied.objects, ...missing] };
-  return { found, resolved, users, loaded };
 }
 
 function inClusters(topology: Topology, entry: Entry | undefined): Topology {

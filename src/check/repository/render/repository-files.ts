@@ -1,9 +1,9 @@
 /** The only way in which rendering reads the disk. A path that leads out of the repository does not exist. */
-import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
 import { decodeText } from "../../../base/units/text.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
-import { attempt } from "../../../kube/read/files.js";
+import { attempt, realPathOf } from "../../../kube/read/files.js";
 import type { EditedTexts } from "../types.js";
 
 /** The files of a repository as they were when they were first read. */
@@ -117,12 +117,6 @@ export class RepositoryFiles implements FileSource {
 export function isInside(path: string, folder: string): boolean {
   const steps = relative(folder, path);
   return steps.split(sep)[0] !== ".." && !isAbsolute(steps);
-}
-
-/** Resolves the links in an absolute path, as far as it exists. */
-export function realPathOf(path: string): string {
-  const real = attempt(() => realpathSync.native(path));
-  return real ?? (dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path)));
 }
 
 export function remembered<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
