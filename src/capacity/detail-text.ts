@@ -2,9 +2,10 @@
 
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
-import type { Outage } from "../outages/survivals.js";
+import { type Outage, placeOfLoss } from "../outages/survivals.js";
 import type { Gathering } from "../snapshot/pools/gathering.js";
 import type { Kept } from "../snapshot/pools/replica-rules.js";
 import type { BlockingWebhook } from "./blocking-webhook.js";
@@ -33,13 +34,26 @@ const LOSES: Readonly<Record<Exclude<Kept, "spread">, string>> = {
   syncCopy: "its primary together with its synchronous replica",
 };
 
-/** For example `shop/pg can lose its quorum in the loss of centre a`. */
-export function gatheringText({ of, keeps, scope, lost, isDrained }: Gathering): string {
+/** Names a loss in the scenario's own words, such as `zone north`. */
+export function lossText(name: string, terms: TopologyTerms | undefined): string {
+  const place = placeOfLoss(name);
+  return place?.scope === "centre" || place?.scope === "site"
+    ? placeText(termFor(place.scope, terms), place.of)
+    : name;
+}
+
+/** For example `shop/pg can lose its quorum in the loss of centre a`. Without `wording`, it has the names of plan.json. */
+export function gatheringText(
+  { of, keeps, scope, lost, isDrained }: Gathering,
+  wording?: { readonly terms: TopologyTerms | undefined },
+): string {
+  const term = termFor(scope, wording?.terms);
+  const loss = lost !== undefined && wording ? lossText(lost, wording.terms) : lost;
   const name = qualifiedName(of);
   const when = isDrained ? " during a drain" : "";
   return keeps === "spread"
-    ? `the replicas of ${name} are in fewer ${scope}s than today${when}`
-    : `${name} can lose ${LOSES[keeps]} in the loss of ${lost ?? `a ${scope}`}${when}`;
+    ? `the replicas of ${name} are in fewer ${term}s than today${when}`
+    : `${name} can lose ${LOSES[keeps]} in the loss of ${loss ?? `a ${term}`}${when}`;
 }
 
 const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {

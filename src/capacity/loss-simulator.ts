@@ -14,7 +14,7 @@ import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import type { Loss, Survival } from "../outages/survivals.js";
+import { type Loss, lossName, type Survival } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
@@ -110,7 +110,7 @@ export class LossSimulator {
       const options = { atUs: lossUs(model), rounds: machineRounds, survive };
       const all = (await failuresToTry({ model, policies }, options)).map((failure): TrialLoss => {
         const { scope, of } = placeOf(model.topology, failure.targets[0]);
-        const loss = { name: `${scope} ${of}`, scope, failure, rounds: wantedReplications };
+        const loss = { name: lossName(scope, of), scope, failure, rounds: wantedReplications };
         return isMachine(loss) ? { ...loss, rounds: machineRounds } : loss;
       });
       const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));

@@ -18,6 +18,7 @@ import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js"
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
 import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
+import { centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import { type Breakdown, breakdownOf } from "./breakdown.js";
@@ -400,8 +401,8 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
     ...new Set(sized.filter(({ priced }) => priced === "none").map(({ type, group }) => type ?? group)),
   ];
   const inZone = (zone: string | undefined): number =>
-    pools.reduce((sum, { name }) => sum + (name.split("/")[0] === zone ? (counts?.[name] ?? 0) : 0), 0);
-  const isKept = task.keepsZones === true && pools.some(({ name }) => inZone(name.split("/")[0]) === 1);
+    pools.reduce((sum, { name }) => sum + (centreOfPool(name) === zone ? (counts?.[name] ?? 0) : 0), 0);
+  const isKept = task.keepsZones === true && pools.some(({ name }) => inZone(centreOfPool(name)) === 1);
   const isEqual = sized.every(({ priced }) => priced === "none");
   const hasPriceFile = (opened.options.prices ?? opened.parsed.scenario.spec.topology?.prices) !== undefined;
   const { utilisation } = task;
@@ -488,7 +489,7 @@ function controlPlaneAssumptions({ pools, opened, cluster: { survive } }: PlanSe
   const countOf = (some: readonly PlanPool[]): number => some.reduce((sum, { min }) => sum + min, 0);
   const total = countOf(servers);
   const zones = survive.includes("anyCentre")
-    ? [...groupedBy(servers, ({ name }) => name.split("/")[0])]
+    ? [...groupedBy(servers, ({ name }) => centreOfPool(name))]
     : [];
   const losses = [
     ...zones.map(([zone, inZone]) => ({ what: zone, count: countOf(inZone) })),

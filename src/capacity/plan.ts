@@ -4,7 +4,7 @@ import { present } from "../base/assert.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
 import { constraintOf } from "../remedies/constraints.js";
-import type { Counts } from "../snapshot/pools/counts.js";
+import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
 import { type Demand, obstacleOf } from "../snapshot/pools/demand.js";
 import type { ClusterPart, FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
@@ -311,7 +311,7 @@ function requirementsOfPart(bounds: PartBounds): Requirement[] {
 function zoneRules({ pools, now, keepsZones }: PlanTask): Requirement[] {
   if (keepsZones !== true) return [];
   const inUse = pools.filter(({ name }) => (now[name] ?? 0) > 0);
-  return [...groupedBy(inUse, ({ name }) => name.split("/")[0]).keys()].map((zone) => ({
+  return [...groupedBy(inUse, ({ name }) => centreOfPool(name)).keys()].map((zone) => ({
     perNode: pools.map(({ name }) => Number(name.startsWith(`${zone}/`))),
     need: 1,
     losesNode: false,

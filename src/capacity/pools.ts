@@ -9,7 +9,7 @@ import { priceOfPool, typeOfPool } from "../scenario/compile/machines.js";
 import { ownPriceOf } from "../scenario/procurement.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
-import type { Counts } from "../snapshot/pools/counts.js";
+import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
 import type { PlanOptions } from "./plan-options.js";
 import type { SearchPool } from "./search/space.js";
 import { machineOf } from "./variant.js";
@@ -136,7 +136,7 @@ function checkPools({ file, parsed: { scenario } }: OpenedScenario, names: reado
     }
     if (min > max) return [`${at}.min: expected at most the maximum of ${max}, got ${min}`];
     const isKnown =
-      existing.includes(name) || (machine !== undefined && centres.includes(name.split("/")[0] ?? ""));
+      existing.includes(name) || (machine !== undefined && centres.includes(centreOfPool(name)));
     return isKnown ? [] : [`${at}: expected a pool of the topology (${existing.join(", ")})`];
   });
   for (const name of (plan?.ratios ?? []).flatMap((ratio) => Object.keys(ratio))) {

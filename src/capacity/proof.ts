@@ -5,7 +5,8 @@
  * with one node fewer, to see whether a pool can shrink.
  */
 
-import type { Counts } from "../snapshot/pools/counts.js";
+import { lossName } from "../outages/survivals.js";
+import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult } from "../snapshot/pools/plan-cluster.js";
 import type { Planner } from "./plan.js";
 import { moved, movesOf } from "./search/candidates.js";
@@ -100,8 +101,9 @@ export function withMoreNodes(
   const start = pointOf(space, counts);
   const nodes = Math.ceil(start.reduce((sum, count) => sum + count, 0) / 100) << Math.max(0, raised - 1);
   const usable = planner.poolsFor(workloads, clusters);
-  const isLost = (centre: string): boolean => lostCentres?.includes(centre) ?? lost === `centre ${centre}`;
-  const survives = space.pools.map(({ name }) => Number(!isLost(name.split("/")[0] ?? "")));
+  const isLost = (centre: string): boolean =>
+    lostCentres?.includes(centre) ?? lost === lossName("centre", centre);
+  const survives = space.pools.map(({ name }) => Number(!isLost(centreOfPool(name))));
   const sizeOf = (move: readonly number[], point: readonly number[]): number =>
     supplyOf({ perNode: move, losesNode: false }, point);
   let point = start;

@@ -8,7 +8,7 @@
  */
 import { qualifiedName } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
-import type { Survival } from "../outages/survivals.js";
+import { type Loss, lossName, placeOfLoss, type Survival } from "../outages/survivals.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { copiesIn, type Demand, type PodClass, type Supplier } from "../snapshot/pools/demand.js";
 import { domainsNeeded, type Exposure } from "../snapshot/pools/gathering.js";
@@ -67,7 +67,7 @@ export function requirementsOf(input: BoundInput): Requirement[] {
 }
 
 function hasExemption({ exemptLosses = [] }: Pick<BoundInput, "exemptLosses">, scope: string): boolean {
-  return exemptLosses.some((name) => name.startsWith(`${scope} `));
+  return exemptLosses.some((name) => placeOfLoss(name)?.scope === scope);
 }
 
 function capacitiesOf(input: BoundInput, outages: readonly Outage[]): Requirement[] {
@@ -239,17 +239,18 @@ function unitsOf(classes: readonly PodClass[], requestOf: (one: PodClass) => num
 function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }: BoundInput): Outage[] {
   const all = suppliers.map(() => 1);
   const outages: Outage[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
-  const addDomains = (label: string, scope: string, lost: (domain: string) => number): number => {
+  const addDomains = (label: string, scope: Loss["scope"], lost: (domain: string) => number): number => {
     const domains = suppliers.map(({ node }) => node.metadata.labels[label] ?? "");
     for (const domain of new Set(domains)) {
       const remaining = domains.map((own) => (own === domain ? 1 - lost(domain) : 1));
-      const name = `${scope} ${domain}`;
+      // Racks are estimated by zone, so such an outage stands for no single loss.
+      const name = scope === "rack" ? `a rack in ${domain}` : lossName(scope, domain);
       if (exemptLosses.includes(name)) continue;
       outages.push({ name, text: ` after the loss of ${name}`, remaining, losesNode: false, keeps: 0 });
     }
     return new Set(domains).size;
   };
-  const addWhole = (label: string, scope: string): void => {
+  const addWhole = (label: string, scope: Loss["scope"]): void => {
     // A pod that is not replaced is lost in only one of these outages, so their average keeps most such pods.
     const keeps = 1 - 1 / addDomains(label, scope, () => 1);
     if (hasExemption({ exemptLosses }, scope)) return;
@@ -264,7 +265,7 @@ function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }:
   if (survive.includes("anyCentre")) addWhole(LABEL_ZONE, "centre");
   // Some rack of a zone has at least the average capacity. Nodes outside pools may be in no rack.
   if (survive.includes("anyRack") && suppliers.every(({ name }) => name.includes("/")))
-    addDomains(LABEL_ZONE, "a rack in", (zone) => 1 / (racks.get(zone) || Number.POSITIVE_INFINITY));
+    addDomains(LABEL_ZONE, "rack", (zone) => 1 / (racks.get(zone) || Number.POSITIVE_INFINITY));
   if (survive.includes("anyNode"))
     outages.push({ text: " after the loss of a node", remaining: all, losesNode: true, keeps: 0 });
   return outages;

@@ -1,4 +1,6 @@
 /** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology. */
+
+import { distinctFailureName } from "../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
@@ -193,7 +195,7 @@ export async function failuresToTry(
       const ofPolicy = (index: number) => byState?.slice(index * rounds, (index + 1) * rounds) ?? [];
       return {
         ...failure,
-        name: use === 1 ? name : `${name} #${use}`,
+        name: distinctFailureName(name, use),
         occurrence: { kind: "at", timesUs: [atUs] },
         separateRuns: true,
         ...(byState && { targetByRound: new Map(policies.map((one, index) => [one.name, ofPolicy(index)])) }),

@@ -1,4 +1,6 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
+
+import { failureNameOf } from "../base/failures/occurrence-names.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
@@ -11,7 +13,6 @@ import {
 } from "../base/metrics/replication.js";
 import { type EndedOutage, idleSinceUs } from "../base/metrics/runbooks.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
-import { failureNameOf } from "../experiments/statistics/failure-runs.js";
 import type { TrialFacts } from "./trial-facts.js";
 import {
   COURSES,

@@ -52,7 +52,20 @@ export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): 
     return [...groups].flatMap(([of, group]): Loss[] =>
       of === undefined
         ? []
-        : [{ name: `${scope} ${of}`, scope, of, nodes: group.map(({ metadata }) => metadata.name) }],
+        : [{ name: lossName(scope, of), scope, of, nodes: group.map(({ metadata }) => metadata.name) }],
     );
   });
+}
+
+/** The key of a loss in a plan, and its name in plan.json. */
+export function lossName(scope: Loss["scope"], of: string): string {
+  return `${scope} ${of}`;
+}
+
+/** The inverse of `lossName`. */
+export function placeOfLoss(name: string): Pick<Loss, "scope" | "of"> | undefined {
+  const scope = [...Object.values(SCOPES), "cluster" as const].find((one) =>
+    name.startsWith(lossName(one, "")),
+  );
+  return scope && { scope, of: name.slice(lossName(scope, "").length) };
 }

@@ -7,6 +7,7 @@ import {
   hasTrait,
   kindOfRecorded,
 } from "../base/failures/failure-kinds.js";
+import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { type TargetName, targetsOfScope } from "../base/failures/target-names.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
@@ -72,7 +73,7 @@ export function incidentSentence(incidents: readonly Incident[], terms?: Topolog
   );
   if (areAlike) return `${clauseOf(first, incidents, terms)}.`;
   if (incidents.length > DESCRIBED_MAX) {
-    const names = new Set(incidents.map(({ name }) => name.replace(/#\d+$/, "")));
+    const names = new Set(incidents.map(({ name }) => failureNameOf(name)));
     return `${incidents.length} failures occurred (${listText([...names])}), the first at ${at(first.atUs)}.`;
   }
   return `${incidents.map((one) => clauseOf(one, [one], terms)).join("; ")}.`;

@@ -23,18 +23,22 @@ export class Subjects {
    */
   readonly #complete: boolean;
   readonly #problems: Problems;
+  /** Receives the errors about patterns and labels that match no workload. */
+  readonly #unmatched: Problems;
 
   constructor(
     workloads: readonly Workload[],
     runtimeClasses: readonly RuntimeClass[],
     complete: boolean,
     problems: Problems,
+    unmatched: Problems,
   ) {
     this.runtimeClasses = runtimeClasses;
     this.#workloads = workloads;
     this.#namespaces = [...new Set(workloads.map(({ namespace }) => namespace))];
     this.#complete = complete;
     this.#problems = problems;
+    this.#unmatched = unmatched;
   }
 
   /**
@@ -79,7 +83,12 @@ export class Subjects {
         Object.entries(labels).every(([key, value]) => workload.labels[key] === value),
     );
     if (found.length === 0 && this.#complete) {
-      addProblem(place, [], { message: "expected labels that match the pods of a workload" }, this.#problems);
+      addProblem(
+        place,
+        [],
+        { message: "expected labels that match the pods of a workload" },
+        this.#unmatched,
+      );
     }
     return found;
   }
@@ -95,7 +104,7 @@ export class Subjects {
       const known = pattern.startsWith(NAMESPACE)
         ? this.#namespaces.map((name) => `${NAMESPACE}${name}`)
         : this.#workloads.map(({ key }) => key);
-      addUnknown(place, [], { what: "a workload", value: pattern, known }, this.#problems);
+      addUnknown(place, [], { what: "a workload", value: pattern, known }, this.#unmatched);
     }
     return found;
   }

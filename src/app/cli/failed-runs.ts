@@ -3,14 +3,14 @@
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import type { RunError } from "../../experiments/execution/kind.js";
-import { isLivelock } from "../../experiments/runner/experiment.js";
+import { parseErrorText } from "../../experiments/runner/worker-messages.js";
 import type { Terminal } from "./terminal.js";
 
 /** Prints each distinct error once, with the command that repeats the first run that had it. */
 export function reportFailures(failed: readonly RunError[], terminal: Terminal): void {
   const groups = new Map<string, { readonly first: RunError; count: number }>();
   for (const run of failed) {
-    const key = `${run.policy}\n${run.error.split("\n", 1)[0]}`;
+    const key = `${run.policy}\n${parseErrorText(run.error).summary}`;
     const group = groups.get(key) ?? { first: run, count: 0 };
     group.count++;
     groups.set(key, group);
@@ -22,11 +22,10 @@ export function reportFailures(failed: readonly RunError[], terminal: Terminal):
       ...(policy === undefined ? [] : [`policy ${policy}`]),
       `replication ${replication}`,
     ].join(", ");
+    const { summary, isLivelock } = parseErrorText(error);
     const source = policyFile === undefined ? "internal error in" : `error in the policy file ${policyFile},`;
-    if (policyFile !== undefined && isLivelock(error)) {
-      terminal.err(
-        `the policy file ${policyFile} is the likely cause of an error in ${run}: ${error.split("\n", 1)[0]}`,
-      );
+    if (policyFile !== undefined && isLivelock) {
+      terminal.err(`the policy file ${policyFile} is the likely cause of an error in ${run}: ${summary}`);
       terminal.err("check whether it preempts jobs that then start again at once");
     } else terminal.err(`${source} ${run}: ${error}`);
     if (count > 1) terminal.err(`${counted(count, "run")} ended in this error`);

@@ -5,7 +5,7 @@
  */
 import { SURVIVALS, type Survival } from "../../outages/survivals.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import { type Counts, centreOfPool } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
 import { groupOf } from "../pools.js";
@@ -109,7 +109,7 @@ export class Sizer {
       if (counts === null) return null;
       const atHome = {
         ...planner.space,
-        pools: planner.space.pools.filter(({ name }) => this.#basis.home.includes(name.split("/")[0] ?? "")),
+        pools: planner.space.pools.filter(({ name }) => this.#basis.home.includes(centreOfPool(name))),
       };
       const even = { ...counts, ...countsOf(atHome, balanced(atHome, pointOf(atHome, counts))) };
       const isDearer =

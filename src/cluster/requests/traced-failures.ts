@@ -3,6 +3,7 @@
  * (../attribution).
  */
 import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
+import { occurrenceName } from "../../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
@@ -82,7 +83,7 @@ export class TracedFailures {
 
   #nameOf(failure: number, occurrence: number): string {
     const { name } = this.#core.model.failures[failure] as FailureModel;
-    return occurrence === 0 ? name : `${name}#${occurrence + 1}`;
+    return occurrenceName(name, occurrence);
   }
 
   #placeOf(targets: readonly FailureTarget[]): string {

@@ -19,7 +19,7 @@ import { type PlacedPod, Placements } from "./placement.js";
 type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
 
 /** Returns the nodes that a failure affected, given its name in failures.csv. */
-type FailedNodes = (failure: string) => ReadonlySet<number> | undefined;
+type NodesOfFailure = (failure: string) => ReadonlySet<number> | undefined;
 
 /** The objects, nodes and control plane that the facts describe: those of one of several clusters, or all. */
 interface Scope extends Pick<ClusterModel, "model" | "sizes"> {
@@ -32,7 +32,7 @@ export function withFacts(
   rows: readonly CauseRow[],
   model: Model,
   store: ClusterStore,
-  nodesOf: FailedNodes,
+  nodesOf: NodesOfFailure,
 ): CauseRow[] {
   const finders = new Map<string | undefined, (row: CauseRow) => CauseFacts>();
   return rows.map((row) => {
@@ -57,7 +57,7 @@ function factFinder(
   model: Model,
   scope: Scope,
   store: ClusterStore,
-  nodesOf: FailedNodes,
+  nodesOf: NodesOfFailure,
 ): (row: CauseRow) => CauseFacts {
   const own = scope.model;
   const { objects } = own;
@@ -164,7 +164,7 @@ function placementFinder(
   model: Model,
   { model: own, firstNode }: Scope,
   podsAt: PodFinder,
-  nodesOf: FailedNodes,
+  nodesOf: NodesOfFailure,
 ): (row: CauseRow) => PlacementFacts {
   const known = new Map<string, PlacementFacts>();
   let placements: Placements | undefined;

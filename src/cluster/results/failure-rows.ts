@@ -2,6 +2,7 @@
 
 import { present } from "../../base/assert.js";
 import { recordedKind } from "../../base/failures/failure-kinds.js";
+import { occurrenceName } from "../../base/failures/occurrence-names.js";
 import { scopeText } from "../../base/failures/target-names.js";
 import { isMachine } from "../../base/failures/targets.js";
 import type { Milestone, StageSpan, UserStage } from "../../base/metrics/recovery-breakdown.js";
@@ -136,7 +137,7 @@ export function describeFailure(model: Model, open: Occurrence): InjectedFailure
   const { name, kind, controlPlaneOf } = model.failures[open.failure] as FailureModel;
   const lostClusters = open.lostClusters.flatMap((cluster) => model.clusters?.[cluster]?.name ?? []);
   return {
-    failure: open.occurrence === 0 ? name : `${name}#${open.occurrence + 1}`,
+    failure: occurrenceName(name, open.occurrence),
     kind: recordedKind(kind),
     scope: scopeText(
       controlPlaneOf === undefined

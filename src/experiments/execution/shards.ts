@@ -13,6 +13,7 @@ import { type RunRecord, recordOf, runOf } from "../runner/journal.js";
 import { RUNS_FILE } from "../runner/journal-folder.js";
 import { encodeRecord, readRecords } from "../runner/records.js";
 import type { EndedRun } from "../runner/runs.js";
+import { parseErrorText } from "../runner/worker-messages.js";
 import type { ExperimentHead, ExperimentKind, RunError } from "./kind.js";
 
 interface FirstRecord<Setup> {
@@ -39,7 +40,7 @@ export function writeShard<Result>(
       variant,
       policy,
       replication,
-      error: error.split("\n", 1)[0],
+      error: parseErrorText(error).summary,
     })),
   });
   return writeTables(folder, [], manifest, [{ file: RUNS_FILE, chunks: records() }]);

@@ -8,6 +8,7 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../input/bad-input.js";
 import type { CompactResult, ExperimentResult, ScenarioOutcome } from "../runner/experiment.js";
+import { parseErrorText } from "../runner/worker-messages.js";
 import { constantWarnings } from "../statistics/summary.js";
 import type { Table, TableCell } from "./columns.js";
 import { createFolder } from "./create-folder.js";
@@ -234,7 +235,7 @@ function manifestOf(
         ...constantWarnings(result.comparison, result.summary, replications),
       ]),
     ],
-    failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: run.error.split("\n", 1)[0] })),
+    failed: failed.map(({ policyFile: _, ...run }) => ({ ...run, error: parseErrorText(run.error).summary })),
     cells: outcomes.map((outcome) => runEntry(header.policies, outcome)),
     ...(inputs === undefined ? {} : { inputs }),
   };

@@ -8,6 +8,7 @@ import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
 import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import { policyFileIfThrownIn } from "../runner/experiment.js";
 import type { EndedRun, FailedRun } from "../runner/runs.js";
+import { parseErrorText } from "../runner/worker-messages.js";
 import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
 import {
   comparisonCells,
@@ -82,7 +83,7 @@ export function writeStudyResults(
       variant: run.variant,
       policy: head.policies[run.policyIndex],
       replication: run.replication,
-      error: run.error.split("\n", 1)[0],
+      error: parseErrorText(run.error).summary,
       ...policyFileOf(head, run),
     })),
   });

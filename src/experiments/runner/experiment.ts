@@ -4,6 +4,7 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import { type ComparisonRow, type SummaryRow, summarise } from "../statistics/summary.js";
 import { type RunnerOptions, type RunPlan, runPlan } from "./runner.js";
 import { planRuns, type RunIndex, type RunOutcome } from "./runs.js";
+import { parseErrorText } from "./worker-messages.js";
 
 /** The outcome of one run of a scenario. A run is skipped if the experiment was stopped before the run ended. */
 export type ScenarioOutcome<Run = Replication> =
@@ -187,14 +188,9 @@ export function policyFileIfThrownIn(
   stack: string,
 ): { readonly policyFile?: string } {
   if (file === undefined) return {};
-  const frame = stack.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
+  const { topFrame, isLivelock } = parseErrorText(stack);
   const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
-  return frame.includes(name) || isLivelock(stack) ? { policyFile: file } : {};
-}
-
-/** Takes the text of an error, because a worker returns no more than that. */
-export function isLivelock(error: string): boolean {
-  return error.startsWith("LivelockError:");
+  return topFrame.includes(name) || isLivelock ? { policyFile: file } : {};
 }
 
 function describeRun({ policy, replication, seed }: NamedRun): string {

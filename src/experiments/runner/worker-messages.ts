@@ -1,6 +1,7 @@
 /** The messages between the pool and its workers, and the interface of the module that a worker runs. */
 import { inspect } from "node:util";
 import { present } from "../../base/assert.js";
+import type { LivelockError } from "../../engine/simulation.js";
 
 /** Sent before a worker's first job, and again whenever the jobs' shared data changes. */
 export interface SharedData<Common> {
@@ -69,4 +70,20 @@ export function errorText(error: unknown): string {
   if (error instanceof Error) return error.stack ?? `${error.name}: ${error.message}`;
   // Any value can be thrown, and an error from another thread may have lost its class.
   return typeof error === "string" ? error : inspect(error);
+}
+
+const LIVELOCK: LivelockError["name"] = "LivelockError";
+
+/** Reads the result of `errorText`, which is the form in which journals and shards store an error. */
+export function parseErrorText(text: string): {
+  readonly summary: string;
+  readonly topFrame: string;
+  readonly isLivelock: boolean;
+} {
+  const [summary = "", ...rest] = text.split("\n");
+  return {
+    summary,
+    topFrame: rest.find((line) => /^\s+at /.test(line)) ?? "",
+    isLivelock: summary.startsWith(`${LIVELOCK}:`),
+  };
 }

@@ -2,6 +2,8 @@
  * Failures with `separateRuns` are alternatives without probabilities, so a mean over their runs describes none of
  * them. These functions divide the runs, and the statistics over them, by failure.
  */
+
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
@@ -49,11 +51,6 @@ export function injectedIn(runs: readonly Pick<Replication, "failures" | "unfelt
     .filter(({ scope }) => scope !== "")
     .sort((a, b) => a.atUs - b.atUs);
   return [...new Set(injected.map(({ failure }) => failureNameOf(failure)))];
-}
-
-/** A further occurrence has a suffix such as `#2`, and the name of a standard failure can end with ` #2`. */
-export function failureNameOf(occurrence: string): string {
-  return occurrence.replace(/(?<! )#\d+$/, "");
 }
 
 /** Returns the row's statistics over the runs of each failure that has a value. The row must have kept its `runs`. */

@@ -44,6 +44,8 @@ export interface Problem {
   readonly stopsScheduler?: true;
   /** Set on the warning about pods for whose `schedulerName` the policy has no profile. */
   readonly isUnknownScheduler?: true;
+  /** Set if an isolation rule names workloads that do not exist. Another cluster may have them. */
+  readonly isOfAbsentWorkload?: true;
   readonly severity: Severity;
 }
 

@@ -3,6 +3,7 @@
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { hasYear, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";
+import { lossText } from "../../capacity/detail-text.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { PlanPool, PricedPools } from "../../capacity/pools.js";
 import { constraintsOf } from "../../remedies/constraints.js";
@@ -77,6 +78,6 @@ export function limitText(
       ? drain
         ? ", in a drain"
         : ""
-      : `, ${inTerms(duringDrain?.lost ?? lost, terms)} lost`;
+      : `, ${lossText(duringDrain?.lost ?? lost, terms)} lost`;
   return reason + when;
 }

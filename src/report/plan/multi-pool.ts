@@ -8,7 +8,7 @@ import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { outagesText } from "../../capacity/detail-text.js";
+import { lossText, outagesText } from "../../capacity/detail-text.js";
 import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { SetAside } from "../../capacity/set-aside.js";
@@ -90,7 +90,7 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
   const { setAside = [], outagesAsToday = [] } = report.byMonth ?? report;
   const outages = [...groupedBy(outagesAsToday, ({ lost }) => lost)].map(
     ([lost, own]) =>
-      `As on today's nodes, ${outagesText(own)}${lost === undefined ? "" : ` when ${inTerms(lost, terms)} fails`}.`,
+      `As on today's nodes, ${outagesText(own)}${lost === undefined ? "" : ` when ${lossText(lost, terms)} fails`}.`,
   );
   const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
   return [
@@ -308,6 +308,6 @@ function failedProofNote({ pool, lost, left, detail, replay }: Proof, terms: Ter
   const result =
     left.length > 0
       ? shortfallText({ fits: false, lost, left }, terms)
-      : `${lost === undefined ? "" : `when ${inTerms(lost, terms)} fails, `}${detail}`;
+      : `${lost === undefined ? "" : `when ${lossText(lost, terms)} fails, `}${detail}`;
   return { text: `${what}, ${result}.`, health: "down", command: replay };
 }

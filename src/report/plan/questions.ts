@@ -2,6 +2,7 @@
 
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
+import { lossText } from "../../capacity/detail-text.js";
 import type { GrowthAnswer } from "../../capacity/months/growth.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool.js";
 import type { ReplicaPrice } from "../../capacity/replicas.js";
@@ -48,7 +49,7 @@ function growthLines({ months, after, alive, isShortNow }: GrowthAnswer, terms: 
 
 function headroomNote(headroom: NonNullable<MultiPoolReport["headroom"]>, terms: Terms): Note {
   const states =
-    headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${inTerms(lost, terms)} lost`)) ?? [];
+    headroom[0]?.more.map(({ lost }) => (lost === undefined ? "now" : `${lossText(lost, terms)} lost`)) ?? [];
   const table = {
     header: ["more pods that fit", ...states],
     rows: headroom.map(({ workload, more }) => [workload, ...more.map((one) => String(one.more))]),

@@ -2,17 +2,17 @@
 
 import { counted } from "../../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
-import { gatheringText, outagesText } from "../../capacity/detail-text.js";
+import { gatheringText, lossText, outagesText } from "../../capacity/detail-text.js";
 import type { Survival } from "../../outages/survivals.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 
 export type Terms = TopologyTerms | undefined;
 
-/** Replaces "centre" and "site" with the scenario's own words. plan.json always keeps the standard ones. */
+/** Puts a sentence of plan.json, which always says "centre" and "site", into the scenario's own words. */
 export function inTerms(text: string, terms: Terms): string {
   const place =
-    /(?<=^|^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?|(?<= fewer |\d )(centre|site)(?=s )/g;
+    /(?<=^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?|(?<=\d )(centre|site)(?=s )/g;
   return text.replace(place, (word: string, kind: string | undefined, name: string | undefined) =>
     name === undefined ? termFor(word, terms) : placeText(termFor(kind ?? word, terms), name),
   );
@@ -21,11 +21,12 @@ export function inTerms(text: string, terms: Terms): string {
 /** For example: `3 pods stay Pending when zone north fails (Insufficient cpu)`. */
 export function shortfallText(answer: FitResult, terms: Terms): string {
   const { lost, duringDrain, cluster, isScaledUp, drain, left, rule, gathering, outages } = answer;
-  if (gathering !== undefined) return inTerms(gatheringText(gathering), terms);
+  if (gathering !== undefined) return gatheringText(gathering, { terms });
   if (rule !== undefined) return `the plan does not have ${inTerms(rule, terms)}`;
   const also = duringDrain === undefined ? "" : ` with ${duringDrain.drained.join(", ")} drained`;
   const alone = drain === undefined ? "" : ` in a drain of ${drain.nodes.join(", ")}`;
-  const when = lost === undefined ? alone : ` when ${inTerms(duringDrain?.lost ?? lost, terms)} fails${also}`;
+  const when =
+    lost === undefined ? alone : ` when ${lossText(duringDrain?.lost ?? lost, terms)} fails${also}`;
   const held = drain?.isHeld === true ? ", so a PodDisruptionBudget blocks the drain" : "";
   if (outages !== undefined) return `${outagesText(outages)}${when}`;
   // Counts can fail without a Pending pod only in a simulation.

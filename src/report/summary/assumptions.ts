@@ -2,6 +2,7 @@
 
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { RecoveryTable } from "../../outages/types.js";
@@ -81,8 +82,7 @@ function decidingDefaults(outage: Outage, all: readonly OutageDefault[]): Outage
       .map(({ stage }) => BY_STAGE[stage]),
   ];
   const involved = involvedIn(outage);
-  // A later occurrence has its number after the name.
-  const [failure = ""] = row?.failure.split("#") ?? [];
+  const failure = failureNameOf(row?.failure ?? "");
   return decided.flatMap((what) =>
     all.filter(
       ({ decides, workloads, exceptFailures = [] }) =>

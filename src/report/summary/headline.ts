@@ -4,6 +4,7 @@
  * runs that ended alike.
  */
 
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
@@ -176,7 +177,7 @@ function failureText(
     if (clauses.size === 1 && text !== undefined) return { text, isClause: true };
   }
   const names = [
-    ...new Set(runs.flatMap(({ incidents }) => incidents.map(({ name }) => name.replace(/#\d+$/, "")))),
+    ...new Set(runs.flatMap(({ incidents }) => incidents.map(({ name }) => failureNameOf(name)))),
   ];
   const [first, second] = names;
   const conjunction = runs.every(({ incidents }) => incidents.length === 1) ? "or" : "and";

@@ -119,7 +119,6 @@ export function checkTotals(models: readonly Model[], place: Place, problems: Pr
 interface ClusterResult {
   readonly name: string;
   readonly problems: Problems;
-  readonly compiled: { readonly model: Model } | undefined;
 }
 
 /** Reports each problem of the clusters once. One that only some have in a shared part of the file names them. */
@@ -127,7 +126,7 @@ export function addClusterProblems(clusters: readonly ClusterResult[], problems:
   const isEverywhere = ({ path }: Problem): boolean =>
     clusters.every((one) => one.problems.list().some((other) => other.path === path));
   const lists = clusters.map((one) =>
-    one.problems.list().filter((problem) => !isOfAbsentWorkload(problem, one) || isEverywhere(problem)),
+    one.problems.list().filter((problem) => !problem.isOfAbsentWorkload || isEverywhere(problem)),
   );
   const texts = lists.map((list) => new Set(list.map(formatProblem)));
   const seen = new Set<string>();
@@ -142,12 +141,4 @@ export function addClusterProblems(clusters: readonly ClusterResult[], problems:
     );
   }
   for (const assumption of clusters.flatMap((one) => one.problems.assumptions())) problems.assume(assumption);
-}
-
-/** An isolation rule applies only to the workloads that a cluster has. Without any, it needs none of its pools either. */
-function isOfAbsentWorkload({ path, message }: Problem, { compiled }: ClusterResult): boolean {
-  const [, index] = /^spec\.isolation\[(\d+)\]/.exec(path) ?? [];
-  if (index === undefined) return false;
-  const isUnused = compiled?.model.isolation?.rules[Number(index)]?.of.length === 0;
-  return isUnused || /^expected (a workload|labels that match)/.test(message);
 }

@@ -23,7 +23,7 @@ import { arrivingWorkload, type Workload, workloadsOf } from "../../cluster/isol
 import type { ArrivalModel } from "../../cluster/model/workload.js";
 import type { NodeSelectorRequirement } from "../../kube/api/affinity.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import type { Problems } from "../../kube/read/problems.js";
+import { Problems } from "../../kube/read/problems.js";
 import { withinQuotas } from "../../kube/rules/admission.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { LABEL_POOL, type Topology } from "../../topology/topology.js";
@@ -120,8 +120,16 @@ export function compileRules(
   problems: Problems,
 ): IsolationRule[] {
   const classes = objects.filter((object) => object.kind === "RuntimeClass");
-  const subjects = new Subjects(workloads, classes, complete, problems);
-  return input.map((rule, index) => ruleOf(rule, subjects, topology, placeBelow(place, index), problems));
+  return input.map((written, index) => {
+    const [own, unmatched] = [new Problems(), new Problems()];
+    const subjects = new Subjects(workloads, classes, complete, own, unmatched);
+    const rule = ruleOf(written, subjects, topology, placeBelow(place, index), own);
+    for (const problem of unmatched.list()) problems.add({ ...problem, isOfAbsentWorkload: true });
+    // A rule without workloads needs none of its pools either.
+    for (const problem of own.list())
+      problems.add(rule.of.length === 0 ? { ...problem, isOfAbsentWorkload: true } : problem);
+    return rule;
+  });
 }
 
 function ruleOf(

@@ -44,7 +44,7 @@ import type { MachineType } from "../../kube/machines/catalogue.js";
 import { isProviderLabel, providerLabelsOf } from "../../kube/machines/karpenter-labels.js";
 import { capacityTypeOf, relativePrice } from "../../kube/machines/prices.js";
 import type { TopologyNode } from "../../topology/topology.js";
-import type { PodDemand, PodDemands } from "./pod-demands.js";
+import type { PodDemands, TemplateDemand } from "./pod-demands.js";
 
 /** A kind of node, whatever its zone. */
 export interface Machine {
@@ -163,7 +163,10 @@ export function resourceListOf(amounts: Amounts): ResourceList {
 }
 
 /** Returns how many such pods an empty node of this kind holds beside the DaemonSets. */
-export function podsPerNode(machine: Machine, daemons: readonly PodSpec[]): (demand: PodDemand) => number {
+export function podsPerNode(
+  machine: Machine,
+  daemons: readonly PodSpec[],
+): (demand: TemplateDemand) => number {
   const accepts = (spec: PodSpec | undefined): boolean =>
     spec !== undefined &&
     untoleratedTaint(machine.taints, toleratingSoftTaints(spec)) === undefined &&
@@ -207,7 +210,7 @@ function selectionText({ nodeSelector, affinity }: PodSpec): string {
   return JSON.stringify([nodeSelector, affinity?.nodeAffinity?.required?.[0]]);
 }
 
-function batchesOf(demands: readonly PodDemand[]): Amounts[] {
+function batchesOf(demands: readonly TemplateDemand[]): Amounts[] {
   const times = (amounts: Amounts, factor: number): Amounts =>
     Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, Math.floor(amount * factor)]));
   const total = sumOf(demands.map(({ spec, count }) => times(requestsOf(spec), count)));

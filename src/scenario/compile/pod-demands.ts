@@ -17,7 +17,7 @@ import { hostPortsOf } from "../../policies/framework/shape.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 
-export interface PodDemand {
+export interface TemplateDemand {
   readonly spec: PodSpec;
   /** The most pods at the same time, without the surge of a rollout. */
   readonly count: number;
@@ -26,7 +26,7 @@ export interface PodDemand {
 }
 
 export interface PodDemands {
-  readonly demands: readonly PodDemand[];
+  readonly demands: readonly TemplateDemand[];
   readonly daemons: readonly PodSpec[];
   /** The keys of the node labels that some pod selects. */
   readonly selectedLabels: readonly string[];
@@ -52,7 +52,7 @@ export function podDemandsOf(
       raise(`${workload.toLowerCase()}/${namespace}/${name}`, replicas);
   }
   const daemons: PodSpec[] = [];
-  const demands: PodDemand[] = [];
+  const demands: TemplateDemand[] = [];
   for (const object of topLevelObjects(objects)) {
     const spec = podSpecOf(object);
     if (spec === undefined) continue;
@@ -68,7 +68,7 @@ export function podDemandsOf(
   return { demands, daemons, selectedLabels: [...new Set(keys)].filter((key) => key !== LABEL_HOSTNAME) };
 }
 
-function demandOf(spec: PodSpec, count: number): PodDemand {
+function demandOf(spec: PodSpec, count: number): TemplateDemand {
   const { required = [], preferred = [] } = spec.affinity?.podAntiAffinity ?? {};
   const rules = [
     ...required,

@@ -6,7 +6,7 @@ import { assert } from "../../base/assert.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
-import type { KnownOutage, Loss, Survival } from "../../outages/survivals.js";
+import { type KnownOutage, type Loss, lossName, type Survival } from "../../outages/survivals.js";
 import { clusterNames } from "../../topology/topology.js";
 import type { Counts } from "./counts.js";
 import { type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
@@ -69,7 +69,7 @@ export class PlanClusters extends PlanCluster {
     const ofClusters = whole.flatMap((one): Loss | [] => {
       if (one.part === undefined || one.part.isScaledUp) return [];
       const nodes = one.nodes(counts).map(({ metadata }) => metadata.name);
-      return { name: `cluster ${one.part.cluster}`, scope: "cluster", of: one.part.cluster, nodes };
+      return { name: lossName("cluster", one.part.cluster), scope: "cluster", of: one.part.cluster, nodes };
     });
     return [...ofClusters, ...super.losses(counts)];
   }

@@ -76,6 +76,7 @@ function serialisable({
   isTolerated: ____,
   passesStrict: _____,
   stopsScheduler: ______,
+  isOfAbsentWorkload: _______,
   ...problem
 }: ReturnType<Problems["list"]>[number]): object {
   return typeof problem.value === "bigint" ? { ...problem, value: String(problem.value) } : problem;
