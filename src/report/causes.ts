@@ -137,7 +137,7 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     .map((group) => mainRow(group).object)
     .filter((object) => !otherClusters.some((name) => object === `cluster/${name}`))
     .map((object) => subjectText(object));
-  const first = [withCluster(clause(words), main.cluster), EFFECTS[main.effect]]
+  const first = [withCluster(clause(words), main, clause === kind.sentence), EFFECTS[main.effect]]
     .filter((part) => part !== "")
     .join(", so ");
   const notes = [main.note ?? "", reasonText(diagnosis)];

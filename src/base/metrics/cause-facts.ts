@@ -19,6 +19,8 @@ export interface CauseFacts {
   readonly replicas?: number | undefined;
   /** Only one of those replicas had a pod. */
   readonly hadOnePod?: true;
+  /** The cluster that the detail gives as the place of the failure. */
+  readonly placeCluster?: string;
   /** Set if no pod of a broken version became Ready: what took the last healthy pod. */
   readonly lastHealthyPod?: LastHealthyPod;
   readonly placement?: PlacementCause;

@@ -343,14 +343,18 @@ export class PodLosses {
     const failure =
       this.failures.disrupting(node) ?? (search === "active" ? undefined : this.#repaired.get(pod));
     if (failure === undefined) return undefined;
-    if (failure.kind === "spotInterruption")
-      return { kind: "spotInterruption", detail: failure.place, failure: failure.name };
+    const named = failure.cluster !== undefined && { placeCluster: failure.cluster };
+    const where = { detail: failure.place, failure: failure.name, ...(named && { facts: named }) };
+    if (failure.kind === "spotInterruption") return { kind: "spotInterruption", ...where };
     const { lostAll } = this.#workload(workload);
-    if (lostAll?.failure !== failure)
-      return { kind: "nodeFailure", detail: failure.place, failure: failure.name };
+    if (lostAll?.failure !== failure) return { kind: "nodeFailure", ...where };
     const detail = `${allReplicasText(lostAll.pods, lostAll.wanted)} ${failure.place}`;
     const replicas = Math.max(lostAll.pods, lostAll.wanted);
-    const facts = { replicas, ...(lostAll.pods === 1 && replicas > 1 && { hadOnePod: true as const }) };
+    const facts = {
+      ...named,
+      replicas,
+      ...(lostAll.pods === 1 && replicas > 1 && { hadOnePod: true as const }),
+    };
     return { kind: "allReplicasLost", detail, failure: failure.name, facts };
   }
 

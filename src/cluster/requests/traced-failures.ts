@@ -20,6 +20,8 @@ export interface TracedFailure {
   readonly nodes: ReadonlySet<number>;
   /** Where the nodes are, such as `on node a-0` or `in zone-a`. */
   readonly place: string;
+  /** The cluster among the targets, if there is exactly one. */
+  readonly cluster: string | undefined;
   readonly targets: readonly FailureTarget[];
 }
 
@@ -49,7 +51,9 @@ export class TracedFailures {
       targets.some((one) => one.kind !== "node" && one.kind !== "rack")
     )
       this.isLinkDown = kind === "linkDown";
-    const begun = { name, kind, nodes, targets, place: this.#placeOf(targets) };
+    const [first, second] = targets.filter((one) => one.kind === "cluster");
+    const cluster = first && !second ? nameOf(this.#core.model, first).name : undefined;
+    const begun = { name, kind, nodes, targets, cluster, place: this.#placeOf(targets) };
     this.#failures.push(begun);
     return begun;
   }

@@ -14,24 +14,21 @@ import { stateRootText } from "./state-root-text.js";
 import type { Root } from "./types.js";
 
 /** Says what happened, as a clause in the past tense. */
-export function causeText({ kind, object, detail = "", cluster, facts }: Cause): string {
+export function causeText(cause: Cause): string {
+  const { kind, object, detail = "", facts } = cause;
   const clause = causeKind(kind).sentence({
     object: subjectText(object),
     detail,
     allDetails: detail,
     replicas: facts?.replicas,
   });
-  return withCluster(clause, cluster);
+  return withCluster(clause, cause, true);
 }
 
-/** Names one of several clusters, unless the clause does so itself. */
-export function withCluster(clause: string, cluster: string | undefined): string {
-  if (
-    cluster === undefined ||
-    clause.split(/,? /).some((word, i, words) => word === cluster && words[i - 1] === "cluster")
-  )
-    return clause;
-  return `in cluster ${cluster}, ${clause}`;
+/** Names one of several clusters, unless the clause includes the cause's detail, and that names it already. */
+export function withCluster(clause: string, { cluster, object, facts }: Cause, hasDetail: boolean): string {
+  const isInDetail = object === `cluster/${cluster}` || facts?.placeCluster === cluster;
+  return cluster === undefined || (hasDetail && isInDetail) ? clause : `in cluster ${cluster}, ${clause}`;
 }
 
 /** Returns a clause in which "it" is the workload, or "" for an empty chain. */
