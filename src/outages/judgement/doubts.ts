@@ -1,6 +1,8 @@
 /** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
+
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
-import { failureNameOf, injectedIn } from "../../experiments/statistics/failure-runs.js";
+import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { hasLostData } from "../data-losses.js";
 import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
