@@ -92,7 +92,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ]),
   ),
   report: [...MODEL, "scenario", ...ANALYSES],
-  "report/ui": [WORKLOAD_KINDS, "base", "report"],
+  "report/ui": [WORKLOAD_KINDS, "base", "report", "outages/choices/layouts-view.ts"],
   "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
@@ -282,6 +282,10 @@ describe("the architecture", () => {
     expect(violations).toEqual([]);
   });
 
+  it("keeps judgement out of report, which only words it", () => {
+    expect(SOURCES.filter((file) => isWithin(file.path, "report")).flatMap(judgingIn)).toEqual([]);
+  });
+
   it("has no `any` and no suppressed type error", () => {
     const anyTypes = [/:\s*any\b/, /\bas any\b/, /<any>/];
     const suppression = /@ts-(?:ignore|nocheck|expect-error)/;
@@ -317,12 +321,30 @@ describe("the checks themselves", () => {
     expect(forbiddenImports(parse("report/x.ts", 'import "../app/experiments/open.js";'))).toHaveLength(1);
   });
 
+  it.each([
+    ['const status = isLate ? "warn" : other;', 1],
+    ['return { status: "pass" };', 1],
+    ["const best = choose(layouts, []);", 1],
+    ["return judge(outcome, requirements);", 1],
+    ['if (status === "warn") return statusOf(judgement);', 0],
+  ])("count the judgements in `%s`", (code, count) => {
+    expect(judgingIn(parse("report/x.ts", code))).toHaveLength(count);
+  });
+
   it("reject a pure rule that imports its own component, and a parent that imports a higher sub-folder", () => {
     expect(forbiddenImports(parse("cluster/load/rules/x.ts", 'import "../load.js";'))).toHaveLength(1);
     expect(forbiddenImports(parse("etcd/x.ts", 'import "./standalone/model.js";'))).toHaveLength(1);
     expect(forbiddenImports(parse("cluster/load/x.ts", 'import "./rules/queue.js";'))).toEqual([]);
   });
 });
+
+/** Code may compare a label, but not make one, weigh reasons or choose among candidates. */
+function judgingIn({ path, text, code }: SourceFile): string[] {
+  const labels = /(?<![=!]== |case |count\(|"fails" : )"(?:pass|warn|fail)"/g;
+  const calls =
+    /(?<![.\w])(?:judge|reasonsFor|withDoubts|combined|evaluateObjectives|recoveryTable|choose)\(/g;
+  return [...(text.match(labels) ?? []), ...(code.match(calls) ?? [])].map((found) => `${path}: ${found}`);
+}
 
 function forbiddenImports(file: SourceFile): string[] {
   const layer = layerOf(file.path);

@@ -79,7 +79,7 @@ describe("the summary of one policy", () => {
     const { verdict, opening } = summaryOf(input);
     expect([verdict.status, ...opening.sentences]).toEqual([
       "warn",
-      "The RTO of shop/cart is 1m, within the objective of 4m.",
+      "1 of 3 objectives is met and none is missed, but not everything was tested.",
       "The objectives for any node or any link were not tested, because no such failure occurred.",
     ]);
     expect(
@@ -88,7 +88,7 @@ describe("the summary of one policy", () => {
         .match(/not tested/g),
     ).toHaveLength(1);
     const alone = summaryOf(inputOf([runOf(0, [{ name: "cart", seconds: 60 }])], [others]));
-    expect(alone.verdict.headline).toContain("shop/cart failed for 1m");
+    expect(alone.verdict.detail).toContain("shop/cart failed for 1m");
   });
 
   it("keeps a store's RPO in a table that has no room for all Services", () => {
@@ -143,7 +143,7 @@ describe("the summary of one policy", () => {
     );
     const { verdict } = summaryOf(inputOf(runs, [{ ...RTO, of: "statefulset/shop/web" }]));
     expect(verdict.status).toBe("warn");
-    expect(verdict.text).toMatch(/^shop\/db had not recovered by the end of the run.* \(1 of 2 runs\)/);
+    expect(verdict.detail).toMatch(/^shop\/db had not recovered by the end of the run.* \(1 of 2 runs\)/);
   });
 
   it("warns of a total outage that no objective is about", () => {
@@ -269,7 +269,9 @@ describe("the summary of one policy", () => {
       return { ...run, metrics: [...run.metrics, ...LOST_WRITES] };
     });
     const screen = screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures }));
-    expect(screen.slice(0, screen.indexOf("")).join(" ")).toMatch(/^WARN .*All objectives are met\./);
+    expect(screen.slice(0, screen.indexOf("")).join(" ")).toMatch(
+      /^WARN {2}The objective is met, but data without an objective is lost\./,
+    );
   });
 
   it("does not mix failures that take turns, neither in a median nor in the headline", () => {

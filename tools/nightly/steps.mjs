@@ -51,6 +51,7 @@ export function nightlySteps(seed) {
       { SEATRIAL_CASES: "150", SEATRIAL_SEED: seed },
       "laws/bystander.slow",
       "laws/longer-run.slow",
+      "laws/same-judgement.slow",
     ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(

@@ -109,7 +109,9 @@ function metSentence(
   }
   const reservation = RESERVATIONS[reason.kind];
   if (reservation !== undefined) return `${met}, but ${reservation}.`;
-  return "No objective is missed, but not everything was tested.";
+  const passed = objectives.filter(({ status }) => status === "pass").length;
+  const part = passed > 0 && passed < objectives.length;
+  return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : "No objective is"} missed, but not everything was tested.`;
 }
 
 /** A fact that explains the reason has more detail than the reason's own sentence. */

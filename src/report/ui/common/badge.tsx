@@ -1,10 +1,10 @@
 /** Health as a colour together with a shape and a text, so that colour is never the only signal. */
 import "./badge.css";
 import type { ComponentChildren } from "preact";
-import type { Status } from "../../../outages/judgement/judge.js";
 import type { Health } from "../../data/report.js";
+import type { Headline } from "../../summary/types.js";
 
-export const STATUS_HEALTH: Readonly<Record<Status, Health>> = {
+export const STATUS_HEALTH: Readonly<Record<Headline["status"], Health>> = {
   pass: "ok",
   warn: "degraded",
   fail: "down",

@@ -1,0 +1,102 @@
+import { describe, expect, it } from "vitest";
+import { MINUTE, SECOND } from "../../src/base/units/time.js";
+import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
+import { summarise } from "../../src/experiments/statistics/summary.js";
+import { combined, judge } from "../../src/outages/judgement/judge.js";
+import {
+  judgeOutcomes,
+  judgeRuns,
+  mergedOutcomes,
+  outcomesOf,
+} from "../../src/outages/judgement/outcomes.js";
+import { REASONS, RESULTS, type Reason } from "../../src/outages/judgement/reasons.js";
+import { summaryOf } from "../../src/report/summary/summary.js";
+import type { Objective } from "../../src/scenario/objectives.js";
+import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../report/hand-made-runs.js";
+
+const FACTS = { horizonUs: 20 * MINUTE, hasEtcd: false, graceUs: 50 * SECOND };
+const WEB: Objective = { ...RTO, of: "statefulset/shop/web" };
+const RPO: Objective = { metric: "rpo", of: "*", atMost: 5 };
+
+const verdictsOf = (runs: readonly Run[], objectives: readonly Objective[]) =>
+  evaluateObjectives(objectives, ["default"], summarise(["default"], runs).rows);
+
+function judged(runs: readonly Run[], objectives: readonly Objective[]): string[] {
+  const sources = { ...FACTS, runs, verdicts: verdictsOf(runs, objectives) };
+  const { result, reasons } = judgeRuns(sources, "default", { objectives });
+  return [result, ...reasons.map(({ kind }) => kind)];
+}
+
+const web = (seconds: number, replication = 0): Run => runOf(replication, [{ name: "web", seconds }]);
+const losing = (run: Run): Run => ({ ...run, metrics: [...run.metrics, ...LOST_WRITES] });
+const withFailure = (run: Run, fields: Partial<Run["failures"][number]>): Run => ({
+  ...run,
+  failures: run.failures.map((row) => ({ ...row, ...fields })),
+});
+
+describe("the judgement", () => {
+  it("ranks no reason above one with a worse result", () => {
+    const ranks = Object.values(REASONS).map(({ result }) => RESULTS.indexOf(result));
+    expect(ranks).toEqual(ranks.toSorted((a, b) => a - b));
+  });
+
+  const other = runOf(0, [
+    { name: "web", seconds: 9 },
+    { name: "db", seconds: 9 },
+  ]);
+  const open = runOf(0, [{ name: "web", seconds: 100, isLasting: true }]);
+  it.each([
+    ["a recovery in time", [web(60)], [WEB], ["met"]],
+    ["a late recovery", [web(300)], [WEB], ["missed", "objective"]],
+    ["a run that ends within the bound", [open], [WEB], ["undecided", "runTooShort", "openOutage"]],
+    ["one bad run within a good mean", [web(300), web(10, 1)], [WEB], ["warn", "missedRuns"]],
+    ["the outage of a Service without an objective", [other], [WEB], ["warn", "uncoveredOutage"]],
+    ["the same without any objective", [other], [], ["none"]],
+    ["lost writes without any objective", [losing(web(9))], [], ["warn", "dataLoss"]],
+    ["lost writes within their objective", [losing(web(9))], [WEB, RPO], ["met"]],
+    ["an objective on data, where there is none", [web(9)], [WEB, RPO], ["untested", "unmeasured"]],
+    ["a failure that hit its target without harm", [web(0)], [WEB], ["met"]],
+    [
+      "a failure that found no target",
+      [withFailure(web(0), { scope: "" })],
+      [WEB],
+      ["untested", "didNotOccur"],
+    ],
+    [
+      "a failure just before the end",
+      [withFailure(web(0), { atUs: 19.5 * MINUTE })],
+      [WEB],
+      ["untested", "lateFailure"],
+    ],
+  ])("covers %s", (_, runs, objectives, expected) => {
+    expect(judged(runs, objectives)).toEqual(expected);
+  });
+
+  it("counts a simplification only against an objective that it can flatter", () => {
+    const doubt = {
+      kind: "simplification",
+      of: WEB.of,
+      metrics: ["rto"],
+      subjects: [WEB.of],
+    } as unknown as Reason;
+    const resultFor = (objective: Objective) =>
+      judge({ verdicts: [], doubts: [doubt] }, { objectives: [objective] }).result;
+    const others: Objective[] = [RPO, { ...RTO, of: "statefulset/shop/db" }, { ...WEB, under: ["anyLink"] }];
+    expect([RTO, ...others].map(resultFor)).toEqual(["warn", "met", "met", "met"]);
+  });
+
+  it("is the same whether the runs are reduced together or one by one", () => {
+    const runs = [web(9), losing(web(300, 1)), withFailure(web(0, 2), { scope: "" })];
+    const verdicts = verdictsOf(runs, [WEB]);
+    const single = runs.flatMap((run) => outcomesOf({ ...FACTS, runs: [run], verdicts: [] }, "default"));
+    const merged = judgeOutcomes(mergedOutcomes(single), verdicts, { objectives: [WEB] });
+    expect(merged).toEqual(judgeRuns({ ...FACTS, runs, verdicts }, "default", { objectives: [WEB] }));
+    expect(combined([{ result: "met", reasons: [] }, merged]).result).toBe("warn");
+  });
+
+  it("says that an objective is met if the failure did no harm", () => {
+    const runs = [web(0)];
+    const { verdict, objectives } = summaryOf(inputOf(runs, [], { objectives: verdictsOf(runs, [WEB]) }));
+    expect([verdict.status, objectives[0]?.outcome]).toEqual(["pass", "met (not affected)"]);
+  });
+});
