@@ -99,7 +99,10 @@ const ROOT_REMEDIES: {
     words.facts.replicas === 1
       ? thenReplicate(`remove the pod affinity of ${words.object}`, words)
       : `remove the pod affinity of ${words.object}, and spread its pods with ${SPREAD}`,
-  noNewNode: () => "remove what keeps the autoscaler from adding a node, or lower the requests",
+  noNewNode: ({ groupToSplit }) =>
+    groupToSplit
+      ? `replace node group ${groupToSplit} with one node group for each zone`
+      : "remove what keeps the autoscaler from adding a node, or lower the requests",
   sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
   onePodService: ({ service }) =>
     `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,

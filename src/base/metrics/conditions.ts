@@ -304,6 +304,8 @@ export interface ConditionFacts {
   readonly workloads?: readonly string[];
   /** For the condition `noNewNode`: whether the pods' own spread constraints or affinities rule out every new node. */
   readonly isBlockedByOwnRules?: boolean;
+  /** For the condition `noNewNode`: the node group that would add a node if it were one group for each zone. */
+  readonly groupToSplit?: string;
   /** For the condition `notReady`: the names of the failures that were in effect. In an EtcdStudy: those of the events. */
   readonly failures?: readonly string[];
   /** For the cause `quorumRaised`: the event that added or promoted the member. */

@@ -70,6 +70,7 @@ export class AutoscalerConditions {
             autoscaler,
             reason: detail,
             workloads,
+            ...(own[0]?.groupToSplit && { groupToSplit: own[0].groupToSplit }),
             ...(own.every((one) => one.isBlockedByOwnRules) && { isBlockedByOwnRules: true }),
           };
           return { ...common, condition: "noNewNode", amount: own.length, unit: "pods", detail, facts };

@@ -3,6 +3,7 @@
  * unschedulable pods, or else scales down unneeded nodes. It runs whenever the API server is reachable from
  * some centre, and decides from the objects in the API.
  */
+
 import { present } from "../../base/assert.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { VolumeTable } from "../../policies/framework/volumes.js";
@@ -10,6 +11,7 @@ import { centreWithApi } from "../api-servers/api-access.js";
 import { disruptionBudgets } from "../controllers/pod-disruption-budget.js";
 import type { ClusterCore } from "../core.js";
 import type { NodeRecord, PodRecord } from "../store/records.js";
+import { type MultiZoneGroup, multiZoneGroups } from "./multi-zone-group.js";
 import type { Group, NodeGroups } from "./node-groups.js";
 import type { NodeRemovals } from "./node-removals.js";
 import { NodeSimulations, withWorkloads } from "./node-simulation.js";
@@ -27,6 +29,7 @@ import {
 import { type ScaleUp, scaleUp } from "./rules/cluster-autoscaler/scale-up.js";
 import { missingTagsText } from "./rules/cluster-autoscaler/template-tags.js";
 import type { NodeGroup } from "./rules/cluster-autoscaler/types.js";
+import { withWrongZones } from "./rules/cluster-autoscaler/zones.js";
 import type { NodeAutoscalerModel } from "./rules/model.js";
 import type { NodeVerdict, PodVerdict } from "./rules/verdicts.js";
 
@@ -47,6 +50,8 @@ export class ClusterAutoscaler {
   readonly #core: ClusterCore;
   readonly #model: NodeAutoscalerModel;
   readonly #groups: NodeGroups;
+  readonly #multiZone: readonly MultiZoneGroup[];
+  readonly #isReference: boolean;
   readonly #removals: NodeRemovals;
   readonly #simulations: NodeSimulations;
   readonly #lastHealth: PassCache<boolean>;
@@ -70,6 +75,8 @@ export class ClusterAutoscaler {
     this.#core = core;
     this.#model = model;
     this.#groups = groups;
+    this.#multiZone = multiZoneGroups(core, groups);
+    this.#isReference = isReference;
     this.#removals = removals;
     this.#simulations = new NodeSimulations(core, isReference, model.followsVolumes && volumes);
     this.#lastHealth = new PassCache(isReference);
@@ -108,11 +115,33 @@ export class ClusterAutoscaler {
     if (isUnhealthy(this.#core.store.nodes))
       return records.map(({ namespace, name }) => ({ pod: `${namespace}/${name}`, text: UNHEALTHY_TEXT }));
     const pending = records.map((pod) => this.#simulations.infoOf(pod));
-    return podVerdicts(pending, this.#planScaleUp(records).result);
+    const { model, network } = this.#core;
+    let verdicts = podVerdicts(
+      pending,
+      this.#planScaleUp(
+        records,
+        this.#offered((one) => one.templateZones),
+      ).result,
+    );
+    for (const whole of this.#multiZone) {
+      const zones = whole.templateZones;
+      const others = whole.parts.filter(
+        (part) => !zones.includes(whole.zoneOf(part)) && network.isCentrePowered(whole.zoneOf(part)),
+      );
+      if (others.length === 0 || this.#obstacleOf(whole.parts) !== undefined) continue;
+      const split = this.#planScaleUp(
+        records,
+        others.map((part) => this.#groupOf(part)),
+      );
+      const names = zones.map((zone) => model.topology.centres[zone]?.name ?? "");
+      verdicts = withWrongZones(verdicts, podVerdicts(pending, split.result), whole.name, names);
+    }
+    return verdicts;
   }
 
   #run(): void {
     this.#groups.reconcileRequests();
+    for (const whole of this.#multiZone) whole.observe();
     const { store, sim } = this.#core;
     const health = () => ({ result: isUnhealthy(store.nodes), untilUs: Number.POSITIVE_INFINITY });
     if (this.#lastHealth.getOrRun(sim.now, [store.revision], health)) {
@@ -130,26 +159,61 @@ export class ClusterAutoscaler {
     const { growth } = this.#lastUp.getOrRun(
       now,
       [...inputsOf(this.#core, this.#groups, this.#removals), ...pending],
-      () => this.#planScaleUp(pending),
+      () => this.#planScan(pending),
     );
     for (const { group, from, to } of growth) {
       const providerGroup = this.#groups.groups.find(({ model }) => model.name === group.name);
       if (providerGroup === undefined) continue;
-      this.#groups.grow(providerGroup, Math.min(to, this.#groups.maxSizeOf(providerGroup)) - from);
+      const whole = this.#wholeOf(providerGroup);
+      if (whole !== undefined) whole.grow(providerGroup, to - from);
+      else this.#groups.grow(providerGroup, Math.min(to, this.#groups.maxSizeOf(providerGroup)) - from);
     }
     if (growth.length > 0) this.#lastScaleUpUs = now;
     return growth.length > 0;
   }
 
-  #planScaleUp(pods: readonly PodRecord[]): PassResult<ScaleUp> {
+  /** The templates change with each scan, so a plan can be reused only if none of the possible ones helps a pod. */
+  #planScan(pods: readonly PodRecord[]): PassResult<ScaleUp> {
+    const growing = this.#multiZone.filter(({ parts }) => parts.some(({ orders }) => orders.size > 0));
+    if (growing.length === 0 && !this.#isReference) {
+      const plan = this.#planScaleUp(
+        pods,
+        this.#offered((one) => one.templateZones),
+      );
+      if (plan.result.chosen === undefined || this.#multiZone.length === 0) return plan;
+    }
+    const { result } = this.#planScaleUp(
+      pods,
+      this.#offered((one) => [one.templateZone]),
+      growing,
+    );
+    return { result, untilUs: this.#core.sim.now };
+  }
+
+  /** The requested nodes of the groups in `growing` count as copies of the template, wherever they will start. */
+  #planScaleUp(
+    pods: readonly PodRecord[],
+    groups: readonly NodeGroup[],
+    growing: readonly MultiZoneGroup[] = [],
+  ): PassResult<ScaleUp> {
     const { sim, streams } = this.#core;
     const pending = pods.map((pod) => this.#simulations.infoOf(pod));
-    const upcoming = this.#groups.groups.flatMap(({ orders }) => [...orders.keys()]);
+    const upcoming = this.#groups.groups
+      .filter((group) => !growing.some(({ parts }) => parts.includes(group)))
+      .flatMap(({ orders }) => [...orders.keys()]);
+    const copies = growing.flatMap((whole) =>
+      whole.parts.flatMap((part) => Array.from(part.orders, () => this.#templateOf(whole.templateFor(part)))),
+    );
     const simulation = this.#simulations.snapshot(upcoming, this.#removals.nodes);
+    const machines = simulation.nodes.map((node) => ({
+      capacity: this.#simulations.factsOf(node).allocatable,
+    }));
+    const mark = simulation.fork();
+    for (const template of copies) simulation.addFromTemplate(template);
     const result: ScaleUp = scaleUp({
       simulation,
-      machines: simulation.nodes.map((node) => ({ capacity: this.#simulations.factsOf(node).allocatable })),
-      groups: this.#groups.groups.map((group) => this.#groupOf(group)),
+      machines: [...machines, ...copies],
+      groups,
       pending,
       factsOf: this.#simulations.podFacts,
       options: this.#model.scaleUp,
@@ -158,6 +222,7 @@ export class ClusterAutoscaler {
         return present(options[Math.floor(u * options.length)], "there is an option to pick");
       },
     });
+    simulation.revert(mark);
     // The expander's random choice of a node group depends on the current time. A result in which a group was
     // chosen therefore expires at once and is not reused.
     return { result, untilUs: result.chosen === undefined ? this.#groups.backoffEndsUs : sim.now };
@@ -208,25 +273,51 @@ export class ClusterAutoscaler {
     };
   }
 
-  #groupOf(group: Group): NodeGroup {
-    const { model, size, backoffUntilUs } = group;
-    const { store, sim } = this.#core;
-    const unhealthy = isUnhealthy([...group.wanted].map((node) => store.node(node)));
-    const unavailable = [
-      this.#groups.isInFailedZone(group) && "its zone is down",
-      backoffUntilUs > sim.now && "in backoff after failed scale-up",
-      unhealthy && "not ready for scale-up",
-    ].find((reason) => reason !== false);
-    const { name, minSize, template = model.nodes[0] ?? 0 } = model;
+  /** Returns the groups that a scale-up considers. The parts in `zonesOf` stand for the whole of a multi-zone group. */
+  #offered(zonesOf: (whole: MultiZoneGroup) => readonly number[]): NodeGroup[] {
+    return this.#groups.groups.flatMap((group) => {
+      const whole = this.#wholeOf(group);
+      if (whole === undefined) return this.#groupOf(group);
+      if (!zonesOf(whole).includes(whole.zoneOf(group))) return [];
+      return {
+        ...this.#groupOf(group, whole.parts),
+        maxSize: group.size + whole.headroom(group),
+        pool: undefined,
+      };
+    });
+  }
+
+  #wholeOf(group: Group): MultiZoneGroup | undefined {
+    return this.#multiZone.find(({ parts }) => parts.includes(group));
+  }
+
+  #groupOf(group: Group, parts: readonly Group[] = [group]): NodeGroup {
+    const { name, minSize, parent, template = -1 } = group.model;
+    const unavailable = this.#obstacleOf(parts);
     return {
       name,
       minSize,
       maxSize: this.#groups.maxSizeOf(group),
-      targetSize: size,
-      template: this.#simulations.templateOf(template, this.#missingTags(group)),
-      pool: model.parent && this.#core.model.topology.nodes[template]?.pool,
+      targetSize: group.size,
+      template: this.#templateOf(group),
+      pool: parent && this.#core.model.topology.nodes[template]?.pool,
       ...(unavailable === undefined ? {} : { unavailable }),
     };
+  }
+
+  #obstacleOf(parts: readonly Group[]): string | undefined {
+    const { store, sim } = this.#core;
+    return [
+      parts.every((part) => this.#groups.isInFailedZone(part)) && "its zone is down",
+      parts.some(({ backoffUntilUs }) => backoffUntilUs > sim.now) && "in backoff after failed scale-up",
+      isUnhealthy(parts.flatMap(({ wanted }) => [...wanted].map((node) => store.node(node)))) &&
+        "not ready for scale-up",
+    ].find((reason) => reason !== false);
+  }
+
+  #templateOf(group: Group): NodeGroup["template"] {
+    const { nodes, template = nodes[0] ?? 0 } = group.model;
+    return this.#simulations.templateOf(template, this.#missingTags(group));
   }
 
   /** The autoscaler remembers any node that it has seen in a group, and then needs no tags. */

@@ -229,17 +229,16 @@ export function pendingChain(
   if (binding.reasons.some(({ code }) => code !== "cordon")) {
     const isFull =
       !binding.isTooLarge && binding.reasons.every(({ code }) => code === "resource" || code === "pods");
-    if (!isFull) return [{ kind: "rejected", ...binding }, ...pressureChain(conditions, workload, binding)];
+    const refusal = refusalToScale(conditions, workload);
+    if (!isFull && !refusal.some((root) => "groupToSplit" in root))
+      return [{ kind: "rejected", ...binding }, ...pressureChain(conditions, workload, binding)];
     const holder = conditions.find(({ of, facts }) => of === workload && facts?.holder)?.facts?.holder;
     if (holder?.jobs !== undefined)
       return [
         { kind: "rejected", ...binding },
         { kind: "overlappingJobs", ...holder, jobs: holder.jobs },
       ];
-    return [
-      { kind: "rejected", ...binding, ...(holder && { holder }) },
-      ...refusalToScale(conditions, workload),
-    ];
+    return [{ kind: "rejected", ...binding, ...(holder && { holder }) }, ...refusal];
   }
   const cordoned: Root = { kind: "cordoned", nodes: binding.nodes };
   const drains = conditions.filter(({ condition, facts }) => condition === "drain" && facts?.blockedBy);
@@ -264,8 +263,10 @@ function refusalToScale(conditions: readonly ConditionRow[], workload: string): 
   const [row, other] = conditions.filter(
     ({ condition, facts }) => condition === "noNewNode" && (facts?.workloads?.includes(workload) ?? true),
   );
-  const autoscaler = row?.facts?.autoscaler;
-  return row && autoscaler && !other ? [{ kind: "noNewNode", autoscaler, reason: row.detail }] : [];
+  const { autoscaler, groupToSplit } = row?.facts ?? {};
+  return row && autoscaler && !other
+    ? [{ kind: "noNewNode", autoscaler, reason: row.detail, ...(groupToSplit && { groupToSplit }) }]
+    : [];
 }
 
 /** Lost pods keep the cause of their loss until they are replaced, however long a webhook prevents that. */

@@ -155,7 +155,9 @@ function bindingText(binding: Binding): string {
     if (code === "nodeSelector" && rules.length > 0)
       return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
     if (code === "volumeZone" && ownNodes)
-      return `its volume can only be mounted on nodes that are ${ownNodes}`;
+      return ownNodes === "gone"
+        ? "the cluster has no node that can mount its volume"
+        : `its volume can only be mounted on nodes that are ${ownNodes}`;
     if (code === "taint" && ownNodes && ownNodes !== "gone") return `${allowText(["tolerations"])} ${only}`;
     return pendingRemedy(reason, binding).problem;
   });

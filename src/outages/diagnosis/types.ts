@@ -59,7 +59,12 @@ export type Root =
   | { readonly kind: "overQuota"; readonly quota: string | undefined }
   | { readonly kind: "webhook"; readonly webhook: string }
   /** `reason` is the autoscaler's own. */
-  | { readonly kind: "noNewNode"; readonly autoscaler: string; readonly reason: string }
+  | {
+      readonly kind: "noNewNode";
+      readonly autoscaler: string;
+      readonly reason: string;
+      readonly groupToSplit?: string;
+    }
   | { readonly kind: "noLeader" }
   | { readonly kind: "noFailover" }
   | { readonly kind: "notRerouted"; readonly isRouted: boolean }

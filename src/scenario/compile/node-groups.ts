@@ -44,6 +44,7 @@ export function compileNodeGroups(
     pods: podDemandsOf(spec, objects, arrivals, fullSizes),
     prices: loadPrices(spec, context),
     priceOfNode: (node: TopologyNode) => poolOf(node)?.price,
+    provider: spec.provider,
     avoidsFailedZones: input.avoidFailedZones ?? true,
   };
   const ofNodePools = input.by === "karpenter" ? nodePoolSources(listed, facts, context) : [];

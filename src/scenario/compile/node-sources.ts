@@ -1,4 +1,5 @@
 /** Finds the nodes, zones and machines of a NodePool, or of a node group that `autoscaling.nodes.groups` names. */
+import { describedZones } from "../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
 import { amountsOf } from "../../cluster/autoscaling/rules/karpenter/amounts.js";
 import { intersects, labelRequirements } from "../../cluster/autoscaling/rules/karpenter/requirements.js";
 import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.js";
@@ -10,6 +11,7 @@ import { machineLabels } from "../../kube/api/well-known.js";
 import { machineType, machineTypes } from "../../kube/machines/catalogue.js";
 import { cloudOf } from "../../kube/machines/karpenter-labels.js";
 import type { PriceList } from "../../kube/machines/prices.js";
+import type { ProviderName } from "../../kube/providers/table.js";
 import type { Topology, TopologyNode } from "../../topology/topology.js";
 import { addProblem, addUnknown, placeBelow } from "../shape.js";
 import type { NodesInput } from "./autoscaling.js";
@@ -26,6 +28,7 @@ export interface SourceFacts {
   readonly centres: Topology["centres"];
   /** The initial nodes that are not in a pool with `min` or `max`. */
   readonly nodes: readonly TopologyNode[];
+  readonly provider: ProviderName | undefined;
   readonly pods: PodDemands;
   readonly prices: PriceList | undefined;
 }
@@ -55,7 +58,7 @@ export function sourceOfNodePool(pool: NodePool, isKnown: boolean, facts: Source
 export function sourcesOfGroups(
   { groups = [] }: NodesInput,
   objects: readonly KubernetesObject[],
-  { topology, centres, nodes, pods }: SourceFacts,
+  { topology, centres, nodes, pods, provider }: SourceFacts,
   { place, problems }: ObjectContext,
 ): NodeSource[] {
   const annotations = new Map(
@@ -97,14 +100,16 @@ export function sourcesOfGroups(
     for (const node of own) taken.add(node);
     const isAllowed = (zone: Topology["centres"][number]): boolean =>
       zones?.includes(zone.name) ?? (own.length === 0 || own.some(({ centre }) => centre === zone.id));
+    const machines =
+      own.length > 0 ? machinesOfNodes(own, sharedTaints(own), pods) : [machineOfTemplate(name, template)];
+    const allowed = centres.filter(isAllowed);
+    const asListed = zones?.flatMap((zone) => allowed.filter((one) => one.name === zone)) ?? allowed;
     return [
       {
         name,
-        machines:
-          own.length > 0
-            ? machinesOfNodes(own, sharedTaints(own), pods)
-            : [machineOfTemplate(name, template)],
-        zones: centres.filter(isAllowed),
+        machines,
+        zones: allowed,
+        describedZones: describedZones(asListed, machines[0]?.labels ?? {}, provider)?.map(({ id }) => id),
         minSize: min ?? own.length,
         maxSize: max,
         missingTags,

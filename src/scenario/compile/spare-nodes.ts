@@ -22,6 +22,7 @@ export interface NodeSource {
   readonly machines: readonly Machine[];
   /** The zones in which it launches nodes. */
   readonly zones: readonly Centre[];
+  readonly describedZones?: readonly number[] | undefined;
   readonly minSize: number;
   readonly maxSize?: number | undefined;
   /** The NodePool's `limits.cpu`. */
@@ -66,7 +67,7 @@ export function withSpareNodes(
   };
   const places = topology.centres.map((zone) => placeLabelsOf(topology, zone));
   const groups = sources.map((source) => {
-    const { maxSize, missingTags } = source;
+    const { maxSize, missingTags, describedZones } = source;
     const kept = new Set(keptNodes(source));
     const spares = spareCounts(source, context.pods);
     return source.machines.flatMap((machine) => {
@@ -91,7 +92,11 @@ export function withSpareNodes(
             template,
             stock: Number.POSITIVE_INFINITY,
             ...pricesOf(machine, place, context),
-            parent: { name: source.name, maxSize: maxSize ?? Number.POSITIVE_INFINITY },
+            parent: {
+              name: source.name,
+              maxSize: maxSize ?? Number.POSITIVE_INFINITY,
+              ...(describedZones && { describedZones }),
+            },
             ...(isOpenEnded && length > 0 && { isOpenEnded }),
             ...(context.avoidsFailedZones && { avoidsFailedZone: true }),
             ...(missingTags && { missingTags }),

@@ -158,6 +158,40 @@ describe("the Cluster Autoscaler's dry run", () => {
     });
   });
 
+  it.each([
+    ["agentpool", 3, "a", 3],
+    ["agentpool", 1, "b", 2],
+    ["cloud.google.com/gke-nodepool", 3, "a", 1],
+  ])("with the label %s and %i nodes in a, reaches zone %s with %i new nodes", async (key, inA, zone, count) => {
+    const own = [...Array(inA).fill("a"), "b"].flatMap((one, nth) => [
+      nodeJson(`n${nth}`, { zone: one, labels: { [key]: "web" } }),
+      podJson(`busy-${nth}`, { cpu: "3", node: `n${nth}` }),
+    ]);
+    const pod = podJson("db", { cpu: "3", spec: { nodeSelector: { "topology.kubernetes.io/zone": zone } } });
+    expect((await dryRun([...own, pod], "--node-group", "web=1:9")).launches).toEqual([
+      { group: "web", count, pods: ["default/db"] },
+    ]);
+  });
+
+  it("adds no node for a zone that only the group's description has", async () => {
+    const group = { name: "web", minSize: 1, maxSize: 5, availabilityZones: ["a", "b"] };
+    const { refused } = await dryRun(
+      [
+        {
+          apiVersion: "eksctl.io/v1alpha5",
+          kind: "ClusterConfig",
+          metadata: { name: "c" },
+          managedNodeGroups: [group],
+        },
+        nodeJson("n1", { zone: "a", labels: { "eks.amazonaws.com/nodegroup": "web" } }),
+        podJson("db", { spec: { nodeSelector: { "topology.kubernetes.io/zone": "b" } } }),
+      ],
+      "--autoscaler",
+      "cluster-autoscaler",
+    );
+    expect(refused).toMatchObject([{ pod: "default/db", groupToSplit: "web" }]);
+  });
+
   it("removes an unneeded node, and says why the others stay", async () => {
     const pods = [
       podJson("bare", { cpu: "1", node: "n1" }),

@@ -226,7 +226,7 @@ describe("a named node group", () => {
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
     const { labels } = run([...web(1, { volumes }), ...zonalVolume("data", zone)], {
       by: "cluster-autoscaler",
-      groups: [{ name: "render", max: 3, template }],
+      groups: ["a", "b"].map((one) => ({ name: `render-${one}`, max: 3, zones: [one], template })),
     });
     expect(labels).toMatchObject([{ "topology.kubernetes.io/zone": zone }]);
   });

@@ -194,7 +194,7 @@ describe("the remedy for a Pending pod", () => {
       { rules: ["nodeSelector", "nodeAffinity"], ownNodes: "down" },
       /affinity allow only nodes that are down$/,
     ],
-    ["volumeZone", { ownNodes: "gone", immediateClass: "fast" }, /only be mounted on nodes that are gone$/],
+    ["volumeZone", { ownNodes: "gone", immediateClass: "fast" }, /has no node that can mount its volume$/],
     ["volumeZone", {}, /cannot be mounted on the available nodes$/],
     ["taint", { ownNodes: "cordoned" }, /^its tolerations allow only nodes that are cordoned$/],
     ["taint", { ownNodes: "gone" }, /does not tolerate \({gpu: yes}\)$/],

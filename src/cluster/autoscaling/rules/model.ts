@@ -50,7 +50,12 @@ export interface NodeGroupModel {
   /** The node that shows what a new machine looks like, if the initial ones can differ from it. */
   readonly template?: number;
   /** The node group of the cloud that this is one zone of, whose maximum size holds for all its zones together. */
-  readonly parent?: { readonly name: string; readonly maxSize: number };
+  readonly parent?: {
+    readonly name: string;
+    readonly maxSize: number;
+    /** Set if the provider chooses the zone of a new node: the centres that its description of a node can have. */
+    readonly describedZones?: readonly number[];
+  };
   /** Set if `maxSize` is only the number of node ids that the simulation has set aside. */
   readonly isOpenEnded?: true;
   /** Set if a request for a machine fails at once while the zone is down, and does not time out. */

@@ -2,6 +2,7 @@
  * The Cluster Autoscaler's dry run. Scale-ups are repeated until no Pending pod can be helped. The scale-down is
  * the one that follows if nothing changes while its waiting times pass.
  */
+
 import { present } from "../../../base/assert.js";
 import {
   eventualScaleDown,
@@ -20,6 +21,7 @@ import type {
   NodeTemplate,
   PodFacts,
 } from "../../../cluster/autoscaling/rules/cluster-autoscaler/types.js";
+import { emptiestZone, withWrongZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
 import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-objects.js";
 import { RandomStreams } from "../../../engine/random.js";
 import type { Node } from "../../../kube/api/nodes.js";
@@ -73,12 +75,7 @@ export function clusterAutoscalerDryRun(input: DryRunInput, found: readonly Snap
   for (const { source, group } of groups)
     for (let size = source.nodes.length; size < source.count; size++)
       simulation.addFromTemplate(group.template);
-  const up = scaleUps(
-    simulation,
-    groups.map(({ group }) => group),
-    pending,
-    factsOf,
-  );
+  const up = scaleUps(simulation, groups, pending, factsOf);
   simulation.revert(mark);
   for (const pod of pending) simulation.scheduleAnywhere(pod, (node) => existing.has(node));
   const { removed, verdicts } = eventualScaleDown({
@@ -135,31 +132,61 @@ export function clusterAutoscalerDryRun(input: DryRunInput, found: readonly Snap
 
 function scaleUps(
   simulation: ClusterSimulation,
-  start: readonly NodeGroup[],
+  start: readonly { readonly source: SnapshotGroup; readonly group: NodeGroup }[],
   all: readonly PodInfo[],
   factsOf: FactsOf,
 ) {
-  const groups = new Map(start.map((group) => [group.name, group]));
+  const zones = start.flatMap(({ source, group }) =>
+    source.zones.map((zone) => ({
+      ...zone,
+      source,
+      group,
+      template: { ...group.template, ...machineOf(zone.newNode) },
+    })),
+  );
   const launches = new Map<string, NewNodes>();
   const fitting = all.filter((pod) => simulation.scheduleAnywhere(pod, () => true) >= 0);
   const placed = new Set(fitting);
-  for (;;) {
-    const pending = all.filter((pod) => !placed.has(pod));
-    const result = scaleUp({
+  const plan = (pending: readonly PodInfo[], offered: typeof zones) =>
+    scaleUp({
       simulation,
       // Only the cluster-wide limits need the machines, and the default is to have none.
       machines: [],
-      groups: [...groups.values()],
+      groups: offered.map(({ group, template }) => ({
+        ...group,
+        template,
+        targetSize: group.targetSize + (launches.get(group.name)?.count ?? 0),
+      })),
       pending,
       factsOf,
       options: SCALE_UP_DEFAULTS,
       pick: ([first]) => present(first, "there is an option to pick"),
     });
+  for (;;) {
+    const pending = all.filter((pod) => !placed.has(pod));
+    const result = plan(
+      pending,
+      zones.filter(({ isTemplate }) => isTemplate),
+    );
     const placedBefore = placed.size;
+    let hasMissedZone = false;
     for (const { group, from, to } of result.growth) {
-      const added = new Set(
-        Array.from({ length: to - from }, () => simulation.addFromTemplate(group.template)),
+      const wanted = present(
+        zones.find(({ template }) => template === group.template),
+        "the group was offered",
       );
+      const open = wanted.source.isBalanced
+        ? zones.filter(({ source }) => source === wanted.source)
+        : [wanted];
+      const sizeBefore = wanted.size;
+      const added = new Set<number>();
+      while (added.size < to - from) {
+        const zone = emptiestZone(open, ({ size }) => size) ?? wanted;
+        zone.size++;
+        zone.isTemplate = true;
+        added.add(simulation.addFromTemplate(zone.template));
+      }
+      hasMissedZone ||= wanted.size === sizeBefore;
       const planned = new Set([...(result.chosen?.pods ?? []), ...pending]);
       const pods = [...planned].filter(
         (pod) => !placed.has(pod) && simulation.scheduleAnywhere(pod, (node) => added.has(node)) >= 0,
@@ -171,14 +198,21 @@ function scaleUps(
         count: count + to - from,
         pods: [...earlier, ...pods.map(keyOfInfo)],
       });
-      groups.set(group.name, { ...group, targetSize: to });
     }
-    if (placed.size === placedBefore)
-      return {
-        launches: [...launches.values()],
-        fitting: [...fitting, ...result.fitting].map(keyOfInfo),
-        refused: podVerdicts(pending, result),
-      };
+    if (placed.size > placedBefore || hasMissedZone) continue;
+    let refused = podVerdicts(pending, result);
+    for (const { group } of start) {
+      const own = zones.filter((zone) => zone.group === group);
+      const others = own.filter(({ isTemplate }) => !isTemplate);
+      const names = own.flatMap(({ name, isTemplate }) => (isTemplate ? name : []));
+      if (others.length > 0)
+        refused = withWrongZones(refused, podVerdicts(pending, plan(pending, others)), group.name, names);
+    }
+    return {
+      launches: [...launches.values()],
+      fitting: [...fitting, ...result.fitting].map(keyOfInfo),
+      refused,
+    };
   }
 }
 

@@ -3,6 +3,7 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { parseQuantity } from "../../../base/units/quantity.js";
 import { taggedOnly } from "../../../cluster/autoscaling/rules/cluster-autoscaler/template-tags.js";
+import { describedZones } from "../../../cluster/autoscaling/rules/cluster-autoscaler/zones.js";
 import { BadInput, unknownValue } from "../../../experiments/input/bad-input.js";
 import { newMetadata } from "../../../kube/api/metadata.js";
 import { type Node, nodeGroupOf } from "../../../kube/api/nodes.js";
@@ -29,6 +30,17 @@ export interface SnapshotGroup {
   readonly count: number;
   /** The node-template tags that the template was built without. */
   readonly missingTags: readonly string[];
+  readonly zones: readonly SnapshotZone[];
+  /** Whether the provider, and not the autoscaler, chooses the zone of a new node. */
+  readonly isBalanced: boolean;
+}
+
+export interface SnapshotZone {
+  readonly name: string;
+  readonly size: number;
+  readonly newNode: Node;
+  /** Whether the autoscaler can judge the group by a node in this zone. */
+  readonly isTemplate: boolean;
 }
 
 /** `flags` are of the form `NAME=MIN:MAX`. If no group has limits, all labelled groups count as unlimited. */
@@ -61,11 +73,53 @@ export function snapshotGroups(
     ]);
   return Array.from(groups.values(), ({ name, minSize, maxSize, count = 0, description }) => {
     const own = members.get(name) ?? [];
-    const like = own.find(({ ready, unschedulable }) => ready && !unschedulable) ?? own[0];
+    const like = own.find(isUsable) ?? own[0];
     const template = like === undefined ? description && describedNode(description) : newNodeLike(like, name);
     const missingTags = like === undefined ? (description?.missingTags ?? []) : [];
-    return { name, minSize, maxSize, nodes: own, template, missingTags, count: Math.max(count, own.length) };
+    return {
+      name,
+      minSize,
+      maxSize,
+      nodes: own,
+      template,
+      missingTags,
+      count: Math.max(count, own.length),
+      ...(template ? zonesOf(template, own, description?.zones ?? []) : { zones: [], isBalanced: false }),
+    };
   });
+}
+
+/** A zone in which no node is Ready counts as down, unless that is so in all of them. */
+function zonesOf(
+  template: Node,
+  nodes: readonly Node[],
+  declared: readonly string[],
+): Pick<SnapshotGroup, "zones" | "isBalanced"> {
+  const zoneOf = ({ metadata }: Node): string => metadata.labels[LABEL_ZONE] ?? "";
+  const { metadata } = template;
+  const members = groupedBy(nodes, zoneOf);
+  const home = zoneOf(template);
+  const names = [...new Set([home, ...members.keys(), ...(home === "" ? [] : declared)])].filter(
+    (name) => name === home || (members.get(name)?.some(({ ready }) => ready) ?? true),
+  );
+  const described = describedZones(names, metadata.labels);
+  const zones = names.map((name) => {
+    const own = members.get(name) ?? [];
+    // The labels of CSI drivers repeat the zone.
+    const labels = Object.entries(metadata.labels).map(([key, value]) => [
+      key,
+      /zone/.test(key) ? (own[0]?.metadata.labels[key] ?? (value === home ? name : value)) : value,
+    ]);
+    const newNode = { ...template, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
+    const isTemplate =
+      described === undefined || (nodes.some(isUsable) ? own.some(isUsable) : described.includes(name));
+    return { name, size: own.length, newNode, isTemplate };
+  });
+  return { zones, isBalanced: described !== undefined };
+}
+
+function isUsable({ ready, unschedulable }: Node): boolean {
+  return ready && !unschedulable;
 }
 
 function newNodeLike(like: Node, group: string): Node {
