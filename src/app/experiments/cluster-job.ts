@@ -21,7 +21,7 @@ const OBJECT_NAME = /^(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-
 export async function clusterJob(names: readonly string[], options: ClusterJobOptions): Promise<string> {
   const errors = [...nameErrors(names), ...optionErrors(options)];
   if (errors.length > 0) throw new BadInput(errors);
-  const experiment = await openExperiment(names);
+  const experiment = await openExperiment(names, options.eachFailure === true ? { eachFailure: true } : {});
   if (experiment.source.files.includes("-"))
     throw new BadInput(["expected files, got the standard input, which the job's tasks cannot read"]);
   for (const line of [...experiment.warnings, ...optionWarnings(options)]) options.onWarning?.(line);

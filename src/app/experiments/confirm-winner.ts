@@ -23,21 +23,31 @@ import { summariseStudy } from "./summarise-study.js";
 /** With fewer seeds, even a large gain is rarely clear. */
 const SEEDS_MIN = 5;
 
-/** `plan` must be the one that produced `ended`, because it knows the warm-up of each variant. */
+/** Returns the study with this many rounds for these variants. Its plan must know the warm-up that each variant had. */
+export type ExtendStudy = (
+  variants: readonly number[],
+  rounds: number,
+) => Promise<{ readonly head: StudyHead; readonly plan: RunPlan<"clusterSummary", StudyRun> }>;
+
 export async function confirmWinner(
   opened: OpenedStudy,
   head: StudyHead,
-  plan: RunPlan<"clusterSummary", StudyRun>,
+  extend: ExtendStudy,
   ended: readonly EndedRun<StudyRun>[],
   { progressOf, ...runner }: FollowUpOptions,
 ): Promise<Tuning | undefined> {
   const entrants = entrantsOf(head, ended);
   if (entrants === undefined) return { outcome: "noWinner" };
   const [baseline, winner] = entrants;
-  const turnsOf = ({ variant }: Entrant): number =>
-    Math.max(1, head.separateFailures?.[variant]?.length ?? 1);
+  const turnsIn = ({ separateFailures }: StudyHead, { variant }: Entrant): number =>
+    Math.max(1, separateFailures?.[variant]?.length ?? 1);
   const used = ended.filter((run) => run.variant === winner.variant && run.policyIndex === 0).length;
-  const seeds = Math.max(SEEDS_MIN, Math.ceil(used / turnsOf(winner)));
+  const seeds = Math.max(SEEDS_MIN, Math.ceil(used / turnsIn(head, winner)));
+  const { head: extended, plan } = await extend(
+    [baseline.variant, winner.variant],
+    head.replications + seeds,
+  );
+  const turnsOf = (one: Entrant): number => turnsIn(extended, one);
   const entrant = (index: number): Entrant => (index === 0 ? baseline : winner);
   const onProgress = progressOf?.("confirming the winner");
   const outcomes = await runPlan<"clusterSummary", StudyRun>(
@@ -75,7 +85,7 @@ export async function confirmWinner(
   );
   const done = outcomes.filter((run) => run.status === "done");
   if (done.length < outcomes.length) return undefined;
-  const pair = studyOfPair(head, entrants);
+  const pair = studyOfPair(extended, entrants);
   const { summary, choice } = summariseStudy(pair, done);
   const isHeld = choice.passes && choice.chosen.join() === "winner";
   const values = done.flatMap(({ variant: index, replication, read }) => {
@@ -158,7 +168,7 @@ function otherChanges({ study }: OpenedStudy, entrants: readonly Entrant[]): str
 
 /** A study of two variants, which are evaluated by the same rules as all others. */
 function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
-  const { contexts, separateFailures } = head;
+  const { contexts, separateFailures, eachFailure } = head;
   const ofEntrants = <Item>(all: readonly Item[]): Item[] =>
     entrants.map(({ variant }) => present(all[variant], "the study has this variant"));
   return {
@@ -166,6 +176,7 @@ function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
     axes: [{ name: "entrant", values: ["baseline", "winner"] }],
     tunedAxes: [0],
     policies: head.policies.slice(0, 1),
+    ...(eachFailure && { eachFailure: ofEntrants(eachFailure) }),
     ...(contexts && { contexts: ofEntrants(contexts) }),
     ...(separateFailures && { separateFailures: ofEntrants(separateFailures) }),
   };

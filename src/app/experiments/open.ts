@@ -46,13 +46,11 @@ export async function openFile(
   // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
   if (kind === "Study" || kind === "EtcdStudy")
-    refuseOptions(
-      options,
-      ["eachFailure", "publishedRates", "tryFixes"],
-      `expected a file of kind Scenario, got ${kind}`,
-    );
+    refuseOptions(options, ["tryFixes"], `expected a file of kind Scenario, got ${kind}`);
   if (kind === "EtcdStudy") {
     const unsupported = [
+      "eachFailure",
+      "publishedRates",
       "policy",
       "primary",
       "until",

@@ -4,13 +4,18 @@
  */
 
 import { commandLine } from "../../base/command-line.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
-import { replicationsWanted, type StudyPlan } from "../../experiments/execution/study-plan.js";
+import {
+  replicationsOf,
+  replicationsWanted,
+  type StudyPlan,
+} from "../../experiments/execution/study-plan.js";
 import { findWarmUps } from "../../experiments/execution/study-warm-up.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
@@ -41,8 +46,9 @@ import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
-import { confirmWinner } from "./confirm-winner.js";
+import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
+import { withStandardFailures } from "./study-failures.js";
 import { summariseStudy } from "./summarise-study.js";
 
 interface Setup {
@@ -85,13 +91,17 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     };
   },
   files(_, head) {
-    const { shard, objectives = [] } = head as StudyHead;
+    const { shard, objectives = [], eachFailure = [{ objectives }] } = head as StudyHead;
     if (shard !== undefined) return STUDY_TABLES;
-    return [...STUDY_TABLES, REPORT_FILE, ...(objectives.length > 0 ? [OBJECTIVES_FILE] : [])];
+    return [
+      ...STUDY_TABLES,
+      REPORT_FILE,
+      ...(eachFailure.some((one) => one.objectives.length > 0) ? [OBJECTIVES_FILE] : []),
+    ];
   },
   describeFailure({ file, filesOfPolicies }, run, head) {
     const { variant, policyIndex, replication, error } = run;
-    const { policies, seed, inputs } = head as StudyHead;
+    const { policies, seed, inputs, eachFailure } = head as StudyHead;
     const policy = policies[policyIndex] ?? "";
     const failure = {
       variant: String(variant),
@@ -106,14 +116,15 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const selection = [
       "--variant",
       String(variant),
-      "--policy",
-      policy,
+      // Which nodes are equivalent, and so the numbering of the runs, depends on all policies and rounds.
+      ...(eachFailure ? policies : [policy]).flatMap((name) => ["--policy", name]),
       "--replication",
       String(replication),
     ];
-    const overrides = ["horizon", "warm-up", "traces", "kubernetes-version"].flatMap((option) => {
+    const flags = eachFailure ? ["each-failure", "published-rates", "replications"] : [];
+    const overrides = [...flags, "horizon", "warm-up", "traces", "kubernetes-version"].flatMap((option) => {
       const value = inputs.overrides[option];
-      return value === undefined ? [] : [`--${option}`, String(value)];
+      return value === undefined ? [] : [`--${option}`, ...(value === true ? [] : [String(value)])];
     });
     const words = ["run", file, ...selection, "--seed", seed, ...overrides, "--workers", "0"];
     return { ...failure, repeat: commandLine(words) };
@@ -128,16 +139,21 @@ export async function openStudyExperiment(
   options: ScenarioOptions,
   expectRuns?: ExpectRuns,
 ): Promise<Experiment<StudyDetails, Setup, StudyRun>> {
-  const opened = await openStudyFile(file, options);
+  const { eachFailure, publishedRates } = options;
+  const written = await openStudyFile(file, options);
+  const opened = eachFailure || publishedRates ? await withStandardFailures(written) : written;
   const { study, plan, files, compiledVariant, warnings } = opened;
   checkRunCount(
     file,
-    study.variants.length * plan.policies.length * (plan.until === undefined ? plan.replications : 1),
+    plan.policies.length *
+      study.variants.reduce((sum, _, variant) => sum + (plan.until ? 1 : replicationsOf(plan, variant)), 0),
   );
   // The size of the shard is not known yet, so announce a low estimate of one run for each policy.
   expectRuns?.(plan.policies.length);
   const { seed, replications, horizon, warmUp, traces } = options;
   const given = {
+    "each-failure": eachFailure || undefined,
+    "published-rates": publishedRates || undefined,
     seed,
     replications: replications?.toString(),
     horizon: horizon === undefined ? undefined : formatDuration(horizon),
@@ -158,7 +174,13 @@ export async function openStudyExperiment(
       followUpFiles: [CONFIRMATION_FILE, TUNED_FILE],
       followUp: async (outcomes, runner) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");
-        return { ...setup, tuning: await confirmWinner(opened, head, runPlan, ended, runner) };
+        const extended: ExtendStudy = async (variants, rounds) => {
+          if (!eachFailure) return { head, plan: runPlan };
+          // New seeds place the pods differently, so other machines are equivalent.
+          const longer = await withStandardFailures(written, { variants, rounds });
+          return { head: { ...head, ...longer.plan }, plan: studyRunPlan(longer) };
+        };
+        return { ...setup, tuning: await confirmWinner(opened, head, extended, ended, runner) };
       },
     }),
     source: {
@@ -171,13 +193,22 @@ export async function openStudyExperiment(
 }
 
 /** Folders are left out of the file names, so that the results do not depend on where the study was run. */
-function caveatsOf({ compiledVariant, warnings, unmodelled }: OpenedStudy): Pick<StudyHead, "caveats"> {
+function caveatsOf({
+  study,
+  plan,
+  compiledVariant,
+  warnings,
+  unmodelled,
+}: OpenedStudy): Pick<StudyHead, "caveats"> {
   const { assumptions = [] } = compiledVariant(0);
-  if (assumptions.length + warnings.length === 0) return {};
+  const ignoresObjectives =
+    !plan.objectives && !plan.eachFailure && (study.base.scenario.spec.objectives ?? []).length > 0;
+  if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
   return {
     caveats: {
       assumptions: assumptions.map((one) => ({ ...one, file: one.file.replace(/^.*[/\\]/, "") })),
       warnings: warnings.map((text) => text.replace(/^.*?([^/\\]*: warning: )/, "$1")),
+      ...(ignoresObjectives && { ignoresObjectives }),
       ...(unmodelled.length > 0 && { unmodelled }),
     },
   };
@@ -211,7 +242,7 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     warmUpUs,
     runs(variant, findRun) {
       const count = replicationsWanted(
-        plan,
+        { ...plan, replications: replicationsOf(plan, variant) },
         (policyIndex, replication) => primaryValue(findRun({ variant, policyIndex, replication })),
         plan.separateFailures?.[variant],
       );
@@ -230,7 +261,12 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
     },
     keep(run, { variant }) {
       const { metrics, steps, digest, warnings } = run;
-      if (variant === 0 && !metrics.some((row) => isOf(plan.primary, row))) {
+      // Some of the standard failures do no harm, and so lack the metrics of a recovery.
+      const mayLack = plan.eachFailure && METRICS.Scenario.find(plan.primary.metric)?.onlyAfterFailure;
+      if (
+        variant === 0 &&
+        !metrics.some((row) => (mayLack ? row.of === plan.primary.of : isOf(plan.primary, row)))
+      ) {
         const nameOf = ({ metric, of }: StudyPlan["primary"]): string => `${metric} of ${of}`;
         throw unknownName(opened, ["primary"], nameOf(plan.primary), metrics.map(nameOf));
       }

@@ -1,5 +1,5 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
-import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
 import { studyChoice, type VariantChoice, variantNamer } from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
@@ -75,9 +75,10 @@ function variantVerdicts(
   variant: number,
   runs: readonly (VariantRun & Pick<StudyRun, "injected">)[],
 ): Verdict[] {
-  const { objectives, policies, shard, separateFailures } = plan;
+  const { policies, shard, separateFailures } = plan;
+  const objectives = objectivesOf(plan, variant);
   // A shard has only some of the replications, so objectives are evaluated after the merge.
-  if (objectives === undefined || shard !== undefined) return [];
+  if (objectives.length === 0 || shard !== undefined) return [];
   const all = plan.contexts?.[variant];
   const context =
     all &&

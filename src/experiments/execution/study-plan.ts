@@ -43,6 +43,27 @@ export interface StudyPlan {
   readonly contexts?: readonly ObjectiveContext[];
   /** For each variant, the failures that take turns. It is set only if some variant has several. */
   readonly separateFailures?: readonly (readonly string[])[];
+  /**
+   * With `--each-failure`, for each variant: the number of runs of each failure, of which `replications` is then the
+   * largest, and the objectives. These are the study's, or else those of the variant's scenario.
+   */
+  readonly eachFailure?: readonly { readonly rounds: number; readonly objectives: readonly Objective[] }[];
+}
+
+export function objectivesOf(
+  { eachFailure, objectives = [] }: StudyPlan,
+  variant: number,
+): readonly Objective[] {
+  return eachFailure?.[variant]?.objectives ?? objectives;
+}
+
+/** The number of runs of the variant under each policy, or its maximum if `until` is set. */
+export function replicationsOf(
+  { eachFailure, separateFailures, replications }: StudyPlan,
+  variant: number,
+): number {
+  const rounds = eachFailure?.[variant]?.rounds;
+  return rounds === undefined ? replications : rounds * (separateFailures?.[variant]?.length ?? 1);
 }
 
 /**

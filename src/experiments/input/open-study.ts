@@ -36,7 +36,8 @@ export interface OpenedStudy {
   readonly study: StudyFile;
   readonly plan: StudyPlan;
   /** Compiles a variant. Only the most recent one is cached. */
-  readonly compiledVariant: (variant: number) => ScenarioModel;
+  readonly compiledVariant: (variant: number, horizonUs?: number) => ScenarioModel;
+  readonly openedVariant: (variant: number) => OpenedScenario;
   readonly exportedPolicy: (variant: number, policy: string) => ExportedPolicy;
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
@@ -61,25 +62,38 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     throw new BadInput([`${written}: expected a valid study`]);
   }
   const own = optionsOf(study, options);
-  let last = { variant: 0, model: first };
-  const compiledVariant = (variant: number): ScenarioModel => {
-    if (last.variant === variant) return last.model;
+  let last = { variant: 0, horizon: own.horizon, model: first };
+  const compiledVariant = (variant: number, horizon = own.horizon): ScenarioModel => {
+    if (last.variant === variant && last.horizon === horizon) return last.model;
     const found = new Problems();
-    const model = compileVariant(study, variant, policies, own, from, found);
+    const model = compileVariant(
+      study,
+      variant,
+      policies,
+      { ...own, ...(horizon !== undefined && { horizon }) },
+      from,
+      found,
+    );
     stopOnErrors(found);
     // This variant compiled successfully during validation. If it fails now, an input file must have
     // changed since then.
     if (model === undefined) throw new BadInput([`${written}: a file was changed while the study ran`]);
-    last = { variant, model };
+    last = { variant, horizon, model };
     return model;
+  };
+  const question = questionOf(from.readFile(study.file) ?? "");
+  const openedVariant = (variant: number): OpenedScenario => {
+    const settings = present(study.variants[variant], "the study has this variant");
+    const parsed = present(variantScenario(study, settings, new Problems()), "the variant was validated");
+    return { file: written, parsed, question, policies, options: own, ...files, hashes: new Map() };
   };
   return {
     study,
-    plan: planOf(study, first, contexts, options, questionOf(from.readFile(study.file) ?? "")),
+    plan: planOf(study, first, contexts, options, question),
+    openedVariant,
     compiledVariant,
     exportedPolicy: (variant, name) => {
-      const settings = present(study.variants[variant], "the study has this variant");
-      const parsed = present(variantScenario(study, settings, new Problems()), "a variant that ran is valid");
+      const { parsed } = openedVariant(variant);
       const index = policies.findIndex((policy) => policy.name === name);
       const input =
         policies[index]?.written ?? parsed.scenario.spec.policies?.[policyNames(parsed).indexOf(name)];
@@ -222,11 +236,13 @@ function compileVariant(
 
 /** The study's settings replace the scenario's, and the command's options replace both. */
 function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOptions {
-  const { seed, warmUp } = written.spec;
+  const { seed, warmUp, replications, until } = written.spec;
+  const rounds = until ? (until.replications ?? STUDY_FILE_DEFAULTS.replicationsMax) : replications;
   const warmUpUs = typeof warmUp === "string" ? parseDuration(warmUp) : undefined;
   return {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(warmUpUs === undefined ? {} : { warmUp: warmUpUs }),
+    ...(options.eachFailure === true && rounds !== undefined && { replications: rounds }),
     ...options,
   };
 }

@@ -70,7 +70,7 @@ export function inputsOfEtcdStudy(
  */
 export function inputsOfStudy(
   file: string,
-  options: Readonly<Record<string, string | undefined>>,
+  options: Readonly<Record<string, string | true | undefined>>,
   { from, read }: ReturnType<typeof recorded>,
   model: ScenarioModel,
 ): ExperimentInputs {

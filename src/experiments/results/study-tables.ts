@@ -43,6 +43,8 @@ export interface StudyHead extends StudyPlan, ExperimentHead {
     readonly assumptions: readonly Assumption[];
     readonly warnings: readonly string[];
     readonly unmodelled?: readonly Unmodelled[];
+    /** Set if the base scenario has objectives, and the study applies none. */
+    readonly ignoresObjectives?: true;
   };
 }
 

@@ -81,7 +81,7 @@ const spec = z
     ),
     objectives: optional(
       z.array(objective),
-      "Bounds on metrics that every variant must meet under every policy. If one is missed, the exit code is 1. The objectives of the base scenario are not evaluated.",
+      "Bounds on metrics that every variant must meet under every policy. If one is missed, the exit code is 1. The objectives of the base scenario apply only with `--each-failure`, and only if the study has none.",
       [],
     ),
     seed: optional(
@@ -90,7 +90,7 @@ const spec = z
     ),
     replications: optional(
       wholeNumber(1, 100_000),
-      "The number of runs of each variant and policy.",
+      "The number of runs of each variant and policy. With `--each-failure`, it counts the runs of each failure, and the default is the scenario's.",
       STUDY_FILE_DEFAULTS.replications,
     ),
     until: optional(

@@ -215,7 +215,7 @@ describe("a command with --each-failure", () => {
     ],
     [
       ["run", "etcd-layouts", "--each-failure"],
-      "--each-failure: expected a file of kind Scenario, got EtcdStudy",
+      "--each-failure: expected a Scenario or Study, got an EtcdStudy",
     ],
   ])("refuses %j", async (args, message) => {
     const { code, stderr } = await workspace.inFolder(...args);

@@ -33,6 +33,7 @@ export function addJobCommand(program: Command, run: Run): void {
     .addOption(
       new Option("--on <system>", "batch system").choices(["kubernetes", "slurm"]).default("kubernetes"),
     )
+    .option("--each-failure", "run the standard failures, as seatrial run does with this option")
     .addOption(wholeNumber("--cpus <n>", "cores for each shard", 1).default(2))
     .option("--memory <quantity>", "memory for each shard", "4Gi")
     .option("--image <image>", "image built from Seatrial's Dockerfile (default: seatrial:VERSION)")

@@ -2,6 +2,8 @@ export interface ClusterJobOptions {
   /** The number of shards. */
   readonly parts: number;
   readonly on: "kubernetes" | "slurm";
+  /** Runs the standard failures in place of those of the files. */
+  readonly eachFailure?: boolean;
   /** The cores and the memory of each shard. */
   readonly cpus: number;
   readonly memory: string;

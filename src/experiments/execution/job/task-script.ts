@@ -21,7 +21,7 @@ export interface TaskSetup {
 /** Exit codes 2 and 3 of the script mean that a retry cannot help. */
 export function taskScript(
   { head, source }: Experiment,
-  { parts, cpus }: ClusterJobOptions,
+  { parts, cpus, eachFailure }: ClusterJobOptions,
   { program, part, files, resultsFolder }: TaskSetup,
 ): string[] {
   // Markers that a job with other inputs left in the same folder must not count.
@@ -38,7 +38,7 @@ export function taskScript(
     `part=${part}`,
     `results=${quoted(resultsFolder)}`,
     `markers="$results/.job-${id}"`,
-    `${program} ${source.command} ${paths} --shard "$part/${parts}" --resume --workers ${cpus} --out "$results/shard-$part-of-${parts}" &`,
+    `${program} ${source.command} ${paths}${eachFailure ? " --each-failure" : ""} --shard "$part/${parts}" --resume --workers ${cpus} --out "$results/shard-$part-of-${parts}" &`,
     `trap 'kill $!; wait $!; exit 143' TERM`,
     "wait $!",
     "code=$?",
