@@ -2,6 +2,7 @@
  * Confirms the winner of a study that tunes the scheduler. The best of many variants is partly lucky, so its gain in the
  * study is too high. The winner and the baseline therefore run again, on seeds that played no part in the choice.
  */
+
 import { present } from "../../base/assert.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
@@ -18,6 +19,7 @@ import { isExactRun } from "../../experiments/statistics/summary.js";
 import { formatPath } from "../../kube/read/field.js";
 import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { isTuningPath } from "../../scenario/tuning-paths.js";
+import type { JudgedHead } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 
 /** With fewer seeds, even a large gain is rarely clear. */
@@ -27,7 +29,7 @@ const SEEDS_MIN = 5;
 export type ExtendStudy = (
   variants: readonly number[],
   rounds: number,
-) => Promise<{ readonly head: StudyHead; readonly plan: RunPlan<"clusterSummary", StudyRun> }>;
+) => Promise<{ readonly head: JudgedHead; readonly plan: RunPlan<"clusterSummary", StudyRun> }>;
 
 export async function confirmWinner(
   opened: OpenedStudy,
@@ -167,8 +169,8 @@ function otherChanges({ study }: OpenedStudy, entrants: readonly Entrant[]): str
 }
 
 /** A study of two variants, which are evaluated by the same rules as all others. */
-function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
-  const { contexts, separateFailures, eachFailure } = head;
+function studyOfPair(head: JudgedHead, entrants: readonly Entrant[]): JudgedHead {
+  const { contexts, separateFailures, eachFailure, requirements } = head;
   const ofEntrants = <Item>(all: readonly Item[]): Item[] =>
     entrants.map(({ variant }) => present(all[variant], "the study has this variant"));
   return {
@@ -177,6 +179,7 @@ function studyOfPair(head: StudyHead, entrants: readonly Entrant[]): StudyHead {
     tunedAxes: [0],
     policies: head.policies.slice(0, 1),
     ...(eachFailure && { eachFailure: ofEntrants(eachFailure) }),
+    ...(requirements && { requirements: ofEntrants(requirements) }),
     ...(contexts && { contexts: ofEntrants(contexts) }),
     ...(separateFailures && { separateFailures: ofEntrants(separateFailures) }),
   };

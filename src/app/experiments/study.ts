@@ -12,6 +12,7 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
 import {
+  isJudged,
   replicationsOf,
   replicationsWanted,
   type StudyPlan,
@@ -36,11 +37,11 @@ import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
-import { withDoubts } from "../../outages/judgement/judge.js";
-import { judgeVerdicts, unmodelledDoubts } from "../../outages/judgement/results.js";
+import { combined, withDoubts } from "../../outages/judgement/judge.js";
+import { unmodelledDoubts } from "../../outages/judgement/results.js";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -49,6 +50,7 @@ import { studyAnswer } from "../../report/summary/variants.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
 import { withStandardFailures } from "./study-failures.js";
+import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 
 interface Setup {
@@ -65,11 +67,19 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
     const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, verdicts, choice, warnings } = summariseStudy(head, ended);
+    const { summary, runs, verdicts, judgements, choice, warnings } = summariseStudy(head, ended);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
-    const judgement = withDoubts(judgeVerdicts(verdicts), unmodelledDoubts(head.caveats?.unmodelled));
+    const judgement = withDoubts(
+      combined([...judgements.values()]),
+      unmodelledDoubts(head.caveats?.unmodelled),
+    );
     const answer = withUnmodelled(
-      studyAnswer({ ...head, tuning }, studyRankings(head, summary), choice, judgement),
+      studyAnswer(
+        { ...head, tuning, ...(hasRequirements(head) && { judgements }) },
+        studyRankings(head, summary),
+        choice,
+        judgement,
+      ),
       head.caveats?.unmodelled,
     );
     const details: StudyDetails = {
@@ -117,7 +127,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       "--variant",
       String(variant),
       // Which nodes are equivalent, and so the numbering of the runs, depends on all policies and rounds.
-      ...(eachFailure ? policies : [policy]).flatMap((name) => ["--policy", name]),
+      ...(eachFailure ? [] : ["--policy", policy]),
       "--replication",
       String(replication),
     ];
@@ -162,7 +172,14 @@ export async function openStudyExperiment(
     "kubernetes-version": options.kubernetesVersion,
   };
   const inputs = inputsOfStudy(study.file, given, files, compiledVariant(0));
-  const head: StudyHead = { seatrial: VERSION, kind: "Study", ...plan, ...caveatsOf(opened), inputs };
+  const head: JudgedHead = {
+    seatrial: VERSION,
+    kind: "Study",
+    ...plan,
+    ...variantRequirements(opened),
+    ...caveatsOf(opened),
+    inputs,
+  };
   const setup = { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) };
   const runPlan = studyRunPlan(opened);
   return {
@@ -178,7 +195,10 @@ export async function openStudyExperiment(
           if (!eachFailure) return { head, plan: runPlan };
           // New seeds place the pods differently, so other machines are equivalent.
           const longer = await withStandardFailures(written, { variants, rounds });
-          return { head: { ...head, ...longer.plan }, plan: studyRunPlan(longer) };
+          return {
+            head: { ...head, ...longer.plan, ...variantRequirements(longer, variants) },
+            plan: studyRunPlan(longer),
+          };
         };
         return { ...setup, tuning: await confirmWinner(opened, head, extended, ended, runner) };
       },
@@ -201,8 +221,7 @@ function caveatsOf({
   unmodelled,
 }: OpenedStudy): Pick<StudyHead, "caveats"> {
   const { assumptions = [] } = compiledVariant(0);
-  const ignoresObjectives =
-    !plan.objectives && !plan.eachFailure && (study.base.scenario.spec.objectives ?? []).length > 0;
+  const ignoresObjectives = !isJudged(plan) && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
   return {
     caveats: {
@@ -222,10 +241,15 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
    */
   const warmUpsUs = new Map<number, number>();
   const warmUpUs = (variant: number): number => warmUpsUs.get(variant) ?? 0;
+  // Runs still end after the next variant has been compiled.
+  const trialFacts = new Map<number, TrialFacts>();
   const scenarioOf = (variant: number): ScenarioModel => {
     const scenario = compiledVariant(variant);
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
-    return { ...scenario, model: { ...scenario.model, warmUpUs: warmUpUs(variant) } };
+    const model = { ...scenario.model, warmUpUs: warmUpUs(variant) };
+    if (!isJudged(plan)) return { ...scenario, model };
+    trialFacts.set(variant, trialFactsOf(model));
+    return { ...scenario, model, options: { ...scenario.options, controlRun: true } };
   };
   // Cache each run's value of the primary metric. The results are on disk, and the rule that decides on more
   // replications reads the same values in every round.
@@ -270,13 +294,14 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
         const nameOf = ({ metric, of }: StudyPlan["primary"]): string => `${metric} of ${of}`;
         throw unknownName(opened, ["primary"], nameOf(plan.primary), metrics.map(nameOf));
       }
+      const facts = trialFacts.get(variant);
       return {
         metrics,
         steps,
         digest,
         warnings,
         warmUpUs: warmUpUs(variant),
-        ...(plan.contexts && { injected: injectedIn([run]) }),
+        ...(facts && { outcomeJson: outcomeJsonOf(run, facts) }),
       };
     },
   };

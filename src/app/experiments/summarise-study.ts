@@ -1,5 +1,6 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
-import { labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
+
+import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
 import { studyChoice, type VariantChoice, variantNamer } from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
@@ -13,13 +14,20 @@ import {
 } from "../../experiments/statistics/slower-recovery.js";
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { fails, type Judgement, ofCandidate, withDoubts } from "../../outages/judgement/judge.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
+import { type JudgedHead, judgeVariant, storedOutcomes } from "./study-judgement.js";
+
+const NO_OUTCOME =
+  "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
 
 /** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
 export function summariseStudy(
-  plan: StudyHead,
+  plan: JudgedHead,
   ended: readonly EndedRun<StudyRun>[],
 ): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
+  /** By the name of the variant and policy. It is empty for a shard, and if the study requires nothing. */
+  readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;
   readonly warnings: readonly string[];
 } {
@@ -27,16 +35,23 @@ export function summariseStudy(
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
   const evaluated = new Map<number, Verdict[]>();
+  const verdictsOf = ({ variant, policy }: { variant: number; policy: string }): Verdict[] =>
+    (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy);
   const nameOf = variantNamer(plan);
   const recoveries = new Map<string, Recovery | undefined>();
-  let ofVariant: (VariantRun & Pick<StudyRun, "injected">)[] = [];
+  const judgements = new Map<string, Judgement>();
+  const withErrors = new Set<string>();
+  let ofVariant: (VariantRun & StudyRun)[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
-    if (run.status === "failed") runs.push(runRowOf(run, run));
-    else {
+    if (run.status === "failed") {
+      runs.push(runRowOf(run, run));
+      withErrors.add(nameOf({ variant, policy: plan.policies[policyIndex] ?? "" }));
+    } else {
       const result = run.read();
       runs.push(runRowOf(run, result));
       for (const warning of result.warnings) warnings.add(warning);
+      if (isJudged(plan) && result.outcomeJson === undefined) warnings.add(NO_OUTCOME);
       ofVariant.push({ policy: plan.policies[policyIndex] ?? "", replication, ...result });
     }
     if (ended[index + 1]?.variant === variant) continue;
@@ -44,13 +59,12 @@ export function summariseStudy(
     evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
     for (const policy of plan.policies) {
       const name = nameOf({ variant, policy });
-      recoveries.set(
-        name,
-        slowestRecovery(
-          name,
-          ofVariant.filter((one) => one.policy === policy),
-        ),
-      );
+      const own = ofVariant.filter((one) => one.policy === policy);
+      recoveries.set(name, slowestRecovery(name, own));
+      if (!isJudged(plan) || plan.shard !== undefined) continue;
+      const judgement = judgeVariant(plan, variant, own, verdictsOf({ variant, policy }));
+      const errors = withErrors.has(name) ? [{ kind: "runError", of: "cluster" } as const] : [];
+      judgements.set(name, ofCandidate(withDoubts(judgement, errors), name));
     }
     ofVariant = [];
   }
@@ -62,18 +76,18 @@ export function summariseStudy(
     }));
   });
   const summary = summariser.finish();
-  const choice = studyChoice(plan, summary, ({ variant, policy }) =>
-    (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy),
+  const choice = studyChoice(plan, summary, verdictsOf, (name) =>
+    fails(judgements.get(name) ?? { result: "none" }),
   );
   const baseline = recoveries.get(nameOf({ variant: 0, policy: plan.policies[0] ?? "" }));
   const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), baseline) ?? []);
-  return { summary, runs, verdicts, choice: { ...choice, slower }, warnings: [...warnings] };
+  return { summary, runs, verdicts, judgements, choice: { ...choice, slower }, warnings: [...warnings] };
 }
 
 function variantVerdicts(
   plan: StudyHead,
   variant: number,
-  runs: readonly (VariantRun & Pick<StudyRun, "injected">)[],
+  runs: readonly (VariantRun & StudyRun)[],
 ): Verdict[] {
   const { policies, shard, separateFailures } = plan;
   const objectives = objectivesOf(plan, variant);
@@ -84,7 +98,11 @@ function variantVerdicts(
     all &&
     narrowedTo(
       all,
-      runs.flatMap(({ injected }) => injected ?? all.failures.map(({ name }) => name)),
+      runs.flatMap((run) =>
+        (storedOutcomes(run)?.flatMap(({ occurred = [] }) => occurred) ?? all.failures).map(
+          ({ name }) => name,
+        ),
+      ),
     );
   return evaluateObjectives(
     objectives,

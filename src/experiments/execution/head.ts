@@ -31,12 +31,13 @@ export function headDifferences(stored: unknown, head: ExperimentHead): string[]
   ];
   // A changed file or option also changes the fields that are derived from it. Those fields are therefore
   // listed only if no file or option changed.
-  // The caveats, the tuned axes, the kinds of policies and the names of the failures follow from the inputs, and older versions did not store them.
+  // The caveats, the requirements, the tuned axes, the kinds of policies and the names of the failures follow from the inputs, and older versions did not store them.
   // Those versions also did not give every failure a run, so their runs can be a part of today's.
   const isOlder = "separateFailures" in head && !("separateFailures" in other);
   const ignored = [
     "seatrial",
     "caveats",
+    "requirements",
     "tunedAxes",
     "lenientPolicies",
     "clairvoyantPolicies",

@@ -50,6 +50,11 @@ export interface StudyPlan {
   readonly eachFailure?: readonly { readonly rounds: number; readonly objectives: readonly Objective[] }[];
 }
 
+/** Whether the runs keep their outcomes. Any other study only ranks its variants. */
+export function isJudged({ objectives, eachFailure }: StudyPlan): boolean {
+  return (objectives ?? eachFailure) !== undefined;
+}
+
 export function objectivesOf(
   { eachFailure, objectives = [] }: StudyPlan,
   variant: number,

@@ -253,10 +253,12 @@ export function replayCommand(
   // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
   const needsAll = eachFailure === true && policies.length > 1;
   const needsCount = eachFailure === true || run.replication === undefined;
+  // A variant runs under all policies of its study by default.
+  const compares = needsAll && variantOf === undefined;
   const words = [
-    needsAll ? "compare" : "run",
+    compares ? "compare" : "run",
     file,
-    ...(needsAll ? policies.flatMap((policy) => ["--policy", policy.argument]) : []),
+    ...(compares ? policies.flatMap((policy) => ["--policy", policy.argument]) : []),
     ...(needsAll || argument === defaults?.policy ? [] : ["--policy", argument]),
     ...(eachFailure === true ? ["--each-failure"] : []),
     ...(publishedRates === true ? ["--published-rates"] : []),

@@ -160,11 +160,13 @@ function commandOf(
   overrides: Overrides,
   relativePath: (path: string) => string,
 ): string {
+  // Only `run` takes a variant, and runs it under all policies of its study by default.
+  const named = variantOf !== undefined && policies.length > 1 ? [] : policies;
   const words = [
-    policies.length === 1 ? "run" : "compare",
+    named.length <= 1 ? "run" : "compare",
     relativePath(variantOf?.file ?? parsed.file),
     // A policy that comes from a file is given by its path, and any other by its name.
-    ...policies.flatMap(({ argument, name, written }) => [
+    ...named.flatMap(({ argument, name, written }) => [
       "--policy",
       typeof written === "object" && argument !== name ? relativePath(argument) : argument,
     ]),

@@ -166,6 +166,7 @@ export function studyChoice(
   plan: StudyPlan,
   summary: StudySummary,
   verdictsOf: (row: VariantRow) => readonly Verdict[],
+  fails: (name: string) => boolean = () => false,
 ): VariantChoice {
   const nameOf = variantNamer(plan);
   const rows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
@@ -177,6 +178,7 @@ export function studyChoice(
     placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
     workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
     ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
+    { merit: "objectives", cost: (name) => Number(fails(name)) },
   ]);
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);

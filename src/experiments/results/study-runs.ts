@@ -31,8 +31,8 @@ const RUN_COLUMNS = [
 /** What a study keeps of a completed run. */
 export interface StudyRun extends Pick<Replication, "metrics" | "digest" | "steps" | "warnings"> {
   readonly warmUpUs: number;
-  /** The failures that occurred, if an objective may name some. The tables of a shard do not have them. */
-  readonly injected?: readonly string[];
+  /** What the run showed besides its metrics, if the study requires anything. */
+  readonly outcomeJson?: string;
   /** Only the runs that confirm a winner have this. */
   readonly facts?: { readonly randomness?: Randomness };
 }
@@ -85,6 +85,7 @@ export function runTables(
   { axes, labels, policies }: StudyNames,
   ended: readonly EndedRun<StudyRun>[],
   rows: readonly RunRow[],
+  hasOutcomes = false,
 ): Table[] {
   const namesOf = ({ variant, policyIndex, replication }: RunId): TableCell[] => [
     ...(labels[variant] ?? []),
@@ -97,16 +98,11 @@ export function runTables(
         yield* run.read().metrics.map((metric) => [...namesOf(run), ...metricCells(metric)]);
     }
   }
-  return [
-    {
-      file: METRICS_TABLE,
-      header: [...axes, "policy", "replication", ...METRIC_COLUMNS],
-      rows: metricRows(),
-    },
-    {
-      file: RUNS_TABLE,
-      header: ["variant", ...axes, ...RUN_COLUMNS],
-      rows: rows.map((row) => [
+  const outcomeOf = (run: EndedRun<StudyRun> | undefined): string =>
+    (run?.status === "done" && run.read().outcomeJson) || "";
+  function* runRows(): Iterable<readonly TableCell[]> {
+    for (const [index, row] of rows.entries())
+      yield [
         row.variant,
         ...namesOf(row),
         row.status,
@@ -115,7 +111,19 @@ export function runTables(
         row.digest,
         row.rows,
         row.message,
-      ]),
+        ...(hasOutcomes ? [outcomeOf(ended[index])] : []),
+      ];
+  }
+  return [
+    {
+      file: METRICS_TABLE,
+      header: [...axes, "policy", "replication", ...METRIC_COLUMNS],
+      rows: metricRows(),
+    },
+    {
+      file: RUNS_TABLE,
+      header: ["variant", ...axes, ...RUN_COLUMNS, ...(hasOutcomes ? ["outcomeJson"] : [])],
+      rows: runRows(),
     },
   ];
 }
@@ -127,20 +135,26 @@ export function runTables(
 export function readStudyRuns(folder: string, names: StudyNames): EndedRun<StudyRun>[] {
   const [runsPath, metricsPath] = [join(folder, RUNS_TABLE), join(folder, METRICS_TABLE)];
   if (!existsSync(runsPath) || !existsSync(metricsPath)) return [];
-  const [, ...runFields] = fieldsOf(csvRecords(runsPath));
+  const runRecords = csvRecords(runsPath);
+  let runOffset = runRecords.next().value?.end ?? 0;
   const metricRecords = csvRecords(metricsPath);
   let offset = metricRecords.next().value?.end ?? 0;
   const runs: EndedRun<StudyRun>[] = [];
   try {
-    for (const fields of runFields) {
-      const row = parseRunRow(fields, names);
+    for (const record of runRecords) {
+      // The copy holds no slice of the line, which would keep the outcome in memory.
+      const row = structuredClone(parseRunRow(fieldsOf([record])[0] ?? [], names));
+      const [from, length] = [runOffset, record.end - runOffset];
+      const readOutcome = () =>
+        fieldsOf(csvRecords(runsPath, from, length))[0]?.[1 + names.axes.length + RUN_COLUMNS.length];
+      runOffset = record.end;
       const start = offset;
       for (let count = 0; count < row.rows; count++) {
         const next = metricRecords.next();
         if (next.done === true) return runs;
         offset = next.value.end;
       }
-      runs.push(runOf(row, metricsPath, start, offset - start));
+      runs.push(runOf(row, metricsPath, start, offset - start, readOutcome));
     }
     return runs;
   } finally {
@@ -164,17 +178,27 @@ function parseRunRow(fields: readonly string[], { axes, policies }: StudyNames):
   };
 }
 
-function runOf(row: RunRow, metricsPath: string, offset: number, length: number): EndedRun<StudyRun> {
+function runOf(
+  row: RunRow,
+  metricsPath: string,
+  offset: number,
+  length: number,
+  readOutcome: () => string | undefined,
+): EndedRun<StudyRun> {
   const { variant, policyIndex, replication, status, steps, digest, message } = row;
   const warmUpUs = Math.round(row.warmUpSeconds * SECOND);
   if (status === "failed") return { variant, policyIndex, replication, status, error: message, warmUpUs };
-  return storedRun(row, () => ({
-    metrics: fieldsOf(csvRecords(metricsPath, offset, length)).map(parseMetric),
-    steps: steps ?? 0,
-    digest: digest ?? "",
-    warnings: message === "" ? [] : [message],
-    warmUpUs,
-  }));
+  return storedRun(row, () => {
+    const outcomeJson = readOutcome();
+    return {
+      metrics: fieldsOf(csvRecords(metricsPath, offset, length)).map(parseMetric),
+      steps: steps ?? 0,
+      digest: digest ?? "",
+      warnings: message === "" ? [] : [message],
+      warmUpUs,
+      ...(outcomeJson && { outcomeJson }),
+    };
+  });
 }
 
 function parseMetric(fields: readonly string[]): MetricValue {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { ExperimentHead, VariantVerdict } from "../execution/kind.js";
-import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
+import { isJudged, labelsOf, type StudyPlan } from "../execution/study-plan.js";
 import { policyFileIfThrownIn } from "../runner/experiment.js";
 import type { EndedRun, FailedRun } from "../runner/runs.js";
 import { parseErrorText } from "../runner/worker-messages.js";
@@ -72,7 +72,7 @@ export function writeStudyResults(
 ): string[] {
   const names = namesOf(head);
   const tables = [
-    ...runTables(names, ended, rows),
+    ...runTables(names, ended, rows, isJudged(head)),
     ...summaryTables(names, summary),
     ...objectiveTables(verdicts),
   ];

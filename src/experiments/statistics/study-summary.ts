@@ -3,10 +3,13 @@
  * first policy, and with the first variant under the same policy. If the failures take turns, each metric is
  * taken from the runs of the failure under which its mean is worst.
  */
+
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
+import { namePattern } from "../../base/name-pattern.js";
 import type { MetricName, StudyPlan } from "../execution/study-plan.js";
 import { valueIndicesOf } from "../execution/study-plan.js";
+import { coveredRuns } from "../runner/objective-context.js";
 import { rowsByFailure } from "./failure-runs.js";
 import { PENDING_METRIC, WORK_METRICS } from "./placed-work.js";
 import { worstCandidate } from "./ranking.js";
@@ -92,7 +95,7 @@ export class StudySummariser {
   add(variant: number, runs: readonly VariantRun[]): void {
     const failures = this.#plan.separateFailures?.[variant] ?? [];
     const columns = collect(runs satisfies readonly MeasuredRun[]).map((one) =>
-      underWorstFailure(one, failures),
+      underWorstFailure(one, failures, boundedUnder(this.#plan, variant, one)),
     );
     if (variant === 0) this.#first = columns;
     const { policies, primary, also } = this.#plan;
@@ -164,12 +167,34 @@ export class StudySummariser {
 }
 
 /**
+ * The standard failures include some that no design is meant to survive, which would make all variants look alike. If the
+ * objectives bound a metric only under certain ones, this returns those.
+ */
+function boundedUnder(
+  { eachFailure, contexts }: StudyPlan,
+  variant: number,
+  { metric, of }: MetricName,
+): ReadonlySet<string | undefined> | undefined {
+  const context = contexts?.[variant];
+  const own = eachFailure?.[variant]?.objectives.filter(
+    (one) => one.metric === metric && namePattern(one.of).test(of),
+  );
+  if (context === undefined || !own?.every(({ under }) => under !== undefined)) return undefined;
+  const covered = coveredRuns(
+    own.flatMap(({ under = [] }) => under),
+    context,
+  );
+  return covered.length === 0 ? undefined : new Set(covered.map(({ failure }) => failure));
+}
+
+/**
  * Keeps each policy's values under its worst failure. They are numbered by round, because the runs of one round share
  * their random numbers, and can therefore be paired even if their failures differ.
  */
 function underWorstFailure(
   column: Column,
   failures: readonly string[],
+  among: ReadonlySet<string | undefined> | undefined,
 ): Column & { readonly worstFailures?: ReadonlyMap<string, string> } {
   const metric = failures.length > 1 ? METRICS.Scenario.find(column.metric) : undefined;
   if (metric === undefined) return column;
@@ -179,8 +204,11 @@ function underWorstFailure(
     const rows = rowsByFailure(summaryRow(policy, column, values), failures);
     const worst = worstCandidate(
       metric,
-      Array.from(rows, ([name, { runs = [] }]) => ({ name, runs })),
+      Array.from(rows, ([name, { runs = [] }]) => ({ name, runs })).filter(
+        ({ name }) => among?.has(name) ?? true,
+      ),
     );
+    if (among !== undefined) byPolicy.set(policy, new Map());
     if (worst === undefined) continue;
     worstFailures.set(policy, worst.name);
     const rounds = worst.runs.map(

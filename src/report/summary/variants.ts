@@ -2,8 +2,8 @@
 
 import type { Ranking, Rival } from "../../base/metrics/ranking.js";
 import { listText } from "../../base/words.js";
-import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import type { VariantChoice } from "../../experiments/results/rankings.js";
+import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
 import { isMissedIn, judgeLayouts } from "../../outages/choices/layout-judgement.js";
 import { rankLayouts } from "../../outages/choices/layout-ranking.js";
@@ -24,7 +24,7 @@ import {
 import { layoutSentences } from "./layouts.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
-import { doubtSentences } from "./reason-text.js";
+import { doubtSentences, reasonSentence } from "./reason-text.js";
 import { tuningDoubts, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
 
@@ -39,7 +39,11 @@ export function studyAnswer(
     separateFailures,
     tuning,
     lenientPolicies = [],
-  }: Pick<StudyPlan, "question" | "separateFailures" | "lenientPolicies"> & {
+    eachFailure,
+    caveats,
+    judgements = new Map(),
+  }: Pick<StudyHead, "eachFailure" | "caveats" | "question" | "separateFailures" | "lenientPolicies"> & {
+    readonly judgements?: ReadonlyMap<string, Judgement>;
     readonly rankBy?: string;
     readonly tuning?: Tuning | undefined;
   },
@@ -52,6 +56,12 @@ export function studyAnswer(
   const notes = [
     ...(rankBy === undefined ? [] : ["Each figure is a mean under the least favourable circumstances."]),
     ...(separateFailures ? ["Each figure is a mean under the variant's worst failure."] : []),
+    ...(eachFailure?.some(({ objectives }) => objectives.some(({ under }) => under))
+      ? ["For a metric with objectives, only the failures that they cover count."]
+      : []),
+    ...(caveats?.ignoresObjectives
+      ? ["The scenario's objectives are not applied; copy them into the study, or add --each-failure."]
+      : []),
     ...(rival
       ? [`${rival.name} has the better mean under ${rival.wins} of the ${rival.circumstances} circumstances.`]
       : []),
@@ -67,8 +77,35 @@ export function studyAnswer(
   const lead = shown === undefined ? own : withTuning(own, shown, choice, doubts, ruling.slice(1));
   const all = sentences.length === 0 ? ["No run finished."] : [...lead, ...notes];
   const judgement = judgeChoice(variants, choice, tuning, lenientPolicies);
-  const verdict = verdictOf(statusOf(judgement), all.toSpliced(1, 0, ...doubtSentences(judgement, chosen)));
+  const meeting = !passes && ruling.length > 0 ? [] : meetingSentences(judgements);
+  // That another variant fails must not hide the doubts about the chosen one.
+  const doubted = (fails(judgement) && judgements.get(chosen[0] ?? "")) || judgement;
+  const misses = [doubted, judgement].find(fails)?.reasons.slice(0, judgements.size > 0 ? 1 : 0) ?? [];
+  const reasons = [...misses.map(reasonSentence), ...doubtSentences(doubted, chosen)];
+  const verdict = verdictOf(statusOf(judgement), [...meeting, ...all].toSpliced(1, 0, ...reasons));
   return { verdict, judgement, question, rankings, choice: { chosen, passes } };
+}
+
+/** Says which variants meet the objectives, if there are any. */
+function meetingSentences(judgements: ReadonlyMap<string, Judgement>): string[] {
+  const names = [...judgements].flatMap(([name, { result }]) =>
+    result === "met" || result === "warn" ? name : [],
+  );
+  const { size } = judgements;
+  const failing = [...judgements.values()].filter(fails).length;
+  if (size === 0) return [];
+  if (failing === size) return ["No variant meets every objective."];
+  if (names.length === 0)
+    return [
+      failing === 0
+        ? "No variant misses an objective, but not everything was tested."
+        : "No variant is shown to meet every objective.",
+    ];
+  if (names.length === size)
+    return [size === 1 ? "All objectives are met." : `All ${size} variants meet every objective.`];
+  return [
+    `${names.length} of ${size} variants ${names.length === 1 ? "meets" : "meet"} every objective: ${listText(names, 3)}.`,
+  ];
 }
 
 function cautionSentences({ slower, risk, clairvoyant }: VariantChoice): string[] {

@@ -1,13 +1,17 @@
 /** Tests node groups that span several zones, with a pod that needs a new node in zone c. */
+
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
+import { simulate } from "../../../src/cluster/simulate.js";
 import { scenarioOf, started, workload } from "../load/growth-scenarios.js";
+import { compiledOf } from "../scenarios.js";
 
 const allocatable = { cpu: "4", memory: "4Gi" };
 const ZONES = ["a", "b", "c"];
 const GROUP = { name: "w", max: 9, zones: ZONES, template: { allocatable } };
 
-function launches(counts: readonly number[], provider: string, nodes: object = {}) {
+function scenario(counts: readonly number[], provider: string, nodes: object = {}) {
   const centres = ZONES.map((name, index) => ({
     name,
     nodePools: [
@@ -19,14 +23,16 @@ function launches(counts: readonly number[], provider: string, nodes: object = {
   const db = workload("Deployment", "db", { requests: { cpu: "3" } }, pod, {
     replicas: (counts[2] ?? 0) + 1,
   });
-  const { cluster, finish } = started(
-    scenarioOf({
-      provider,
-      topology: { sites: [{ name: "lab", centres }] },
-      autoscaling: { nodes: { provisioning: "2m", groups: [GROUP], ...nodes } },
-      workload: { objects: [db] },
-    }),
-  );
+  return scenarioOf({
+    provider,
+    topology: { sites: [{ name: "lab", centres }] },
+    autoscaling: { nodes: { provisioning: "2m", groups: [GROUP], ...nodes } },
+    workload: { objects: [db] },
+  });
+}
+
+function launches(...given: Parameters<typeof scenario>) {
+  const { cluster, finish } = started(scenario(...given));
   finish();
   return cluster.nodeGroups?.launches() ?? [];
 }
@@ -56,6 +62,20 @@ describe("a node group with several zones", () => {
   it("gets the pod's zone on GKE and under Karpenter", () => {
     expect(groupsOf([1, 0, 0], "gke")).toEqual(["c/w"]);
     expect(groupsOf([1, 0, 0], "eks", { by: "karpenter" })).toEqual(["c/w"]);
+  });
+
+  it.each([
+    [[3, 0, 1]],
+    [[2, 1, 0]],
+    [[0, 0, 0]],
+  ])("behaves as it does without cached plans, with the nodes %j", (counts) => {
+    const { model, policies } = compiledOf(scenario(counts, "aks"));
+    const run = (reference: boolean) =>
+      simulate({ ...model, horizonUs: 25 * MINUTE }, present(policies[0], "there is a policy"), 0, {
+        events: true,
+        reference,
+      }).events;
+    expect(run(false)).toEqual(run(true));
   });
 
   it("helps the pod once it is one group for each zone", () => {

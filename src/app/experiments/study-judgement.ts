@@ -1,0 +1,66 @@
+/** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
+import { groupedBy } from "../../base/units/lists.js";
+import { isJudged, objectivesOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
+import type { OpenedStudy } from "../../experiments/input/open-study.js";
+import type { StudyRun } from "../../experiments/results/study-runs.js";
+import type { StudyHead } from "../../experiments/results/study-tables.js";
+import type { RunSummary } from "../../experiments/runner/task.js";
+import type { Judgement, Measurement, Outcome } from "../../outages/judgement/judge.js";
+import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../outages/judgement/outcomes.js";
+import { type Requirements, requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
+import { areObjectivesAssumed } from "../../outages/scenario-results.js";
+import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+
+export interface JudgedHead extends StudyHead {
+  /** What each variant requires besides its objectives. Only a study that {@link isJudged} has this. */
+  readonly requirements?: readonly Omit<Requirements, "objectives">[];
+}
+
+export function variantRequirements(
+  { study, plan, compiledVariant }: OpenedStudy,
+  only?: readonly number[],
+): Pick<JudgedHead, "requirements"> {
+  if (!isJudged(plan)) return {};
+  const requirements = study.variants.map((_, variant) => {
+    if (only?.includes(variant) === false) return {};
+    const { model, assumptions = [] } = compiledVariant(variant);
+    const areAssumed = plan.objectives === undefined && areObjectivesAssumed({ assumptions });
+    const { objectives: _none, ...rest } = requirementsOf([], trialFactsOf(model), areAssumed);
+    return rest;
+  });
+  return { requirements };
+}
+
+export function outcomeJsonOf({ series: _, ...run }: RunSummary, facts: TrialFacts): string {
+  const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
+  return JSON.stringify(outcomes.map(({ verdicts: _none, ...outcome }) => outcome));
+}
+
+export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): Outcome[] | undefined {
+  if (outcomeJson === undefined) return undefined;
+  return (JSON.parse(outcomeJson) as Omit<Outcome, "verdicts">[]).map((one) => ({ ...one, verdicts: [] }));
+}
+
+/** `runs` and `verdicts` are those of one policy. */
+export function judgeVariant(
+  head: JudgedHead,
+  variant: number,
+  runs: readonly StudyRun[],
+  verdicts: readonly Measurement[],
+): Judgement {
+  const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? []));
+  const { result, reasons } = judgeOutcomes(outcomes, verdicts, requiredOf(head, variant));
+  // Reasons that differ only in a measured amount would grow with the number of runs.
+  const alike = groupedBy(reasons, (one) =>
+    JSON.stringify({ ...one, seconds: 0, harm: "harm" in one && one.harm.kind }),
+  );
+  return { result, reasons: [...alike.values()].flatMap((same) => same.slice(0, 1)) };
+}
+
+export function hasRequirements(head: JudgedHead): boolean {
+  return valueIndicesOf(head).some((_, variant) => requiresAnything(requiredOf(head, variant)));
+}
+
+function requiredOf(head: JudgedHead, variant: number): Requirements {
+  return { ...head.requirements?.[variant], objectives: objectivesOf(head, variant) };
+}

@@ -1,0 +1,164 @@
+/** Tests that a study tries and judges each variant as `seatrial run` does. */
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const run = (...args: string[]) => workspace.inProcess("run", ...args, "--workers", "0");
+const prose = (text: string): string => text.replace(/\s+/g, " ");
+const RTO = { metric: "rto", of: "deployment/default/web" };
+const OBJECTIVE = { ...RTO, atMost: "3m", under: "anyCentre" };
+const centres = (...names: string[]) =>
+  names.map((name) => ({
+    name,
+    nodePools: [{ name: "w", count: 1, allocatable: { cpu: "4", memory: "8Gi" } }],
+  }));
+
+/** Writes NAME.yaml and its base scenario. */
+function study(name: string, own: object, base: object = {}): string {
+  const labels = { app: "web" };
+  const metadata = { name: "web" };
+  const containers = [{ name: "c", image: "c", resources: { requests: { cpu: "1" } } }];
+  const write = (file: string, kind: string, spec: object) =>
+    workspace.write(
+      file,
+      JSON.stringify({ apiVersion: "seatrial.dev/v1alpha1", kind, metadata: { name }, spec }),
+    );
+  write(`${name}-base.yaml`, "Scenario", {
+    warmUp: "1m",
+    horizon: "15m",
+    controlPlane: { managed: true },
+    topology: { sites: [{ name: "m", centres: centres("a", "b") }] },
+    workload: {
+      objects: [
+        {
+          apiVersion: "apps/v1",
+          kind: "Deployment",
+          metadata,
+          spec: {
+            replicas: 3,
+            selector: { matchLabels: labels },
+            template: { metadata: { labels }, spec: { containers } },
+          },
+        },
+        { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }] } },
+      ],
+      traffic: [{ service: "web", from: { m: "10/s" } }],
+    },
+    ...base,
+  });
+  write(`${name}.yaml`, "Study", {
+    base: `${name}-base.yaml`,
+    vary: { "spec.network.entryFailover": ["30s", "4m"] },
+    primary: RTO,
+    replications: 1,
+    ...own,
+  });
+  return `${name}.yaml`;
+}
+
+describe("a study with --each-failure", () => {
+  const each = (...args: string[]) => run("timers.yaml", "--each-failure", ...args);
+  let whole = { code: 0 as number | null, stdout: "" };
+  beforeAll(async () => {
+    study("timers", {}, { objectives: [OBJECTIVE] });
+    whole = await each("--out", "whole");
+  });
+
+  it("inherits the scenario's objectives, and names the failure under which one is missed", () => {
+    expect(whole.code).toBe(1);
+    expect(prose(whole.stdout)).toMatch(
+      /^FAIL 1 of 2 variants meets every objective: entryFailover=30s\. With entryFailover=4m, [^.]* missed [^.]*centre a/,
+    );
+    expect(whole.stdout).toMatch(/^4m +centre . lost +1 +4m/m);
+  });
+
+  it("has the same files from shards, and after --resume", async () => {
+    for (const part of [1, 2]) await each("--shard", `${part}/2`, "--out", `parts/shard-${part}-of-2`);
+    await workspace.inProcess("merge", "parts", "--out", "merged");
+    expect(workspace.texts("merged")).toEqual(workspace.texts("whole"));
+    await each("--out", "merged", "--resume");
+    expect(workspace.texts("merged")).toEqual(workspace.texts("whole"));
+    const plain = await run("timers.yaml", "--shard", "2/2", "--out", "parts/shard-2-of-2", "--resume");
+    expect(plain.code).toBe(0);
+    expect(workspace.read("parts/shard-2-of-2/cells.csv").trim().split("\n")).toHaveLength(2);
+  });
+
+  it("gives each variant the runs that it has alone", async () => {
+    const file = study("zones", {
+      vary: { zones: { path: "spec.topology.sites[0].centres", values: [centres("a"), centres("a", "b")] } },
+      replications: 2,
+    });
+    await run(file, "--each-failure", "--out", "zones");
+    const digests = (text: string): string[] => text.match(/(?<=[",])[0-9a-f]{16}(?=[",])/g) ?? [];
+    const alone = [];
+    for (const variant of ["0", "1"]) {
+      await run(file, "--each-failure", "--variant", variant, "--out", `zones-${variant}`);
+      alone.push(digests(workspace.read(`zones-${variant}/manifest.json`)));
+    }
+    expect(alone[0]?.length).toBeLessThan(alone[1]?.length ?? 0);
+    expect(digests(workspace.read("zones/cells.csv"))).toEqual(alone.flat());
+  });
+
+  it("confirms a tuned scheduler under the failures of new seeds", async () => {
+    const path =
+      "spec.controlPlane.scheduler.configuration.profiles[0].pluginConfig[NodeResourcesFit].args.scoringStrategy.type";
+    const vary = {
+      strategy: { path, values: ["LeastAllocated", "MostAllocated"] },
+      "spec.policies[default].weights.NodeResourcesFit": [50],
+    };
+    const file = study("tuned", { vary, primary: { metric: "nodesUsed" }, replications: 2 });
+    const { stdout, stderr } = await run(file, "--each-failure", "--out", "tuned");
+    expect(prose(stdout), stderr).toContain("new seeds");
+  });
+
+  it("passes the option to the shards of a job", async () => {
+    const { stdout } = await workspace.inProcess(
+      "job",
+      "timers.yaml",
+      "--each-failure",
+      "--parts",
+      "2",
+      "--on",
+      "slurm",
+    );
+    expect(stdout).toContain("timers.yaml --each-failure --shard");
+  });
+
+  it("refuses a warm-up that only the runs can tell", async () => {
+    const { stderr } = await run(study("mser", { warmUp: { mser5: "podsPending" } }), "--each-failure");
+    expect(stderr).toContain("--each-failure: expected a duration as spec.warmUp");
+  });
+});
+
+describe("the label of a study", () => {
+  const loss = (scope: object) => ({ failures: [{ name: "loss", kind: "power", scope, at: "3m" }] });
+
+  it.each([
+    ["PASS", { centre: "a" }, OBJECTIVE],
+    ["FAIL", { centre: "a" }, { ...OBJECTIVE, atMost: "1s" }],
+    ["WARN", { site: "m" }, { metric: "nodesUsed", atMost: 9 }],
+  ])("is %s if that of its variant is", async (label, scope, objective) => {
+    const file = study(
+      label.toLowerCase(),
+      { vary: {}, objectives: [objective], replications: 2 },
+      loss(scope),
+    );
+    const both = [
+      await run(file, "--out", label),
+      await run(file, "--out", `${label}-0`, "--variant", "0", "--replications", "2"),
+    ];
+    expect(both.map(({ stdout }) => stdout.slice(0, 4))).toEqual([label, label]);
+  });
+
+  it("ignores the scenario's objectives without --each-failure, and says so", async () => {
+    const { code, stdout } = await run(
+      study("plain", {}, { ...loss({ centre: "a" }), objectives: [OBJECTIVE] }),
+      "--out",
+      "plain",
+    );
+    expect(code).toBe(0);
+    expect(prose(stdout)).toContain("The scenario's objectives are not applied");
+  });
+});
