@@ -13,6 +13,7 @@ import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import type { PairedRuns, RunChange } from "./paired-runs.js";
+import { dataPodsOf } from "./results/data-pods.js";
 import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
 import type { WarmUp } from "./warm-up.js";
@@ -46,7 +47,17 @@ export function tablesOf(
 ): Replication {
   const tables = simulated.results(replication, paired);
   const randomness = randomnessOf(model, simulated.core.streams.used());
-  const run = { ...tables, facts: { ...tables.facts, randomness } };
+  const dataPods = clustersIn(simulated).flatMap(({ core, store, scheduler }) =>
+    dataPodsOf(model, core.model, store.pods, scheduler.volumes),
+  );
+  const { usedStandby } = simulated.traffic;
+  const facts = {
+    ...tables.facts,
+    randomness,
+    ...(dataPods.length > 0 && { dataPods }),
+    ...(usedStandby && { usedStandby }),
+  };
+  const run = { ...tables, facts };
   return withInconsistencyWarnings(
     model.clusters === undefined ? withEtcdWriteLatency(run, model) : run,
     simulated.sim.now,

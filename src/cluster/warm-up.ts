@@ -30,6 +30,7 @@ const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   discovery: true,
   applications: true,
   unreplicatedStores: true,
+  acceptedSimplifications: true,
   data: true,
   isolation: true,
   mesh: true,

@@ -15,6 +15,7 @@ import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
+import { type SimplificationFacts, simplificationFactsOf } from "./simplifications/facts.js";
 import type { MachinesTried } from "./types.js";
 
 export interface TrialFacts {
@@ -38,6 +39,7 @@ export interface TrialFacts {
   readonly runbooks?: readonly string[];
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly failures?: readonly FailureFacts[];
+  readonly simplifications?: SimplificationFacts;
   readonly selection?: readonly MachinesTried[];
 }
 
@@ -79,6 +81,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     failures: failureFactsOf(model),
+    simplifications: simplificationFactsOf(model),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
   };
 }

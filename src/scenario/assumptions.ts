@@ -40,8 +40,12 @@ export function addDeclaredAssumptions(
   place: Place,
   problems: Problems,
 ): void {
-  for (const [index, { text, field, decidesResult }] of assumptions.entries()) {
-    const isKey = decidesResult || field === "workload.calls" || field?.startsWith("autoscaling.");
+  for (const [index, { text, field, decidesResult, accepts }] of assumptions.entries()) {
+    const isKey =
+      decidesResult ||
+      accepts !== undefined ||
+      field === "workload.calls" ||
+      field?.startsWith("autoscaling.");
     problems.assume({
       text,
       ...locationOf(place, field === undefined ? ["assumptions", index] : stepsOf(field)),

@@ -287,6 +287,8 @@ export interface ConditionFacts {
     readonly held: readonly string[];
     readonly stopping: readonly string[];
   };
+  /** For the condition `intervention`: set if the promotion of a standby cluster demoted a working primary. */
+  readonly demotedCluster?: true;
   /** For the condition `nodeRepair`. */
   readonly repair?: { readonly provider: string; readonly action: "restart" | "replace" };
   /** For the conditions of a node autoscaler: its name, and what identifies its reason across runs. */

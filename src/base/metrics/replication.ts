@@ -215,6 +215,20 @@ export interface PodRow {
   readonly cluster?: string;
 }
 
+/** A pod that became Ready, and that belongs to a data store or has one of these claims. */
+export interface DataPod extends Pick<PodRow, "workload" | "endedUs"> {
+  readonly centre: number;
+  readonly readyUs: Micros;
+  /**
+   * The claims that a runbook `replaced`, and those whose volume has no node affinity. Such a volume is `multiZone` if
+   * its class is known to span zones. `key` is unique among all clusters.
+   */
+  readonly claims: readonly {
+    readonly key: string;
+    readonly volume: "anywhere" | "multiZone" | "replaced";
+  }[];
+}
+
 /** What a pod asks of the scheduler. The requests include init containers and overhead. */
 export interface PodDemand {
   readonly priority: number;
@@ -342,6 +356,10 @@ export interface Replication {
     /** What rollouts and the pods of workloads waited for, in the order of the start of each wait. */
     readonly waitLog?: readonly Wait[];
     readonly randomness?: Randomness;
+    /** Only a scenario with failures or with an objective on latency has them. */
+    readonly dataPods?: readonly DataPod[];
+    /** Set if the users of another centre moved to one of `network.standby`. */
+    readonly usedStandby?: true;
     /** The conditions of the same run without its failures, if a bad state made the runner simulate that. */
     readonly conditionsWithoutFailures?: readonly ConditionRow[];
   };

@@ -39,6 +39,7 @@ interface Pending {
   actedUs?: Micros;
   /** The member whose promotion it has ordered. */
   successor?: Member;
+  demotedCluster?: true;
   blockedUs?: Micros | undefined;
   restoredUs?: Micros | undefined;
   wakesUs: Micros;
@@ -112,12 +113,18 @@ export class DataSteps {
   }
 
   #end(pending: Pending, refusal?: CauseName): void {
-    const { step, actedUs: fromUs } = pending;
+    const { step, actedUs: fromUs, demotedCluster } = pending;
     this.#pending.delete(pending);
     if (fromUs !== undefined && refusal === undefined) {
       const period = { fromUs, untilUs: this.#core.sim.now };
       const row = { condition: "intervention", cause: null, amount: 1, unit: "times" } as const;
-      this.rows.push({ of: this.#model.name, ...row, ...period, detail: step.kind });
+      this.rows.push({
+        of: this.#model.name,
+        ...row,
+        ...period,
+        detail: step.kind,
+        ...(demotedCluster && { facts: { demotedCluster } }),
+      });
     }
     pending.done(refusal);
   }
@@ -203,6 +210,7 @@ export class DataSteps {
     const obstacle = members.isStandby(target) ? this.#obstacleTo(target) : this.#lockObstacle(target);
     if (obstacle !== undefined) return obstacle;
     pending.successor = target;
+    if (pending.step.kind !== "switchover" && members.isStandby(target)) pending.demotedCluster = true;
     // A replica that has reconnected at this very instant is in step, although the log has not advanced it yet.
     replication.log.bringUpToDate(target, members.lagOf(target));
     leadership.order(target, true);

@@ -91,6 +91,8 @@ export interface Model {
   readonly applications?: readonly ApplicationModel[];
   /** The workloads that hold data without replicating it. This affects only the remedies in the output. */
   readonly unreplicatedStores?: readonly string[];
+  /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
+  readonly acceptedSimplifications?: readonly string[];
   /** The stores that run in several clusters, each with the only one that has its data. */
   readonly homeClusters?: readonly { readonly of: string; readonly cluster: number }[];
   /** The data whose loss is measured; undefined if there is none. */

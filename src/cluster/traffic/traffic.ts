@@ -49,6 +49,8 @@ export type SuccessRateListener = (
 export type PathsListener = (service: number | undefined, podsChanged: boolean) => void;
 
 export class Traffic {
+  /** Whether the users of another centre have moved to one of `network.standby` since the warm-up. */
+  usedStandby = false;
   readonly #core: ClusterCore;
   readonly #entries: UserEntries | EntryPointChain;
   readonly #diagnosis: FlowDiagnosis;
@@ -296,7 +298,21 @@ export class Traffic {
     } else this.#setSuccessRate(service, flow, this.clients.computeSuccessRate(service, flow), cause, via);
   }
 
+  #sendsUsersToStandby(): boolean {
+    const { model, sim } = this.#core;
+    const { standby } = model.network;
+    if (standby === undefined || sim.now < model.warmUpUs) return false;
+    const hasMoved = (home: number): boolean =>
+      this.entriesOf(home).some(
+        ({ centre, fraction }) => centre !== home && fraction > 0 && standby.includes(centre),
+      );
+    return model.traffic.some(({ ratePerSecond }) =>
+      ratePerSecond.some((rate, home) => rate > 0 && hasMoved(home)),
+    );
+  }
+
   #onEntryChanged(): void {
+    this.usedStandby ||= this.#sendsUsersToStandby();
     const choosesPods = this.entryPoints?.choosesPods === true;
     for (const [service, flow] of this.flows.byService) {
       const successRate = choosesPods

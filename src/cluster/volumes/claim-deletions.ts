@@ -8,6 +8,8 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { AttachDetachController } from "./attach-detach.js";
 
+export const DELETED_CLAIM_UID = "deleted";
+
 export interface ClaimUsers {
   readonly table: VolumeTable;
   readonly attachments: Pick<AttachDetachController, "forget">;
@@ -42,7 +44,7 @@ export class ClaimDeletions {
     );
     for (const name of names) {
       // A released volume still refers to the old claim, so a new one of the same name cannot bind it.
-      const claimRef = { namespace, name, uid: "deleted" };
+      const claimRef = { namespace, name, uid: DELETED_CLAIM_UID };
       for (const { object } of [...table.volumesKeptFor(namespace, name)])
         table.set({ ...object, claimRef, phase: "Released" });
       table.deleteClaim(namespace, name);

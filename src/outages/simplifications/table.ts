@@ -1,7 +1,54 @@
-/** The simplifications of the model that can turn a miss into a pass. */
+/**
+ * The simplifications of the model that can turn a miss into a pass. Each row tests whether a run relied on it, and
+ * not whether the scenario has the feature. docs/limits.md is generated from the rows.
+ */
+import { present } from "../../base/assert.js";
+import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../base/simplification-names.js";
+import { groupedBy } from "../../base/units/lists.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure } from "../types.js";
+import { busyControlPlane, launchedNodes, standbyCentre, unlimitedPods } from "./capacity.js";
+import { commitTime, slowLatency, slowReplication, slowRequests } from "./delays.js";
+import type { SimplificationFacts } from "./facts.js";
+import {
+  forcedQuorum,
+  isolatedSessions,
+  laggingReplica,
+  rejoiningMembers,
+  unfencedCluster,
+  unfencedSite,
+} from "./failovers.js";
+import { dependentsOf, type Simplification } from "./row.js";
+import {
+  emptyVolume,
+  lostPartitions,
+  primaryWithoutPods,
+  stoppedWrites,
+  survivingVolume,
+} from "./storage.js";
+
+export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification>> = {
+  survivingVolume,
+  emptyVolume,
+  stoppedWrites,
+  primaryWithoutPods,
+  lostPartitions,
+  forcedQuorum,
+  rejoiningMembers,
+  laggingReplica,
+  isolatedSessions,
+  unfencedSite,
+  unfencedCluster,
+  slowReplication,
+  commitTime,
+  slowRequests,
+  slowLatency,
+  unlimitedPods,
+  standbyCentre,
+  launchedNodes,
+  busyControlPlane,
+};
 
 /** A simplification on which a run relied. */
 export interface Reliance {
@@ -18,11 +65,36 @@ export interface Reliance {
   readonly field: string;
 }
 
+/** For the shards of older versions, only the rows that need nothing but the runs can fire. */
+const NO_FACTS: SimplificationFacts = {
+  accepted: [],
+  stores: [],
+  calls: [],
+  losses: [],
+  slowdowns: [],
+  links: [],
+  timed: [],
+  latencyBounds: [],
+};
+
 /** `runs` are those of one policy under one failure. `measured` is undefined if nothing failed. */
 export function reliancesIn(
-  _runs: readonly OutageRun[],
-  _measured: MeasuredFailure | undefined,
-  _facts: TrialFacts,
+  runs: readonly OutageRun[],
+  measured: MeasuredFailure | undefined,
+  { simplifications: facts = NO_FACTS }: TrialFacts,
 ): Reliance[] {
-  return [];
+  return SIMPLIFICATION_NAMES.filter((name) => !facts.accepted.includes(name)).flatMap((name) => {
+    const { find, metrics, remedy } = SIMPLIFICATIONS[name];
+    const field = remedy?.field ?? `assumptions[].accepts: ${name}`;
+    const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
+    return Array.from(groupedBy(uses, (use) => `${use.text} ${use.metrics}`).values(), (alike) => {
+      const { of, text, metrics, run } = present(alike[0], "a group is not empty");
+      const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
+      const subjects = new Set([
+        ...alike.flatMap((use) => use.subjects ?? []),
+        ...dependentsOf(roots, run, facts),
+      ]);
+      return { name, of, text, metrics, field, ...(!subjects.has("cluster") && { subjects: [...subjects] }) };
+    });
+  });
 }

@@ -152,8 +152,12 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = problems.unmodelled();
+  const accepted = (spec.assumptions ?? []).flatMap(({ accepts }) => accepts ?? []);
   const compiled = {
-    model: withWaitSubjects(model, policies, namedMetrics(spec)),
+    model: {
+      ...withWaitSubjects(model, policies, namedMetrics(spec)),
+      ...(accepted.length > 0 && { acceptedSimplifications: accepted }),
+    },
     policies: withTypicalPods(policies, model.arrivals, model.topology),
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),

@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import { FAILURE_CLASSES } from "../../base/failures/failure-selectors.js";
+import { SIMPLIFICATION_NAMES } from "../../base/simplification-names.js";
 import {
   DEFAULT_KUBERNETES_VERSION,
   KUBERNETES_VERSION_EXPECTED,
@@ -125,6 +126,10 @@ const assumption = z.strictObject({
     "The field below `spec` that holds the assumed value, such as `workload.traffic[0]`. The summary gives its line.",
   ),
   decidesResult: optional(flag, "If `true`, the summary states it beside the verdict.", false),
+  accepts: optional(
+    z.enum(SIMPLIFICATION_NAMES),
+    "A simplification of the model that you have checked elsewhere, so that a result that relies on it can pass.",
+  ),
 });
 
 const SELECTOR_EXPECTED =

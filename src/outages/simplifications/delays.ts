@@ -1,0 +1,108 @@
+/** The simplifications that leave out a delay of the network. */
+import { namePattern } from "../../base/name-pattern.js";
+import { MILLISECOND, type Micros, SECOND } from "../../base/units/time.js";
+import { nameText } from "../../base/words.js";
+import type { OutageRun } from "../recovery-time.js";
+import type { SimplificationFacts, Store } from "./facts.js";
+import {
+  centresOfStore,
+  dependentsOf,
+  LOST_WRITES,
+  metricOf,
+  occurrencesOf,
+  podsDuring,
+  REQUESTS,
+  RESPONSE_TIMES,
+  SERVING,
+  type Simplification,
+} from "./row.js";
+
+export const slowReplication: Simplification = {
+  limit: "The commits, heartbeats and lag of a store ignore `slow` failures.",
+  when: "The network between two of its members was slow or lost packets.",
+  metrics: [...SERVING, ...LOST_WRITES, ...RESPONSE_TIMES],
+  find: (run, { stores, slowdowns }) =>
+    occurrencesOf(run, slowdowns).flatMap(({ atUs, endedUs, links }) =>
+      stores
+        .filter(
+          (store) => linksAmong(centresOfStore(store, podsDuring(run, atUs, endedUs)), links).length > 0,
+        )
+        .map(({ of, isSynchronous, election }) => ({
+          of,
+          text: `the members of ${nameText(of)} replicate as usual over a slow or lossy network`,
+          ...(!isSynchronous && election !== "members" && { metrics: LOST_WRITES, subjects: [of] }),
+        })),
+    ),
+};
+
+export const commitTime: Simplification = {
+  limit: "Response times leave out the wait for a synchronous replica.",
+  when: "With one such wait, a Service that needs the store would miss its objective.",
+  metrics: RESPONSE_TIMES,
+  find: (run, facts) =>
+    facts.latencyBounds.flatMap(({ metric, of: pattern, atMostUs }) =>
+      facts.stores.flatMap((store) => {
+        if (!store.isSynchronous || !RESPONSE_TIMES.includes(metric)) return [];
+        const { of } = store;
+        const leftUs = atMostUs - commitUs(store, run, facts);
+        const subjects = dependentsOf([of], run, facts).filter(
+          (one) =>
+            namePattern(pattern).test(one) && (metricOf(run, metric, one) ?? -Infinity) * SECOND > leftUs,
+        );
+        const text = `requests do not wait for the synchronous replicas of ${nameText(of)}`;
+        return subjects.length === 0 || leftUs === atMostUs ? [] : { of, text, subjects, metrics: [metric] };
+      }),
+    ),
+};
+
+export const slowRequests: Simplification = {
+  limit: "Without a `timeout`, a request succeeds however slow its path is.",
+  when: "A `slow` failure raised the delay of a link to 500ms or more.",
+  remedy: { field: "workload.traffic[].timeout", text: "say when users give up" },
+  metrics: REQUESTS,
+  find: (run, { slowdowns, timed }) => {
+    const links = occurrencesOf(run, slowdowns).flatMap((one) => one.links);
+    if (links.every(({ oneWayUs }) => oneWayUs < SECOND / 2)) return [];
+    const subjects = Object.entries(run.backends ?? {}).flatMap(([of, workloads]) =>
+      timed.includes(of) ? [] : [of, ...workloads],
+    );
+    return subjects.length === 0
+      ? []
+      : [{ of: "cluster", subjects, text: "users wait for a response however slow the network is" }];
+  },
+};
+
+export const slowLatency: Simplification = {
+  limit: "`latencyP50` and `latencyP99` use the links' configured delays.",
+  when: "They were measured in a run with a slow or lossy link.",
+  remedy: { field: "objectives[].metric", text: "use `responseTimeP99`" },
+  metrics: ["latencyP50", "latencyP99"],
+  find: (run, { slowdowns }) =>
+    occurrencesOf(run, slowdowns)
+      .filter(({ links }) => links.length > 0 && run.metrics.some(({ metric }) => metric === "latencyP99"))
+      .map(() => ({
+        of: "cluster",
+        text: "a slow link adds no latency, which only response times would show",
+      })),
+};
+
+/** `centres` has an entry for each member, so the network within a centre counts if two members are there. */
+function linksAmong(
+  centres: readonly number[],
+  links: SimplificationFacts["links"],
+): SimplificationFacts["links"] {
+  return links.filter(
+    ({ from, to }) =>
+      centres.includes(from) && centres.includes(to) && centres.indexOf(from) !== centres.lastIndexOf(to),
+  );
+}
+
+/** If the run has not measured it, the round trip between the store's two nearest centres stands in. */
+function commitUs(store: Store, run: OutageRun, { links }: SimplificationFacts): Micros {
+  const measured = ["writeLatency", "reroutedWriteLatency"].flatMap(
+    (metric) => metricOf(run, metric, store.of) ?? [],
+  );
+  if (measured.length > 0) return Math.max(...measured) * MILLISECOND;
+  const used = linksAmong([...new Set(centresOfStore(store, podsDuring(run, 0, null)))], links);
+  return used.length === 0 ? 0 : 2 * Math.min(...used.map(({ oneWayUs }) => oneWayUs));
+}

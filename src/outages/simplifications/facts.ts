@@ -1,0 +1,145 @@
+/** What the table of simplifications needs to know about a scenario. It is plain data, which a shard can store. */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import type { LatencyBound } from "../../base/metrics/state-facts.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { type ApplicationModel, instancesOf, ROLES } from "../../cluster/applications/rules/model.js";
+import { centresOf, nameOf } from "../../cluster/failures/failure-targets.js";
+import type { DataModel } from "../../cluster/model/data.js";
+import type { FailureModel } from "../../cluster/model/failures.js";
+import type { Model } from "../../cluster/model/model.js";
+import { mean } from "../../engine/variates.js";
+import { workloadsBehind } from "../../scenario/call-graph.js";
+
+export interface SimplificationFacts {
+  readonly accepted: readonly string[];
+  readonly stores: readonly Store[];
+  /** For each Service that is called, the workloads that call it and those behind it. */
+  readonly calls: readonly { readonly from: readonly string[]; readonly to: readonly string[] }[];
+  readonly losses: readonly Loss[];
+  readonly slowdowns: readonly Slowing[];
+  readonly links: readonly Delay[];
+  /** The Services whose users have a timeout. */
+  readonly timed: readonly string[];
+  readonly latencyBounds: readonly LatencyBound[];
+}
+
+/** An application, or a workload with `copies`. */
+export interface Store {
+  readonly of: string;
+  readonly workloads: readonly string[];
+  /** Whether a write waits for a replica. */
+  readonly isSynchronous: boolean;
+  readonly isCache: boolean;
+  /** For `copies`: the centre of the primary, and then those of the copies. */
+  readonly centres?: readonly number[];
+  readonly profile?: string | undefined;
+  readonly election?: ApplicationModel["election"];
+  readonly hasLeader?: boolean;
+  /** The workloads that hold data. */
+  readonly holders?: readonly string[];
+  /** How far an asynchronous replica is behind. */
+  readonly lagBytes?: number;
+}
+
+/** A failure that takes whole centres. */
+export interface Loss {
+  readonly name: string;
+  readonly places: readonly string[];
+  readonly centres: readonly number[];
+  /** Those of them whose whole site is lost. */
+  readonly withSite: readonly number[];
+}
+
+/** A failure that makes links slow or lossy. */
+interface Slowing {
+  readonly name: string;
+  readonly links: readonly Delay[];
+}
+
+/** One direction of a link, or the network within a centre. */
+interface Delay {
+  readonly from: number;
+  readonly to: number;
+  readonly oneWayUs: Micros;
+}
+
+/** Without a `writeSize`: about the least that PostgreSQL logs for one row and its commit. */
+const WRITE_BYTES_MIN = 100;
+
+export function simplificationFactsOf(model: Model): SimplificationFacts {
+  const { topology, failures, applications = [], data = [] } = model;
+  const links = [
+    ...topology.links,
+    ...topology.centres.map(({ id }) => ({ from: id, to: id, oneWayUs: topology.withinCentreUs })),
+  ].map(({ from, to, oneWayUs }) => ({ from, to, oneWayUs: mean(oneWayUs) }));
+  const made = (model.discovery?.calls ?? []).filter(({ fraction }) => fraction > 0);
+  return {
+    accepted: model.acceptedSimplifications ?? [],
+    stores: [...applications.map(applicationStore), ...data.flatMap(declaredStore)],
+    calls: Array.from(groupedBy(made, (one) => `${one.namespace}/${one.service}`).values(), (calls) => ({
+      from: calls.map(({ from }) => from),
+      to: calls.slice(0, 1).flatMap((call) => workloadsBehind(call, model)),
+    })),
+    losses: failures.flatMap((failure) => lossOf(model, failure)),
+    slowdowns: failures.flatMap((failure) => slowingOf(model, failure, links)),
+    links,
+    timed: [...(model.load?.users ?? [])].flatMap(([name, { timeoutUs }]) =>
+      timeoutUs < Infinity ? `service/${name}` : [],
+    ),
+    latencyBounds: model.metrics.latencyBounds ?? [],
+  };
+}
+
+function applicationStore(application: ApplicationModel): Store {
+  const { name, profile, serves, election, replication, recovery, writesPerSecond = 0 } = application;
+  const members = instancesOf(application).flatMap((one) => one.members);
+  return {
+    of: name,
+    workloads: members.map(({ workload }) => workload),
+    holders: members.flatMap(({ workload, role }) => (ROLES[role].holdsData ? workload : [])),
+    isSynchronous:
+      serves === "quorum" || replication.confirmations !== 0 || application.acrossClusters?.mode === "sync",
+    isCache: application.isCache === true,
+    profile,
+    election,
+    hasLeader: serves !== "quorum",
+    lagBytes: (replication.lagUs / SECOND) * writesPerSecond * (recovery?.writeBytes || WRITE_BYTES_MIN),
+  };
+}
+
+function declaredStore({ of, source, isCache }: DataModel): Store[] {
+  if (source === undefined) return [];
+  const centres = [source, ...source.copies].map(({ centre }) => centre);
+  const isSynchronous = source.copies.some(({ mode }) => mode !== "async");
+  return [{ of, workloads: [of], centres, isSynchronous, isCache: isCache === true }];
+}
+
+function lossOf(model: Model, { name, kind, targets }: FailureModel): Loss[] {
+  const all = model.topology.centres;
+  const centres = targets.flatMap((target) => centresOf(model.topology, target));
+  if (centres.length === 0 || !hasTrait(kind, "disruptsPods")) return [];
+  const sitesLeft = all.flatMap(({ id, site }) => (centres.includes(id) ? [] : site));
+  const withSite = all.flatMap(({ id, site }) => (sitesLeft.includes(site) ? [] : id));
+  return [{ name, places: targets.map((target) => nameOf(model, target).name), centres, withSite }];
+}
+
+function slowingOf(
+  { topology }: Model,
+  { name, slow, targets }: FailureModel,
+  all: readonly Delay[],
+): Slowing[] {
+  if (slow === undefined) return [];
+  const isSlowed = ({ from, to }: Delay): boolean =>
+    targets.some((target) =>
+      target.kind === "link"
+        ? target.from === from && target.to === to
+        : centresOf(topology, target).some((centre) => centre === from || centre === to),
+    );
+  return [
+    {
+      name,
+      links: all.filter(isSlowed).map((link) => ({ ...link, oneWayUs: link.oneWayUs * slow.latency })),
+    },
+  ];
+}

@@ -1,0 +1,97 @@
+/** The form of a row of the table, and the questions that several rows ask about a run. */
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { DataPod, InjectedFailure } from "../../base/metrics/replication.js";
+import type { StepKind } from "../../base/step-kinds.js";
+import type { Micros } from "../../base/units/time.js";
+import { failureNameOf } from "../../experiments/statistics/failure-runs.js";
+import type { OutageRun } from "../recovery-time.js";
+import type { MeasuredFailure } from "../types.js";
+import type { SimplificationFacts, Store } from "./facts.js";
+
+export interface Simplification {
+  /** For the manual: what the model does, what a run must show, and how to use `field`. */
+  readonly limit: string;
+  readonly when: string;
+  readonly remedy?: { readonly field: string; readonly text: string };
+  /** The metrics that it can flatter. */
+  readonly metrics: readonly string[];
+  find(run: OutageRun, facts: SimplificationFacts, measured: MeasuredFailure | undefined): Use[];
+}
+
+/** One use that a run made of a simplification. */
+export interface Use {
+  /** A workload or a store also stands for its callers, and `cluster` for every subject. */
+  readonly of: string;
+  /** Continues "This assumes that", without a full stop. */
+  readonly text: string;
+  /** These two narrow down what it can flatter. */
+  readonly metrics?: readonly string[];
+  readonly subjects?: readonly string[];
+}
+
+export const REQUESTS = ["availability", "requestsLost", "rto"];
+export const RESPONSE_TIMES = ["responseTime", "responseTimeP95", "responseTimeP99", "responseTimeMax"];
+export const LOST_WRITES = ["rpo", "writesLost", "writesStranded"];
+export const SERVING = [...REQUESTS, "writesStopped"];
+
+/** Returns the workloads, the rest of their applications, their direct and indirect callers, and the Services of all. */
+export function dependentsOf(
+  roots: readonly string[],
+  { backends = {} }: OutageRun,
+  { stores, calls }: SimplificationFacts,
+): string[] {
+  const found = new Set([
+    ...roots,
+    ...stores.flatMap(({ workloads }) => (workloads.some((one) => roots.includes(one)) ? workloads : [])),
+  ]);
+  // The loop also visits the entries that it adds.
+  for (const workload of found)
+    for (const { from, to } of calls) if (to.includes(workload)) for (const one of from) found.add(one);
+  const services = Object.keys(backends).filter((service) =>
+    backends[service]?.some((one) => found.has(one)),
+  );
+  return [...found, ...services];
+}
+
+export function failuresOf({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {
+  return [...new Map([...failures, ...unfelt].map((one) => [one.failure, one])).values()];
+}
+
+/** Returns the occurrences of the failures in `known`, each with its entry. */
+export function occurrencesOf<Known extends { readonly name: string }>(
+  run: OutageRun,
+  known: readonly Known[],
+): (InjectedFailure & Known)[] {
+  if (known.length === 0) return [];
+  return failuresOf(run).flatMap((one) =>
+    known.filter(({ name }) => name === failureNameOf(one.failure)).map((entry) => ({ ...one, ...entry })),
+  );
+}
+
+/** Returns the pods with data that existed at some time in the period, and had been Ready by then. */
+export function podsDuring({ facts }: OutageRun, fromUs: Micros, untilUs: Micros | null): DataPod[] {
+  return (facts?.dataPods ?? []).filter(
+    ({ readyUs, endedUs }) => readyUs <= (untilUs ?? Infinity) && (endedUs ?? Infinity) >= fromUs,
+  );
+}
+
+export function centresOfStore({ centres, workloads }: Store, pods: readonly DataPod[]): readonly number[] {
+  return centres ?? pods.flatMap(({ workload, centre }) => (workloads.includes(workload) ? centre : []));
+}
+
+export function metricOf({ metrics }: OutageRun, metric: string, of: string): number | undefined {
+  return metrics.find((one) => one.metric === metric && one.of === of)?.value;
+}
+
+export function conditionsOf(
+  { conditions = [] }: OutageRun,
+  of: string,
+  name: ConditionRow["condition"],
+): ConditionRow[] {
+  return conditions.filter((row) => row.of === of && row.condition === name);
+}
+
+/** Returns the first step of this kind that changed the application. */
+export function stepOn(run: OutageRun, of: string, kind: StepKind): ConditionRow | undefined {
+  return conditionsOf(run, of, "intervention").find(({ detail }) => detail === kind);
+}

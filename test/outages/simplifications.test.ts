@@ -1,0 +1,356 @@
+/** Simulates, for each row of the table, a run that relies on it and similar runs that do not. */
+import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../src/base/simplification-names.js";
+import { simulate } from "../../src/cluster/simulate.js";
+import { recoveryTable } from "../../src/outages/recovery-table.js";
+import { reliancesIn, SIMPLIFICATIONS } from "../../src/outages/simplifications/table.js";
+import { type TrialFacts, trialFactsOf } from "../../src/outages/trial-facts.js";
+import { app, company } from "./company.js";
+
+const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
+const ZONE = "topology.kubernetes.io/zone";
+
+/** Fields of `spec`, besides the objects of web and db, and the settings of every node pool. */
+interface Setup {
+  readonly web?: readonly object[];
+  readonly db?: readonly object[];
+  readonly pool?: object;
+  readonly workload?: object;
+  readonly [field: string]: unknown;
+}
+
+const inZones = (...values: string[]) => ({ matchExpressions: [{ key: ZONE, operator: "In", values }] });
+const STARTS_IN_A = {
+  affinity: {
+    nodeAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: inZones("a") }],
+    },
+  },
+};
+const spread = (name: string) => ({
+  topologySpreadConstraints: [
+    {
+      maxSkew: 1,
+      topologyKey: ZONE,
+      whenUnsatisfiable: "ScheduleAnyway",
+      labelSelector: { matchLabels: { app: name } },
+    },
+  ],
+});
+const web = (replicas: number, cpu: number, pod: object = spread("web")) =>
+  app("web", replicas, { cpu, pod });
+const db = (replicas: number, pod: object = spread("db")) =>
+  app("db", replicas, { kind: "StatefulSet", cpu: 0.1, pod });
+
+/** Users in a call web, which calls db. Centres a and b are in the city, and far is 30 ms away. */
+function compiled({ web: front = web(3, 0.1), db: back = db(3), pool, workload, ...spec }: Setup) {
+  const nodePools = [
+    { name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi", pods: "2000" }, ...pool },
+  ];
+  const [a, b, far] = ["a", "b", "far"].map((name) => ({
+    name,
+    nodePools: name === "far" && spec.network ? [] : nodePools,
+  }));
+  const topology = {
+    sites: [
+      { name: "city", centres: [a, b] },
+      { name: "remote", centres: [far] },
+    ],
+    links: [
+      { between: ["a", "b"], oneWay: "5ms" },
+      ...["a", "b"].map((one) => ({ between: [one, "far"], oneWay: "30ms" })),
+    ],
+  };
+  const requests = {
+    defaultTraffic: undefined,
+    ...users(),
+    calls: [{ from: WEB, to: "default/db" }],
+    ...workload,
+  };
+  return company(1, [...front, ...back], { topology, controlPlane: { managed: true }, ...spec }, requests);
+}
+
+function reliances(
+  setup: Setup,
+  stored = (facts: TrialFacts): TrialFacts => JSON.parse(JSON.stringify(facts)),
+) {
+  const { model, policies } = compiled(setup);
+  const { pods, nodes, events, series, ...run } = simulate(model, present(policies[0], "a policy"), 0, {
+    audit: false,
+  });
+  const facts = stored(trialFactsOf(model));
+  return reliancesIn(
+    [run],
+    recoveryTable({ ...facts, runs: [run], verdicts: [] }, run.policy)?.failures[0],
+    facts,
+  );
+}
+
+const users = (fields = {}) => ({ traffic: [{ service: "default/web", from: { a: "10/s" }, ...fields }] });
+const fail = (kind: string, scope: object, fields = {}) => ({
+  failures: [{ kind, scope, at: "2m", ...fields }],
+});
+const lose = (centre: string) => fail("power", { centre });
+const loseCity = (fields = {}) => fail("power", { site: "city" }, fields);
+const slow = (latency: number, between = ["a", "b"]) => fail("slow", { between }, { latency });
+const steps = (...list: object[]) => ({ actors: [{ name: "on-call", at: "4m", do: list }] });
+const rule = (profile: string, fields = {}) => ({
+  applications: { rules: [{ of: DB, profile, ...fields }] },
+});
+const primary = (profile: string, replication: object) => rule(profile, { primaryIn: ["a"], replication });
+const data = (fields = {}) => ({ data: [{ of: DB, writes: "100/s", ...fields }] });
+const copies = (mode: string) => ({
+  db: db(1, STARTS_IN_A),
+  ...data({ copies: { from: "a", to: "b", mode } }),
+});
+const bound = (metric: string, atMost: string) => ({
+  objectives: [{ metric, of: "service/default/web", atMost }],
+});
+const LOAD = { workload: { load: [WEB, DB].map((of) => ({ of, cpu: "1ms" })) } };
+const PATRONI = { db: db(3), ...primary("patroni", { mode: "sync" }), ...data() };
+const FENCE = { fence: { of: DB, in: "city" } };
+const FORCE = { forceQuorum: { of: DB, in: "far" } };
+const PROMOTE = { promoteReplica: { of: DB, in: "far" } };
+const NEW_ETCD = { forceNewCluster: "etcd-far-0" };
+const CLUSTERS = {
+  clusters: [
+    { name: "main", centres: ["city"] },
+    { name: "dr", centres: ["far"] },
+  ],
+};
+const A_REPLACED = { ...lose("a"), ...steps({ outOfService: { centre: "a" } }) };
+
+function withVolume(provisioner: string, ...others: object[]): Setup {
+  const [set, service] = db(1, STARTS_IN_A) as [{ spec: object }, object];
+  const spec = {
+    storageClassName: "disk",
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
+  const storageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "disk" },
+    provisioner,
+  };
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
+  return { db: [{ ...set, spec: { ...set.spec, volumeClaimTemplates } }, service, storageClass, ...others] };
+}
+
+const PLACED_VOLUME = {
+  apiVersion: "v1",
+  kind: "PersistentVolume",
+  metadata: { name: "placed" },
+  spec: {
+    storageClassName: "disk",
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "1Gi" },
+    nodeAffinity: { required: { nodeSelectorTerms: [inZones("a", "far")] } },
+  },
+};
+
+interface Case {
+  readonly fires: Setup;
+  /** A metric and a subject that it must then cover. */
+  readonly flatters: readonly [string, string];
+  /** These two replace fields of `fires`. `settled` follows the row's remedy, if it has one. */
+  readonly nearMiss: Setup;
+  readonly settled?: Setup;
+}
+
+const CASES: Record<SimplificationName, Case> = {
+  survivingVolume: {
+    fires: { ...withVolume("pxd.portworx.com"), ...loseCity(), ...steps({ outOfService: { site: "city" } }) },
+    flatters: ["rto", WEB],
+    nearMiss: A_REPLACED,
+    settled: withVolume("pxd.portworx.com", PLACED_VOLUME),
+  },
+  emptyVolume: {
+    fires: {
+      ...withVolume("pxd.portworx.com"),
+      ...lose("a"),
+      ...steps({ deletePods: { of: DB, force: true, claims: true } }),
+    },
+    flatters: ["rto", WEB],
+    nearMiss: A_REPLACED,
+  },
+  stoppedWrites: {
+    fires: { ...copies("sync"), ...lose("b") },
+    flatters: ["rto", WEB],
+    nearMiss: lose("far"),
+    settled: PATRONI,
+  },
+  primaryWithoutPods: {
+    fires: { ...copies("async"), ...fail("power", { nodeOf: DB }) },
+    flatters: ["writesStopped", DB],
+    nearMiss: lose("a"),
+    settled: PATRONI,
+  },
+  lostPartitions: {
+    fires: { db: db(6), ...rule("kafka"), ...lose("b") },
+    flatters: ["availability", "service/default/web"],
+    nearMiss: { db: db(3) },
+  },
+  forcedQuorum: {
+    fires: { ...rule("kafka"), ...loseCity(), ...steps(FORCE) },
+    flatters: ["rto", WEB],
+    nearMiss: lose("a"),
+  },
+  rejoiningMembers: {
+    fires: { ...rule("mongodb"), ...loseCity({ for: "4m" }), ...steps(FORCE) },
+    flatters: ["singleCopy", DB],
+    nearMiss: loseCity(),
+    settled: steps(FENCE, FORCE),
+  },
+  laggingReplica: {
+    fires: {
+      ...primary("patroni", { mode: "async" }),
+      ...data({ size: "1GB", writeSize: "20KB" }),
+      ...lose("a"),
+    },
+    flatters: ["rto", WEB],
+    nearMiss: lose("b"),
+    settled: primary("patroni", { mode: "async", promoteAsync: false }),
+  },
+  isolatedSessions: {
+    fires: { ...primary("cloudnativepg", { mode: "async" }), ...fail("isolate", { centre: "a" }) },
+    flatters: ["rpo", DB],
+    nearMiss: fail("isolate", { centre: "b" }),
+    settled: primary("cloudnativepg", { mode: "sync" }),
+  },
+  unfencedSite: {
+    fires: {
+      ...PATRONI,
+      controlPlane: { etcd: { members: { a: 1, b: 1, far: 1 } } },
+      failures: [
+        ...loseCity({ for: "4m" }).failures,
+        ...fail("isolate", { centre: "far" }, { at: "5m" }).failures,
+      ],
+      ...steps(NEW_ETCD, PROMOTE),
+    },
+    flatters: ["rpo", DB],
+    nearMiss: loseCity({ for: "4m" }),
+    settled: steps(FENCE, NEW_ETCD, PROMOTE),
+  },
+  unfencedCluster: {
+    fires: {
+      ...PATRONI,
+      ...CLUSTERS,
+      ...data({ acrossClusters: { primary: "main", mode: "async" } }),
+      ...steps(PROMOTE),
+    },
+    flatters: ["rpo", DB],
+    nearMiss: loseCity(),
+    settled: steps(FENCE, PROMOTE),
+  },
+  slowReplication: {
+    fires: { ...rule("zookeeper"), ...slow(50) },
+    flatters: ["rto", WEB],
+    nearMiss: { db: db(3, { nodeSelector: { [ZONE]: "a" } }) },
+  },
+  commitTime: {
+    fires: { ...PATRONI, ...LOAD, ...bound("responseTime", "8ms") },
+    flatters: ["responseTime", "service/default/web"],
+    nearMiss: bound("responseTime", "500ms"),
+  },
+  slowRequests: {
+    fires: slow(200),
+    flatters: ["rto", WEB],
+    nearMiss: slow(10),
+    settled: { workload: users({ timeout: "3s" }) },
+  },
+  slowLatency: {
+    fires: { ...slow(10), ...bound("latencyP99", "1s") },
+    flatters: ["latencyP99", "service/default/web"],
+    nearMiss: lose("b"),
+    settled: { ...LOAD, ...bound("responseTimeP99", "1s") },
+  },
+  unlimitedPods: {
+    fires: { web: web(3, 7), ...lose("b") },
+    flatters: ["rto", WEB],
+    nearMiss: { web: web(3, 3) },
+    settled: LOAD,
+  },
+  standbyCentre: {
+    fires: { network: { standby: ["far"] }, ...loseCity() },
+    flatters: ["rto", WEB],
+    nearMiss: lose("a"),
+    settled: { network: undefined, ...CLUSTERS },
+  },
+  launchedNodes: {
+    fires: {
+      web: web(3, 5),
+      pool: { min: 1, max: 2 },
+      autoscaling: { nodes: { provisioning: "1m" } },
+      horizon: "30m",
+      ...A_REPLACED,
+    },
+    flatters: ["fullCapacity", WEB],
+    nearMiss: { ...fail("power", { node: "a-w-0" }), actors: [] },
+    settled: { pool: { count: 2, min: 2, max: 3 } },
+  },
+  busyControlPlane: {
+    fires: {
+      web: web(1000, 0.001, { nodeSelector: { [ZONE]: "a" } }),
+      ...fail("power", { centre: "a" }, { at: "4m", for: "1m" }),
+    },
+    flatters: ["fullCapacity", WEB],
+    nearMiss: lose("b"),
+  },
+};
+
+describe.each(SIMPLIFICATION_NAMES)("the simplification %s", (name) => {
+  const {
+    fires,
+    flatters: [metric, subject],
+    nearMiss,
+    settled,
+  } = CASES[name];
+  const found = (change?: Setup) => reliances({ ...fires, ...change }).filter((one) => one.name === name);
+
+  it("is found in a run that relies on it", () => {
+    const flattering = found().filter(({ metrics }) => metrics.includes(metric));
+    expect(flattering.flatMap(({ subjects = [subject] }) => subjects)).toContain(subject);
+  });
+
+  it("is not found in a similar run that does not", () => {
+    expect(found(nearMiss)).toEqual([]);
+  });
+
+  it("is settled by its field", () => {
+    const accepted = { assumptions: [{ accepts: name, text: "a drill has shown it" }] };
+    expect(found(SIMPLIFICATIONS[name].remedy ? settled : accepted)).toEqual([]);
+  });
+});
+
+describe("the table of simplifications", () => {
+  it("finds nothing in an ordinary study", () => {
+    for (const failure of [
+      {},
+      lose("a"),
+      lose("b"),
+      fail("power", { nodeOf: DB }),
+      fail("isolate", { centre: "a" }),
+    ])
+      expect(reliances({ ...PATRONI, ...failure })).toEqual([]);
+  });
+
+  it("doubts the volume of an unknown provisioner after the loss of one centre, but only for those that need it", () => {
+    const setup = { ...withVolume("array.example.com"), ...A_REPLACED, workload: { calls: [] } };
+    expect(reliances(setup)).toMatchObject([{ name: "survivingVolume", subjects: [DB] }]);
+  });
+
+  it("works without the facts that older versions did not store", () => {
+    const older = ({ simplifications, ...facts }: TrialFacts) => facts;
+    expect(reliances(CASES.unlimitedPods.fires, older)).toMatchObject([{ name: "unlimitedPods" }]);
+  });
+
+  it("lists an accepted row among the assumptions, and rejects an unknown name", () => {
+    const accepting = (accepts: string) => compiled({ assumptions: [{ accepts, text: "4 replicas" }] });
+    expect(accepting("lostPartitions").assumptions).toContainEqual(
+      expect.objectContaining({ text: "4 replicas", isKey: true }),
+    );
+    expect(() => accepting("lostPartition")).toThrow();
+  });
+});
