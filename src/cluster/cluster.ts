@@ -211,6 +211,11 @@ export class Cluster extends ClusterBase<ClusterStore> {
       this.components,
     ),
   );
+  readonly claimDeletions = new ClaimDeletions(this.core, {
+    table: this.scheduler.volumes,
+    attachments: this.volumes,
+    onDeleted: (pod) => this.roles?.volumeDeleted(pod),
+  });
   readonly steps = new ClusterSteps(this.core, {
     kubectl: this.kubectl,
     upgrades: new NodeUpgrades(this.core, this.kubectl, {
@@ -221,11 +226,7 @@ export class Cluster extends ClusterBase<ClusterStore> {
     }),
     groups: this.nodeGroups,
     instances: this.instances,
-    claims: new ClaimDeletions(this.core, {
-      table: this.scheduler.volumes,
-      attachments: this.volumes,
-      onDeleted: (pod) => this.roles?.volumeDeleted(pod),
-    }),
+    claims: this.claimDeletions,
     etcdctl: new Etcdctl(this.core, this.kubectl, this.etcd, (loss) => this.components.etcdRestored(loss)),
     reconfigure: (settings) => this.components.reconfigure(settings),
   });

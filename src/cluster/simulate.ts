@@ -47,9 +47,7 @@ export function tablesOf(
 ): Replication {
   const tables = simulated.results(replication, paired);
   const randomness = randomnessOf(model, simulated.core.streams.used());
-  const dataPods = clustersIn(simulated).flatMap(({ core, store, scheduler }) =>
-    dataPodsOf(model, core.model, store.pods, scheduler.volumes),
-  );
+  const dataPods = clustersIn(simulated).flatMap((cluster) => dataPodsOf(model, cluster));
   const { usedStandby } = simulated.traffic;
   const facts = {
     ...tables.facts,

@@ -145,6 +145,7 @@ const PLACED_VOLUME = {
   spec: {
     storageClassName: "disk",
     accessModes: ["ReadWriteOnce"],
+    csi: { driver: "pxd.portworx.com", volumeHandle: "1" },
     capacity: { storage: "1Gi" },
     nodeAffinity: { required: { nodeSelectorTerms: [inZones("a", "far")] } },
   },

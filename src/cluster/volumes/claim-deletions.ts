@@ -8,8 +8,6 @@ import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 import type { AttachDetachController } from "./attach-detach.js";
 
-export const DELETED_CLAIM_UID = "deleted";
-
 export interface ClaimUsers {
   readonly table: VolumeTable;
   readonly attachments: Pick<AttachDetachController, "forget">;
@@ -36,6 +34,11 @@ export class ClaimDeletions {
     this.#marked.add(pod);
   }
 
+  /** Whether an earlier pod of this name was deleted with its claims. */
+  hasNewClaims({ id, namespace, name }: PodRecord): boolean {
+    return [...this.#marked].some((old) => old.id < id && old.namespace === namespace && old.name === name);
+  }
+
   #delete(pod: PodRecord): void {
     const { table, attachments, onDeleted } = this.#users;
     const { namespace, template } = pod;
@@ -44,7 +47,7 @@ export class ClaimDeletions {
     );
     for (const name of names) {
       // A released volume still refers to the old claim, so a new one of the same name cannot bind it.
-      const claimRef = { namespace, name, uid: DELETED_CLAIM_UID };
+      const claimRef = { namespace, name, uid: "deleted" };
       for (const { object } of [...table.volumesKeptFor(namespace, name)])
         table.set({ ...object, claimRef, phase: "Released" });
       table.deleteClaim(namespace, name);

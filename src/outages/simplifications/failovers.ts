@@ -25,7 +25,7 @@ export const forcedQuorum: Simplification = {
       )
       .map(({ of }) => ({
         of,
-        text: `${nameText(of)} can be forced to work without its majority, which the product does not support`,
+        text: `${nameText(of)} survives forceQuorum, which the product does not support`,
       })),
 };
 
@@ -66,7 +66,7 @@ export const laggingReplica: Simplification = {
       .filter(({ of }) => conditionsOf(run, of, "noPrimary").every(({ untilUs }) => untilUs !== null))
       .map(({ of }) => ({
         of,
-        text: `Patroni promotes a replica of ${nameText(of)} that lags by more than its default limit of 1 MiB`,
+        text: `Patroni promotes a replica of ${nameText(of)} that lags by over 1 MiB`,
       })),
 };
 
@@ -85,7 +85,7 @@ export const isolatedSessions: Simplification = {
       .map(({ of }) => ({
         of,
         subjects: [of],
-        text: `open sessions stop writing to the isolated primary of ${nameText(of)} as soon as it begins to shut down`,
+        text: `the isolated primary of ${nameText(of)} closes its open sessions at once`,
       })),
 };
 

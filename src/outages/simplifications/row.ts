@@ -1,9 +1,10 @@
 /** The form of a row of the table, and the questions that several rows ask about a run. */
+
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { DataPod, InjectedFailure } from "../../base/metrics/replication.js";
 import type { StepKind } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
-import { failureNameOf } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { MeasuredFailure } from "../types.js";
 import type { SimplificationFacts, Store } from "./facts.js";

@@ -29,7 +29,11 @@ export const survivingVolume: Simplification = {
         ),
       );
       return podsDuring(run, atUs, endedUs)
-        .filter(({ centre, claims }) => !centres.includes(centre) && claims.some(({ key }) => lost.has(key)))
+        .filter(
+          ({ centre, claims }) =>
+            !centres.includes(centre) &&
+            claims.some(({ key, volume }) => volume !== "replaced" && lost.has(key)),
+        )
         .map(({ workload: of }) => ({
           of,
           text: `the volume of ${nameText(of)}, which has no nodeAffinity, survives the loss of ${listText(places)}`,
@@ -43,7 +47,7 @@ export const emptyVolume: Simplification = {
   when: "Such a pod became Ready.",
   metrics: REQUESTS,
   find: (run, { stores }) =>
-    podsDuring(run, Infinity, null)
+    podsDuring(run, 0, null)
       .filter(({ claims }) => claims.some(({ volume }) => volume === "replaced"))
       .filter(
         ({ workload }) =>
@@ -122,7 +126,7 @@ export const lostPartitions: Simplification = {
       if (!rows.some(({ atUs }) => lostAt(atUs) > 1 && hasQuorumAt(atUs))) return [];
       return {
         of,
-        text: `every partition of ${nameText(of)} keeps enough replicas when several of its pods are lost`,
+        text: `every partition of ${nameText(of)} survives the loss of several pods`,
       };
     }),
 };
