@@ -17,7 +17,7 @@ export interface Assumption {
   readonly decidesResult?: true;
 }
 
-/** A default that the user did not change. It becomes an assumption if it decided the length of an outage. */
+/** A default that the user did not change. It becomes an assumption if it decided the length of an outage or a loss of data. */
 export interface OutageDefault extends Required<Pick<Assumption, "text" | "file" | "field">> {
   readonly decides:
     | "entryFailover"
@@ -28,7 +28,10 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
     | "rerouting"
     | "reconnection"
     | "lossyLink"
-    | "isolatedEntry";
+    | "isolatedEntry"
+    | "dataLoss";
+  /** For `dataLoss`: the period whose writes are lost because of it. */
+  readonly lagSeconds?: number;
   /** The workloads to which it applies, if it does not apply to all. */
   readonly workloads?: readonly string[];
   /** Set if other workloads have values of their own, so that the summary must name those without. */

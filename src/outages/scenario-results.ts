@@ -7,6 +7,7 @@ import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
+import { ROLES } from "../cluster/applications/rules/model.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { policyRankings } from "../experiments/results/rankings.js";
 import type { CompactResult } from "../experiments/runner/experiment.js";
@@ -83,8 +84,10 @@ export interface ReportInput {
   readonly clairvoyantPolicies?: readonly string[];
   /** The applications that cannot replicate synchronously. */
   readonly asyncOnlyStores?: readonly string[];
-  /** The applications whose writes are confirmed by a quorum of their members, and that have no `replication`. */
+  /** The applications whose writes are confirmed by a quorum of their members. */
   readonly quorumStores?: readonly string[];
+  /** The applications that wait for some replicas. */
+  readonly syncStores?: readonly SyncStore[];
   /** The applications that have standby clusters, each with the centres of those at the start. */
   readonly standbyStores?: readonly StandbyStore[];
   readonly trialFacts?: TrialFacts;
@@ -113,6 +116,13 @@ export function measuredText({
 }: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs" | "runs">): string {
   const varies = finishJobs || runs.some(({ endUs = horizonUs }) => endUs < horizonUs);
   return `${varies ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
+}
+
+export interface SyncStore {
+  readonly of: string;
+  readonly mode: "sync" | "semiSync";
+  /** Whether every replica confirms each write. */
+  readonly waitsForAll: boolean;
 }
 
 export interface StandbyStore {
@@ -152,7 +162,11 @@ export function reportInputOf(
     lenientPolicies: lenientAmong(policies),
     clairvoyantPolicies: clairvoyantAmong(policies),
     asyncOnlyStores: model.applications?.flatMap(({ name, isAsyncOnly }) => (isAsyncOnly ? name : [])) ?? [],
-    quorumStores: model.applications?.flatMap(({ name, serves }) => (serves === "primary" ? [] : name)) ?? [],
+    quorumStores:
+      model.applications?.flatMap(({ name, serves, replication }) =>
+        serves === "primary" && replication.confirmations !== "majority" ? [] : name,
+      ) ?? [],
+    syncStores: syncStoresOf(model),
     ...(model.clusters && { standbyStores: standbyStoresOf(model) }),
     trialFacts,
     assumptions,
@@ -194,6 +208,23 @@ function withConstantsSignificant(comparison: readonly ComparisonRow[]): Compari
     ...row,
     difference: { ...difference, significant: difference.constant || difference.significant },
   }));
+}
+
+function syncStoresOf({ applications = [] }: Model): SyncStore[] {
+  return applications.flatMap(
+    ({ name, members, replication: { confirmations, timeoutUs } }): SyncStore | [] => {
+      if (confirmations === 0 || confirmations === "majority") return [];
+      const copies = members.reduce(
+        (sum, { role, replicas }) => sum + (ROLES[role].holdsData ? replicas : 0),
+        0,
+      );
+      return {
+        of: name,
+        mode: Number.isFinite(timeoutUs) ? "semiSync" : "sync",
+        waitsForAll: confirmations >= copies - 1,
+      };
+    },
+  );
 }
 
 function standbyStoresOf({ applications = [], topology }: Model): StandbyStore[] {

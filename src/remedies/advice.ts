@@ -1,9 +1,10 @@
 /**
  * What to change, for each diagnosis. The root of the diagnosis selects the entry, or its cause if it has no root.
  * Each entry returns an imperative clause, or "" if the model knows of nothing that would help in this case.
+ * A change that the scenario may already have goes through {@link unlessSet}.
  */
 
-import type { CauseFacts } from "../base/metrics/cause-facts.js";
+import type { CauseFacts, Safeguard } from "../base/metrics/cause-facts.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { Cause, CauseRow, Effect } from "../base/metrics/causes.js";
 import { percentText } from "../base/metrics/metric-text.js";
@@ -14,6 +15,7 @@ import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../kube/api/well-known.js";
 import { pendingAdvice } from "../outages/diagnosis/pending-remedies.js";
 import { NODE_RULE_TEXTS } from "../outages/diagnosis/root-text.js";
 import type { Explanation, RecoveryStep, Root } from "../outages/diagnosis/types.js";
+import { moreMembersAdvice, quorumAdvice, type RunCauses } from "./quorum-advice.js";
 import { STATE_REMEDIES } from "./state-advice.js";
 
 interface Words {
@@ -23,20 +25,45 @@ interface Words {
   readonly detail: string;
   readonly effect: Effect;
   readonly facts: CauseFacts;
+  readonly field: Explanation["field"];
+  readonly causes: RunCauses;
 }
 
 export function adviceFor(
   diagnosis: Explanation & { readonly cause?: Cause | CauseRow | undefined },
+  causes: RunCauses = [],
 ): string {
-  const { object, chain, cause } = diagnosis;
+  const { object, chain, cause, field } = diagnosis;
   const { detail = "", effect = "noReadyPod", facts: own = {} } = cause ?? {};
   // The other facts describe the application, and not its operator.
   const facts = own.operator ? { replicas: own.operator.replicas } : own;
-  const words = { object: subjectText(object), kind: parseSubject(object).kind, detail, effect, facts };
+  const words = {
+    object: subjectText(object),
+    kind: parseSubject(object).kind,
+    detail,
+    effect,
+    facts,
+    field,
+    causes,
+  };
   const root = chain.at(-1);
   const advice = root ? adviceForRoot(root, words) : cause ? CAUSE_REMEDIES[cause.kind](words) : "";
   const leave = cause && "fromUs" in cause && root?.kind !== "usersCutOff" ? leaveCluster(cause) : "";
   return [advice, leave].filter((text) => text !== "").join("; also, ");
+}
+
+/** Returns `change`, or `otherwise` if the scenario already has that setting or runbook step. */
+export function unlessSet(
+  { safeguards = [], runbookSteps = [] }: CauseFacts,
+  name: Safeguard | "shiftTrafficFrom" | "restoreTrafficTo" | "promoteReplica",
+  change: string,
+  otherwise = "",
+): string {
+  return [...safeguards, ...runbookSteps].includes(name) ? otherwise : change;
+}
+
+function anyOf(...changes: readonly string[]): string {
+  return changes.filter((text) => text !== "").join(", or ");
 }
 
 /** A health check of the Service moves the users in about this time, so it does not help with a shorter outage. */
@@ -45,7 +72,7 @@ const FAILOVER_US = 2 * MINUTE;
 function leaveCluster({ fromUs, untilUs, ongoing, facts = {} }: CauseRow): string {
   if (!facts.worksElsewhere || (!ongoing && untilUs - fromUs < FAILOVER_US)) return "";
   const move = "send users to a cluster that works";
-  if (facts.usersMoveBy === "shift") return `${move}, with shiftTrafficFrom in a runbook`;
+  if (facts.usersMoveBy === "shift") return shift(facts, `${move}, with shiftTrafficFrom in a runbook`);
   if (facts.usersMoveBy === "ownCheck") return "";
   return `${move}, with a DNS health check that requests their Service (check.service)`;
 }
@@ -65,11 +92,6 @@ function forProxy({ proxyDrainSetting }: CauseFacts): string {
 }
 
 const SPREAD = "topologySpreadConstraints";
-const AVOID_NETWORK =
-  "shift traffic away from the affected zone, or keep requests in their zone with trafficDistribution";
-const RETRY = "retry failed requests on another pod";
-
-const KEEP_LOCAL = "keep requests in their zone with trafficDistribution";
 
 const RECOVERY_STEPS: Readonly<Record<RecoveryStep, (object: string) => string>> = {
   promoteReplica: (object) => `promotes a replica of ${object}`,
@@ -106,14 +128,18 @@ const ROOT_REMEDIES: {
   sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
   onePodService: ({ service }) =>
     `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
-  noFailover: () =>
-    "add automatic failover, for example with an operator, Patroni or Sentinel, or a runbook with promoteReplica",
+  noFailover: (_, { facts }) =>
+    anyOf(
+      "add automatic failover, for example with an operator, Patroni or Sentinel",
+      unlessSet(facts, "promoteReplica", "a runbook with promoteReplica"),
+    ),
   notRerouted: ({ isRouted }, { facts }) =>
-    `${
+    anyOf(
       isRouted
-        ? "let the routers notice a failed link sooner, with bfd or shorter timers in topology.routing"
-        : "route around a failed link, with topology.routing"
-    }${facts.canStayLocal ? `, or ${KEEP_LOCAL}` : ""}`,
+        ? `let the routers notice a failed link sooner, with ${unlessSet(facts, "bfd", "bfd or ")}shorter timers in topology.routing`
+        : "route around a failed link, with topology.routing",
+      facts.canStayLocal ? keepLocal(facts) : "",
+    ),
   usersCutOff: moveUsers,
   reducedCluster: ({ cluster, isPlanned }) =>
     `${
@@ -139,10 +165,7 @@ const ROOT_REMEDIES: {
       : `make the spread of ${object} a requirement, with maxSkew: 1 and DoNotSchedule`;
   },
   noRule: ({ domain }, { object }) => `spread the pods of ${object} over ${domain}s with ${SPREAD}`,
-  tooFewMembers: ({ over }, { object }) =>
-    over !== undefined && over.count < 3
-      ? `run the members of ${object} in at least three ${over.domain}s`
-      : `run an odd number of members of ${object}, at least 3, and spread them evenly`,
+  tooFewMembers: (root, { object }) => moreMembersAdvice(root, object),
   maxReplicas: ({ autoscaler }) => `raise the maxReplicas of HorizontalPodAutoscaler ${nameText(autoscaler)}`,
   rejected: (binding) => pendingAdvice(binding),
   cordoned: ({ nodes }) =>
@@ -154,10 +177,8 @@ const ROOT_REMEDIES: {
   overQuota: () =>
     "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
   webhook: () => "keep the webhook available, or set its failurePolicy to Ignore",
-  noLeader: (_, { facts }) =>
-    facts.isControlPlaneManaged
-      ? RETRY
-      : `place the etcd members so that a quorum survives this failure, or ${RETRY}`,
+  noLeader: (_, { facts, causes }) =>
+    anyOf(facts.isControlPlaneManaged ? "" : quorumAdvice("etcd", causes), retry(facts)),
   evicted: (root, words) => {
     const { object } = words;
     if (root.by === "scheduler")
@@ -194,9 +215,9 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
       : `run some replicas of ${object} on on-demand nodes, or on other instance types`,
   nodeNotReady: (words) => (words.effect === "deadEndpoint" ? "" : lostPods(words)),
   partition: ({ facts }) =>
-    facts.partition && !facts.canStayLocal ? "" : `${KEEP_LOCAL}, or retry them on another pod`,
-  packetLoss: () => AVOID_NETWORK,
-  slowNetwork: () => AVOID_NETWORK,
+    facts.partition && !facts.canStayLocal ? "" : anyOf(keepLocal(facts), retry(facts)),
+  packetLoss: avoidNetwork,
+  slowNetwork: avoidNetwork,
   deadConnection: () =>
     "make the clients detect dead connections, with gRPC keepalive pings or TCP_USER_TIMEOUT",
   entryFailover: ({ facts }) =>
@@ -206,9 +227,20 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
         : "in the scenario: an entry point, or network.entryFailover"
     })`,
   noCentreLeft: () => "run the application in one more location, which does not fail together with these",
-  noHealthyCentre: () =>
-    "name a location that survives in whenAllUnhealthy: { fallback: NAME }, or lower check.successes and the ttl",
-  manualFailback: () => "add restoreTrafficTo to a runbook, or use failback: automatic",
+  noHealthyCentre: ({ facts }) =>
+    anyOf(
+      unlessSet(
+        facts,
+        "dnsFallback",
+        "name a location that survives in whenAllUnhealthy: { fallback: NAME }",
+      ),
+      `lower ${unlessSet(facts, "oneCheckSuccess", "check.successes", "check.every")} and the ttl`,
+    ),
+  manualFailback: ({ facts }) =>
+    anyOf(
+      unlessSet(facts, "restoreTrafficTo", "add restoreTrafficTo to a runbook"),
+      "use failback: automatic",
+    ),
   entryPoint: ({ object, facts }) =>
     facts.hasSeveralHosts
       ? `make ${object} fail over sooner, with a shorter VRRP advert interval, BFD or faster health checks, and keep its hosts from failing together`
@@ -218,7 +250,7 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   nodeWithoutPod: () =>
     "use faster health checks and a preStop sleep that outlasts them, or start each new pod first with maxSurge",
   lateDeregistration: ({ facts }) =>
-    `add a preStop sleep that outlasts the load balancer's deregistration, within terminationGracePeriodSeconds${forProxy(facts)}`,
+    `${preStopSleep(facts)} outlasts the load balancer's deregistration, within terminationGracePeriodSeconds${forProxy(facts)}`,
   pendingTarget: () =>
     "keep old pods until the load balancer uses the new ones, with a readiness gate or minReadySeconds",
   zoneWithoutTarget: () => "turn on cross-zone load balancing, or keep a pod in every zone",
@@ -226,8 +258,8 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
 
   // Containers
   crash: none,
-  slowStartKilled: ({ object }) =>
-    `give ${object} a startupProbe whose failureThreshold × periodSeconds is longer than its start-up`,
+  slowStartKilled: ({ object, facts }) =>
+    `${unlessSet(facts, "startupProbe", `give ${object} a startupProbe whose`, `extend the startupProbe of ${object} until its`)} failureThreshold × periodSeconds is longer than its start-up`,
   livenessKill: () =>
     "raise timeoutSeconds and failureThreshold of the livenessProbe, or remove it, and add capacity for the peak",
   readinessFailed: () =>
@@ -242,7 +274,13 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   memoryEviction: ({ object }) => `raise the memory request of ${object} to what its pods use`,
   diskEviction: none,
   storageLimit: none,
-  brokenVersion: ({ object }) => `give ${object} a readinessProbe and a rolling update with maxUnavailable 0`,
+  brokenVersion: ({ object, facts }) =>
+    unlessSet(
+      facts,
+      "readinessProbe",
+      `give ${object} a readinessProbe`,
+      `make the readinessProbe of ${object} detect the defect`,
+    ) + unlessSet(facts, "zeroMaxUnavailable", ", and use a rolling update with maxUnavailable 0"),
   brokenPod: ({ object }) => `repair the pods of ${object}, and take a new snapshot`,
   portConflict: () => "give each container its own port",
   imagePull: () => "mirror the registry, or pull the image onto every node in advance",
@@ -253,7 +291,7 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   noAddress: () => "enlarge the address range or the subnets for pods",
   noReadinessProbe: ({ object }) => `give ${object} a readinessProbe`,
   exitedEarly: ({ facts }) =>
-    `add a preStop sleep that lasts until the proxies have removed the pod${forProxy(facts)}`,
+    `${preStopSleep(facts)} lasts until the proxies have removed the pod${forProxy(facts)}`,
 
   // Replicated applications
   noQuorum: none,
@@ -267,7 +305,12 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   rollout: (words) => {
     if (words.facts.holdsData) return replicate(words, "update one copy at a time");
     return words.kind === "deployment"
-      ? "use the RollingUpdate strategy with maxUnavailable: 0"
+      ? unlessSet(
+          words.facts,
+          "zeroMaxUnavailable",
+          "use the RollingUpdate strategy with maxUnavailable: 0",
+          "keep the old pods for longer, with minReadySeconds",
+        )
       : `run more replicas of ${words.object} than a rollout takes down at once`;
   },
   scaledDown: ({ effect }) =>
@@ -308,18 +351,50 @@ function none(): string {
   return "";
 }
 
+function retry(facts: CauseFacts): string {
+  return unlessSet(facts, "retries", "retry failed requests on another pod");
+}
+
+function keepLocal(facts: CauseFacts): string {
+  return unlessSet(facts, "trafficDistribution", "keep requests in their zone with trafficDistribution");
+}
+
+function shift(facts: CauseFacts, change: string): string {
+  return unlessSet(
+    facts,
+    "shiftTrafficFrom",
+    change,
+    "let the runbook reach shiftTrafficFrom sooner in this failure",
+  );
+}
+
+function avoidNetwork({ facts }: Words): string {
+  return anyOf(shift(facts, "shift traffic away from the affected zone"), keepLocal(facts));
+}
+
+function preStopSleep(facts: CauseFacts): string {
+  return unlessSet(
+    facts,
+    "preStopSleep",
+    "add a preStop sleep that",
+    "lengthen the preStop sleep so that it",
+  );
+}
+
 function lostPods(words: Words): string {
   const { object, effect, facts } = words;
   if (effect === "overload" && !facts.holdsData)
     return `run enough replicas of ${object} for the survivors to carry the load`;
   // The other replicas were not Ready either, for a reason that has its own advice.
   if (effect !== "deadEndpoint") return facts.isReplicated && !facts.holdsData ? "" : secondReplica(words);
-  return facts.isControlPlaneManaged
-    ? RETRY
-    : `${RETRY}, or shorten node-monitor-grace-period if you run the control plane`;
+  const waitedForNode = words.field?.setting === "node-monitor-grace-period";
+  return anyOf(
+    retry(facts),
+    waitedForNode ? "shorten node-monitor-grace-period if you run the control plane" : "",
+  );
 }
 
-function moveUsers({ moveBy, isLasting }: Extract<Root, { kind: "usersCutOff" }>): string {
+function moveUsers({ moveBy, isLasting }: Extract<Root, { kind: "usersCutOff" }>, { facts }: Words): string {
   switch (moveBy) {
     case "newName":
       return "move users away with an entry point of kind dns whose check requests their Service (check.service)";
@@ -327,10 +402,16 @@ function moveUsers({ moveBy, isLasting }: Extract<Root, { kind: "usersCutOff" }>
       return "let the health check of the DNS name request the users' Service (check.service)";
     case "ownCheck":
       return isLasting
-        ? "give check.service a Service all of whose requests fail in this case, or add a runbook with shiftTrafficFrom"
+        ? anyOf(
+            "give check.service a Service all of whose requests fail in this case",
+            shift(facts, "add a runbook with shiftTrafficFrom"),
+          )
         : "move users sooner, with faster health checks or a shorter DNS TTL";
     case "shift":
-      return "add a runbook that moves users away from the side that is cut off (shiftTrafficFrom)";
+      return shift(
+        facts,
+        "add a runbook that moves users away from the side that is cut off (shiftTrafficFrom)",
+      );
     case undefined:
       return "";
   }

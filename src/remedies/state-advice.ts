@@ -5,18 +5,15 @@ import type { CauseName, DatabaseFacts } from "../base/metrics/conditions.js";
 import type { Slowness } from "../base/metrics/state-facts.js";
 import { bytesText, listText, subjectText } from "../base/words.js";
 import type { StateRoot } from "../outages/diagnosis/types.js";
+import { quorumAdvice, type RunCauses } from "./quorum-advice.js";
 
 /** `object` is a text such as `Deployment shop/web`, whose `kind` is `deployment`. */
 type Remedy<Kind> = (
   root: StateRoot & { readonly kind: Kind },
-  words: { readonly object: string; readonly kind: string },
+  words: { readonly object: string; readonly kind: string; readonly causes: RunCauses },
 ) => string;
 
-const QUORUM = "place the etcd members so that a quorum survives this failure";
-
 const LEADER_REMEDIES: Partial<Record<CauseName, string>> = {
-  quorumLost: QUORUM,
-  cutOff: QUORUM,
   quorumRaised:
     "remove a dead member before adding its successor, add that as a learner, and keep the strict reconfiguration check on",
   slowDisk: "give etcd faster disks of its own, or raise its election timeout",
@@ -59,7 +56,10 @@ export const STATE_REMEDIES: { readonly [Kind in StateRoot["kind"]]: Remedy<Kind
   noRequest: ({ of, resource }) =>
     `give every container of ${subjectText(of)} a ${resource} request, sidecars included`,
   twoAutoscalers: ({ of }) => `give ${subjectText(of)} one autoscaler with all the metrics`,
-  leaderless: ({ cause }) => LEADER_REMEDIES[cause] ?? "",
+  leaderless: ({ cause }, { causes }) =>
+    cause === "quorumLost" || cause === "cutOff"
+      ? quorumAdvice("etcd", causes)
+      : (LEADER_REMEDIES[cause] ?? ""),
   databaseFull: ({ cause, missingSteps, liveBytes, quotaBytes }) => {
     // A compaction can free only what is not live.
     const isMostlyLive = liveBytes > quotaBytes / 2 && cause === "history";

@@ -1,6 +1,7 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
 import { present } from "../base/assert.js";
+import type { CauseFacts } from "../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.js";
 import { amountText } from "../base/metrics/metric-text.js";
@@ -10,6 +11,7 @@ import { durationText } from "../base/units/duration-text.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
 import { diagnose } from "../outages/diagnosis/diagnose.js";
+import type { Expiry } from "../outages/diagnosis/expiry.js";
 import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
 import { chainText, withCluster } from "../outages/diagnosis/root-text.js";
 import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
@@ -21,7 +23,7 @@ const MATTERS_MIN_FRACTION = 0.1;
 const PERIODS_FRACTION = 0.99;
 
 /** One kind of cause, over all the Services and objects that it affected. */
-export interface RankedCause {
+export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly kind: CauseKindName;
   /** The chain of its diagnosis, which ends with the root cause. */
   readonly roots: readonly Root["kind"][];
@@ -38,7 +40,7 @@ export interface RankedCause {
   readonly ofRuns: number;
   /** If the failures take turns: the one that these runs had. */
   readonly failure?: string;
-  /** The run in which the cause did the most harm. The texts below describe this run. */
+  /** The run in which the cause did the most harm, or else that of `atExpiry`. The texts below describe this run. */
   readonly worst: {
     readonly replication: number;
     readonly failedRequests: number;
@@ -47,6 +49,8 @@ export interface RankedCause {
     /** The total length of the periods with failed requests. */
     readonly durationUs: Micros;
   };
+  /** Set if it was what failed the requests when the bound of a missed RTO ran out. */
+  readonly atExpiry?: true;
   /** Whether the cause explains enough of the harm to deserve a remedy. */
   readonly matters: boolean;
   /** What happened, as a clause without a capital letter or a full stop. */
@@ -69,17 +73,24 @@ type Run = Pick<Replication, "replication" | "causes" | "conditions">;
 
 interface RunRow extends CauseRow {
   readonly run: Run;
+  /** Set on the row that failed the requests when the bound of a missed RTO ran out. */
+  readonly expiry?: Expiry;
 }
 
 /**
  * Returns the causes in descending order of failed requests. `runs` are the runs of one policy. With `service`
  * (`service/NAMESPACE/NAME`), only the requests to that Service count.
  */
-export function rankCauses(runs: readonly Run[], service?: string, lines: ObjectLines = {}): RankedCause[] {
+export function rankCauses(
+  runs: readonly Run[],
+  service?: string,
+  lines: ObjectLines = {},
+  expiry?: Expiry,
+): RankedCause[] {
   const rows = runs.flatMap((run) =>
     (run.causes ?? [])
       .filter(({ of }) => service === undefined || of === service)
-      .map((row) => ({ ...row, run })),
+      .map((row) => ({ ...row, run, ...(row === expiry?.cause && { expiry }) })),
   );
   const total = failedIn(rows);
   return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs.length, lines));
@@ -109,9 +120,9 @@ export function failingTimeText(
 
 function rank(rows: readonly RunRow[], total: number, runCount: number, lines: ObjectLines): RankedCause {
   const byRun = largestFirst(rows, ({ run }) => run);
-  const worstRows = byRun[0] ?? [];
-  const byObject = largestFirst(worstRows, ({ object }) => object);
-  const main = mainRow(worstRows);
+  const expired = rows.find(({ expiry }) => expiry !== undefined);
+  const worstRows = byRun.find(([row]) => row?.run === expired?.run) ?? byRun[0] ?? [];
+  const main = mainRow(worstRows.filter((row) => expired === undefined || isAlike(row, expired)));
   const diagnosis = diagnose(main.run, main);
   const kind = causeKind(main.kind);
   const differsBetweenRuns = byRun.some((ofRun) => {
@@ -126,20 +137,23 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     object: subjectText(main.object),
     // The diagnosis of Pending pods says more than the scheduler's message.
     detail: main.facts?.pending && diagnosis.chain.length > 0 ? "" : (main.detail ?? ""),
-    allDetails: detailsText(byObject[0] ?? []),
+    allDetails: detailsText(worstRows.filter(({ object }) => object === main.object)),
     replicas: main.facts?.replicas,
   };
   const share = failedIn(rows) / total;
-  const matters = share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1;
+  const matters = expired !== undefined || (share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1);
   const periods = periodsOf(worstRows);
-  const others = byObject
-    .slice(1)
+  const others = largestFirst(worstRows, ({ object }) => object)
     .map((group) => mainRow(group).object)
-    .filter((object) => !otherClusters.some((name) => object === `cluster/${name}`))
+    .filter((object) => object !== main.object && !otherClusters.some((name) => object === `cluster/${name}`))
     .map((object) => subjectText(object));
   const first = [withCluster(clause(words), main, clause === kind.sentence), EFFECTS[main.effect]]
     .filter((part) => part !== "")
     .join(", so ");
+  const wait = expired?.expiry?.wait;
+  const remedies = [...(wait ? [{ ...wait, object: main.object, field: undefined }] : []), diagnosis].map(
+    (one) => adviceFor(one, main.run.causes),
+  );
   const notes = [main.note ?? "", reasonText(diagnosis)];
   return {
     kind: main.kind,
@@ -151,6 +165,8 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     runs: byRun.length,
     ofRuns: runCount,
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
+    ...(expired && { atExpiry: true }),
+    ...(main.facts?.safeguards && { safeguards: main.facts.safeguards }),
     matters,
     clause: first,
     note: sentencesOf(notes),
@@ -166,8 +182,17 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",
     location: locationText(diagnosis.field, lines),
-    remedy: matters ? sentencesOf([adviceFor(diagnosis)]) : "",
+    remedy: matters ? sentencesOf([...new Set(remedies)]) : "",
   };
+}
+
+function isAlike(a: CauseRow, b: CauseRow): boolean {
+  return (
+    a.object === b.object &&
+    a.cluster === b.cluster &&
+    a.effect === b.effect &&
+    a.facts?.outage === b.facts?.outage
+  );
 }
 
 /** The cause itself says that a workload had one replica, and its note that an autoscaler was at its limit. */

@@ -75,7 +75,7 @@ export function explainStates(
   return new Map(
     diagnoseStates(run, endUs).map((diagnosis) => {
       const { row, object, chain, field, isCaused, failures, withoutFailures } = diagnosis;
-      const advice = adviceFor(diagnosis);
+      const advice = adviceFor(diagnosis, run.causes);
       const explained: ExplainedState = {
         of: object,
         state: row.condition,

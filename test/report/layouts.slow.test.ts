@@ -103,7 +103,7 @@ describe("a failure that a layout does not survive", () => {
     expect(slowest({ node: [recovers(67)], link: [repaired], site: [repaired] })).toEqual({
       label: "Slowest recovery",
       value: "until repair",
-      notes: ["a", "under 2 failures", "1m 07s where it recovers"],
+      notes: ["a", "under link and site", "1m 07s where it recovers"],
     });
   });
 

@@ -62,7 +62,21 @@ export interface CauseFacts {
   readonly lostOneOfTwoSites?: true;
   /** The kinds of the runbook steps that act on the object or on the cluster. */
   readonly runbookSteps?: readonly string[];
+  /** Those that the object, its Service and the network already have. */
+  readonly safeguards?: readonly Safeguard[];
 }
+
+/** A setting that a remedy proposes, and in spite of which the same cause can occur. */
+export type Safeguard =
+  | "bfd"
+  | "dnsFallback"
+  | "oneCheckSuccess"
+  | "preStopSleep"
+  | "readinessProbe"
+  | "retries"
+  | "startupProbe"
+  | "trafficDistribution"
+  | "zeroMaxUnavailable";
 
 /** It is `lost` for any other reason, such as a node failure, and `serving` if nothing took it. */
 export type LastHealthyPod = "rolledOut" | "evicted" | "lost" | "serving";

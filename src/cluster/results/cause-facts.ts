@@ -15,6 +15,7 @@ import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { moverBetweenClusters, partitionFacts } from "./partition-facts.js";
 import { type PlacedPod, Placements } from "./placement.js";
+import { safeguardsOf } from "./safeguards.js";
 
 type PlacementFacts = Pick<CauseFacts, "placement" | "operator">;
 
@@ -61,6 +62,7 @@ function factFinder(
 ): (row: CauseRow) => CauseFacts {
   const own = scope.model;
   const { objects } = own;
+  const bySubject = new Map(objects.map((object) => [subjectOf(object), object]));
   const stores = new Set(model.unreplicatedStores);
   const autoscalers = new Map(objects.map((object) => [scaleTargetOf(object), object]));
   const forOnePod = new Set(
@@ -90,8 +92,10 @@ function factFinder(
     const runsIn = (workload: string, centre: number): boolean =>
       podsAt([workload], row.fromUs).some(({ node }) => model.topology.nodes[node]?.centre === centre);
     const partition = row.facts?.partition;
+    const safeguards = safeguardsOf(row, model, bySubject);
     return {
       ...row.facts,
+      ...(safeguards.length > 0 && { safeguards }),
       ...(stores.has(row.object) && { holdsData: true }),
       ...(own.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),

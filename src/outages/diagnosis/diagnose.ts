@@ -59,7 +59,7 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
   const own = chainOf(conditions, cause);
   const chain = [...own, ...refusedReplacements(run, cause), ...runbookChain(run, conditions, cause, own)];
   const root = chain.at(-1);
-  return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(cause) };
+  return { cause, object, chain, field: root ? fieldOfRoot(root, object) : fieldOfCause(run, cause) };
 }
 
 /** Explains the periods in which a Service was down. It returns undefined if no request failed in them. */
@@ -290,16 +290,31 @@ function admissionChain(conditions: readonly ConditionRow[]): Root[] {
   return webhook === undefined ? [] : [{ kind: "webhook", webhook: webhook.detail }];
 }
 
-function fieldOfCause(cause: CauseRow): BlamedField | undefined {
+function fieldOfCause(run: DiagnosedRun, cause: CauseRow): BlamedField | undefined {
   const { kind, object, of, via, facts = {} } = cause;
   const [budget] = facts.eviction?.by === "drain" ? facts.eviction.budgets : [];
   if (budget !== undefined) return { object: budget.of, setting: budget.field };
   if (kind === "rollout") return strategyOf(object);
   const setting = settingOf(cause);
-  if (setting === undefined) return undefined;
+  if (setting === undefined || (setting === "node-monitor-grace-period" && endedUnnoticed(run, cause)))
+    return undefined;
   if (setting === "spec.replicas" && kind === "overloaded" && facts.autoscaler !== undefined)
     return { object: facts.autoscaler, setting: "minReplicas" };
   return { object: placeOfSetting(setting)?.[0] === "service" ? (via ?? of) : object, setting };
+}
+
+/** Whether the cause had stopped failing requests before its nodes were marked NotReady, for example by a failover. */
+function endedUnnoticed(
+  { failures = [], causes = [] }: DiagnosedRun,
+  { kind, object, failure }: CauseRow,
+): boolean {
+  const lost = failures.find((one) => one.failure === failure && one.workload === object);
+  if (!lost?.stages.nodeUnknown) return false;
+  const noticedUs = lost.atUs + lost.stages.nodeUnknown;
+  return !causes.some(
+    (one) =>
+      one.kind === kind && one.object === object && one.failure === failure && one.untilUs >= noticedUs,
+  );
 }
 
 function settingOf({ kind, effect, facts }: CauseRow): Setting | undefined {

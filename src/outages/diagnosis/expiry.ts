@@ -17,9 +17,11 @@ export interface Expiry {
   readonly wait?: (Wait & Reason) | undefined;
   /** The step that the replacement of its lost pods had yet to reach. */
   readonly step?: OutageStage | undefined;
+  /** Whether the diagnosis of the outage's main cause says the same. */
+  readonly repeatsMainCause?: boolean;
 }
 
-/** Returns undefined if the diagnosis of the outage's main cause says it all. */
+/** Returns undefined if no request was failing at that time. */
 export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry | undefined {
   const fromUs = outageStartUs(row);
   const [atUs, untilUs] = [fromUs + boundUs, fromUs + (row.rtoUs ?? Number.POSITIVE_INFINITY)];
@@ -42,8 +44,7 @@ export function rtoExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): 
     step === undefined
       ? mainCause(all)?.kind !== cause.kind
       : all.some((one) => one.failedRequests >= 1 && (one.kind !== cause.kind || one.object !== object));
-  if (wait === undefined && !hasOthers) return undefined;
-  return { object, cause, wait, step };
+  return { object, cause, wait, step, repeatsMainCause: wait === undefined && !hasOthers };
 }
 
 export function capacityExpiry(run: DiagnosedRun, row: FailureRow, boundUs: Micros): Expiry {

@@ -3,7 +3,7 @@
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { harmsToRemedy } from "../../remedies/harms.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import {
   effectText,
@@ -13,7 +13,8 @@ import {
   unfixedText,
   wasTriedInVain,
 } from "../improvement-text.js";
-import { decidingCause } from "../summary/prose.js";
+import type { ExplainedState } from "../states.js";
+import { decidingCauses } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
 import { type FailureResults, titleUnder } from "./run-failures.js";
 
@@ -33,9 +34,19 @@ export interface TriedChange {
 
 const ITEMS_MAX = 3;
 
-export function adviceOf({ improvements }: Summary, byFailure: readonly FailureResults[]): Advice {
+export function adviceOf(
+  { improvements, recovery, objectives }: Summary,
+  all: readonly FailureResults[],
+): Advice {
+  const missing = (recovery?.failures ?? []).flatMap(({ failure, missed }) =>
+    missed.length > 0 ? failure : [],
+  );
+  const byFailure = all.filter(
+    ({ failure }) => failure === undefined || missing.length === 0 || missing.includes(failure),
+  );
   if (improvements === undefined) {
-    const note = 'These remedies were not simulated. "seatrial run --try-fixes" tries them.';
+    const areMet = objectives.length > 0 && objectives.every(({ status }) => status === "pass");
+    const note = `${areMet ? "No objective requires a change. " : ""}These remedies were not simulated. "seatrial run --try-fixes" tries them.`;
     return { note, isTried: false, items: remedies(byFailure) };
   }
   const helpful = helpfulChanges(improvements);
@@ -56,7 +67,7 @@ export function adviceOf({ improvements }: Summary, byFailure: readonly FailureR
     .join(" ")
     .trim();
   return {
-    note: `${tried} The edits and risks are listed below the timeline.`,
+    note: `${tried} The edits and risks are listed in the details.`,
     isTried: true,
     items,
   };
@@ -94,7 +105,7 @@ function remedies(byFailure: readonly FailureResults[], improvements?: Improveme
     .slice(0, ITEMS_MAX)
     .map((alike) => {
       const { harm, failure, sentence, remedy } = present(alike[0], "a group has a member");
-      const others = alike.slice(1).flatMap((one) => one.failure ?? []);
+      const others = [...new Set(alike.flatMap((one) => one.failure ?? []))].slice(1);
       const also = others.length === 0 ? "" : ` The same remedy applies to ${listText(others, 2)}.`;
       const detail = `${titleUnder(harm, failure)}. ${sentence}${also}`;
       return { change: remedy || "Seatrial knows no remedy for this cause.", detail, worse: "" };
@@ -103,19 +114,26 @@ function remedies(byFailure: readonly FailureResults[], improvements?: Improveme
 
 /**
  * Returns why requests failed, why writes were lost, and why bad states lasted. If objectives were missed, only their
- * causes count among the first two.
+ * causes count among the first two. A state that has nothing to do with the failure is left to the findings.
  */
 function causesToRemedy({ failure, summary: { causes, facts, recovery } }: FailureResults) {
   const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
-  const isAboutData = (outcome?.missed ?? []).map((metric) => DATA_METRICS.includes(metric));
-  const isLossAccepted = outcome?.result === "met" || (isAboutData.length > 0 && !isAboutData.includes(true));
-  const main = isAboutData.length > 0 && !isAboutData.includes(false) ? undefined : decidingCause(causes);
-  const loss = isLossAccepted ? undefined : facts.find(({ kind }) => kind === "data")?.cause;
+  const { requests, data } = harmsToRemedy(outcome ? [outcome] : []);
+  const loss =
+    data && outcome?.result !== "met" ? facts.find(({ kind }) => kind === "data")?.cause : undefined;
+  const failed = requests ? decidingCauses(causes) : [];
+  const isRelated = ({ of, alsoWithoutFailures }: ExplainedState): boolean =>
+    !alsoWithoutFailures || !outcome?.missed.length || causes.some(({ objects }) => objects.includes(of));
   return [
-    ...(main ? [{ ...main, failure, harm: "Requests failed" }] : []),
+    ...failed.map((one) => ({
+      ...one,
+      sentence: `${capitalised(one.clause)}. ${one.note}`.trim(),
+      failure,
+      harm: "Requests failed",
+    })),
     ...(loss ? [{ ...loss, failure, harm: "Writes were lost" }] : []),
     ...facts.flatMap(({ diagnosis, cause }) =>
-      diagnosis && cause ? { ...cause, failure, harm: "Needs attention" } : [],
+      diagnosis && cause && isRelated(diagnosis) ? { ...cause, failure, harm: "Needs attention" } : [],
     ),
   ];
 }

@@ -3,7 +3,7 @@
 import { amountText } from "../../base/metrics/metric-text.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { countText, nameText } from "../../base/words.js";
+import { countText, listText, nameText } from "../../base/words.js";
 import { missedIn } from "../../outages/choices/layout-judgement.js";
 import {
   carriedFraction,
@@ -222,14 +222,14 @@ function failureDetails(result: ReportInput): FailureDetails {
 }
 
 /** Describes the layout that comes first. */
-function numbersOf({ chosen: [layout], shared }: LayoutRanking): LargeNumber[] {
+function numbersOf({ chosen: [layout], shared, hasObjectives }: LayoutRanking): LargeNumber[] {
   if (layout === undefined) return [];
   const { name, recovered, year } = layout;
   const number = (label: string, value: string | undefined, ...notes: string[]): LargeNumber[] =>
     value ? [{ label, value, notes: [name, ...notes] }] : [];
   return [
     ...number("Recovers by itself from", `${recovered} of ${shared.length}`),
-    ...slowestNumber(layout),
+    ...slowestNumber(layout, hasObjectives),
     ...number(
       "Downtime per year",
       year && yearlyCell({ downtimePerYear: year.downtime }),
@@ -240,7 +240,7 @@ function numbersOf({ chosen: [layout], shared }: LayoutRanking): LargeNumber[] {
 }
 
 /** A failure without a recovery is slower than any that has one. */
-function slowestNumber({ name, outcomes }: RatedLayout): LargeNumber[] {
+function slowestNumber({ name, outcomes }: RatedLayout, hasObjectives: boolean): LargeNumber[] {
   const label = "Slowest recovery";
   const having = (course: "recovers" | "untilRepair" | "unknown") =>
     outcomes.filter(({ rto }) => rto?.course === course);
@@ -248,7 +248,23 @@ function slowestNumber({ name, outcomes }: RatedLayout): LargeNumber[] {
   const [lasting, unknown] = [having("untilRepair"), having("unknown")];
   if (lasting.length + unknown.length === 0)
     return slowest ? [{ label, value: timeText(slowest), notes: [name, slowest.failure] }] : [];
-  const [value, { length }] = lasting.length > 0 ? ["until repair", lasting] : ["unknown", unknown];
+  const [value, open] = lasting.length > 0 ? ["until repair", lasting] : ["unknown", unknown];
   const others = slowest ? [`${timeText(slowest)} where it recovers`] : [];
-  return [{ label, value, notes: [name, `under ${countText(length, "failure")}`, ...others] }];
+  const failures = listText(
+    open.map(({ failure }) => failure),
+    2,
+  );
+  // An objective under the same failure can be about another Service, which recovers.
+  const isUncovered =
+    hasObjectives &&
+    open.every(({ rows }) =>
+      rows.every(({ rto, bounded }) => rto?.course === "recovers" || !bounded.includes("rto")),
+    );
+  const notes = [
+    name,
+    `under ${failures}`,
+    ...(isUncovered ? ["no RTO objective covers that"] : []),
+    ...others,
+  ];
+  return [{ label, value, notes }];
 }

@@ -1,7 +1,11 @@
-/** The timelines of the disasters in a report. */
+/** The timelines of the recoveries in a report. */
+import { secondsText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
+import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
 import { aftermathSentences } from "../disaster-text.js";
+import type { FailureResults } from "./run-failures.js";
 
 export interface Course {
   readonly failure: string;
@@ -22,6 +26,23 @@ export function coursesOf(failures: readonly FailureOutcome[]): Course[] {
     ),
     notes: aftermathSentences(outcome, failures),
   }));
+}
+
+/** The slowest recovery from each failure, by the stages of the cluster. It needs no runbook. */
+export function stageCourses(byFailure: readonly FailureResults[]): Course[] {
+  return byFailure.flatMap(
+    ({ summary: { worstRun, recovery }, failure = recovery?.failures[0]?.failure }) => {
+      if (failure === undefined || !worstRun?.stages.length) return [];
+      const stages = shownStages(
+        worstRun.stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND })),
+      );
+      const rows = stages.map(({ seconds, text }, index) => {
+        const start = secondsText(stages.slice(0, index).reduce((sum, one) => sum + one.seconds, 0));
+        return { kind: "cluster" as const, start, length: secondsText(seconds), seconds, text };
+      });
+      return [{ failure, tables: [{ title: `Under ${failure}, ${worstRun.text}`, rows }], notes: [] }];
+    },
+  );
 }
 
 /** For readers without JavaScript. */

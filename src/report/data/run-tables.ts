@@ -135,7 +135,7 @@ function objectiveTable(input: ReportInput): ResultTable {
     });
   return {
     place: "outcome",
-    title: "Objectives",
+    title: "Objectives in detail",
     note: areAssumed
       ? "These objectives were assumed, so meeting them is not a pass. Replace them with yours."
       : "",

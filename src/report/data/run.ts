@@ -15,6 +15,7 @@ import { ganttChart } from "./gantt.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
 import type { ReportBase, VerdictData } from "./report.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
+import { type Brief, briefOf } from "./run-brief.js";
 import { type Cause, causesOf } from "./run-causes.js";
 import { type Course, coursesOf, courseTexts } from "./run-courses.js";
 import { type FailureResults, resultsByFailure } from "./run-failures.js";
@@ -33,6 +34,8 @@ export interface RunReport extends ReportBase {
   readonly recovery: RecoveryData | null;
   readonly courses: readonly Course[];
   readonly advice: Advice;
+  /** It is null if the scenario has neither objectives nor failures. The report then opens with the map. */
+  readonly brief: Brief | null;
   readonly screen: RunScreenData;
   readonly sections: RunSectionsData;
 }
@@ -117,6 +120,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     recovery,
     courses,
     advice: adviceOf(summary, byFailure),
+    brief: briefOf(summary, byFailure),
     screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",

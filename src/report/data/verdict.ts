@@ -19,12 +19,12 @@ export function verdictOf(
     headline,
     detail,
     numbers,
-    assumptions: sorted.map(assumptionText),
+    assumptions: sorted.map((one) => `${one.text} (${placeText(one)})`),
   };
 }
 
 /** Only the file's name is shown, so that a report does not depend on the folder in which it was made. */
-function assumptionText({ text, file, line, field }: Assumption): string {
-  if (line === undefined && field !== undefined) return `${text} (${field})`;
-  return `${text} (${file.split(/[/\\]/).at(-1)}${line === undefined ? "" : `:${line}`})`;
+export function placeText({ file, line, field }: Assumption): string {
+  if (line === undefined && field !== undefined) return field;
+  return `${file.split(/[/\\]/).at(-1)}${line === undefined ? "" : `:${line}`}`;
 }

@@ -1,4 +1,4 @@
-/** Adds the defaults that decided the outages to the assumptions of a summary. */
+/** Adds the defaults that decided the outages and the losses of data to the assumptions of a summary. */
 
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
@@ -47,7 +47,31 @@ export function assumptionsOf(
     return { text, file, field, isKey: true, ...(decisive.has(one) && { decidesResult: true }) };
   });
   const hadFailure = outages.some(({ recovery }) => recovery !== null);
-  return [...used, ...(hadFailure ? assumptions : assumptions.map(({ decidesResult: _, ...one }) => one))];
+  return [
+    ...lagAssumptions(outages, outageDefaults),
+    ...used,
+    ...(hadFailure ? assumptions : assumptions.map(({ decidesResult: _, ...one }) => one)),
+  ];
+}
+
+/** A lag decides a loss if it is at least half of it. A longer loss has another cause, such as a second primary. */
+function lagAssumptions(outages: readonly Outage[], all: readonly OutageDefault[]): Assumption[] {
+  const stores = [...new Set(outages.map(({ recovery }) => recovery))]
+    .flatMap((table) => table?.failures ?? [])
+    .flatMap((outcome) => outcome.stores)
+    .filter(({ isCache, objective }) => !isCache || objective !== undefined);
+  return all.flatMap(({ text, file, field, lagSeconds, workloads = [] }): Assumption[] => {
+    if (lagSeconds === undefined) return [];
+    const lagging = workloads.filter((of) =>
+      stores.some(
+        ({ store, rpo }) =>
+          store === of && rpo?.censored === false && rpo.value > 0 && rpo.value <= 2 * lagSeconds,
+      ),
+    );
+    return lagging.length === 0
+      ? []
+      : [{ text: `${text} for ${listText(lagging.map(nameText))}`, file, field, isKey: true }];
+  });
 }
 
 /**

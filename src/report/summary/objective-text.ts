@@ -2,7 +2,7 @@
 
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText, percentText, preciseValueText } from "../../base/metrics/metric-text.js";
+import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
@@ -35,6 +35,19 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
   const subject = group.some(({ of }) => of !== worst.of) ? ` for ${nameText(worst.of)}` : "";
   const others = othersText(verdicts);
   return `${valueText(worst, verdicts.needsRepair)}${subject}${whereText(verdicts)}${runsText(worst)}${others && `; also ${others}`}`;
+}
+
+/** The cells of the table of objectives. */
+export function objectiveCells({ worst, unit, terms, needsRepair }: ObjectiveVerdicts): {
+  label: string;
+  reached: string;
+} {
+  const { metric, of, under } = worst.objective;
+  const title = metricTitle(SHORT_LABELS[metric] ?? METRICS.Scenario.find(metric)?.label ?? metric, of);
+  return {
+    label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms)}` : ""}`,
+    reached: worst.runs === 0 ? "–" : valueText(worst, needsRepair),
+  };
 }
 
 /** For example `The RPO of db is 8s under zone-a; the objective is at most 3s.` */

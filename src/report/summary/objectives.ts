@@ -8,7 +8,7 @@ import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../out
 import { judgeObjective } from "../../outages/judgement/results.js";
 import type { Health } from "../data/report.js";
 import type { EvaluatedObjective, ReportInput } from "../report-input.js";
-import { measuredText, objectiveSentence } from "./objective-text.js";
+import { measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
 import type { ObjectiveResult } from "./types.js";
 
 /**
@@ -124,6 +124,7 @@ function resultOf(
       ...(worst.untested && { untested: "all" }),
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
       title,
+      ...objectiveCells(words),
       measured,
       outcome,
       text: `${title}: ${outcome}.`,

@@ -4,7 +4,7 @@ import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
-import type { Headline, Summary } from "./types.js";
+import type { Headline, ObjectiveResult, Summary } from "./types.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   pass: "PASS",
@@ -12,6 +12,13 @@ export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   fail: "FAIL",
   none: "",
 };
+
+/** The result of an objective, in the words of the table of failures. */
+export function objectiveResultCell({ status, isUndecided, untested }: ObjectiveResult): string {
+  if (isUndecided) return "not decided";
+  if (untested === "all") return "not tested";
+  return { pass: "met", warn: "warning", fail: "missed", none: "met (assumed)" }[status];
+}
 
 /** The first of the sentences becomes the headline. */
 export function verdictOf(status: Status, sentences: readonly string[]): Headline {
@@ -35,16 +42,24 @@ export function mainCauses(causes: readonly RankedCause[]): RankedCause[] {
   return causes
     .filter(({ failure }) => failure === causes[0]?.failure)
     .filter(({ matters, worst }, index) => matters || (index === 0 && worst.failedRequests >= 1))
-    .slice(0, CAUSES_MAX);
+    .filter(({ atExpiry }, index) => atExpiry || index < CAUSES_MAX);
 }
 
-/** Of the main causes of the largest outage, the one that ends last. Removing another would not shorten the outage. */
-export function decidingCause(causes: readonly RankedCause[]): RankedCause | undefined {
-  const [largest, ...others] = mainCauses(causes);
-  if (largest === undefined) return undefined;
-  return others
+/**
+ * The causes to remedy: the one that remained when a missed RTO ran out, and then the one that ends the largest outage,
+ * if it ends later. Removing another would not shorten the outage.
+ */
+export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
+  const main = mainCauses(causes);
+  const [largest] = main;
+  if (largest === undefined) return [];
+  const outlasts = (a: RankedCause, b: RankedCause): boolean => a.worst.untilUs > b.worst.untilUs + SECOND;
+  const last = main
     .filter(({ worst }) => worst.fromUs <= largest.worst.untilUs + SECOND)
-    .reduce((last, one) => (one.worst.untilUs > last.worst.untilUs + SECOND ? one : last), largest);
+    .reduce((latest, one) => (outlasts(one, latest) ? one : latest), largest);
+  const expired = main.find(({ atExpiry, remedy }) => atExpiry && remedy !== "");
+  if (expired === undefined) return [last];
+  return outlasts(last, expired) ? [expired, last] : [expired];
 }
 
 export function causeText({ sentence, when, runs, ofRuns }: RankedCause): string {

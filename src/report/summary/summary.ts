@@ -12,6 +12,7 @@ import { incidentSentence, incidentsOf } from "../incidents.js";
 import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";
 import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
+import { missedRtoExpiry } from "./facts/expiry.js";
 import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
 import { withFailedRuns } from "./failed-runs.js";
@@ -99,7 +100,7 @@ function sourcesOf(
   const sources = { input, results, services: serviceRows(results), recovery };
   if (!results.takesTurns || recovery === null) {
     const { failure } = input;
-    const causes = rankCauses(results.runs, undefined, input.settingLines);
+    const causes = rankCauses(results.runs, undefined, input.settingLines, missedRtoExpiry(sources));
     return {
       ...sources,
       causes: failure === undefined ? causes : causes.map((one) => ({ ...one, failure })),

@@ -158,6 +158,10 @@ export interface ObjectiveResult extends MetricRef {
   readonly bound: string;
   /** The metric, its subject and the bound. */
   readonly title: string;
+  /** A shorter title for a table, such as `RTO of web ≤ 2m, any zone`. */
+  readonly label: string;
+  /** The value of `measured` alone, such as `1m 07s`. */
+  readonly reached: string;
   /** The value that decides it, such as `1m 07s under zone-a`. */
   readonly measured: string;
   /** For example `met (1m 07s under zone-a)`. */

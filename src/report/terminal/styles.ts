@@ -1,7 +1,15 @@
 /** Lines of terminal output with styles. The CLI turns the styles into colours, or drops them. */
+import type { Status } from "../../outages/judgement/judge.js";
 import { wrapped } from "./wrap.js";
 
 export type Style = "good" | "warning" | "bad" | "bold" | "dim";
+
+export const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
+  pass: "good",
+  warn: "warning",
+  fail: "bad",
+  none: undefined,
+};
 
 export interface Span {
   readonly text: string;

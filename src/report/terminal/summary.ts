@@ -5,9 +5,9 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
-import { REQUEST_METRICS, type Status } from "../../outages/judgement/judge.js";
+import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
+import { harmsToRemedy } from "../../remedies/harms.js";
 import type { RankedCause } from "../causes.js";
 import { withCourses } from "../course-text.js";
 import { disasterCaveats } from "../disaster-text.js";
@@ -18,7 +18,7 @@ import { openingOf } from "../summary/choice-text.js";
 import {
   assumptionsText,
   causeText,
-  decidingCause,
+  decidingCauses,
   dividedAssumptions,
   mainCauses,
   STATUS_LABELS,
@@ -31,14 +31,15 @@ import {
   withPolicy,
 } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
-import type { Headline, ObjectiveResult, Opening, Summary } from "../summary/types.js";
+import type { Headline, Opening, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { courseParagraphs } from "./course.js";
 import { improvementLines } from "./improvements.js";
+import { objectiveSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
-import { joinedSections, type Line, labelledLines, type Style, styledLines } from "./styles.js";
+import { joinedSections, type Line, labelledLines, STATUS_STYLES, styledLines } from "./styles.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
 import { commandLines, PARAGRAPH_LINES, paragraphLines, proseWidth, wrapped } from "./wrap.js";
 
@@ -54,13 +55,6 @@ const RANKS = {
   findings: [3, 3, 3, 4, 5],
   assumptions: [0, 3, 3, 7, 7, 7],
 } as const;
-
-const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
-  pass: "good",
-  warn: "warning",
-  fail: "bad",
-  none: undefined,
-};
 
 /** The first paragraph is the verdict, and the last has the assumptions. `showAll` lifts all limits. */
 export function summaryParagraphs(
@@ -97,6 +91,12 @@ export function summaryParagraphs(
     [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
     [whole(0, prose(selectionSentences(table ?? {})))],
   ];
+  const objectives = objectiveSection(
+    summary.objectives,
+    rankings.length > 0 ? "comparison" : "study",
+    line,
+    showAll,
+  );
   // The tables and causes of the baseline would distract from the choice.
   if (summary.choice !== undefined && !showAll) {
     const outcome = statedSentences(summary.facts).slice(0, 1);
@@ -107,14 +107,18 @@ export function summaryParagraphs(
       [whole(0, prose(summary.opening.notes))],
       outcome.map((text) => whole(4, prose([withPolicy(policy, text)]))),
       worstRunSections(summary, width, program),
-      objectiveSections(summary, line, false, false),
+      [objectives],
       [assumptionSection(assumptions, line, false)],
     ];
   }
   // The timeline tells the course of the outage better than the sentences about it.
   const isTold = course !== undefined && !showAll;
-  // Its stages also say why requests failed for so long, unless another failure is worse.
-  const isExplained = isTold && course === table?.failures[0] && course.timeline?.stages.length !== 0;
+  // Its stages also say why requests failed for so long, unless another failure is worse. A missed RTO needs a fix too.
+  const isExplained =
+    isTold &&
+    course === table?.failures[0] &&
+    course.timeline?.stages.length !== 0 &&
+    !course.missed.includes("rto");
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
   const expiries = summary.facts.filter(({ kind }) => kind === "expiry").slice(0, showAll ? undefined : 1);
   const findings = summary.facts.filter(
@@ -143,9 +147,11 @@ export function summaryParagraphs(
     [whole(0, verdictLines(verdict, width))],
     ...caveats,
     [ranking],
+    [objectives],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
     remarks,
+    [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],
     ...courseParagraphs(table?.failures ?? [], line, showAll),
     [areNotesLast ? [] : noted],
@@ -159,22 +165,20 @@ export function summaryParagraphs(
         ),
       ),
     ],
+    [whole(7, prose([incident]))],
+    isTold || (isBrief && summary.worstRun?.stages.length === 0)
+      ? []
+      : worstRunSections(summary, width, program),
     ...(isAboutState ? diagnoses : []),
     ...expiries.map((fact) => [whole(RANKS.expiry, prose(fact.sentences))]),
     [isExplained ? [] : causeSection(summary, line, showAll, isBrief)],
     ...(isAboutState ? [] : diagnoses),
-    [lossSection(summary, prose)],
+    [lossSection(summary, prose, showAll)],
+    [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
     [areNotesLast ? noted : []],
-    [whole(7, prose([incident]))],
     ...findings
       .slice(0, showAll ? undefined : RANKS.findings.length)
       .map((finding, index) => [whole(RANKS.findings[index] ?? 0, prose(finding.sentences))]),
-    isTold || (isBrief && summary.worstRun?.stages.length === 0)
-      ? []
-      : worstRunSections(summary, width, program),
-    [whole(0, improvements ? improvementLines(improvements, width, showAll) : [])],
-    objectiveSections(summary, line, showAll, isBrief),
-    [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],
     [assumptionSection(assumptions, line, showAll)],
   ];
 }
@@ -242,9 +246,14 @@ export function explanationLines([reason = "", ...advice]: readonly string[], wi
   ];
 }
 
-function lossSection({ facts, improvements }: Summary, prose: (sentences: string[]) => Line[]): Section {
+function lossSection(
+  { facts, improvements, recovery }: Summary,
+  prose: (sentences: string[]) => Line[],
+  showAll: boolean,
+): Section {
   const { highlight, cause, of = "" } = facts.find(({ kind }) => kind === "data") ?? {};
   if (highlight === undefined || cause === undefined) return [];
+  if (!showAll && !harmsToRemedy(recovery?.failures ?? []).data) return [];
   const fix = `Fix for the RPO of ${nameText(of)}: ${cause.remedy}`;
   return [
     { rank: improvements ? 4 : 1, lines: prose([fix]) },
@@ -264,31 +273,29 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
       0,
       all.flatMap((own) => causeLines(own, policy, width)),
     );
-  const first = decidingCause(main);
+  const [first, next] = decidingCauses(main);
   if (first === undefined) return [];
-  const ordered = [first, ...main.filter((one) => one !== first)];
+  const ordered = [...new Set([first, next ?? first, ...main])];
   const isTried = improvements !== undefined && improvements.unfixed.length === 0;
+  const then = next?.remedy && next.remedy !== first.remedy ? `Then: ${next.remedy}` : "";
   const brief = (note: string): Line[] => {
     const why = `Why requests failed${underText(first)}${policy}: ${capitalised(first.clause)}.`;
-    return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`], width, "  ");
+    return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`, then], width, "  ");
   };
   // A timeline that did not end the outage cannot say what the runbook lacks, so the cause comes before its rows.
   const ownRank = summary.recovery?.failures[0]?.timeline?.stages.length === 0 ? 0.4 : 1;
   // The changes that were tried take the place of the advice, if they suffice.
-  const rank = isTried || summary.worseRecovery || missesOnlyData(summary) ? 4 : ownRank;
+  const rank =
+    isTried || summary.worseRecovery || !harmsToRemedy(summary.recovery?.failures ?? []).requests
+      ? 4
+      : ownRank;
   return [
     { rank, lines: brief("") },
     { rank: Math.max(rank, 2), lines: brief(first.note) },
     ...growing(isBrief ? [] : RANKS.causes, main.length, false, (count) =>
-      causeLines(ordered.slice(0, count), policy, width),
+      causeLines(ordered.slice(0, Math.max(count, next ? 2 : 1)), policy, width),
     ),
   ];
-}
-
-/** If so, the fix for the RPO matters more than one for requests, which meet their objectives. */
-function missesOnlyData({ recovery }: Summary): boolean {
-  const missed = recovery?.failures.flatMap((failure) => failure.missed) ?? [];
-  return missed.length > 0 && missed.every((metric) => DATA_METRICS.includes(metric));
 }
 
 /** The causes belong to one failure. */
@@ -328,37 +335,8 @@ function worstRunSections(
       : ["Replay it:", ...commandLines(withProgram(command, program), width)];
   return [
     [
-      { rank: shown.length > 1 ? 4 : 7, lines },
+      { rank: shown.length > 1 ? 2.5 : 7, lines },
       { rank: 7, lines: [...lines, ...replay] },
     ],
   ];
-}
-
-const OBJECTIVE_LABELS: Readonly<Record<Status, string>> = {
-  pass: "met",
-  warn: "WARN",
-  fail: "MISSED",
-  none: "met",
-};
-
-const OBJECTIVE_RANKS: Readonly<Record<Status, number>> = { fail: 2, warn: 3, pass: 8, none: 8 };
-
-/** Only `showAll` repeats the objectives with which the verdict starts, or whose results the table of failures has. */
-function objectiveSections(
-  { objectives }: Summary,
-  width: number,
-  showAll: boolean,
-  isBrief: boolean,
-): Section[] {
-  const isInTable = ({ status, metric }: ObjectiveResult): boolean =>
-    isBrief && status !== "warn" && (metric === "rto" || metric === "rpo");
-  return objectives
-    .filter((one) => showAll || !(one.isStated || isInTable(one)))
-    .map(({ status, title, measured, isUndecided }) => {
-      const label = {
-        text: (isUndecided ? "UNKNOWN" : OBJECTIVE_LABELS[status]).padEnd(8),
-        style: STATUS_STYLES[status],
-      };
-      return whole(OBJECTIVE_RANKS[status], labelledLines(label, { text: `${title}: ${measured}.` }, width));
-    });
 }

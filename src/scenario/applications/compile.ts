@@ -81,6 +81,7 @@ export function compileApplications(
       ...(application.own.detection === undefined &&
         detectionFactor === 1 &&
         !isTimed && { hasDefaultDetection: true }),
+      ...(settings.replication?.lag === undefined && { hasDefaultLag: true }),
       promotionUs: variateUs(settings.promotion ?? APPLICATION_DEFAULTS.promotion),
       stepDownUs: stepDownOf(settings, serves === "primary" || shards ? derived : {}),
       ...(derived.rediscoveryUs && { rediscoveryUs: derived.rediscoveryUs }),

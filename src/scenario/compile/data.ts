@@ -1,4 +1,5 @@
 /** Compiles `spec.data` and resolves the centres and workloads that it names. */
+
 import { qualifiedName } from "../../base/metrics/subject.js";
 import type { ApplicationModel, RecoveryModel } from "../../cluster/applications/rules/model.js";
 import type { DataModel } from "../../cluster/model/data.js";
@@ -7,6 +8,7 @@ import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { linkBetween, type Topology } from "../../topology/topology.js";
 import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { APPLICATION_DEFAULTS } from "../defaults.js";
 import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } from "../scalars.js";
 import type { DataInput } from "../schema/data.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -195,7 +197,7 @@ function compileCopies(
           copies: all.map(({ copy, place }) => ({
             centre: centreOf(copy, "to", topology, place, problems),
             mode: copy.mode,
-            lagUs: copy.mode === "async" ? durationUs(copy.lag ?? "1s") : 0,
+            lagUs: copy.mode === "async" ? durationUs(copy.lag ?? APPLICATION_DEFAULTS.lag) : 0,
             timeoutUs: copy.mode === "semiSync" ? durationUs(copy.timeout ?? "10s") : 0,
           })),
         },

@@ -1,4 +1,4 @@
-/** Lists the defaults that can decide how long an outage lasts, and that the scenario leaves as they are. */
+/** Lists the defaults that can decide how long an outage lasts or how much data it loses, and that the scenario leaves as they are. */
 import type { OutageDefault } from "../../base/assumption.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -13,11 +13,12 @@ import { hasRoute } from "../../topology/routing.js";
 import { meanFailoverUs } from "../applications/describe.js";
 import {
   API_SERVER_DEFAULTS,
+  APPLICATION_DEFAULTS,
   CONTROLLER_MANAGER_DEFAULTS,
   NETWORK_DEFAULTS,
   ROUTING_DEFAULTS,
 } from "../defaults.js";
-import { durationUs } from "../scalars.js";
+import { durationUs, fullReference } from "../scalars.js";
 import type { ScenarioFile } from "../scenario.js";
 
 export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model: Model): OutageDefault[] {
@@ -40,6 +41,10 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
   // No entry point can move the clients that run in the cluster.
   const areClientsInside = model.traffic.every(({ inCluster }) => inCluster);
   const canMoveUsers = !shiftsTraffic && !areClientsInside;
+  const lagging = (rule: "primary" | "majority"): string[] =>
+    (model.applications ?? []).flatMap(({ name, serves, hasDefaultLag }) =>
+      hasDefaultLag && serves === rule ? name : [],
+    );
   const all: (Omit<OutageDefault, "file"> | false)[] = [
     (network?.entryFailover ?? model.network.entryPoints) === undefined && {
       decides: "entryFailover",
@@ -102,8 +107,27 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
         }
       );
     }),
+    lagDefault("applications.rules[].replication.lag", lagging("primary")),
+    // Only an application with one primary accepts `replication`.
+    lagDefault("built in", lagging("majority")),
+    lagDefault(
+      "data[].copies[].lag",
+      (spec.data ?? []).flatMap(({ of, copies = [] }) =>
+        [copies].flat().some(({ mode, lag }) => mode === "async" && lag === undefined)
+          ? fullReference(of)
+          : [],
+      ),
+    ),
   ];
   return all.filter((one) => one !== false).map((one) => ({ ...one, file }));
+}
+
+function lagDefault(field: string, workloads: readonly string[]): Omit<OutageDefault, "file"> | false {
+  const { lag } = APPLICATION_DEFAULTS;
+  const [text, lagSeconds] = [`replication lags by ${lag}`, durationUs(lag) / SECOND];
+  return (
+    workloads.length > 0 && { decides: "dataLoss", text, field, lagSeconds, workloads, namesWorkloads: true }
+  );
 }
 
 function routingDefaults(model: Model): Omit<OutageDefault, "file">[] {

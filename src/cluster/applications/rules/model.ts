@@ -47,6 +47,8 @@ export interface ApplicationModel {
   readonly crashDetectionUs?: Variate;
   /** Set if neither the scenario nor the manifests state that time. It affects only the assumptions in the output. */
   readonly hasDefaultDetection?: true;
+  /** The same for the lag of the replicas. */
+  readonly hasDefaultLag?: true;
   /** The time from then until the new leader serves, in µs. */
   readonly promotionUs: Variate;
   /**

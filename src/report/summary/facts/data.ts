@@ -1,12 +1,14 @@
 /** The loss of acknowledged writes, if the scenario measures it. */
 
-import type { ConditionRow } from "../../../base/metrics/conditions.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import type { RunValue } from "../../../base/metrics/replication.js";
 import { parseSubject } from "../../../base/metrics/subject.js";
-import { inClustersText, nameText } from "../../../base/words.js";
+import { capitalised, inClustersText, nameText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
 import { clustersWithLoss, hasLostData } from "../../../outages/data-losses.js";
+import type { DiagnosedRun } from "../../../outages/diagnosis/types.js";
+import type { SyncStore } from "../../../outages/scenario-results.js";
+import { quorumAdvice } from "../../../remedies/quorum-advice.js";
 import type { PolicyResults } from "../spread.js";
 import { type Fact, type FactNumber, type FactSources, worstNumber } from "./fact.js";
 
@@ -61,8 +63,7 @@ export function dataFacts(sources: FactSources): Fact[] {
 /** Says why the writes were lost, and what prevents that. */
 function lossCause({ input, results }: FactSources, of: string): Pick<Fact, "cause" | "highlight"> {
   const { censored = false, replication = 0 } = results.spread({ metric: "rpo", of })?.worst ?? {};
-  const rows = (results.run(replication)?.conditions ?? []).filter((one) => one.of === of);
-  const [sentence, remedy] = lossReason(of, censored, rows, input);
+  const [sentence, remedy] = lossReason(of, censored, results.run(replication) ?? {}, input);
   const highlight = { title: "Why writes were lost", rows: [], sentences: [sentence, `Fix: ${remedy}`] };
   return { highlight, cause: { sentence, remedy } };
 }
@@ -70,16 +71,16 @@ function lossCause({ input, results }: FactSources, of: string): Pick<Fact, "cau
 function lossReason(
   of: string,
   isTotal: boolean,
-  rows: readonly ConditionRow[],
-  { asyncOnlyStores, quorumStores, standbyStores }: FactSources["input"],
+  { conditions = [], causes = [] }: DiagnosedRun,
+  { asyncOnlyStores, quorumStores, syncStores, standbyStores }: FactSources["input"],
 ): [sentence: string, remedy: string] {
   const name = nameText(of);
+  const rows = conditions.filter((one) => one.of === of);
+  const keepQuorum = `${capitalised(quorumAdvice(of, causes))}.`;
+  const sync = syncStores?.find((one) => one.of === of);
   if (isTotal) return [`Every copy of ${name} failed.`, "Keep a copy where this failure does not reach."];
   if (parseSubject(of).kind === "etcd")
-    return [
-      "The members or the backup that were left did not have them.",
-      "Place the members so that a quorum survives.",
-    ];
+    return ["The members or the backup that were left did not have them.", keepQuorum];
   const standby = standbyStores?.find((one) => one.of === of);
   const rival = rows.find(({ condition }) => condition === "twoWriters");
   if (rival !== undefined)
@@ -89,7 +90,9 @@ function lossReason(
         ? "Fence them before the promotion."
         : standby !== undefined
           ? "Fence the former primary cluster before a standby takes over, which `promoteAfter` does not do."
-          : "Make a primary that is cut off refuse writes, by synchronous replication or a setting such as Redis's min-replicas-to-write.",
+          : sync !== undefined
+            ? syncRemedy(sync)
+            : `Make a primary that is cut off refuse writes, by ${asyncOnlyStores?.includes(of) ? "" : "synchronous replication or "}a setting such as Redis's min-replicas-to-write.`,
     ];
   const row = rows.find(({ condition }) => condition === "dataLost");
   if (row?.cause === "sinceBackup")
@@ -106,17 +109,24 @@ function lossReason(
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
   const sentence = `The primary of ${name} failed or was cut off before ${copy} had them.`;
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
-  if (quorumStores?.includes(of))
-    return [
-      sentence,
-      "Place its members so that a quorum survives this failure, because only a quorum confirms each write.",
-    ];
+  if (quorumStores?.includes(of) && !asyncOnlyStores?.includes(of))
+    return [`${sentence} Only a quorum confirms each write.`, keepQuorum];
+  if (sync !== undefined) return [sentence, syncRemedy(sync)];
   return [
     sentence,
     asyncOnlyStores?.includes(of)
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
       : "Replicate synchronously to a copy that survives; the nearest replicas confirm first. Unlike semiSync, mode sync stops writes while too few are left.",
   ];
+}
+
+/** For a store that lost writes although it replicates synchronously. */
+function syncRemedy({ mode, waitsForAll }: SyncStore): string {
+  const more =
+    "Raise replication.replicas until a copy that survives confirms each write; the nearest replicas confirm first.";
+  const strict = "Use mode sync, which stops writes while too few replicas are left.";
+  if (mode === "semiSync") return waitsForAll ? strict : `${more} ${strict}`;
+  return waitsForAll ? "Do not relax the replication, and promote only a copy that has caught up." : more;
 }
 
 function lossClauses(results: PolicyResults, of: string): string[] {

@@ -26,10 +26,23 @@ const BOUNDS = [
   },
 ];
 
-/** Each fact is about the slowest recovery of the workload that misses its bound by the most. */
-export function expiryFacts({ input, results }: FactSources): Fact[] {
+export function expiryFacts(sources: FactSources): Fact[] {
+  return missedBounds(sources).flatMap(({ of, goal, boundUs, expiry }): Fact[] => {
+    if (expiry.repeatsMainCause) return [];
+    const overload = expiry.cause?.effect === "overload" ? ", so the remaining pods were overloaded" : "";
+    const sentence = `When the ${durationText(boundUs)} for ${nameText(of)} to ${goal} ran out, ${expiryText(expiry)}${overload}.`;
+    return [{ severity: "detail", of, sentences: [sentence], isFinding: true }];
+  });
+}
+
+export function missedRtoExpiry(sources: Pick<FactSources, "input" | "results">): Expiry | undefined {
+  return missedBounds(sources).find(({ metric }) => metric === "rto")?.expiry;
+}
+
+/** Each entry is about the slowest recovery of the workload that misses its bound by the most. */
+function missedBounds({ input, results }: Pick<FactSources, "input" | "results">) {
   const missed = input.objectives.filter((one) => one.policy === results.policy && isMissed(one));
-  return BOUNDS.flatMap(({ metric, goal, expiryOf, lengthOf }): Fact[] => {
+  return BOUNDS.flatMap(({ metric, goal, expiryOf, lengthOf }) => {
     const { of = "", objective } =
       worstVerdict(missed.filter((one) => one.objective.metric === metric)) ?? {};
     if (objective?.atMost === undefined) return [];
@@ -43,10 +56,7 @@ export function expiryFacts({ input, results }: FactSources): Fact[] {
       .filter(({ us }) => us > boundUs)
       .sort((a, b) => b.us - a.us);
     const expiry = slowest && expiryOf(slowest.run, slowest.row, boundUs);
-    if (expiry === undefined) return [];
-    const overload = expiry.cause?.effect === "overload" ? ", so the remaining pods were overloaded" : "";
-    const sentence = `When the ${durationText(boundUs)} for ${nameText(of)} to ${goal} ran out, ${expiryText(expiry)}${overload}.`;
-    return [{ severity: "detail", of, sentences: [sentence], isFinding: true }];
+    return expiry === undefined ? [] : [{ metric, of, goal, boundUs, expiry }];
   });
 }
 

@@ -6,7 +6,7 @@ import { nameText } from "../../../base/words.js";
 import { rankCauses } from "../../causes.js";
 import { harmSentences } from "../harm.js";
 import { noHarmHeadline } from "../headline.js";
-import { decidingCause } from "../prose.js";
+import { decidingCauses } from "../prose.js";
 import { isHarmed, isUnrecovered, serviceState } from "../services.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { ServiceRow } from "../types.js";
@@ -129,7 +129,7 @@ function serviceRow(service: ServiceRow): HighlightRow {
 
 /** The deciding cause and its remedy. */
 function causeFacts({ causes }: FactSources): Fact[] {
-  const cause = decidingCause(causes);
+  const [cause] = decidingCauses(causes);
   if (cause === undefined) return [];
   const title = `Cause of ${Math.round(100 * cause.share)} % of the failed requests`;
   const sentences = [cause.sentence, ...(cause.remedy === "" ? [] : [`Fix: ${cause.remedy}`])];

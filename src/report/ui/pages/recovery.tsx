@@ -1,9 +1,10 @@
-/** What opens the report of an outage study, and prints on one page: the verdict, the recovery table and the advice. */
+/** The verdict, the recovery table and the advice. {@link Opening} places them above the map of the web page. */
 import "./recovery.css";
 import { useState } from "preact/hooks";
 import type { Advice } from "../../data/advice.js";
 import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
 import type { VerdictData } from "../../data/report.js";
+import type { RunReport } from "../../data/run.js";
 import type { Course } from "../../data/run-courses.js";
 import { Badge, HealthIcon } from "../common/badge.js";
 import { Card } from "../common/page.js";
@@ -18,39 +19,24 @@ interface TableProps {
 
 interface OpeningProps extends TableProps {
   readonly verdict: VerdictData;
-  readonly deciding?: string;
   readonly caveats?: readonly string[];
   readonly recovery: RecoveryData | null;
   readonly course?: Course | undefined;
   readonly advice?: Advice;
 }
 
-export function Opening({
-  verdict,
-  deciding,
-  caveats = [],
-  recovery,
-  course,
-  advice,
-  replayOf,
-}: OpeningProps) {
+export function Opening({ verdict, caveats = [], recovery, course, advice, replayOf }: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
   return (
     <div class={recovery ? "opening" : undefined} data-compact={isCompact}>
-      <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()}>
-        {caveats.map((text) => (
-          <p key={text} class="verdict-detail">
-            <Prose text={text} />
-          </p>
-        ))}
-      </Verdict>
+      <RunVerdict verdict={verdict} deciding="" caveats={caveats} />
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
           {course && <CourseCard {...course} />}
-          {advice && (advice.isTried || advice.items.length > 0) && <AdviceCard {...advice} />}
+          {advice && <AdviceCard {...advice} />}
           {verdict.assumptions.length > 0 && (
             <p class="card opening-assumptions">
               <b>Assumed:</b> {verdict.assumptions.join("; ")}.
@@ -59,6 +45,22 @@ export function Opening({
         </>
       )}
     </div>
+  );
+}
+
+export function RunVerdict({
+  verdict,
+  deciding,
+  caveats,
+}: Pick<RunReport, "verdict" | "deciding" | "caveats">) {
+  return (
+    <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()}>
+      {caveats.map((text) => (
+        <p key={text} class="verdict-detail">
+          <Prose text={text} />
+        </p>
+      ))}
+    </Verdict>
   );
 }
 
@@ -118,6 +120,11 @@ export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: R
   );
 }
 
+/** Waits for the next frame, because the map may have to be unfolded first. */
+export function scrollToMap(): void {
+  requestAnimationFrame(() => document.querySelector(".screen-topology")?.scrollIntoView());
+}
+
 function FailureName({
   name,
   onReplay,
@@ -127,7 +134,7 @@ function FailureName({
 }) {
   const replay = (): void => {
     onReplay?.();
-    document.querySelector(".screen-topology")?.scrollIntoView();
+    scrollToMap();
   };
   return (
     <th scope="row">
@@ -154,7 +161,8 @@ function Value({ text, note, health, isResult }: RecoveryCell & { readonly isRes
   );
 }
 
-function AdviceCard({ note, items }: Advice) {
+export function AdviceCard({ note, items, isTried }: Advice) {
+  if (!isTried && items.length === 0) return null;
   return (
     <Card title="What to change" note={note} class="advice">
       <ol>

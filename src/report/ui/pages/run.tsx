@@ -3,10 +3,12 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { RecoveryLines } from "../../data/recovery.js";
 import type { RunReport } from "../../data/run.js";
-import { Select } from "../common/controls.js";
+import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
+import { CourseCard } from "./course.js";
 import { DetailsButton, PrintButton } from "./notes.js";
-import { Opening } from "./recovery.js";
+import { RunVerdict, scrollToMap } from "./recovery.js";
+import { Fold, RunBrief } from "./run-brief.js";
 import { RunScreen } from "./run-screen.js";
 import { detailsUnder, RunSections } from "./run-sections.js";
 
@@ -16,19 +18,29 @@ interface RunPageProps {
   readonly controls?: ComponentChildren;
 }
 
-export function RunPage({
-  data: { name, verdict, deciding, caveats, recovery, courses, advice, screen, sections },
-  controls,
-}: RunPageProps) {
+export function RunPage({ data, controls }: RunPageProps) {
+  const { name, brief, courses, screen, sections } = data;
   const [run, setRun] = useState(screen.runs[0]);
+  const [showsMap, setShowsMap] = useState(location.hash === "#replay");
+  const [showsDetails, setShowsDetails] = useState(false);
   const options = screen.runs.map((value) => ({ value, label: value.label }));
+  const replay = (chosen: typeof run): void => {
+    setRun(chosen);
+    setShowsMap(true);
+    if (brief) scrollToMap();
+  };
   const replayOf = ({ failure }: RecoveryLines) => {
-    const worst = screen.runs.find((one) => one.failure === failure);
-    return worst && (() => setRun(worst));
+    const worst = screen.runs.find((one) => (one.failure ?? failure) === failure);
+    return worst && (() => replay(worst));
   };
   const details = detailsUnder(sections, run?.failure);
-  const course =
-    courses.find(({ failure }) => failure === run?.failure && run !== screen.runs[0]) ?? courses[0];
+  const course = courses.find(
+    ({ failure }) => failure === run?.failure && failure !== brief?.course?.failure,
+  );
+  const map = (
+    <RunScreen verdict={!brief && <RunVerdict {...data} />} data={screen} details={details} run={run} />
+  );
+  const rest = <RunSections data={sections} details={details} />;
   return (
     <Page
       name={name}
@@ -36,24 +48,38 @@ export function RunPage({
         <>
           {controls}
           {options.length > 1 && (
-            <Select label="Shown run" hideLabel value={run} options={options} onChange={setRun} />
+            <Select label="Shown run" hideLabel value={run} options={options} onChange={replay} />
           )}
         </>
       }
       actions={
         <>
-          <DetailsButton />
+          {brief ? run && <Button onClick={() => replay(run)}>Map ↓</Button> : <DetailsButton />}
           <PrintButton />
         </>
       }
     >
-      <RunScreen
-        verdict={<Opening {...{ verdict, deciding, caveats, recovery, course, advice, replayOf }} />}
-        data={screen}
-        details={details}
-        run={run}
-      />
-      <RunSections data={sections} details={details} />
+      {brief ? (
+        <>
+          <RunBrief data={data} brief={brief} replayOf={replayOf} />
+          <Fold title={run ? "Map and replay" : "Timeline"} isOpen={showsMap} onToggle={setShowsMap}>
+            {map}
+            {course && <CourseCard {...course} />}
+          </Fold>
+          <Fold
+            title="Details: findings, causes, metrics and warnings"
+            isOpen={showsDetails}
+            onToggle={setShowsDetails}
+          >
+            {rest}
+          </Fold>
+        </>
+      ) : (
+        <>
+          {map}
+          {rest}
+        </>
+      )}
     </Page>
   );
 }

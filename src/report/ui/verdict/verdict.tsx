@@ -83,7 +83,7 @@ function KeyFigure({ label, subject, value, notes, health }: LargeNumber) {
   );
 }
 
-function Assumptions({ assumptions }: Pick<VerdictData, "assumptions">) {
+export function Assumptions({ assumptions }: Pick<VerdictData, "assumptions">) {
   return (
     <div class="verdict-assumed">
       <details class="verdict-assumptions">

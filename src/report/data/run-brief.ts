@@ -1,0 +1,93 @@
+/** The parts that only the short report of a scenario with objectives or failures has. */
+import { secondsText } from "../../base/units/duration-text.js";
+import { countText } from "../../base/words.js";
+import type { Status } from "../../outages/judgement/judge.js";
+import type { FailureOutcome } from "../../outages/types.js";
+import { withCourses } from "../course-text.js";
+import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
+import type { Summary } from "../summary/types.js";
+import { type Course, coursesOf, stageCourses } from "./run-courses.js";
+import type { FailureResults } from "./run-failures.js";
+import { placeText } from "./verdict.js";
+
+export interface Brief {
+  /** The missed ones come first. */
+  readonly objectives: readonly {
+    readonly label: string;
+    readonly reached: string;
+    readonly result: string;
+    readonly status: Status;
+  }[];
+  /** A sentence that counts the others, or "". */
+  readonly hiddenObjectives: string;
+  /** The recovery that decides the verdict. It is null if no outage ended. */
+  readonly course: Course | null;
+  readonly inputs: readonly DecidingInput[];
+}
+
+interface DecidingInput {
+  readonly text: string;
+  /** The field or the line that sets it. */
+  readonly place: string;
+  readonly source: "given" | "assumed";
+}
+
+/** With the limits on the failures, the stages and the remedies, these keep the report within two pages. */
+const OBJECTIVES_MAX = 12;
+const INPUTS_MAX = 8;
+
+/** Returns null if the scenario has neither objectives nor failures. */
+export function briefOf(summary: Summary, byFailure: readonly FailureResults[]): Brief | null {
+  const { objectives, recovery } = summary;
+  if (objectives.length === 0 && recovery === null) return null;
+  const failures = recovery?.failures ?? [];
+  const courses = [...coursesOf(failures), ...stageCourses(byFailure)];
+  const missed = failures.filter((one) => one.missed.includes("rto"));
+  const [course = courses[0] ?? null] = missed.flatMap(({ failure }) =>
+    courses.filter((one) => one.failure === failure),
+  );
+  const hidden = objectives.slice(OBJECTIVES_MAX);
+  const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
+  return {
+    objectives: objectives.slice(0, OBJECTIVES_MAX).map((one) => ({
+      label: one.label,
+      reached: one.measured,
+      result: objectiveResultCell(one),
+      status: one.status,
+    })),
+    hiddenObjectives:
+      hidden.length === 0
+        ? ""
+        : `The details have ${countText(hidden.length, "more objective")}: ${results}.`,
+    course,
+    inputs: [
+      ...withCourses(failures)
+        .filter(({ failure }) => failure === course?.failure)
+        .flatMap(runbookInputs),
+      ...settingInputs(summary),
+      ...assumedInputs(summary),
+    ].slice(0, INPUTS_MAX),
+  };
+}
+
+function runbookInputs({ timeline }: FailureOutcome): DecidingInput[] {
+  const seconds = (timeline?.stages ?? [])
+    .filter(({ runbook }) => runbook !== undefined)
+    .reduce((sum, { fromSeconds, toSeconds }) => sum + toSeconds - fromSeconds, 0);
+  const text = `the runbook's trigger, decision and steps take ${secondsText(Math.round(seconds))}`;
+  return seconds === 0 ? [] : [{ text, place: "actors", source: "given" }];
+}
+
+function settingInputs({ causes }: Summary): DecidingInput[] {
+  return decidingCauses(causes)
+    .filter(({ location }) => location !== "")
+    .map(({ setting, location }) => ({ text: `the setting ${setting}`, place: location, source: "given" }));
+}
+
+function assumedInputs({ assumptions }: Summary): DecidingInput[] {
+  const deciding = new Set([
+    ...assumptions.filter((one) => one.decidesResult),
+    ...assumptions.filter((one) => one.isKey),
+  ]);
+  return Array.from(deciding, (one) => ({ text: one.text, place: placeText(one), source: "assumed" }));
+}

@@ -1,0 +1,75 @@
+/** Prints each objective with the value that was reached. */
+import { countText } from "../../base/words.js";
+import { objectiveResultCell } from "../summary/prose.js";
+import type { ObjectiveResult } from "../summary/types.js";
+import { growing, type Section } from "./screen.js";
+import { type Line, STATUS_STYLES, styledLines } from "./styles.js";
+import { wrapped } from "./wrap.js";
+
+/** The rank of each row, for {@link growing}. In a comparison, the ranking is the answer. */
+const RANKS = {
+  study: [0, 0, 0.3, 0.3, 0.3, 0.3, 0.3, 0.3, 2, 2, 6, 6],
+  comparison: [2, 3, 3, 8, 8, 8, 8, 8],
+};
+const GAP = "  ";
+
+export function objectiveSection(
+  objectives: readonly ObjectiveResult[],
+  kind: keyof typeof RANKS,
+  width: number,
+  showAll: boolean,
+): Section {
+  if (!showAll && objectives.length === 1 && objectives[0]?.isStated) return [];
+  return growing(RANKS[kind], objectives.length, showAll, (count) => {
+    const [shown, hidden] = [objectives.slice(0, count), objectives.slice(count)];
+    const full = tableLines(shown, width, ({ measured }) => measured);
+    // The table of failures says where a value was reached, but nothing else says why a result is in doubt.
+    const lines =
+      showAll || kind === "comparison" || full.length === count + 1
+        ? full
+        : tableLines(shown, width, (one) =>
+            (one.status === "warn" || one.isUndecided) && !one.untested ? one.measured : one.reached,
+          );
+    const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
+    const more =
+      hidden.length === 0
+        ? ""
+        : `… and ${countText(hidden.length, "more objective")}: ${results} (--details)`;
+    return [...lines, ...styledLines(wrapped(more, width), "dim")];
+  });
+}
+
+/** A cell that is too long continues on the next line. */
+function tableLines(
+  objectives: readonly ObjectiveResult[],
+  width: number,
+  reachedOf: (one: ObjectiveResult) => string,
+): Line[] {
+  const header = { label: "OBJECTIVE", reached: "REACHED", result: "RESULT", style: "dim" } as const;
+  const rows = [
+    header,
+    ...objectives.map((one) => ({
+      label: one.label,
+      reached: reachedOf(one),
+      result: objectiveResultCell(one),
+      style: STATUS_STYLES[one.status],
+    })),
+  ];
+  const longest = (column: "label" | "reached" | "result"): number =>
+    Math.max(...rows.map((row) => row[column].length));
+  const free = width - longest("result") - 2 * GAP.length;
+  const labelWidth = Math.min(longest("label"), Math.max(free - longest("reached"), Math.ceil(free / 2)));
+  const reachedWidth = Math.min(longest("reached"), free - labelWidth);
+  return rows.flatMap((row) => {
+    const [labels, values] = [wrapped(row.label, labelWidth, "  "), wrapped(row.reached, reachedWidth)];
+    return Array.from({ length: Math.max(labels.length, values.length) }, (_, line): Line => {
+      const text =
+        (labels[line] ?? "").padEnd(labelWidth) + GAP + (values[line] ?? "").padEnd(reachedWidth) + GAP;
+      if (line > 0) return text.trimEnd();
+      return [
+        { text, style: row === header ? row.style : undefined },
+        { text: row.result, style: row.style },
+      ];
+    });
+  });
+}
