@@ -105,3 +105,7 @@ export async function cutTables(page: Page): Promise<string[]> {
     ];
   })()`);
 }
+
+export async function printedPages(page: Page, format = "A4"): Promise<number | undefined> {
+  return (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)?.length;
+}

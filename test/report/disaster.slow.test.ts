@@ -4,7 +4,7 @@ import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FailureOutcome } from "../../src/outages/types.js";
 import { Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import { accessibilityProblems, NO_BROWSER, printedPages, scrollsSideways, useBrowser } from "./browser.js";
 
 const pool = (count: number): string =>
   `nodePools: [{ name: w, count: ${count}, allocatable: { cpu: "5", memory: 32Gi } }]`;
@@ -137,6 +137,7 @@ describe("a disaster that a runbook ends", () => {
       const box = await page.locator(".course").boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
       expect(await page.innerText(".course")).toMatch(/to decide.*The way back.*Without a second copy/s);
+      expect(await printedPages(page)).toBeLessThanOrEqual(2);
       const phone = await open(report, { width: 390, colorScheme: "dark" });
       expect(await scrollsSideways(phone)).toBe(false);
       expect(await accessibilityProblems(phone, ".course")).toEqual([]);

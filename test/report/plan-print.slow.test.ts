@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
-import { cutTables, NO_BROWSER, useBrowser } from "./browser.js";
+import { cutTables, NO_BROWSER, printedPages, useBrowser } from "./browser.js";
 
 const POOLS = `[
   { name: app, count: 2, price: 0.4, procurement: { purchasePrice: 9000 }, allocatable: { cpu: "8", memory: 32Gi } },
@@ -34,10 +34,7 @@ describe.skipIf(NO_BROWSER)("the printed report of a plan", () => {
     const page = await open(join(workspace.folder, "out/report.html"), { width: 1920 });
     await page.waitForSelector(".chart svg");
     for (const format of ["A4", "Letter"])
-      expect(
-        (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)?.length,
-        format,
-      ).toBeLessThanOrEqual(2);
+      expect(await printedPages(page, format), format).toBeLessThanOrEqual(2);
     const laptop = await open(join(workspace.folder, "out/report.html"));
     expect(await cutTables(laptop)).toEqual([]);
     await page.setViewportSize({ width: 703, height: 1000 });

@@ -2,9 +2,17 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import type { RunReport } from "../../src/report/data/run.js";
 import { deployment, Workspace } from "../app/cli/harness.js";
-import { accessibilityProblems, cutTables, NO_BROWSER, scrollsSideways, useBrowser } from "./browser.js";
+import {
+  accessibilityProblems,
+  cutTables,
+  NO_BROWSER,
+  printedPages,
+  scrollsSideways,
+  useBrowser,
+} from "./browser.js";
 
 const POOL = 'nodePools: [{ name: w, count: 6, allocatable: { cpu: "4", memory: 8Gi } }]';
 /** It has 14 failures. Both replicas are lost with the region, and at most one with a node. */
@@ -78,6 +86,8 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
     expect(await page.innerText(".recovery")).toMatch(/a node lost \(\d+\)/);
     expect(await page.innerText(".recovery")).toMatch(/Downtime a year.*Expected availability of web: 99/s);
+    expect(await page.locator(".brief-objectives tbody tr").count()).toBe(1);
+    await page.getByText("Details: findings").click();
     const services = page.locator("section[aria-label=Services]");
     expect(await services.innerText()).toContain("not recovered");
 
@@ -90,12 +100,37 @@ describe.skipIf(NO_BROWSER)("the report in a browser", () => {
     expect(await cutTables(page)).toEqual([]);
   });
 
-  it("fits a phone, is accessible in dark mode, and prints its opening on one page", async () => {
+  it("fits a phone, and is accessible in dark mode", async () => {
     const page = await open(REPORT, { width: 390, colorScheme: "dark" });
     expect(await scrollsSideways(page)).toBe(false);
-    expect(await accessibilityProblems(page, ".opening")).toEqual([]);
-    await page.addStyleTag({ content: ".screen > .card, .screen ~ *, .page-footer { display: none }" });
-    const pdf = await page.pdf({ format: "Letter" });
-    expect(pdf.toString("latin1").match(/\/Type \/Page\b/g)).toHaveLength(1);
+    expect(await accessibilityProblems(page, ".brief")).toEqual([]);
+  });
+
+  it("prints on two pages, even if every part has as many rows as it may", async () => {
+    const data = reportData();
+    const { recovery, advice } = data;
+    const brief = present(data.brief, "the scenario has objectives");
+    const course = present(brief.course, "an outage ended");
+    const filled = <Row>(rows: readonly Row[], length: number) =>
+      Array.from({ length }, (_, index) => rows[index % rows.length]);
+    const tables = course.tables.map((table) => ({ ...table, rows: filled(table.rows, 12) }));
+    const full = {
+      ...data,
+      recovery: { ...recovery, shown: recovery?.failures },
+      advice: { ...advice, items: filled(advice.items, 4) },
+      brief: {
+        ...brief,
+        objectives: filled(brief.objectives, 12),
+        inputs: filled(brief.inputs, 8),
+        course: { ...course, tables: filled(tables, 2) },
+      },
+    };
+    workspace.write(
+      "full.html",
+      workspace
+        .read("out/report.html")
+        .replace(/(?<=id="report">).*?(?=<\/script>)/s, () => JSON.stringify(full)),
+    );
+    expect(await printedPages(await open(join(workspace.folder, "full.html")))).toBe(2);
   });
 });

@@ -76,17 +76,32 @@ describe("report.html", () => {
 describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
   const open = useBrowser();
 
-  it("shows the verdict, the topology and the timeline without scrolling, and the user's text as text", async () => {
+  it("shows the short report without scrolling, folds the rest, and shows the user's text as text", async () => {
     const page = await open(REPORT);
-    for (const name of ["Verdict", "Recovery", "Topology", "Inspector", "Timeline"]) {
+    const names = [
+      "Verdict",
+      "Objectives",
+      "Recovery",
+      "Timeline of the recovery",
+      "What to change",
+      "Inputs that decided it",
+    ];
+    expect(
+      await page.evaluate("[...document.querySelectorAll('section')].map((one) => one.ariaLabel)"),
+    ).toEqual(names);
+    for (const name of names) {
       const box = await page.getByRole("region", { name, exact: true }).boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(900);
     }
     expect(await page.evaluate("window.ran")).toBeUndefined();
     expect(await page.textContent(".verdict-question span")).toBe(HOSTILE);
+    await page.getByRole("button", { name: "Map ↓" }).click();
+    await page.getByText("Details: findings").click();
+    await page.waitForSelector(".run-facts");
     expect(await page.locator(".card-head h2").allTextContents()).toEqual([
       "What to change",
-      "Objectives",
+      "Inputs that decided it",
+      "Objectives in detail",
       "Findings",
       "Services",
       "Why requests failed",
@@ -101,7 +116,7 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
   });
 
   it("opens during the failure, inspects what is clicked, and follows the time", async () => {
-    const page = await open(REPORT);
+    const page = await open(REPORT, { hash: "#replay" });
     const panel = page.getByRole("region", { name: "Inspector", exact: true });
     expect(await panel.textContent()).toContain("Slowest recovery: web");
     await panel.getByRole("button", { name: "web", exact: true }).click();
@@ -115,13 +130,13 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
   });
 
   it("selects a centre by a click on its empty area", async () => {
-    const page = await open(REPORT);
+    const page = await open(REPORT, { hash: "#replay" });
     await page.click(".topology-centre", { position: { x: 4, y: 60 } });
     expect(await page.getAttribute(".topology-centre", "data-selected")).toBe("true");
   });
 
   it("fits a phone, and is accessible in dark mode", async () => {
-    const page = await open(REPORT, { width: 390, height: 844, colorScheme: "dark" });
+    const page = await open(REPORT, { hash: "#replay", width: 390, height: 844, colorScheme: "dark" });
     expect(await scrollsSideways(page)).toBe(false);
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(await cutTables(page)).toEqual([]);

@@ -209,7 +209,7 @@ describe("the summary of one policy", () => {
     const runs = [{ ...run, metrics: [...run.metrics, measurement("rpo", rabbit, 1)] }];
     const input = inputOf(runs, [{ metric: "rpo", of: rabbit, atMost: 0 }]);
     const text = screenOf({ ...input, quorumStores: [rabbit] }).join(" ");
-    expect(text).toContain("Place its members");
+    expect(text).toContain("Place the members");
     expect(text).not.toContain("synchronously");
   });
 

@@ -99,7 +99,7 @@ describe.skipIf(NO_BROWSER)("the timeline", () => {
   const open = useBrowser();
 
   it("opens on the incident, zooms by dragging, and moves in time by mouse and keyboard", async () => {
-    const page = await open(RUN);
+    const page = await open(RUN, { hash: "#replay" });
     const { root, slider, range, seconds, point, click } = timelineOf(page);
     const opening = await range();
     expect(opening[0]).toBeGreaterThan(100);
@@ -136,7 +136,7 @@ describe.skipIf(NO_BROWSER)("the timeline", () => {
   });
 
   it("plays, pauses, and follows the cursor out of the visible range", async () => {
-    const { root, slider, range, seconds, click } = timelineOf(await open(RUN));
+    const { root, slider, range, seconds, click } = timelineOf(await open(RUN, { hash: "#replay" }));
     const [, openingEnd] = await range();
     await root.getByLabel("Speed").selectOption({ label: "60×" });
     await click("Play");
@@ -149,7 +149,7 @@ describe.skipIf(NO_BROWSER)("the timeline", () => {
   });
 
   it("exports the values of timeseries.csv, and a picture that needs no stylesheet", async () => {
-    const page = await open(RUN);
+    const page = await open(RUN, { hash: "#replay" });
     const { root, click, saved } = timelineOf(page);
     const all: Record<string, string>[] = parse(workspace.read("out/timeseries.csv"), { columns: true });
     await click("Whole run");

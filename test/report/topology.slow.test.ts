@@ -26,7 +26,7 @@ describe.skipIf(NO_BROWSER)("the topology of a report in which two of three zone
   afterAll(() => workspace.remove());
 
   it("shows the lost quorum, and inspects what the mouse and the keyboard select", async () => {
-    const page = await open(REPORT);
+    const page = await open(REPORT, { hash: "#replay" });
     const map = page.locator(".topology");
     expect(await map.textContent()).toContain("etcd quorum lost. 1 of 3 members connected, 2 needed");
 
@@ -48,7 +48,7 @@ describe.skipIf(NO_BROWSER)("the topology of a report in which two of three zone
   });
 
   it("stacks the zones on a phone, and repaints the nodes for another colouring or theme", async () => {
-    const page = await open(REPORT, { width: 390, height: 844 });
+    const page = await open(REPORT, { hash: "#replay", width: 390, height: 844 });
     const picture = (): Promise<string> =>
       page.evaluate("document.querySelectorAll('.topology canvas')[2].toDataURL()");
     const [first, second] = await Promise.all(

@@ -33,7 +33,9 @@ try {
     const out = join(folder, `${file}.results`);
     seatrial(["run", scenario, "--out", out]);
     await page.goto(pathToFileURL(join(out, "report.html")).href);
+    await page.getByText("Map and replay").click();
     await page.waitForSelector(".screen-timeline svg");
+    await page.evaluate("scrollTo(0, 0)");
     await save(page, file);
   }
   seatrial(["plan", join(root, "docs/examples/servers.yaml"), ...PLAN_FLAGS.split(" "), "--out", "plan"]);

@@ -32,7 +32,7 @@ export interface TriedChange {
   readonly lines: readonly string[];
 }
 
-const ITEMS_MAX = 3;
+const ITEMS_MAX = 4;
 
 export function adviceOf(
   { improvements, recovery, objectives }: Summary,

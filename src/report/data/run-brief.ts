@@ -1,6 +1,6 @@
 /** The parts that only the short report of a scenario with objectives or failures has. */
 import { secondsText } from "../../base/units/duration-text.js";
-import { countText } from "../../base/words.js";
+import { countText, listText } from "../../base/words.js";
 import type { Status } from "../../outages/judgement/judge.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
@@ -46,6 +46,10 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
   const [course = courses[0] ?? null] = missed.flatMap(({ failure }) =>
     courses.filter((one) => one.failure === failure),
   );
+  const open = missed.flatMap(({ failure, rto }) =>
+    rto?.censored && failure !== course?.failure ? failure : [],
+  );
+  const endless = open.length === 0 ? [] : [`Under ${listText(open, 2)}, there was no recovery to show.`];
   const hidden = objectives.slice(OBJECTIVES_MAX);
   const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
   return {
@@ -59,7 +63,7 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
       hidden.length === 0
         ? ""
         : `The details have ${countText(hidden.length, "more objective")}: ${results}.`,
-    course,
+    course: course && { ...course, notes: [...course.notes, ...endless] },
     inputs: [
       ...withCourses(failures)
         .filter(({ failure }) => failure === course?.failure)

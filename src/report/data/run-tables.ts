@@ -149,10 +149,17 @@ function objectiveTable(input: ReportInput): ResultTable {
   };
 }
 
-function objectiveResultText({ judged, met, runs, missedRuns, objective }: EvaluatedObjective): string {
+function objectiveResultText({
+  judged,
+  met,
+  runs,
+  unharmed,
+  missedRuns,
+  objective,
+}: EvaluatedObjective): string {
   if (judged === false) return "not evaluated";
   if (!met) return "missed";
-  if (runs === 0) return "not tested";
+  if (runs === 0 && !unharmed) return "not tested";
   if (missedRuns === 0) return "met";
   return objective.runsFraction === undefined ? "met on average" : "met in enough runs";
 }

@@ -98,14 +98,14 @@ export function runReportOf(parts: RunReportInput): RunReport {
     tableRemarks(summary).map(({ text }) => text),
   );
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
-  const { sentences, notes } = summary.opening;
+  const { sentences, reasons, notes } = summary.opening;
   const caveats = unmodelledSentences(summary.unmodelled ?? []);
   const { incident, findings } = unstated(summary);
   const courses = coursesOf(summary.recovery?.failures ?? []);
   return {
     kind: "run",
     name: input.name,
-    verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
+    verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...reasons, ...caveats].join(" ") },
     deciding: dividedAssumptions(summary).deciding.join(" "),
     caveats: disasterCaveats(summary),
     text: [

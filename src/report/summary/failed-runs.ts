@@ -22,6 +22,6 @@ export function withFailedRuns(
       ...verdict,
       ...verdictOf(verdict.status, [...lead, ...verdict.sentences]),
     },
-    opening: { sentences: all.slice(0, 2), notes: [...all.slice(2), ...opening.notes] },
+    opening: { ...opening, sentences: all.slice(0, 2), notes: [...all.slice(2), ...opening.notes] },
   };
 }

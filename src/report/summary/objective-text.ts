@@ -38,7 +38,7 @@ export function measuredText(verdicts: ObjectiveVerdicts): string {
 }
 
 /** The cells of the table of objectives. */
-export function objectiveCells({ worst, unit, terms, needsRepair }: ObjectiveVerdicts): {
+export function objectiveCells({ worst, unit, terms, needsRepair, isUnharmed }: ObjectiveVerdicts): {
   label: string;
   reached: string;
 } {
@@ -46,7 +46,7 @@ export function objectiveCells({ worst, unit, terms, needsRepair }: ObjectiveVer
   const title = metricTitle(SHORT_LABELS[metric] ?? METRICS.Scenario.find(metric)?.label ?? metric, of);
   return {
     label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms)}` : ""}`,
-    reached: worst.runs === 0 ? "–" : valueText(worst, needsRepair),
+    reached: isUnharmed ? "not affected" : worst.runs === 0 ? "–" : valueText(worst, needsRepair),
   };
 }
 

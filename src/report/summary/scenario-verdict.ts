@@ -19,10 +19,17 @@ import type { ObjectiveResult, Summary } from "./types.js";
 interface Statement {
   readonly text: string;
   readonly objective?: ObjectiveResult;
+  /** Set if it is taken from a fact that explains the label. */
+  readonly fact?: RankedFact | undefined;
   /** Set if it stands for all objectives that were not tested. */
   readonly isAboutUntested?: boolean;
   /** Set if the recovery table says the same. */
   readonly isInTable?: boolean;
+}
+
+interface ScenarioVerdict extends Pick<Summary, "verdict" | "opening" | "objectives"> {
+  /** The facts that the opening quotes as the reason for the label. */
+  readonly quoted: readonly RankedFact[];
 }
 
 type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
@@ -34,7 +41,7 @@ export function scenarioVerdict(
   { sentences, choice }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
-): Pick<Summary, "verdict" | "opening" | "objectives"> {
+): ScenarioVerdict {
   const status = statusOf(judgement);
   const only = policies.length === 1 && policies[0]?.facts.length ? policies[0] : undefined;
   const outcome = only ? factStatements(only) : sentences.map((text) => ({ text }));
@@ -58,7 +65,12 @@ export function scenarioVerdict(
     ),
   ).flatMap(explain);
   const ordered = (...first: readonly Statement[]) =>
-    verdictFrom(status, [...first, ...assumed, ...outcome, ...untested, ...stated], objectives);
+    verdictFrom(
+      status,
+      [...first, ...assumed, ...outcome, ...untested, ...stated],
+      objectives,
+      status === "warn" && only ? [...why, ...assumed] : [],
+    );
   // A comparison leads with its choice, and its second sentence can be about the policy that the reason concerns.
   if (only === undefined)
     return ordered(
@@ -128,6 +140,7 @@ function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Sta
   }
   return (candidate === undefined ? [first, ...others] : [withPolicy(candidate, first)]).map((text) => ({
     text,
+    fact,
   }));
 }
 
@@ -135,15 +148,19 @@ function verdictFrom(
   status: Status,
   statements: readonly Statement[],
   objectives: readonly ObjectiveResult[],
-): Pick<Summary, "verdict" | "opening" | "objectives"> {
+  warnings: readonly Statement[],
+): ScenarioVerdict {
   // A statement that was moved to the front also occurs in its usual place.
   const all = [...new Map(statements.map((one) => [one.text, one])).values()];
   const first = all.slice(0, OPENING_SENTENCES);
-  const notes = all.slice(OPENING_SENTENCES).filter(({ objective, isInTable }) => !objective && !isInTable);
+  const later = all.slice(OPENING_SENTENCES);
+  const reasons = later.filter(({ text }) => warnings.some((one) => one.text === text));
+  const notes = later.filter((one) => !one.objective && !one.isInTable && !reasons.includes(one));
   const textsOf = (some: readonly Statement[]): string[] => some.map(({ text }) => text);
   return {
     verdict: verdictOf(status, textsOf(all)),
-    opening: { sentences: textsOf(first), notes: textsOf(notes) },
+    opening: { sentences: textsOf(first), reasons: textsOf(reasons), notes: textsOf(notes) },
+    quoted: statements.flatMap(({ fact }) => fact ?? []),
     objectives: objectives.map((one) =>
       first.some(
         ({ objective, isAboutUntested }) => objective === one || (isAboutUntested && one.untested === "all"),

@@ -57,8 +57,14 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const judgement = judgeResults(input, answer.choice && isChoiceDoubtful(answer.choice, input));
+  const { quoted, ...verdict } = scenarioVerdict(
+    judgement,
+    answer,
+    policies,
+    objectiveResults(verdicts, input),
+  );
   const summary = {
-    ...scenarioVerdict(judgement, answer, policies, objectiveResults(verdicts, input)),
+    ...verdict,
     judgement,
     question,
     rankings,
@@ -70,7 +76,7 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
     recovery,
     ...(worst && worst.failures[0]?.result !== recovery?.failures[0]?.result && { worseRecovery: worst }),
     ...(input.rankedUnder !== undefined && { rankedUnder: input.rankedUnder }),
-    facts,
+    facts: facts.map((fact) => (quoted.includes(fact) ? { ...fact, explainsLabel: true } : fact)),
     keyNumbers,
     services,
     failures: failureRows(results, services[0]),

@@ -93,6 +93,8 @@ export interface Summary extends Answer {
 export interface Opening {
   /** The first two sentences of the verdict. */
   readonly sentences: readonly string[];
+  /** The further sentences that explain a WARN. They are never left out. */
+  readonly reasons: readonly string[];
   /** The others, without those that the recovery table or the list of objectives repeats. */
   readonly notes: readonly string[];
 }

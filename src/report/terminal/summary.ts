@@ -50,6 +50,8 @@ const RANKS = {
   yearly: [1, 2, 2, 2, 2, 2, 2],
   causes: [4, 8, 9],
   diagnoses: [0.8, 2.5, 5],
+  /** What to change comes before the rows of further failures. */
+  fix: 0.9,
   expiry: 1,
   endedWaits: [6],
   findings: [3, 3, 3, 4, 5],
@@ -85,7 +87,7 @@ export function summaryParagraphs(
     rankingLines(ranked, width, title, count),
   );
   const { deciding, assumptions } = dividedAssumptions(summary);
-  const { sentences, notes } = fittingOpening(summary, width);
+  const { sentences, reasons, notes } = fittingOpening(summary, width);
   const caveats = [
     [whole(0, showAll ? [] : prose(unmodelledSentences(summary.unmodelled ?? [])))],
     [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
@@ -122,29 +124,32 @@ export function summaryParagraphs(
   const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
   const expiries = summary.facts.filter(({ kind }) => kind === "expiry").slice(0, showAll ? undefined : 1);
   const findings = summary.facts.filter(
-    ({ kind, isFinding, isStated, warns, diagnosis, sentences: [first = ""] }) =>
+    ({ kind, isFinding, isStated, warns, diagnosis, explainsLabel }) =>
       isFinding &&
       !isStated &&
       !diagnosis &&
       kind !== "expiry" &&
-      (showAll || ![...sentences, ...notes].includes(first)) &&
+      (showAll || !explainsLabel) &&
       (!(isBrief || isTold) || (warns && verdict.status === "warn")),
   );
   const diagnoses = diagnosisParagraphs(summary, line, showAll, isBrief || isTold);
-  const isAboutState = summary.facts.some((fact) => fact.warnsAlways && fact.sentences[0] === sentences[0]);
+  const isAboutState = summary.facts.some(
+    ({ explainsLabel, reason }) => explainsLabel && reason === "badState",
+  );
   // The remarks get room before further rows of the table, but advice must not displace the fix for a missed objective.
   const remarks = (showAll ? [] : tableRemarks(summary))
     .filter(({ text }) => !notes.includes(text))
     .map(({ kind, text }) =>
       whole(kind === "allUnhealthy" && verdict.status === "fail" ? 1.5 : 0.5, prose([text])),
     );
-  // A note can be the reason for a WARN. Otherwise the causes of several failures matter more.
-  const areNotesLast = isTold || (isBrief && verdict.status !== "warn");
+  // The timeline and the causes of several failures matter more than the notes.
+  const areNotesLast = isTold || isBrief;
   const noted = showAll
     ? []
     : growing(areNotesLast ? [2] : RANKS.notes, notes.length, false, (count) => prose(notes.slice(0, count)));
   return [
     [whole(0, verdictLines(verdict, width))],
+    [whole(0, showAll ? [] : prose(reasons))],
     ...caveats,
     [ranking],
     [objectives],
@@ -183,11 +188,14 @@ export function summaryParagraphs(
   ];
 }
 
-/** The second sentence becomes a note if the verdict would be too long with it. */
+/** The second sentence leaves the verdict if that would be too long with it. */
 function fittingOpening({ opening, verdict }: Summary, width: number): Opening {
-  const { sentences, notes } = opening;
+  const { sentences, reasons, notes } = opening;
   if (verdictLines(verdictOf(verdict.status, sentences), width).length <= PARAGRAPH_LINES) return opening;
-  return { sentences: sentences.slice(0, 1), notes: [...sentences.slice(1), ...notes] };
+  const [first, moved] = [sentences.slice(0, 1), sentences.slice(1)];
+  return verdict.status === "warn"
+    ? { sentences: first, reasons: [...moved, ...reasons], notes }
+    : { sentences: first, reasons, notes: [...moved, ...notes] };
 }
 
 function assumptionSection(assumptions: Summary["assumptions"], width: number, showAll: boolean): Section {
@@ -256,7 +264,7 @@ function lossSection(
   if (!showAll && !harmsToRemedy(recovery?.failures ?? []).data) return [];
   const fix = `Fix for the RPO of ${nameText(of)}: ${cause.remedy}`;
   return [
-    { rank: improvements ? 4 : 1, lines: prose([fix]) },
+    { rank: improvements ? 4 : RANKS.fix, lines: prose([fix]) },
     { rank: 4, lines: prose([`${highlight.title}: ${cause.sentence}`, fix]) },
   ];
 }
@@ -283,7 +291,7 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
     return paragraphLines([why, note, first.remedy && `Fix: ${first.remedy}`, then], width, "  ");
   };
   // A timeline that did not end the outage cannot say what the runbook lacks, so the cause comes before its rows.
-  const ownRank = summary.recovery?.failures[0]?.timeline?.stages.length === 0 ? 0.4 : 1;
+  const ownRank = summary.recovery?.failures[0]?.timeline?.stages.length === 0 ? 0.4 : RANKS.fix;
   // The changes that were tried take the place of the advice, if they suffice.
   const rank =
     isTried || summary.worseRecovery || !harmsToRemedy(summary.recovery?.failures ?? []).requests

@@ -64,6 +64,8 @@ export interface RankedFact extends Fact {
   readonly sentences: readonly string[];
   /** Whether the verdict states it. In a comparison, it may be the outcome under the baseline that does. */
   readonly isStated: boolean;
+  /** Whether the opening quotes it as the reason for the label. */
+  readonly explainsLabel?: boolean;
   /** These two keys of the JSON output say that it has a `reason`, and one that counts even without objectives. */
   readonly warns?: boolean;
   readonly warnsAlways?: boolean;

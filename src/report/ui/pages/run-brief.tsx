@@ -19,16 +19,25 @@ interface BriefProps extends Pick<ComponentProps<typeof RecoveryCard>, "replayOf
 export function RunBrief({ data, brief, replayOf }: BriefProps) {
   const { verdict, recovery, advice, sections } = data;
   const { objectives, hiddenObjectives, course, inputs } = brief;
+  // Together, the two tables have the large numbers.
+  const numbers = recovery && objectives.length > 0 ? [] : verdict.numbers;
   return (
     <div class="brief">
-      <RunVerdict {...data} verdict={{ ...verdict, assumptions: [] }} />
+      <RunVerdict {...data} verdict={{ ...verdict, numbers, assumptions: [] }} />
       {objectives.length > 0 && (
         <section class="card brief-objectives" aria-label="Objectives">
           <DataTable
             label="Objectives"
             rows={objectives}
             columns={[
-              { title: "Objective", cell: ({ label }) => <b>{label}</b> },
+              {
+                title: "Objective",
+                cell: ({ label }) => (
+                  <b>
+                    <Prose text={label} />
+                  </b>
+                ),
+              },
               { title: "Reached", cell: ({ reached }) => <Prose text={reached} /> },
               {
                 title: "Result",
