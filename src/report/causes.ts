@@ -49,7 +49,7 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
     /** The total length of the periods with failed requests. */
     readonly durationUs: Micros;
   };
-  /** Set if it was what failed the requests when the bound of a missed RTO ran out. */
+  /** Set if it was what failed the requests when the bound of a missed RTO ran out, and has a remedy. */
   readonly atExpiry?: true;
   /** Whether the cause explains enough of the harm to deserve a remedy. */
   readonly matters: boolean;
@@ -120,9 +120,9 @@ export function failingTimeText(
 
 function rank(rows: readonly RunRow[], total: number, runCount: number, lines: ObjectLines): RankedCause {
   const byRun = largestFirst(rows, ({ run }) => run);
-  const expired = rows.find(({ expiry }) => expiry !== undefined);
+  const expired = expiredRow(rows);
   const worstRows = byRun.find(([row]) => row?.run === expired?.run) ?? byRun[0] ?? [];
-  const main = mainRow(worstRows.filter((row) => expired === undefined || isAlike(row, expired)));
+  const main = expired ?? mainRow(worstRows);
   const diagnosis = diagnose(main.run, main);
   const kind = causeKind(main.kind);
   const differsBetweenRuns = byRun.some((ofRun) => {
@@ -150,10 +150,6 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
   const first = [withCluster(clause(words), main, clause === kind.sentence), EFFECTS[main.effect]]
     .filter((part) => part !== "")
     .join(", so ");
-  const wait = expired?.expiry?.wait;
-  const remedies = [...(wait ? [{ ...wait, object: main.object, field: undefined }] : []), diagnosis].map(
-    (one) => adviceFor(one, main.run.causes),
-  );
   const notes = [main.note ?? "", reasonText(diagnosis)];
   return {
     kind: main.kind,
@@ -182,8 +178,25 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",
     location: locationText(diagnosis.field, lines),
-    remedy: matters ? sentencesOf([...new Set(remedies)]) : "",
+    remedy: matters ? sentencesOf(remediesFor(main, diagnosis)) : "",
   };
+}
+
+/** Returns the largest row that is like the one at the expiry of a missed RTO, if there is a remedy for it. */
+function expiredRow(rows: readonly RunRow[]): RunRow | undefined {
+  const current = rows.find(({ expiry }) => expiry !== undefined);
+  if (current?.expiry === undefined) return undefined;
+  const { run, expiry } = current;
+  const row = { ...mainRow(rows.filter((one) => one.run === run && isAlike(one, current))), expiry };
+  return remediesFor(row, diagnose(run, row)).length > 0 ? row : undefined;
+}
+
+/** What the pods waited for at the expiry comes first. */
+function remediesFor({ run, object, expiry }: RunRow, diagnosis: Diagnosis): string[] {
+  const waits = expiry?.wait ? [{ ...expiry.wait, object, field: undefined }] : [];
+  return [...new Set([...waits, diagnosis].map((one) => adviceFor(one, run.causes)))].filter(
+    (text) => text !== "",
+  );
 }
 
 function isAlike(a: CauseRow, b: CauseRow): boolean {

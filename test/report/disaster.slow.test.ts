@@ -288,7 +288,5 @@ describe("a planned switchover", () => {
 it("names the step that a runbook lacks, although the table of failures fills the screen", async () => {
   const text = scenario().replace(/.*relaxReplication.*\n/, "");
   const screen = await run(text, "--each-failure", "--out", "lacking");
-  expect(prose(screen)).toMatch(
-    /Why requests failed under site city lost.*Fix: Add a runbook step .*\(relaxReplication\)/,
-  );
+  expect(prose(screen)).toMatch(/Fix(?: under site city lost)?: Add a runbook step .*\(relaxReplication\)/);
 });

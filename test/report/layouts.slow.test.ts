@@ -96,6 +96,14 @@ describe("a failure that a layout does not survive", () => {
     expect(lines().find((line) => line.startsWith("link "))).toContain(cell);
   });
 
+  it("is named beside met objectives, none of which covers it", () => {
+    const objectives = [{ metric: "rpo", of: "statefulset/shop/db", atMost: 5 }];
+    const layouts = ["a", "b"].map((name) => layout(name, { site: [losing(repaired, 0)] }, 4, objectives));
+    const { headline, numbers } = compared(...layouts).report().verdict;
+    expect(headline).toContain("meets every objective");
+    expect(numbers[1]?.notes).toEqual(["a", "under site", "no RTO objective covers that"]);
+  });
+
   it("is the slowest recovery of the report", () => {
     const slowest = (runs: Record<string, Run[]>) =>
       compared(layout("a", runs), layout("b", runs)).report().verdict.numbers[1];

@@ -47,7 +47,7 @@ describe("an outage in two of five runs", () => {
         health: "down",
       },
     ]);
-    expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({
+    expect(tableOf(input, "Objectives in detail")?.rows[0]).toContainEqual({
       text: "met on average",
       health: "degraded",
     });
@@ -79,7 +79,10 @@ describe("an objective that every run meets", () => {
     const verdict = runVerdict({ input, summary: summaryOf(input) });
     expect(verdict).toMatchObject({ status: "none", assumptions: ["recovery within 4m (s.yaml:9)"] });
     expect(verdict.numbers.filter(({ health }) => health !== undefined)).toEqual([]);
-    expect(tableOf(input, "Objectives")?.rows[0]).toContainEqual({ text: "met", health: "unknown" });
+    expect(tableOf(input, "Objectives in detail")?.rows[0]).toContainEqual({
+      text: "met",
+      health: "unknown",
+    });
   });
 });
 

@@ -85,7 +85,7 @@ describe("the summary of one policy", () => {
     expect(
       screenOf(input)
         .join(" ")
-        .match(/not tested/g),
+        .match(/were\s+not\s+tested/g),
     ).toHaveLength(1);
     const alone = summaryOf(inputOf([runOf(0, [{ name: "cart", seconds: 60 }])], [others]));
     expect(alone.verdict.detail).toContain("shop/cart failed for 1m");

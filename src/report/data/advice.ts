@@ -3,6 +3,8 @@
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { harmsToRemedy } from "../../remedies/harms.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import {
@@ -114,7 +116,7 @@ function remedies(byFailure: readonly FailureResults[], improvements?: Improveme
 
 /**
  * Returns why requests failed, why writes were lost, and why bad states lasted. If objectives were missed, only their
- * causes count among the first two. A state that has nothing to do with the failure is left to the findings.
+ * causes count.
  */
 function causesToRemedy({ failure, summary: { causes, facts, recovery } }: FailureResults) {
   const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
@@ -122,8 +124,12 @@ function causesToRemedy({ failure, summary: { causes, facts, recovery } }: Failu
   const loss =
     data && outcome?.result !== "met" ? facts.find(({ kind }) => kind === "data")?.cause : undefined;
   const failed = requests ? decidingCauses(causes) : [];
+  const missed = outcome?.missed ?? [];
+  const isExplained =
+    missed.length > 0 && missed.every((metric) => [...REQUEST_METRICS, ...DATA_METRICS].includes(metric));
+  // A state that failed requests is among the causes, except for a replica that was missing before the failure.
   const isRelated = ({ of, alsoWithoutFailures }: ExplainedState): boolean =>
-    !alsoWithoutFailures || !outcome?.missed.length || causes.some(({ objects }) => objects.includes(of));
+    !isExplained || (alsoWithoutFailures === true && failed.some(({ objects }) => objects.includes(of)));
   return [
     ...failed.map((one) => ({
       ...one,

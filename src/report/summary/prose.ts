@@ -57,7 +57,7 @@ export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
   const last = main
     .filter(({ worst }) => worst.fromUs <= largest.worst.untilUs + SECOND)
     .reduce((latest, one) => (outlasts(one, latest) ? one : latest), largest);
-  const expired = main.find(({ atExpiry, remedy }) => atExpiry && remedy !== "");
+  const expired = main.find(({ atExpiry }) => atExpiry);
   if (expired === undefined) return [last];
   return outlasts(last, expired) ? [expired, last] : [expired];
 }

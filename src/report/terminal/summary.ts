@@ -47,11 +47,13 @@ import { commandLines, PARAGRAPH_LINES, paragraphLines, proseWidth, wrapped } fr
 const RANKS = {
   policies: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7],
   notes: [1, 1, 2, 3, 3.5, 3.5, 3.5, 3.5],
-  yearly: [1, 2, 2, 2, 2, 2, 2],
+  yearly: [0.95, 2, 2, 2, 2, 2, 2],
   causes: [4, 8, 9],
   diagnoses: [0.8, 2.5, 5],
   /** What to change comes before the rows of further failures. */
   fix: 0.9,
+  /** For a missed RTO, the bare remedy comes even before the timeline. */
+  bareFix: 0.2,
   expiry: 1,
   endedWaits: [6],
   findings: [3, 3, 3, 4, 5],
@@ -297,7 +299,12 @@ function causeSection(summary: Summary, width: number, showAll: boolean, isBrief
     isTried || summary.worseRecovery || !harmsToRemedy(summary.recovery?.failures ?? []).requests
       ? 4
       : ownRank;
+  const isUrgent =
+    rank === ownRank && first.remedy !== "" && summary.recovery?.failures[0]?.missed.includes("rto");
   return [
+    ...(isUrgent
+      ? [{ rank: RANKS.bareFix, lines: wrapped(`Fix${underText(first)}: ${first.remedy}`, width, "  ") }]
+      : []),
     { rank, lines: brief("") },
     { rank: Math.max(rank, 2), lines: brief(first.note) },
     ...growing(isBrief ? [] : RANKS.causes, main.length, false, (count) =>
