@@ -14,7 +14,8 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Sum
   const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
   const isStated = (runbook: string): boolean =>
     facts.some(
-      ({ of, sentences: [first = ""] }) => of === `actor/${runbook}` && opening.sentences.includes(first),
+      ({ of, sentences: [first = ""] }) =>
+        of === `actor/${runbook}` && [...opening.sentences, ...opening.reasons].includes(first),
     );
   const [refused] = failures.flatMap((outcome) =>
     [...(outcome.timeline?.steps ?? []), ...(outcome.timeline?.wayBack?.steps ?? [])].flatMap(

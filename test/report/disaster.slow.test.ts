@@ -204,7 +204,7 @@ describe("a run that recovers without its runbook", () => {
 
   it.each(["10m", "15m"])("is no PASS if it ends after %s, before a fence", async (horizon) => {
     expect(await openingOf(FENCE, horizon)).toMatch(
-      /^WARN The run ended before runbook "late" could finish\./,
+      /^WARN .*The run ended before runbook "late" could finish\./,
     );
   });
 
@@ -213,12 +213,12 @@ describe("a run that recovers without its runbook", () => {
   });
 
   it("is no PASS either if it is too short for the trigger", async () => {
-    expect(await openingOf(FENCE, "10m", { lasts: "15m" })).toMatch(/^WARN The run ended before/);
+    expect(await openingOf(FENCE, "10m", { lasts: "15m" })).toMatch(/^WARN .*The run ended before/);
   });
 
   it("is no PASS while a trigger counts that began minutes after the failure", async () => {
     const opening = await openingOf(FENCE, "20m", { when: "podTerminatingFor: 14m" });
-    expect(opening).toMatch(/^WARN The run ended before/);
+    expect(opening).toMatch(/^WARN .*The run ended before/);
   });
 
   it("is complete if the state of a slow trigger never began", async () => {

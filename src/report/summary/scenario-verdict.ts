@@ -57,19 +57,23 @@ export function scenarioVerdict(
       stated.find(({ objective }) => objective.metric === one.metric && objective.status === status);
     return own ? [own] : reasonStatements(one, policies);
   };
-  const [reason] = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
+  const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
+  const [reason] = reasons;
   const why = reason ? explain(reason) : [];
   const assumed = simplificationsAmong(
     judgement.reasons.filter(
       ({ candidate }) => candidate === undefined || choice?.chosen.includes(candidate),
     ),
   ).flatMap(explain);
+  // A simplification must not hide what the runs themselves showed.
+  const observed = reasons.filter(({ kind }) => kind !== "simplification").slice(0, 1);
+  const warnings = status === "warn" && only ? [...assumed, ...observed.flatMap(explain)] : [];
   const ordered = (...first: readonly Statement[]) =>
     verdictFrom(
       status,
-      [...first, ...assumed, ...outcome, ...untested, ...stated],
+      [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated],
       objectives,
-      status === "warn" && only ? [...why, ...assumed] : [],
+      warnings,
     );
   // A comparison leads with its choice, and its second sentence can be about the policy that the reason concerns.
   if (only === undefined)
