@@ -6,8 +6,8 @@
  * another loss of the same scope is therefore not a new one.
  */
 import type { Counts } from "../snapshot/pools/counts.js";
-import type { Harm } from "./findings.js";
-import type { Candidate, Case, LossSimulator, TrialLoss } from "./loss-simulator.js";
+import type { ExcusableHarm } from "./findings.js";
+import type { Case, LossSimulator, TrialLoss, TriedNodes } from "./loss-simulator.js";
 import type { PlanTask } from "./plan.js";
 
 export class Baseline {
@@ -27,7 +27,7 @@ export class Baseline {
   }
 
   /** `seeds` is the number of other seeds that can be afforded. */
-  async accepts(harm: Harm, one: Case, seeds: number): Promise<boolean> {
+  async accepts(harm: ExcusableHarm, one: Case, seeds: number): Promise<boolean> {
     const { loss, seed } = one;
     // What is accepted for the scenario's own seed, or without a loss, needs no second examination.
     const keys = [false, seed > 0].map((isOther) => `${harm.key} ${isOther}`);
@@ -45,7 +45,7 @@ export class Baseline {
     return true;
   }
 
-  async #isAsToday(harm: Harm, one: Case, today: Candidate, seeds: number): Promise<boolean> {
+  async #isAsToday(harm: ExcusableHarm, one: Case, today: TriedNodes, seeds: number): Promise<boolean> {
     const { loss } = one;
     if (await this.#has(harm, today, loss)) return true;
     const elsewhere = await this.#lossesWith(harm, today, loss);
@@ -70,7 +70,11 @@ export class Baseline {
     return { ...counts, ...Object.fromEntries(doubled) };
   }
 
-  async #doMoreNodesHelp(harm: Harm, { counts, seed: own, loss }: Case, seeds: number): Promise<boolean> {
+  async #doMoreNodesHelp(
+    harm: ExcusableHarm,
+    { counts, seed: own, loss }: Case,
+    seeds: number,
+  ): Promise<boolean> {
     for (let seed = 0; seed <= (own === 0 ? 0 : seeds); seed++) {
       const candidate = { counts: this.#ample(counts), seed };
       if (await this.#has(harm, candidate, loss)) return false;
@@ -80,7 +84,7 @@ export class Baseline {
   }
 
   /** Whether the candidate has the harm under the same loss. For a node or a rack, any one counts. */
-  async #has(harm: Harm, candidate: Candidate, like: TrialLoss | undefined): Promise<boolean> {
+  async #has(harm: ExcusableHarm, candidate: TriedNodes, like: TrialLoss | undefined): Promise<boolean> {
     const same =
       like === undefined
         ? [undefined]
@@ -92,7 +96,11 @@ export class Baseline {
   }
 
   /** Counts the centres or sites whose loss does the harm. */
-  async #lossesWith(harm: Harm, candidate: Candidate, like: TrialLoss | undefined): Promise<number> {
+  async #lossesWith(
+    harm: ExcusableHarm,
+    candidate: TriedNodes,
+    like: TrialLoss | undefined,
+  ): Promise<number> {
     if (like === undefined || !isNamed(like)) return 0;
     let count = 0;
     for (const loss of await this.#simulator.losses(candidate))
@@ -100,7 +108,7 @@ export class Baseline {
     return count;
   }
 
-  async #shows({ key }: Harm, one: Case): Promise<boolean> {
+  async #shows({ key }: ExcusableHarm, one: Case): Promise<boolean> {
     return (await this.#simulator.findings(one)).harms.some((harm) => harm.key === key);
   }
 }

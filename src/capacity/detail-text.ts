@@ -1,10 +1,14 @@
 /** Says why a simulation met or missed the objectives, in a text whose length does not grow with the cluster. */
 
+import { CAUSES } from "../base/metrics/conditions.js";
+import { fractionText } from "../base/metrics/remaining-capacity.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
+import { secondsText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
-import { listText } from "../base/words.js";
+import { listText, nameText } from "../base/words.js";
+import type { Harm } from "../outages/judgement/harms.js";
 import { type Outage, placeOfLoss } from "../outages/survivals.js";
 import type { Gathering } from "../snapshot/pools/gathering.js";
 import type { Kept } from "../snapshot/pools/replica-rules.js";
@@ -76,4 +80,30 @@ export function webhookText({ name, singleReplica }: BlockingWebhook): string {
   return singleReplica === undefined
     ? rejects
     : `${rejects}, because the only pod of ${singleReplica}, which serves it, is lost and cannot be replaced`;
+}
+
+/** Says how a harm misses the requirements. */
+export function harmText(harm: Harm): string {
+  const { of, cluster } = harm;
+  switch (harm.kind) {
+    case "pending":
+      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending`;
+    case "unreplaced":
+      return `${counted(harm.pods, "pod")} of ${of} not replaced${harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`}`;
+    case "leaderless": {
+      const effect = `has no leader${harm.cause === null ? "" : ` (${CAUSES[harm.cause]})`}, so no lost pod is replaced`;
+      return cluster === undefined
+        ? `${of} ${effect}`
+        : `${of} in cluster ${cluster} ${effect}, and no other cluster takes over`;
+    }
+    case "capacity":
+      return `only ${fractionText(harm.fraction)} of the load fits`;
+    case "growth":
+      return `the capacity is there only after ${secondsText(harm.steps[0]?.seconds ?? 0)}, which is later than the RTO allows`;
+    default:
+      if (harm.isOpen) return `${nameText(of)} had not recovered when the run ended`;
+      return of === "etcd" && harm.kind === "quorum"
+        ? "etcd has no quorum until the repair"
+        : outagesText([harm]);
+  }
 }

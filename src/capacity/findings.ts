@@ -1,27 +1,25 @@
-/** Reads what matters to a capacity plan from the outcome of one loss, or of the runs without a loss. */
-import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
-import { parseNamespacedName, qualifiedName } from "../base/metrics/subject.js";
-import { namePattern } from "../base/name-pattern.js";
-import { counted } from "../base/text-table.js";
+import { parseNamespacedName } from "../base/metrics/subject.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
-import type { Model } from "../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
-import { workloadKindOfSubject } from "../kube/rules/workload-kinds.js";
-import { recoveryTable } from "../outages/recovery-table.js";
+import { abandonedClustersIn, type Harm, isOutage, lostClustersIn } from "../outages/judgement/harms.js";
+import { fails, type Judgement, judge, type Outcome } from "../outages/judgement/judge.js";
+import { outcomesOf } from "../outages/judgement/outcomes.js";
+import { requirementsOf } from "../outages/judgement/requirements.js";
+import { unmodelledDoubts } from "../outages/judgement/results.js";
 import type { Outage } from "../outages/survivals.js";
-import { trialFactsOf } from "../outages/trial-facts.js";
-import type { FailureOutcome, Shortfall } from "../outages/types.js";
+import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { Layout } from "../snapshot/pools/gathering.js";
 import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
-import { objectivesText, webhookText } from "./detail-text.js";
+import { harmText, objectivesText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import { objectiveKey, type SetAside } from "./set-aside.js";
 
 /** A harm that today's nodes may have too. `key` identifies it in the runs of other nodes. */
-export type Harm = { readonly key: string; readonly replication: number } & (
+export type ExcusableHarm = { readonly key: string; readonly replication: number } & (
   | Outage
   | ({ readonly kind: "objective"; readonly detail: string } & SetAside)
 );
@@ -40,7 +38,11 @@ export interface Findings {
   readonly abandoned?: readonly string[];
   /** The run that has the Pending or the stranded pods. */
   readonly replication: number | undefined;
-  readonly harms: readonly Harm[];
+  readonly harms: readonly ExcusableHarm[];
+  /** Set if too little of the load fits, or too late. */
+  readonly shortage?: Harm<"capacity" | "growth"> | undefined;
+  readonly outcomes: readonly Outcome[];
+  readonly recovery: RequiredRecovery | undefined;
   /** The results of the objectives that were met. */
   readonly detail: string;
   readonly binding: string | undefined;
@@ -54,88 +56,115 @@ export interface Findings {
   readonly arrangement: string;
 }
 
-export interface PodRules {
-  /** The `namespace/name` of the workloads whose pods must not stay Pending. */
-  readonly mustRun: ReadonlySet<string>;
-  readonly allowPending: readonly string[];
-}
-
-export function findingsOf({ result, verdicts }: EvaluatedRuns, model: Model, rules: PodRules): Findings {
-  const down = result.replications
-    .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
-    .flatMap(({ lostClusters = [] }) => lostClusters);
-  const abandoned = (model.clusters ?? [])
-    .map(({ name }) => name)
-    .filter((name) => !down.includes(name) && result.replications.every((run) => isAbandoned(run, name)));
-  const lost = [...down, ...abandoned];
-  const runs = result.replications.map((run) => withoutClusters(run, lost));
-  const [policy = ""] = result.header.policies;
-  const outcome = recoveryTable({ ...trialFactsOf(model), runs, verdicts }, policy)?.failures[0];
-  // The pods of a Service must run while nothing fails, even if they may wait after a loss.
-  const waiting = outcome === undefined ? [] : rules.allowPending.map(namePattern);
-  const isLeft = ({ outcome, workload, pod }: PodRow): boolean =>
-    outcome === "Pending" &&
-    rules.mustRun.has(qualifiedName(workload)) &&
-    !waiting.some((one) => one.test(pod));
-  // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
-  const shortfalls = lost.length > 0 ? [] : strandedIn(outcome, rules.allowPending);
-  const stranded = shortfalls.map(
-    ({ of, missingPods, pendingPods }) => [of, missingPods - pendingPods] as const,
+/** The model has the plan's requirements. */
+export function findingsOf(
+  { result, verdicts: all }: Pick<EvaluatedRuns, "result" | "verdicts">,
+  scenario: Pick<ScenarioModel, "model" | "unmodelled">,
+): Findings {
+  const { model } = scenario;
+  const [runs, facts, [policy = ""]] = [result.replications, trialFactsOf(model), result.header.policies];
+  const verdicts = all.map(ofOneLoss);
+  const requirements = requirementsOf(
+    verdicts.map(({ objective }) => objective),
+    facts,
   );
-  const stranding = runs.find(({ replication }) => replication === outcome?.capacity.replication);
-  const failing = runs.find(({ pods }) => pods.some(isLeft)) ?? (stranded.length > 0 ? stranding : undefined);
-  const unreplaced = shortfalls.map(({ of }) => of);
-  const webhook = stranding && blockingWebhook(stranding, unreplaced, model.objects);
-  const lasting = outcome && lastingCause(runs, outcome, shortfalls);
-  const layouts = outcome === undefined ? runs.map(layoutOf) : [];
-  const left = failing?.pods.filter(isLeft) ?? [];
-  const clusters = model.clusters
-    ?.map(({ name }) => name)
-    .filter((name) =>
-      left.length > 0 ? left.some(({ cluster }) => cluster === name) : !lost.includes(name),
-    );
+  const outcomes = outcomesOf({ ...facts, runs, verdicts }, policy).map((one) => ({
+    ...one,
+    verdicts: [...one.verdicts, ...verdicts.filter(({ untested }) => untested)],
+    doubts: [...(one.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)],
+  }));
+  const unmet = outcomes.flatMap((one) => unmetHarms(judge(one, requirements)));
+  const abandoned = [...new Set(runs.flatMap(abandonedClustersIn))];
+  const layouts = outcomes[0]?.failure === undefined ? runs.map(layoutOf) : [];
   return {
     replications: result.header.replications,
     steps: runs.reduce((sum, { steps }) => sum + steps, 0),
-    left,
-    ...(clusters && { clusters }),
+    ...missingPods(unmet, runs, model),
     ...(abandoned.length > 0 && { abandoned }),
-    stranded,
-    replication: failing?.replication,
-    harms: [...missesIn(verdicts), ...(outcome ? outagesIn(outcome) : [])],
-    detail: objectivesText(verdicts.filter(({ met }) => met)),
-    binding: bindingOfRuns(runs)[0]?.text,
-    cause: lasting ?? (webhook && webhookText(webhook)),
-    isHopeless: (lasting ?? webhook?.singleReplica) !== undefined,
+    harms: [
+      ...missesIn(all),
+      ...unmet
+        .filter(isOutage)
+        .map(({ kind, of, replication = 0 }) => ({ kind, of, key: `${kind} ${of}`, replication })),
+    ],
+    shortage: unmet.find((harm) => harm.kind === "capacity" || harm.kind === "growth"),
+    outcomes,
+    recovery: facts.recovery,
+    detail: objectivesText(all.filter(({ met }) => met)),
+    binding: bindingOfRuns(runs.map((run) => ({ pods: remainingPods(run) })))[0]?.text,
     layouts,
     arrangement: layouts.map((layout) => arrangementOf(layout, model)).join(),
   };
 }
 
-function isAbandoned({ conditions = [], facts }: Replication, cluster: string): boolean {
-  const carriers = facts?.remainingCapacity?.at(-1)?.fits.at(-1)?.clusters ?? [];
-  const hasNoLeader = conditions.some((row) => row.cluster === cluster && staysLeaderless(row));
-  return hasNoLeader && carriers.length > 0 && !carriers.includes(cluster);
+export function unmetHarms({ reasons }: Judgement): Harm[] {
+  return reasons.flatMap((reason) => (reason.kind === "requirement" ? reason.harm : []));
 }
 
-function staysLeaderless({ condition, untilUs }: ConditionRow): boolean {
-  return condition === "noLeader" && untilUs === null;
+/** Looks up the pods behind the harms, which tell the search where to add nodes. */
+export function missingPods(
+  harms: readonly Harm[],
+  runs: readonly Replication[],
+  model: Model,
+): Pick<Findings, "left" | "stranded" | "clusters" | "replication" | "cause" | "isHopeless"> {
+  const inFirstRun = <One extends Harm>(some: One[]): One[] =>
+    some.filter(({ replication }) => replication === some[0]?.replication);
+  const pending = inFirstRun(harms.filter((harm) => harm.kind === "pending"));
+  const unreplaced = inFirstRun(harms.filter((harm) => harm.kind === "unreplaced"));
+  const [failing, stranding] = [pending, unreplaced].map(([first]) =>
+    runs.find(({ replication }) => replication === first?.replication),
+  );
+  const isLeft = ({ outcome, workload, pod, cluster }: PodRow): boolean =>
+    outcome === "Pending" &&
+    pending.some(
+      (one) => one.of === workload && one.cluster === cluster && (one.names?.includes(pod) ?? true),
+    );
+  const left = failing?.pods.filter(isLeft) ?? [];
+  const lost = runs.flatMap(lostClustersIn);
+  const clusters = model.clusters
+    ?.map(({ name }) => name)
+    .filter((name) =>
+      left.length > 0 ? left.some(({ cluster }) => cluster === name) : !lost.includes(name),
+    );
+  const webhook =
+    stranding &&
+    blockingWebhook(
+      stranding,
+      unreplaced.map(({ of }) => of),
+      model.objects,
+    );
+  // These causes have nothing to do with the number of nodes or the length of the run.
+  const lasting =
+    harms.find(({ kind }) => kind === "leaderless") ??
+    unreplaced.find(({ cause, isLasting }) => cause === "tolerated" && isLasting);
+  return {
+    left,
+    ...(clusters && { clusters }),
+    stranded: unreplaced.map(({ of, pods }) => [of, pods]),
+    replication: (failing ?? stranding)?.replication,
+    cause: lasting ? harmText(lasting) : webhook && webhookText(webhook),
+    isHopeless: (lasting ?? webhook?.singleReplica) !== undefined,
+  };
 }
 
-function withoutClusters(run: Replication, names: readonly string[]): Replication {
-  const isKept = ({ cluster = "" }: { readonly cluster?: string }): boolean => !names.includes(cluster);
-  return { ...run, pods: run.pods.filter(isKept), conditions: run.conditions?.filter(isKept) ?? [] };
+function remainingPods(run: Replication): PodRow[] {
+  const lost = lostClustersIn(run);
+  return run.pods.filter(({ cluster = "" }) => !lost.includes(cluster));
 }
 
-/** A loss that does not affect the subject of an objective such as a recovery time gives it no value. */
-function isMissed({ met, runs, objective }: Verdict): boolean {
-  return !met && (runs > 0 || METRICS.Scenario.find(objective.metric)?.onlyAfterFailure !== true);
+/** A loss that does not affect the subject of an objective such as a recovery time gives it no value. Another loss may. */
+function ofOneLoss(verdict: Verdict): Verdict {
+  const isUnaffected =
+    verdict.runs === 0 && METRICS.Scenario.find(verdict.objective.metric)?.onlyAfterFailure === true;
+  return isUnaffected ? { ...verdict, met: true } : verdict;
 }
 
-function missesIn(verdicts: readonly Verdict[]): Harm[] {
+function missesIn(verdicts: readonly Verdict[]): ExcusableHarm[] {
+  const isMissed = (verdict: Verdict): boolean =>
+    fails(judge({ verdicts: [ofOneLoss(verdict)] }, { objectives: [verdict.objective] }));
   return [...groupedBy(verdicts, ({ objective }) => objectiveKey(objective))].flatMap(([key, own]) => {
     const metBy = own.flatMap(({ met, of, objective }) => (met && of !== objective.of ? of : []));
-    return own.filter(isMissed).map(({ objective, of, detail }): Harm => {
+    return own.filter(isMissed).map(({ objective, of, detail }): ExcusableHarm => {
       return {
         kind: "objective",
         key: `${key} ${of}`,
@@ -147,61 +176,6 @@ function missesIn(verdicts: readonly Verdict[]): Harm[] {
       };
     });
   });
-}
-
-function outagesIn({ quorums, stores, rows }: FailureOutcome): Harm[] {
-  const harm = (kind: Outage["kind"], of: string, { replication }: { replication: number }): Harm => ({
-    kind,
-    of,
-    key: `${kind} ${of}`,
-    replication,
-  });
-  return [
-    ...stores.flatMap(({ store, rpo }) => (rpo?.censored ? harm("data", store, rpo) : [])),
-    ...quorums.flatMap(({ of, lostFor }) =>
-      lostFor.course === "recovers" ? [] : harm("quorum", of, lostFor),
-    ),
-    ...rows.flatMap(({ of, rto }) =>
-      rto === null || rto.course === "recovers" ? [] : harm("service", of, rto),
-    ),
-    ...rows.flatMap(({ of, wasDown }) => (wasDown ? harm("down", of, { replication: 0 }) : [])),
-  ];
-}
-
-/**
- * A lost pod that gets no replacement leaves no Pending pod. That is normal for a StatefulSet, which waits for the node.
- * Nor does any number of nodes free a volume that is attached to the lost one.
- * The `allowPending` patterns match pod names, so they are tested against the workload's name with `-0` appended.
- */
-function strandedIn(outcome: FailureOutcome | undefined, allowPending: readonly string[]): Shortfall[] {
-  const patterns = allowPending.map(namePattern);
-  return (outcome?.capacity.workloads ?? []).filter(({ of, missingPods, pendingPods, cause }) => {
-    const controller = workloadKindOfSubject(of)?.controller;
-    const mayWait =
-      cause === "silentNode" || patterns.some((pattern) => pattern.test(`${qualifiedName(of)}-0`));
-    return (
-      (controller === "Deployment" || controller === "ReplicaSet") && missingPods > pendingPods && !mayWait
-    );
-  });
-}
-
-/** Says why lost pods are not replaced, if that has nothing to do with the number of nodes or the length of the run. */
-function lastingCause(
-  runs: readonly Replication[],
-  { capacity }: FailureOutcome,
-  stranded: readonly Shortfall[],
-): string | undefined {
-  const leaderless = runs.flatMap(({ conditions = [] }) => conditions).find(staysLeaderless);
-  if (leaderless !== undefined) {
-    const why = leaderless.cause === null ? "" : ` (${CAUSES[leaderless.cause]})`;
-    const cause = `has no leader${why}, so no lost pod is replaced`;
-    return leaderless.cluster === undefined
-      ? `${leaderless.of} ${cause}`
-      : `${leaderless.of} in cluster ${leaderless.cluster} ${cause}, and no other cluster takes over`;
-  }
-  const tolerated = stranded.find(({ cause }) => cause === "tolerated");
-  if (tolerated === undefined || capacity.course !== "untilRepair") return undefined;
-  return `${counted(tolerated.missingPods, "pod")} of ${tolerated.of} not replaced: ${CAUSES.tolerated}`;
 }
 
 function layoutOf({ pods }: Replication): Layout {

@@ -14,15 +14,17 @@ import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import { type Loss, lossName, type Survival } from "../outages/survivals.js";
+import { type Loss, lossName } from "../outages/survivals.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
+import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
 import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
+import { trialRequirements } from "./plan-requirements.js";
 import { scenarioText } from "./scenario-file.js";
 import { countsText } from "./search/space.js";
 import { type Sizing, sizingOf } from "./sizing.js";
@@ -38,13 +40,11 @@ export interface SimulatorSetup {
 }
 
 interface SimulatorInput extends SimulatorSetup {
-  /** The `namespace/name` of the workloads whose pods must not stay Pending. */
-  readonly mustRun: ReadonlySet<string>;
+  readonly cluster: PlanCluster;
   readonly podCount: number;
-  readonly survive: readonly Survival[];
 }
 
-export interface Candidate {
+export interface TriedNodes {
   readonly counts: Counts;
   /** 0 is the scenario's own seed, and each other number stands for another. */
   readonly seed: number;
@@ -57,10 +57,12 @@ export interface TrialLoss extends Pick<Loss, "name" | "scope"> {
   readonly rounds: number;
   /** The number of losses that are tried with the same nodes. */
   readonly among?: number;
+  /** Set if only some of the losses of its scope are tried. */
+  readonly isSample?: boolean;
 }
 
 /** One candidate under one loss, or under none. */
-export interface Case extends Candidate {
+export interface Case extends TriedNodes {
   readonly loss: TrialLoss | undefined;
 }
 
@@ -71,8 +73,8 @@ interface Compiled extends ValidatedScenario {
 /** All losses of nodes and racks together get this many times the scenario's replications, and each at least one run. */
 const MACHINE_SHARES = 3;
 /**
- * The number of node or rack losses that are simulated is the first value divided by the number of pods, and at least
- * the second. Placement checks all of them.
+ * Larger clusters get fewer simulated losses of nodes or racks: their number times that of the pods stays within
+ * `MACHINE_PODS_MAX`, but at least `MACHINES_MIN` are simulated. Placement checks all of them.
  */
 const [MACHINE_PODS_MAX, MACHINES_MIN] = [5_000, 3];
 
@@ -96,9 +98,10 @@ export class LossSimulator {
   }
 
   /** Lists the losses to try. One node or rack stands for those that are equivalent to it. */
-  losses(candidate: Candidate): Promise<TrialLoss[]> {
+  losses(candidate: TriedNodes): Promise<TrialLoss[]> {
     return cached(this.#losses, keyOf(candidate), async () => {
-      const { survive, podCount } = this.#input;
+      const { cluster, podCount } = this.#input;
+      const { survive } = cluster;
       if (survive.length === 0) return [];
       const { compiled } = await this.#compile(candidate, true);
       const { model, policies, wantedReplications = compiled.replications } = compiled;
@@ -115,7 +118,12 @@ export class LossSimulator {
       });
       const most = Math.max(MACHINES_MIN, Math.floor(MACHINE_PODS_MAX / Math.max(1, podCount)));
       const tried = [...groupedBy(all, ({ scope }) => scope).values()].flatMap((own) =>
-        own.filter((loss, index) => !isMachine(loss) || index % Math.ceil(own.length / most) === 0),
+        own
+          .filter((loss, index) => !isMachine(loss) || index % Math.ceil(own.length / most) === 0)
+          .map((loss) => ({
+            ...loss,
+            isSample: isMachine(loss) && (own.length > most || loss.failure.sampleOf !== undefined),
+          })),
       );
       return tried.map((loss) => ({ ...loss, among: tried.length }));
     });
@@ -124,7 +132,7 @@ export class LossSimulator {
   findings(one: Case): Promise<Findings> {
     return cached(this.#findings, `${keyOf(one)} ${one.loss?.failure.name}`, async () => {
       const { loss, seed, isToday } = one;
-      const { execution, folder, journal, mustRun } = this.#input;
+      const { execution, folder, journal } = this.#input;
       const { compiled, objectives, opened } = await this.#compile(one, loss !== undefined);
       const model = loss ? { ...compiled.model, failures: [loss.failure] } : compiled.model;
       if (seed === 0 && isToday !== true) this.#simulations++;
@@ -140,17 +148,15 @@ export class LossSimulator {
         objectives,
         { execution, folder: folder.path, journal, label, until },
       );
-      const allowPending = opened.parsed.scenario.spec.plan?.allowPending ?? [];
-      return findingsOf(runs, model, { mustRun, allowPending });
+      return findingsOf(runs, { ...compiled, model });
     });
   }
 
   /**
-   * Writes the case to the results folder, and returns the command that repeats one of its runs. The `stranded`
-   * workloads get an objective, so that the run reports their missing pods. It returns undefined if the plan changes the
-   * workloads, because the file would not repeat the run.
+   * Writes the case to the results folder, and returns the command that repeats one of its runs. It returns
+   * undefined if the plan changes the workloads, because the file would not repeat the run.
    */
-  async save(one: Case, replication: number, stranded: readonly string[]): Promise<string | undefined> {
+  async save(one: Case, replication: number): Promise<string | undefined> {
     const { folder, sizing } = this.#input;
     if (sizing.isChanged) return undefined;
     const { opened, compiled } = await this.#compile(one, one.loss !== undefined);
@@ -163,9 +169,7 @@ export class LossSimulator {
       const { scope, of } = placeOf(compiled.model.topology, target);
       return { name: "loss", kind, scope: { [scope]: of }, at };
     });
-    const added = stranded.map((of) => ({ metric: "fullCapacity", of, atMost: spec.horizon }));
-    const objectives = [...(spec.objectives ?? []), ...added];
-    const single = withScenario(opened, { ...scenario, spec: { ...spec, failures, objectives } });
+    const single = withScenario(opened, { ...scenario, spec: { ...spec, failures } });
     const name = `counter-example-${++this.#saved}.yaml`;
     folder.writeCounterExample({ path: name, text: scenarioText(single, folder.path, compiled.model.terms) });
     return commandLine([
@@ -178,7 +182,7 @@ export class LossSimulator {
     ]);
   }
 
-  #compile(candidate: Candidate, hasLosses: boolean): Promise<Compiled> {
+  #compile(candidate: TriedNodes, hasLosses: boolean): Promise<Compiled> {
     const key = `${keyOf(candidate)} ${hasLosses}`;
     if (this.#compiled?.key !== key) {
       const value = this.#compileAnew(candidate, hasLosses).catch((error) => rethrowFor(candidate, error));
@@ -187,10 +191,15 @@ export class LossSimulator {
     return this.#compiled.value;
   }
 
-  async #compileAnew({ counts, seed, isToday }: Candidate, hasLosses: boolean): Promise<Compiled> {
-    const { opened: given, model, survive } = this.#input;
+  async #compileAnew({ counts, seed, isToday }: TriedNodes, hasLosses: boolean): Promise<Compiled> {
+    const { opened: given, model, cluster } = this.#input;
     const scenario = await cached(this.#scenarios, JSON.stringify([counts, hasLosses]), () =>
-      plannedScenario(given, counts, hasLosses ? survive : []),
+      plannedScenario(
+        given,
+        counts,
+        hasLosses ? cluster.survive : [],
+        trialRequirements(given.parsed.scenario.spec, cluster, hasLosses),
+      ),
     );
     // The planned scenario has its own horizon. With `--each-failure`, the runs without a loss have those failures.
     const { horizon, ...own } = given.options;
@@ -209,7 +218,7 @@ export class LossSimulator {
 }
 
 /** The scenario is valid with today's nodes, so the error would make no sense without the counts. */
-function rethrowFor({ counts }: Candidate, error: unknown): never {
+function rethrowFor({ counts }: TriedNodes, error: unknown): never {
   if (!(error instanceof BadInput)) throw error;
   throw new BadInput([
     ...error.lines,
@@ -217,7 +226,7 @@ function rethrowFor({ counts }: Candidate, error: unknown): never {
   ]);
 }
 
-function keyOf({ counts, seed, isToday = false }: Candidate): string {
+function keyOf({ counts, seed, isToday = false }: TriedNodes): string {
   return JSON.stringify([counts, seed, isToday]);
 }
 

@@ -17,6 +17,7 @@ import { hasKueue } from "../kube/api/kueue.js";
 import { workloadsWithAdditions } from "../kube/rules/snapshot/pod-additions.js";
 import { storageAssumptions } from "../kube/rules/storage-assumptions.js";
 import { managedBy, podSpecOf } from "../kube/rules/workload-kinds.js";
+import type { Reason } from "../outages/judgement/reasons.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import { centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
@@ -31,9 +32,10 @@ import { type GrowthCase, type MonthlyPlan, planMonths, rangePlanner } from "./m
 import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
-import { Planner, type StaticPlan, type Trial } from "./plan.js";
+import { type CheckedCounts, Planner, type StaticPlan } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
+import type { Excused } from "./plan-requirements.js";
 import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
 import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
@@ -66,6 +68,10 @@ interface Verification {
   readonly setAside?: readonly SetAside[];
   /** What does not survive a loss on the planned nodes, and does not today either. */
   readonly outagesAsToday?: readonly KnownOutage[];
+  /** The exceptions in the requirements of `planned.yaml`. */
+  readonly excused?: readonly Excused[];
+  /** What keeps the simulations from a plain PASS. */
+  readonly doubts?: readonly Reason[];
   /** The number of other seeds with which the simulations were repeated. */
   readonly otherSeeds?: number;
   /** The result of placement alone, if simulation needed more nodes. */
@@ -109,7 +115,7 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
 
 export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> {
   /** They are drawn in the report, and are not part of plan.json. */
-  readonly trials: readonly Trial[];
+  readonly trials: readonly CheckedCounts[];
 }
 
 /** In a plan by month, the cheapest nodes for today are only context, and get this part of the search budget. */
@@ -261,7 +267,7 @@ function explained(
 }
 
 async function plannedOf(
-  { plan, byMonth, setAside }: MultiPoolReport,
+  { plan, byMonth, setAside, simulated, excused = [] }: MultiPoolReport,
   setup: PlanSetup,
   timeline: Timeline | undefined,
   folder: string,
@@ -269,11 +275,17 @@ async function plannedOf(
   const { applyTo } = setup.sizing;
   const { counts } = plan.search;
   if (byMonth === undefined || timeline === undefined)
-    return counts === null ? undefined : plannedPools(setup, { counts, setAside }, folder, applyTo);
+    return counts === null
+      ? undefined
+      : plannedPools(setup, { counts, setAside, excused: simulated ? excused : undefined }, folder, applyTo);
   const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
   if (peak === undefined) return undefined;
   const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
-  return { ...(await plannedPools(setup, { ...byMonth, ...peak }, folder, grown)), month: peak.month };
+  const ofMonths = byMonth.simulated.length > 0 ? (byMonth.excused ?? []) : undefined;
+  return {
+    ...(await plannedPools(setup, { ...byMonth, ...peak, excused: ofMonths }, folder, grown)),
+    month: peak.month,
+  };
 }
 
 /** Jobs may wait, so placement needs no node for them. Their nodes depend on how long they may wait. */

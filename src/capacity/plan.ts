@@ -45,7 +45,7 @@ export interface OneLess {
 }
 
 /** Node counts that were checked, with the result. */
-export interface Trial {
+export interface CheckedCounts {
   readonly counts: Counts;
   readonly answer: FitResult;
 }
@@ -75,8 +75,6 @@ export class Planner {
   readonly task: PlanTask;
   readonly space: Space;
   readonly podCount: number;
-  /** The `namespace/name` of the workloads whose pods must run. */
-  readonly workloads: ReadonlySet<string>;
   /** One for each part of the cluster. */
   readonly #bounds: readonly PartBounds[];
   readonly #known = new Map<string, FitResult>();
@@ -92,7 +90,6 @@ export class Planner {
     });
     const classes = this.#bounds.flatMap(({ demand }) => demand.classes);
     this.podCount = classes.reduce((sum, { pods }) => sum + pods.length, 0);
-    this.workloads = new Set(classes.map(({ workload }) => workload));
     const requirements = [...this.#bounds.flatMap(requirementsOfPart), ...zoneRules(task)];
     const pools = task.pools.map((pool, index) =>
       Number.isFinite(pool.max) ? pool : { ...pool, max: this.#ampleCount(index, requirements) },
@@ -191,7 +188,7 @@ export class Planner {
   }
 
   /** Returns every check so far, in the order in which they were made. */
-  trials(): Trial[] {
+  trials(): CheckedCounts[] {
     return [...this.#known].map(([key, answer]) => ({
       counts: countsOf(this.space, key.split(",").map(Number)),
       answer,

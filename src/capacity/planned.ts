@@ -7,7 +7,6 @@ import { listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
-import { managedBy } from "../kube/rules/workload-kinds.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../scenario/schema/topology.js";
@@ -16,6 +15,7 @@ import { separateSets } from "./node-sets.js";
 import { overridesBetween } from "./overrides.js";
 import { PLAN_FILES } from "./plan-folder.js";
 import type { PlanExecution } from "./plan-options.js";
+import { type Excused, plannedRequirements } from "./plan-requirements.js";
 import { scenarioText } from "./scenario-file.js";
 import { type SetAside, withoutSetAside } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
@@ -34,12 +34,17 @@ export interface PlannedFile {
   readonly isPinned?: boolean;
 }
 
-const NO_PENDING_PODS = { metric: "podsPendingAtEnd", atMost: 0 };
+interface PlannedCounts {
+  readonly counts: Counts;
+  readonly setAside?: readonly SetAside[] | undefined;
+  /** It is undefined if the counts were not simulated. */
+  readonly excused: readonly Excused[] | undefined;
+}
 
 /** Tests the counts against the losses to survive, without the objectives that no number of nodes meets. */
 export async function plannedPools(
   setup: PlanSetup,
-  { counts, setAside = [] }: { readonly counts: Counts; readonly setAside?: readonly SetAside[] | undefined },
+  { counts, setAside = [], excused }: PlannedCounts,
   folder: string,
   resize: (model: Model) => Model,
 ): Promise<PlannedFile> {
@@ -50,22 +55,13 @@ export async function plannedPools(
   const isPinned =
     scenario.spec.autoscaling?.horizontal?.enabled === false &&
     model.objects.some(({ kind }) => kind === "HorizontalPodAutoscaler");
-  const { objectives: own = [], plan } = scenario.spec;
-  // The plan has a node for every pod, which objectives on requests alone would not test.
-  const mayWait =
-    plan?.allowPending?.length ||
-    model.arrivals.length > 0 ||
-    // A managed control plane outlives the centres of its cluster, and creates pods for which there is no node.
-    model.clusters?.some((one) => one.model.controlPlane.isManaged) ||
-    model.objects.some((one) => managedBy("Job", one));
-  const isTested = own.some(({ metric }) => metric === NO_PENDING_PODS.metric);
-  const objectives = mayWait || isTested ? own : [...own, NO_PENDING_PODS];
+  const requirements = plannedRequirements(setup, drained.length === 0 ? excused : undefined);
   // An ideal control plane does not notice a loss, so a scenario with one cannot have failures.
   const { mode, ...settings } = scenario.spec.controlPlane ?? {};
   const managed = mode === "ideal" &&
     cluster.survive.length + drained.length > 0 && { controlPlane: { ...settings, managed: true } };
-  const tested = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed, objectives } });
-  const { spec, ...head } = await plannedScenario(tested, all, cluster.survive, drained);
+  const tested = withScenario(opened, { ...scenario, spec: { ...scenario.spec, ...managed } });
+  const { spec, ...head } = await plannedScenario(tested, all, cluster.survive, requirements, drained);
   const assumptions = [...untested(cluster.drained > 0, drained, isPinned), ...(spec.assumptions ?? [])];
   const planned = {
     ...head,

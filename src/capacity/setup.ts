@@ -20,6 +20,7 @@ import { currencyOf, pricesOf, withCandidates } from "./machine-choice.js";
 import { loadUsage } from "./measured-use.js";
 import type { PlanTask } from "./plan.js";
 import type { PlanOptions } from "./plan-options.js";
+import { allowedPending, requiredSurvivals } from "./plan-requirements.js";
 import { currentCounts, keepsZones, type PlanPool, searchPools } from "./pools.js";
 import { type Sizing, type SizingOptions, sizingOf } from "./sizing.js";
 import { uncountedOf } from "./uncounted.js";
@@ -65,9 +66,8 @@ export async function setUpPlan(
   const now = currentCounts(scenario);
   const hasSeveral = hasSeveralClusters(scenario);
   const {
-    survive = hasSeveral ? ["anyCluster" as const] : [],
+    survive = requiredSurvivals(scenario.spec) ?? (hasSeveral ? ["anyCluster" as const] : []),
     ratios = [],
-    allowPending = [],
   } = { ...scenario.spec.plan, ...(options.survive && { survive: options.survive }) };
   if (survive.includes("anyCluster") && !hasSeveral)
     throw new BadInput([
@@ -125,7 +125,7 @@ export async function setUpPlan(
       seed: model.seed,
       survive,
       exemptLosses,
-      allowPending,
+      allowPending: allowedPending(scenario.spec),
       drained: options.drained ?? 0,
     },
     standbys,

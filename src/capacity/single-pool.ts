@@ -27,12 +27,20 @@ import type { Verdict } from "../experiments/runner/objectives.js";
 import { fileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
+import { fails, type Judgement, withDoubts } from "../outages/judgement/judge.js";
+import { judgeRuns } from "../outages/judgement/outcomes.js";
+import type { Reason } from "../outages/judgement/reasons.js";
+import { requirementsOf } from "../outages/judgement/requirements.js";
+import { unmodelledDoubts } from "../outages/judgement/results.js";
+import { trialFactsOf } from "../outages/trial-facts.js";
 import type { BindingConstraint } from "../remedies/constraints.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
-import { objectivesText } from "./detail-text.js";
+import { harmText, objectivesText } from "./detail-text.js";
+import { distinctDoubts } from "./doubts.js";
+import { unmetHarms } from "./findings.js";
 import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
@@ -63,6 +71,7 @@ export type CountEvaluation = Evaluation & CountVerdict;
 export interface CountResults {
   readonly replications: number;
   readonly verdicts: readonly Verdict[];
+  readonly judgement: Judgement;
   /** The rows of the metrics that have an objective. */
   readonly summary: readonly FailureSummaryRow[];
 }
@@ -72,6 +81,8 @@ export interface SinglePoolReport extends PlanRange, CapacityResult<CountVerdict
   readonly policy: string | undefined;
   /** It is set only if the period of the prices is in doubt. */
   readonly assumptions?: readonly string[];
+  /** What keeps the runs of the chosen count from a plain PASS. */
+  readonly doubts?: readonly Reason[];
 }
 
 export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolReport> {
@@ -106,7 +117,7 @@ export async function planSinglePool(
   const base = await compileWithFailures(opened);
   const range = rangeOf(opened, base.plan);
   const { pool, min, max } = range;
-  if (base.objectives.length === 0) {
+  if (base.objectives.length === 0 && base.compiled.model.requirements === undefined) {
     throw new BadInput([
       `${opened.file}: expected spec.objectives: plan looks for the fewest nodes that meet them`,
     ]);
@@ -142,6 +153,7 @@ export async function planSinglePool(
     onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
   });
   const { enough } = found;
+  const doubts = distinctDoubts((enough && results.get(enough.count)?.judgement.reasons) ?? []);
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
   return {
     kind: "singlePool",
@@ -160,6 +172,7 @@ export async function planSinglePool(
       ...range,
       policy: opened.policies[0]?.name,
       ...found,
+      ...(doubts.length > 0 && { doubts }),
       ...(prices?.doubts?.length ? { assumptions: prices.doubts } : {}),
     },
     inputs: inputsOf(opened, priced.now, seed),
@@ -228,11 +241,17 @@ async function evaluateCount(
     save: (readResult) => planFolder.writePartial((folder) => write(folder, readResult())),
   });
   const { replications } = result.header;
-  results.set(count, { replications, verdicts, summary });
-  const missed = verdicts.filter(({ met }) => !met);
-  const [binding] = missed.length > 0 ? bindingOfRuns(result.replications) : [];
+  const sources = { ...trialFactsOf(compiled.model), runs: result.replications, verdicts };
+  const judgement = withDoubts(
+    judgeRuns(sources, result.header.policies[0] ?? "", requirementsOf(objectives, sources)),
+    unmodelledDoubts(compiled.unmodelled),
+  );
+  results.set(count, { replications, verdicts, judgement, summary });
+  const harms = new Set(unmetHarms(judgement).map(harmText));
+  const missed = [...verdicts.filter(({ met }) => !met), ...Array.from(harms, (detail) => ({ detail }))];
+  const [binding] = fails(judgement) ? bindingOfRuns(result.replications) : [];
   return {
-    met: missed.length === 0,
+    met: !fails(judgement),
     detail: objectivesText(missed.length > 0 ? missed : verdicts),
     ...(undecided.length === 0 ? {} : { undecided }),
     ...(replications > compiled.replications ? { replications } : {}),

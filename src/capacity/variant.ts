@@ -12,7 +12,8 @@ import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
-import type { ScopeInput } from "../scenario/schema/failures.js";
+import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
+import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 
@@ -76,6 +77,7 @@ export async function plannedScenario(
   opened: OpenedScenario,
   counts: Counts,
   survive: readonly Survival[],
+  requirements: RequirementsInput,
   drained: readonly string[] = [],
 ): Promise<Scenario> {
   const scenario = withCounts(opened.parsed.scenario, counts);
@@ -89,12 +91,14 @@ export async function plannedScenario(
     at: formatDuration(lossUs(model)),
     do: [{ drain: { node } }],
   }));
-  const failures = scopesOf(model, survive).map((scope) => ({
-    kind: "power" as const,
-    scope,
-    at: formatDuration(atUs),
-    separateRuns: true,
-  }));
+  const losses = SURVIVALS.toReversed().filter((kind) => survive.includes(kind));
+  const failures = losses
+    .flatMap((kind) => failuresOf(kind, model))
+    .map((failure) => ({
+      ...failure,
+      at: formatDuration(atUs),
+      separateRuns: true,
+    }));
   const settledUs = failures.length > 0 ? atUs + settlingUs(model) : drains.length > 0 ? atUs : 0;
   const horizonUs = Math.max(model.horizonUs, settledUs);
   const objectives = objectivesOf(
@@ -112,11 +116,20 @@ export async function plannedScenario(
       ...(drains.length > 0 && { actors: [...(spec.actors ?? []), ...drains] }),
       failures,
       objectives,
+      requirements,
     },
   };
 }
 
-function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput[] {
+/** Returns the entries of `spec.failures` that inject each failure of a class, or the loss of a place. */
+export function failuresOf(
+  selector: Exclude<Place, "anyDrain">,
+  { topology }: Model,
+): Pick<FailureInput, "name" | "kind" | "scope">[] {
+  if (typeof selector === "object")
+    return [{ name: `${Object.values(selector)[0]}-lost`, kind: "power", scope: selector }];
+  if (selector === "anyLink") return [{ kind: "linkDown", scope: { eachLink: true } }];
+  if (selector === "anyIsolation") return [{ kind: "isolate", scope: { eachCentre: true } }];
   const scopes: Record<Survival, ScopeInput[]> = {
     anyCluster: [{ eachCluster: true }],
     anySite: topology.sites.map(({ name }) => ({ site: name })),
@@ -124,7 +137,7 @@ function scopesOf({ topology }: Model, survive: readonly Survival[]): ScopeInput
     anyRack: topology.racks.length === 0 ? [] : [{ eachRack: true }],
     anyNode: topology.nodes.length === 0 ? [] : [{ eachNode: true }],
   };
-  return SURVIVALS.toReversed().flatMap((kind) => (survive.includes(kind) ? scopes[kind] : []));
+  return scopes[selector].map((scope) => ({ kind: "power", scope }));
 }
 
 /** The file's failures are replaced, so an objective that names one of them gets the same loss by its place instead. */
@@ -149,12 +162,15 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
   });
 }
 
-/** Without objectives, no pod may stay Pending. Without failures, there is no recovery to measure. */
-function objectivesOf({ objectives = [], plan }: ScenarioSpec, hasFailures: boolean): ObjectiveInput[] {
+/** Without objectives or requirements, no pod may stay Pending. Without failures, there is no recovery to measure. */
+function objectivesOf(
+  { objectives = [], plan, requirements }: ScenarioSpec,
+  hasFailures: boolean,
+): ObjectiveInput[] {
   const own = objectives.filter(
     ({ metric }) => hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true,
   );
-  const mayWait = (plan?.allowPending ?? []).length > 0;
+  const mayWait = (plan?.allowPending ?? []).length > 0 || requirements !== undefined;
   return own.length > 0 || mayWait ? own : [{ metric: "podsPendingAtEnd", atMost: 0 }];
 }
 

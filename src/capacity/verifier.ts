@@ -1,15 +1,20 @@
 /** Decides by simulation whether one set of node counts is enough. */
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
+import type { Reason } from "../outages/judgement/reasons.js";
+import { mustRecover } from "../outages/judgement/shortfalls.js";
 import type { KnownOutage, Outage } from "../outages/survivals.js";
+import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
 import type { PendingPod } from "../snapshot/pools/pending-pods.js";
 import { Baseline } from "./baseline.js";
-import { gatheringText, objectivesText, outagesText, strandedText } from "./detail-text.js";
-import type { Findings, Harm } from "./findings.js";
-import { type Candidate, type Case, LossSimulator, type SimulatorSetup } from "./loss-simulator.js";
+import { gatheringText, harmText, objectivesText, outagesText, strandedText } from "./detail-text.js";
+import { doubtsOf } from "./doubts.js";
+import type { ExcusableHarm, Findings } from "./findings.js";
+import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
+import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.js";
 import { objectiveName, type SetAside } from "./set-aside.js";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
@@ -58,6 +63,8 @@ export interface Verification {
   readonly otherSeeds: number;
   readonly setAside: readonly SetAside[];
   readonly outagesAsToday: readonly KnownOutage[];
+  readonly excused?: readonly Excused[];
+  readonly doubts?: readonly Reason[];
 }
 
 /**
@@ -66,18 +73,29 @@ export interface Verification {
  */
 const [ROUNDS_MAX, OTHER_STEPS_MAX] = [24, 750_000];
 
+const SURVIVAL_OF = {
+  node: "anyNode",
+  rack: "anyRack",
+  centre: "anyCentre",
+  site: "anySite",
+  cluster: "anyCluster",
+} as const;
+
 export class Verifier {
   readonly simulator: LossSimulator;
   readonly #planner: Planner;
   readonly #baseline: Baseline;
   readonly #effort: number;
+  /** Those of the user's file. Under their failures, today's outages are no excuse. */
+  readonly #required: RequirementsInput | undefined;
 
   /** `accepted` is the memory of {@link Baseline}. `effort` scales the budget for other seeds. */
   constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>, effort = 1) {
     this.#planner = planner;
     this.#effort = effort;
-    const { workloads: mustRun, podCount, cluster } = planner;
-    this.simulator = new LossSimulator({ ...input, mustRun, podCount, survive: cluster.survive });
+    this.#required = input.opened.parsed.scenario.spec.requirements;
+    const { podCount, cluster } = planner;
+    this.simulator = new LossSimulator({ ...input, podCount, cluster });
     this.#baseline = new Baseline(this.simulator, planner.task, accepted);
   }
 
@@ -89,11 +107,15 @@ export class Verifier {
     const proofs: Proof[] = [];
     const setAside: SetAside[] = [];
     const outages = new Map<string, KnownOutage>();
+    const excused: Excused[] = [];
+    const confirming: Findings[] = [];
     const result = (otherSeeds: number, failed?: Proof): Verification => ({
       proofs: failed ? [...proofs, failed] : proofs,
       otherSeeds,
       setAside,
       outagesAsToday: [...outages.values()],
+      ...(excused.length > 0 && { excused: distinct(excused) }),
+      ...(failed === undefined && this.#doubts(confirming)),
     });
     const arrangements = new Set<string>();
     const seeds = await this.#affordableSeeds(counts);
@@ -104,21 +126,39 @@ export class Verifier {
       arrangements.add(arrangement);
       for (const one of cases) {
         const findings = await this.simulator.findings(one);
-        const fresh: Harm[] = [];
+        const fresh: ExcusableHarm[] = [];
+        const under = one.loss && SURVIVAL_OF[one.loss.scope];
+        const isRequired = findings.outcomes.some((outcome) => mustRecover(outcome, this.#required));
         for (const harm of findings.harms) {
-          if (lacksPods(findings) || !(await this.#baseline.accepts(harm, one, seeds))) fresh.push(harm);
+          const mayExcuse = !lacksPods(findings) && (harm.kind === "objective" || !isRequired);
+          if (!mayExcuse || !(await this.#baseline.accepts(harm, one, seeds))) fresh.push(harm);
           else if (harm.kind === "objective") setAside.push(harm);
-          else if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
+          else {
+            if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
+            if (under) excused.push({ ...outageOf(harm), under });
+          }
         }
+        if (under && one.loss?.isSample) excused.push(...anyOutageUnder(under));
         if (lacksPods(findings) || fresh.length > 0)
           return result(seed, await this.#failure(one, findings, fresh));
+        confirming.push(findings);
         if (seed === 0) proofs.push(passed(one, findings));
       }
     }
     return isQuick ? result(0) : result(seeds, await this.#gathered(counts, seeds));
   }
 
-  async #cases(candidate: Candidate, first: string | undefined): Promise<Case[]> {
+  #doubts(all: readonly Findings[]): Pick<Verification, "doubts"> {
+    const own = this.#required?.recoverFrom;
+    const recovery = all[0]?.recovery;
+    const doubts = doubtsOf(
+      all.flatMap(({ outcomes }) => outcomes),
+      recovery && { ...recovery, recoverFrom: own && distinct([...own, ...this.#planner.cluster.survive]) },
+    );
+    return doubts.length > 0 ? { doubts } : {};
+  }
+
+  async #cases(candidate: TriedNodes, first: string | undefined): Promise<Case[]> {
     const losses = await this.simulator.losses(candidate);
     const ordered = [
       ...losses.filter(({ name }) => name === first),
@@ -140,7 +180,7 @@ export class Verifier {
   async #gathered(counts: Counts, seeds: number): Promise<Proof | undefined> {
     const { cluster, task } = this.#planner;
     if (cluster.today.length === 0) return undefined;
-    const exposuresOf = async (candidate: Omit<Candidate, "seed">) => {
+    const exposuresOf = async (candidate: Omit<TriedNodes, "seed">) => {
       const samples = [];
       for (let seed = 0; seed <= seeds; seed++) {
         const { layouts } = await this.simulator.findings({ ...candidate, seed, loss: undefined });
@@ -163,8 +203,8 @@ export class Verifier {
     };
   }
 
-  async #failure(one: Case, findings: Findings, harms: readonly Harm[]): Promise<Proof> {
-    const { left, stranded, cause, binding, isHopeless, clusters } = findings;
+  async #failure(one: Case, findings: Findings, harms: readonly ExcusableHarm[]): Promise<Proof> {
+    const { left, stranded, cause, binding, isHopeless, clusters, shortage } = findings;
     const missed = harms.filter((harm) => harm.kind === "objective");
     const outages = lacksPods(findings)
       ? []
@@ -174,11 +214,11 @@ export class Verifier {
       missed.length === 0 && left.length > 0 && `${counted(left.length, "pod")} still Pending at the end`,
       outages.length > 0 && outagesText(outages),
       cause,
+      shortage && harmText(shortage),
       stranded.length > 0 && strandedText(stranded),
     ];
     const replication = findings.replication ?? harms.at(-1)?.replication ?? 0;
-    const unreplaced = stranded.map(([workload]) => workload);
-    const replay = await this.simulator.save(one, replication, unreplaced);
+    const replay = await this.simulator.save(one, replication);
     const subjects = [...left.map(({ workload }) => workload), ...outages.map(({ of }) => of)];
     return {
       ...passed(one, findings),
@@ -198,8 +238,8 @@ export class Verifier {
   }
 }
 
-function lacksPods({ left, stranded, cause }: Findings): boolean {
-  return left.length + stranded.length > 0 || cause !== undefined;
+function lacksPods({ replication, left, stranded, cause, shortage }: Findings): boolean {
+  return left.length + stranded.length > 0 || (replication ?? cause ?? shortage) !== undefined;
 }
 
 function outageOf({ kind, of }: Outage): Outage {

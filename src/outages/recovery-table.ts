@@ -8,8 +8,10 @@ import { injectedIn, runsByFailure } from "../experiments/statistics/failure-run
 import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
 import { dataLosses, hasLostData, worst } from "./data-losses.js";
 import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
+import { harmsIn } from "./judgement/harms.js";
 import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
 import { REASONS } from "./judgement/reasons.js";
+import { mustRecover, unmetRequirements } from "./judgement/shortfalls.js";
 import {
   failingFractionOf,
   isWithoutQuorum,
@@ -29,6 +31,7 @@ import {
   type ManualAction,
   type Measured,
   type MeasuredRow,
+  REQUIREMENTS,
   type RecoveryResult,
   type RecoveryRow,
   type RecoveryTable,
@@ -132,7 +135,7 @@ function outcomeOf(
   const shown = decidingRow({ ...result, rows }) ?? slowest;
   const disaster = didOccur ? disasterResults(runs, shown, sources) : {};
   const assumed = disaster.carriedLoad?.isAssumed && ({ assumesCapacity: true } as const);
-  return {
+  const outcome: FailureOutcome = {
     failure,
     ...(facts?.kind && { kind: facts.kind }),
     ...(facts?.class && { class: facts.class }),
@@ -161,6 +164,28 @@ function outcomeOf(
     ...assumed,
     rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
   };
+  return sources.recovery && didOccur ? withRequirements(outcome, sources) : outcome;
+}
+
+/** A harm that belongs to no row, such as a Pending pod, counts against all of them. */
+function withRequirements(measured: FailureOutcome, sources: FailureSources): FailureOutcome {
+  const { runs, verdicts, recovery, failures = [] } = sources;
+  const injected = injectedIn(runs);
+  const occurred = failures.flatMap(({ name, classified }) => (injected.includes(name) && classified) || []);
+  const outcome = { failure: measured.failure, occurred, verdicts, harms: harmsIn(runs, measured, sources) };
+  if (!mustRecover(outcome, recovery)) return measured;
+  const unmet = unmetRequirements(outcome, { objectives: [], recovery }).map(({ of }) => of);
+  const isGeneral = unmet.some((of) => !measured.rows.some((row) => row.of === of));
+  const marked = (
+    { result, missed, bounded }: RecoveryRow,
+    misses: boolean,
+  ): Pick<RecoveryRow, "result" | "missed" | "bounded"> => ({
+    result: misses ? "missed" : result === "none" ? "met" : result,
+    missed: misses && missed.length === 0 ? [REQUIREMENTS] : missed,
+    bounded: [...bounded, REQUIREMENTS],
+  });
+  const rows = measured.rows.map((row) => ({ ...row, ...marked(row, isGeneral || unmet.includes(row.of)) }));
+  return { ...measured, ...marked(measured, unmet.length > 0), rows: rows.sort(worseRowFirst) };
 }
 
 /** Returns the slowest Service whose RTO objective decides the result of a failure, if there is one. */

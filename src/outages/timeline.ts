@@ -6,7 +6,7 @@ import { qualifiedName } from "../base/metrics/subject.js";
 import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
-import { type OutageRun, recoveryIn, rowsOf } from "./recovery-time.js";
+import { type OutageRun, recoveryIn, recoveryTimeOf, rowsOf } from "./recovery-time.js";
 import type {
   CarriedLoad,
   RecoveryTimeline,
@@ -25,22 +25,34 @@ export function disasterResults(
 ): Pick<FailureOutcome, "timeline" | "carriedLoad"> {
   const run = runs.find(({ replication }) => replication === shown.rto?.replication) ?? runs[0];
   if (run === undefined) return {};
-  const row = rowsOf(run, shown.of).find(
-    (one) => recoveryIn(one, shown.of).rtoUs / SECOND === shown.rto?.value,
-  );
-  const failure = row ?? run.failures[0] ?? run.unfelt?.[0];
+  const { row, failure } = failureBehind(run, shown);
   if (failure === undefined) return {};
   const stages = row && shown.rto?.course === "recovers" ? recoveryStages(run, row, shown.of) : [];
   const timeline = timelineOf(run, failure, stages, facts);
-  const recoveredUs =
-    row && shown.rto?.course === "recovers"
-      ? outageStartUs({ atUs: row.atUs, ...recoveryIn(row, shown.of) }) + recoveryIn(row, shown.of).rtoUs
-      : undefined;
-  const carriedLoad = carriedLoadOf(run, failure, shown.of, recoveredUs);
+  // Pods pack differently in each run, so the slowest run need not be the one that carries the least.
+  const others = runs.filter((one) => one !== run && one.facts?.remainingCapacity?.length);
+  const [carriedLoad] = [
+    carriedLoadOf(run, shown),
+    ...others.map((one) =>
+      carriedLoadOf(one, { of: shown.of, rto: shown.rto && recoveryTimeOf(one, shown.of, facts) }),
+    ),
+  ]
+    .filter((one) => one !== undefined)
+    .sort((a, b) => finalFraction(a) - finalFraction(b));
   return {
     ...(timeline && { timeline: { of: shown.of, ...timeline } }),
     ...(carriedLoad && { carriedLoad }),
   };
+}
+
+/** The measure of the capacity that is left, which every command shows and judges. */
+export function finalFraction({ fraction, later }: CarriedLoad): number {
+  return later?.fraction ?? fraction;
+}
+
+function failureBehind(run: OutageRun, { of, rto }: Pick<RecoveryRow, "of" | "rto">) {
+  const row = rowsOf(run, of).find((one) => recoveryIn(one, of).rtoUs / SECOND === rto?.value);
+  return { row, failure: row ?? run.failures[0] ?? run.unfelt?.[0] };
 }
 
 /** Returns nothing unless a runbook helped. A Service can recover before the others of its workload. */
@@ -189,15 +201,20 @@ function wayBackOf(all: readonly TimelineStep[], repairedSeconds: number): WayBa
 }
 
 function carriedLoadOf(
-  { facts, series, causes = [] }: OutageRun,
-  { atUs }: InjectedFailure,
-  of: string,
-  recoveredUs: Micros | undefined,
+  run: OutageRun,
+  { of, rto }: Pick<RecoveryRow, "of" | "rto">,
 ): CarriedLoad | undefined {
+  const { facts, series, causes = [] } = run;
+  const { row, failure } = failureBehind(run, { of, rto });
+  if (failure === undefined) return undefined;
+  const { atUs } = failure;
+  const recovery = row && rto?.course === "recovers" ? recoveryIn(row, of) : undefined;
+  const recoveredUs = recovery && outageStartUs({ atUs, ...recovery }) + recovery.rtoUs;
   // Of failures that begin together, the last has seen all lost nodes.
   const { fits = [], unlimited = [] } = facts?.remainingCapacity?.findLast((one) => one.atUs === atUs) ?? {};
-  const [fit, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
-  if (fit === undefined || last === undefined) return undefined;
+  const [then, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
+  if (then === undefined || last === undefined) return undefined;
+  const fit = fittingFraction(last.bottleneck) < fittingFraction(then.bottleneck) ? last : then;
   const { bottleneck, withoutNodes, clusters } = fit;
   const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
   const grown =

@@ -10,8 +10,11 @@ import { cachesOf } from "../cluster/model/data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
+import { type RequirementsModel, requiredCapacity } from "../cluster/model/requirements.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { DURATION_ANNOTATION } from "../kube/api/well-known.js";
+import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
@@ -22,6 +25,7 @@ export interface TrialFacts {
   readonly horizonUs: Micros;
   /** False for a managed control plane, whose etcd is not simulated. */
   readonly hasEtcd: boolean;
+  readonly recovery?: RequiredRecovery;
   readonly separateFailures?: readonly string[] | undefined;
   /** The longest node monitor grace period. */
   readonly graceUs?: Micros;
@@ -41,6 +45,14 @@ export interface TrialFacts {
   readonly failures?: readonly FailureFacts[];
   readonly simplifications?: SimplificationFacts;
   readonly selection?: readonly MachinesTried[];
+}
+
+/** `spec.requirements`, with what it means for the failures and the workloads of the scenario. */
+export interface RequiredRecovery extends Omit<RequirementsModel, "capacity" | "capacityWithout"> {
+  /** The fraction of the load that must fit, for each failure that has one. */
+  readonly capacities: readonly { readonly failure: string; readonly fraction: number }[];
+  /** The Jobs without a duration. They never make room for each other, so their pods must not wait. */
+  readonly endlessJobs: readonly string[];
 }
 
 /** A runbook with a step that can itself cause an outage or lose data. */
@@ -71,6 +83,7 @@ export function trialFactsOf(model: Model): TrialFacts {
   return {
     horizonUs: model.horizonUs,
     hasEtcd: model.controlPlane.etcd.members.length > 0,
+    ...(model.requirements && { recovery: requiredRecovery(model, model.requirements) }),
     separateFailures: separateFailuresOf(model),
     graceUs: Math.max(...gracePeriodsOf(model)),
     applications: (model.applications ?? []).map(({ name }) => name),
@@ -83,6 +96,26 @@ export function trialFactsOf(model: Model): TrialFacts {
     failures: failureFactsOf(model),
     simplifications: simplificationFactsOf(model),
     ...(model.failures.some(({ sampleOf }) => sampleOf) && { selection: machinesTried(model) }),
+  };
+}
+
+function requiredRecovery(
+  model: Model,
+  { capacity, capacityWithout, ...rules }: RequirementsModel,
+): RequiredRecovery {
+  return {
+    ...rules,
+    capacities: model.failures.flatMap((one) => {
+      const fraction = requiredCapacity(model, one);
+      return fraction === undefined ? [] : { failure: one.name, fraction };
+    }),
+    endlessJobs: model.objects.flatMap((one) =>
+      isWorkload(one) &&
+      managedBy("Job", one) &&
+      !Object.hasOwn(one.template.annotations, DURATION_ANNOTATION)
+        ? subjectOf(one)
+        : [],
+    ),
   };
 }
 

@@ -102,6 +102,9 @@ export type ManualAction = "no" | "unknown" | "yes";
  */
 export type RecoveryResult = "missed" | "warn" | "met" | "none";
 
+/** Stands for `spec.requirements` among the metrics that a row has `missed` or `bounded`. */
+export const REQUIREMENTS = "requirements";
+
 /** Expected downtime per year. It is weighted by requests: if a third of them fail for 60 s, that is 20 s. */
 export interface YearlyDowntime {
   readonly seconds: number;

@@ -1,7 +1,7 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
 import { CAUSES } from "../base/metrics/conditions.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
-import type { Bottleneck } from "../base/metrics/remaining-capacity.js";
+import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
@@ -79,15 +79,11 @@ function fitText({ bottleneck, fraction, clusters = [] }: CarriedLoad, nodesText
     return `only ${available} of the ${requested} replicas of ${who} run${inClustersText(clusters)} (${fractionText(fraction)})`;
   const amounts = `${amountOf(available, resource)} of the ${amountOf(requested, resource)}`;
   const unit = resource === "cpu" ? "cores" : "GiB of memory";
-  return `${nodes} have only ${amounts} ${unit} that ${who} ${workloads.length > 1 ? "request" : "requests"} (${fractionText(fraction)})`;
+  return `${nodes} ${bottleneck.hasPending ? "hold pods with" : "have"} only ${amounts} ${unit} that ${who} ${workloads.length > 1 ? "request" : "requests"} (${fractionText(fraction)})`;
 }
 
 function amountOf(amount: number, resource: Bottleneck["resource"]): string {
   return amountText(resource === "cpu" ? amount : amount / 2 ** 30, "");
-}
-
-export function fractionText(fraction: number): string {
-  return `${fraction < 1 ? Math.min(99, Math.round(100 * fraction)) : 100} %`;
 }
 
 /** Caches are left out, unless they have an objective. */

@@ -5,15 +5,16 @@ import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
-import type {
-  FailureOutcome,
-  Measured,
-  RecoveryResult,
-  RecoveryRow,
-  RecoveryTable,
-  ServiceYear,
-  StoreOutcome,
-  YearlyDowntime,
+import {
+  type FailureOutcome,
+  type Measured,
+  REQUIREMENTS,
+  type RecoveryResult,
+  type RecoveryRow,
+  type RecoveryTable,
+  type ServiceYear,
+  type StoreOutcome,
+  type YearlyDowntime,
 } from "../outages/types.js";
 import type { Health } from "./data/report.js";
 
@@ -122,7 +123,8 @@ export function resultCell({
     const mark = assumesCapacity && met.includes("RTO") ? "*" : "";
     if (figures.every((name) => met.includes(name))) return `met${mark}`;
     const figure = figures.find((name) => met.includes(name));
-    return figure === undefined ? "no objective" : `${figure} met${mark}`;
+    if (figure !== undefined) return `${figure} met${mark}`;
+    return bounded.includes(REQUIREMENTS) ? "recovers" : "no objective";
   }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { Baseline } from "../../src/capacity/baseline.js";
-import type { Findings, Harm } from "../../src/capacity/findings.js";
+import type { ExcusableHarm, Findings } from "../../src/capacity/findings.js";
 import type { Case, TrialLoss } from "../../src/capacity/loss-simulator.js";
 
-const OBJECTIVE: Harm = {
+const OBJECTIVE: ExcusableHarm = {
   kind: "objective",
   key: "rto",
   replication: 0,
@@ -12,7 +12,7 @@ const OBJECTIVE: Harm = {
   missedBy: [],
   metBy: [],
 };
-const OUTAGE: Harm = { kind: "service", key: "web", replication: 0, of: "service/shop/web" };
+const OUTAGE: ExcusableHarm = { kind: "service", key: "web", replication: 0, of: "service/shop/web" };
 const LOSSES = ["a", "b", "c"].map(
   (name): TrialLoss => ({
     name,
@@ -28,6 +28,8 @@ const NOTHING: Findings = {
   stranded: [],
   replication: undefined,
   harms: [],
+  outcomes: [],
+  recovery: undefined,
   detail: "",
   binding: undefined,
   cause: undefined,
@@ -46,7 +48,7 @@ interface Harmed {
 
 /** Asks about the loss of centre a. */
 function accepts(
-  harm: Harm,
+  harm: ExcusableHarm,
   { today, todayWithOtherSeeds = today, planned, ample }: Harmed,
 ): Promise<boolean> {
   const findings = async ({ counts, seed, isToday, loss }: Case): Promise<Findings> => {

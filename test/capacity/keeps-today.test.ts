@@ -145,7 +145,6 @@ describe("a simulated plan", () => {
     expect(parse(file).spec.objectives).toEqual([
       { metric: "rto", of: "statefulset/default/db", atMost: "3m" },
       looser,
-      { metric: "podsPendingAtEnd", atMost: 0 },
     ]);
     expect(answer.warnings.join()).toContain(
       "misses the objective for recovery time (RTO) of one (at most 3m).",

@@ -1,6 +1,6 @@
 /** Tests the verification of node counts with a fake simulator. Each node has 4 CPUs, and 8 pods request one each. */
 import { describe, expect, it } from "vitest";
-import type { Findings, Harm } from "../../src/capacity/findings.js";
+import type { ExcusableHarm, Findings } from "../../src/capacity/findings.js";
 import type { Case, SimulatorSetup, TrialLoss } from "../../src/capacity/loss-simulator.js";
 import { Planner, type PlanTask } from "../../src/capacity/plan.js";
 import { prove } from "../../src/capacity/proof.js";
@@ -190,8 +190,8 @@ describe("the simulations of one set of counts", () => {
       failure: name === "b" ? { standsFor: 2 } : {},
     }),
   );
-  const OUTAGE: Harm = { kind: "service", of: SERVICE, key: "outage", replication: 3 };
-  const MISS: Harm = {
+  const OUTAGE: ExcusableHarm = { kind: "service", of: SERVICE, key: "outage", replication: 3 };
+  const MISS: ExcusableHarm = {
     kind: "objective",
     key: "rto",
     replication: 0,
@@ -207,12 +207,14 @@ describe("the simulations of one set of counts", () => {
     first?: string,
     isQuick?: boolean,
   ) {
-    const verifier = new Verifier(plannerOf(), partly<SimulatorSetup>({}));
+    const verifier = new Verifier(
+      plannerOf(),
+      partly<SimulatorSetup>({ opened: { parsed: { scenario: { spec: {} } } } }),
+    );
     const cases = new Set<string>();
     Object.assign(verifier.simulator, {
       losses: async () => LOSSES,
-      save: async (_: Case, replication: number, stranded: string[]) =>
-        `replay ${replication} ${stranded}`.trim(),
+      save: async (_: Case, replication: number) => `replay ${replication}`,
       findings: async (one: Case) => {
         if (textOf(one.counts) === "200") cases.add(`${one.seed}${one.loss?.name.at(-1) ?? ""}`);
         return partly<Findings>({
@@ -221,6 +223,7 @@ describe("the simulations of one set of counts", () => {
           left: [],
           stranded: [],
           harms: [],
+          outcomes: [],
           detail: "",
           arrangement: "",
           ...found(one),
@@ -270,7 +273,7 @@ describe("the simulations of one set of counts", () => {
     [
       "stranded pods",
       { stranded: [[WEB, 2]], replication: 1 },
-      { detail: `2 lost pods of ${WEB} never replaced`, replay: `replay 1 ${WEB}` },
+      { detail: `2 lost pods of ${WEB} never replaced`, replay: "replay 1" },
     ],
     [
       "a cause that no nodes fix",

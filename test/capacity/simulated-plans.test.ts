@@ -271,9 +271,8 @@ describe("the losses that a plan simulates", () => {
       folder,
       journal: folder.openJournal(setup.opened, { policies: [setup.policy] }),
       execution,
-      mustRun: new Set(),
+      cluster: setup.cluster,
       podCount,
-      survive,
     });
     const losses = await simulator.losses({ counts: {}, seed: 0 }).finally(() => folder.release());
     return losses.map(({ name, rounds }) => `${name} x${rounds}`);

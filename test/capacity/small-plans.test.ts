@@ -248,7 +248,6 @@ describe("a plan for today", () => {
       [{ centre: "a" }, "anyNode"],
       ["anyNode"],
       undefined,
-      undefined,
     ]);
     expect(spec.failures.map(({ scope }: { scope: object }) => scope)).toEqual([
       { eachCentre: true },

@@ -9,6 +9,7 @@ import { gatheringText, objectivesText, outagesText } from "../../src/capacity/d
 import { findingsOf } from "../../src/capacity/findings.js";
 import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
 import type { Verdict } from "../../src/experiments/runner/objectives.js";
+import { compileRequirements } from "../../src/scenario/compile/requirements.js";
 import type { Gathering } from "../../src/snapshot/pools/gathering.js";
 import {
   conditionRow,
@@ -118,24 +119,29 @@ describe("the findings of a plan's runs", () => {
     const model = modelWith({
       horizonUs: seconds(horizon),
       objects: WEBHOOK,
+      requirements: compileRequirements({ allowPending }),
       failures: [failureModel("power", [{ kind: "centre", centre: 0 }], { name: "outage" })],
     });
     const runs = partly<EvaluatedRuns>({
       result: { header: { policies: ["default"], replications: 2 }, replications },
       verdicts,
     });
-    return findingsOf(runs, model, { mustRun: new Set(["shop/web"]), allowPending });
+    return findingsOf(runs, { model });
   }
 
   it("have the Pending pods that must run, of which some may wait after a loss", () => {
     const pods = [pod("web-0"), waiting("web-1"), waiting("web-2"), waiting("report-0", "job/shop/report")];
+    const conditions = [
+      conditionRow(WEB, "unscheduled", 0, null, { facts: { podNames: ["shop/web-1", "shop/web-2"] } }),
+      conditionRow("job/shop/report", "unscheduled", 0, null),
+    ];
     const left = (run: Partly<Replication>) =>
-      findingsFor({ pods, ...run }, ["shop/web-1"]).left.map((one) => one.pod);
+      findingsFor({ pods, conditions, ...run }, ["shop/web-1"]).left.map((one) => one.pod);
     expect([left({}), left({ failures: [failureRow()] })]).toEqual([
       ["shop/web-1", "shop/web-2"],
       ["shop/web-2"],
     ]);
-    expect(findingsFor({ pods })).toMatchObject({
+    expect(findingsFor({ pods, conditions })).toMatchObject({
       replications: 2,
       steps: 10,
       replication: 1,
@@ -167,7 +173,7 @@ describe("the findings of a plan's runs", () => {
   ])("count as stranded %s", (_, run, allowPending, stranded) => {
     expect(findingsFor(run, allowPending)).toMatchObject({
       stranded,
-      replication: stranded.length > 0 ? 1 : undefined,
+      replication: stranded.length > 0 || run.conditions?.[0]?.condition === "unscheduled" ? 1 : undefined,
     });
   });
 

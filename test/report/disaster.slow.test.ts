@@ -108,7 +108,7 @@ describe("a disaster that a runbook ends", () => {
       "The RTO assumes that the remaining pods can carry the load, but their nodes have only 4 of the 12 cores that web requests (33 %).",
     );
     expect(prose(screen)).toMatch(
-      /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 75 % of the load/,
+      /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
     );
   });
 

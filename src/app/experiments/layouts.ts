@@ -298,7 +298,13 @@ function evaluateLayout(
       })),
     );
     const known = facts ?? { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
-    const sources = { ...known, separateFailures: [], runs, verdicts: isAdvisory ? [] : evaluated };
+    const { recovery: _, ...advisory }: TrialFacts = known;
+    const sources = {
+      ...(isAdvisory ? advisory : known),
+      separateFailures: [],
+      runs,
+      verdicts: isAdvisory ? [] : evaluated,
+    };
     const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
     const result = {
       ...header,

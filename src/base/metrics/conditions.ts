@@ -321,6 +321,8 @@ export interface ConditionFacts {
    * add.
    */
   readonly filterMessage?: string;
+  /** The Pending pods as `namespace/name`, if `spec.requirements` lets some pods wait. */
+  readonly podNames?: readonly string[];
   /** For the conditions `unscheduled` and `scheduledLate`: the same as data. */
   readonly pending?: PendingReasons;
   /** For the condition `drain`: the PodDisruptionBudgets that refused evictions. */

@@ -8,6 +8,8 @@ export interface Bottleneck {
   /** In cores, bytes or pods. */
   readonly requested: number;
   readonly available: number;
+  /** Set if pods stayed Pending, so that `available` is what the pods with a node request. */
+  readonly hasPending?: true;
   /** The workloads that can use only these nodes. */
   readonly workloads: readonly string[];
 }
@@ -15,7 +17,7 @@ export interface Bottleneck {
 export interface CapacityFit {
   /** It is null if no workload that lost pods can use a remaining node, or if none of them has requests. */
   readonly bottleneck: Bottleneck | null;
-  /** The workloads that lost pods and can use no remaining node. They are not part of the bottleneck. */
+  /** The workloads that lost pods and can use no remaining node. They count only if requests need them. */
   readonly withoutNodes: readonly string[];
   /** With several clusters: those that must carry the load. */
   readonly clusters?: readonly string[];
@@ -33,4 +35,8 @@ export interface RemainingCapacity {
 /** From 0 to 1. */
 export function fittingFraction(bottleneck: Bottleneck | null): number {
   return bottleneck === null ? 1 : Math.min(1, bottleneck.available / bottleneck.requested);
+}
+
+export function fractionText(fraction: number): string {
+  return `${fraction < 1 ? Math.min(99, Math.round(100 * fraction)) : 100} %`;
 }

@@ -11,6 +11,7 @@ import type { LocatedPool } from "../pools.js";
 import { lossUs, withCounts } from "../variant.js";
 import { type Basis, withPools } from "./basis.js";
 import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { withRequirements } from "./design-requirements.js";
 import { type Goal, recoversHome } from "./goal.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
 import { actorsOf, runbooksOf, standbyName, WARM_FRACTION } from "./runbooks.js";
@@ -28,7 +29,7 @@ export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goa
     // A manual action at a fixed time belongs to the failures of the file.
     actors: own.actors?.filter(({ at }) => at === undefined),
   };
-  if (design.layout === "today") return { ...scenario, spec };
+  if (design.layout === "today") return { ...scenario, spec: withRequirements(spec, basis, goal) };
   const { placement, ...workload } = spec.workload ?? {};
   const { joining, ...topology } = spec.topology ?? {};
   const isPlaced = (of: string): boolean =>
@@ -52,7 +53,10 @@ export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goa
     plan: { allowPending: spec.plan?.allowPending },
   };
   const counts = poolsOfDesign(design, basis).map(({ name }) => [name, nodes.standing[name] ?? 0]);
-  return withCounts({ ...scenario, spec: designed }, Object.fromEntries(counts));
+  return withCounts(
+    { ...scenario, spec: withRequirements(designed, basis, goal) },
+    Object.fromEntries(counts),
+  );
 }
 
 export function poolsOfDesign(

@@ -13,7 +13,9 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import { compileObjectives, type Objective, selectorsOf } from "../../scenario/objectives.js";
+import { fractionOf } from "../../scenario/scalars.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
+import { distinct } from "../plan-requirements.js";
 import { withoutFailureNames } from "../variant.js";
 import type { Basis } from "./basis.js";
 
@@ -71,9 +73,13 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
   const named = given.map(
     (one) => selectorsOf(one)?.map(withoutClusterName) ?? (isAfterFailure(one) ? standard : undefined),
   );
+  const { requirements } = opened.parsed.scenario.spec;
+  const required = (requirements?.recoverFrom ?? [])
+    .filter((one) => one !== "anyDrain")
+    .map(withoutClusterName);
   const source = survive?.length
     ? "survive"
-    : given.some(({ under }) => under !== undefined)
+    : required.length > 0 || given.some(({ under }) => under !== undefined)
       ? "objectives"
       : "standard";
   const where = (isKept: (one: ObjectiveInput) => boolean): Selector[] =>
@@ -82,7 +88,11 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
       : survive?.length
         ? [...survive]
         : standard;
-  const [tested, recovered] = [where(() => true), where(({ metric }) => !DATA_METRICS.includes(metric))];
+  const tested = distinct([...where(() => true), ...required]);
+  const recovered =
+    requirements && !requirements.recoverFrom
+      ? tested
+      : distinct([...where(({ metric }) => !DATA_METRICS.includes(metric)), ...required]);
   const inputs = given.flatMap((one, index): ObjectiveInput | [] => {
     const own = one.under === undefined && source === "survive" ? undefined : named[index];
     const under =
@@ -99,6 +109,13 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
     recovered,
     places: placeLosses(model, tested, recovered),
   };
+}
+
+/** The part of the load that the user wants to fit without the home site. */
+export function statedCapacity({ choices, opened, homeSite }: Basis): number | undefined {
+  const { capacity, capacityWithout = {} } = opened.parsed.scenario.spec.requirements ?? {};
+  const stated = choices.capacity ?? new Map(Object.entries(capacityWithout)).get(homeSite) ?? capacity;
+  return stated === undefined ? undefined : fractionOf(stated);
 }
 
 export function isAmong(
@@ -120,17 +137,13 @@ export function standardClasses({ topology }: Model): Selector[] {
 }
 
 /** Each design has clusters of its own, so the loss of one of today's stands for that of any. */
-function withoutClusterName(selector: FailureSelector): Selector {
+export function withoutClusterName(selector: FailureSelector): Selector {
   return typeof selector === "object" && "cluster" in selector ? "anyCluster" : (selector as Selector);
 }
 
 function classOf(selector: Selector): Extract<Selector, FailureClass> {
   if (typeof selector === "string") return selector;
   return "centre" in selector ? "anyCentre" : "anySite";
-}
-
-function distinct(selectors: readonly Selector[]): Selector[] {
-  return [...new Map(selectors.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 function placeLosses(

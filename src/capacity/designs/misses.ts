@@ -1,17 +1,22 @@
-/** Says from its trials why a design does not pass. */
+/** Judges the trials of a design, and states the reasons in the terms of the search. */
 import {
   DATA_METRICS,
   evaluateObjectives,
   isUntested,
   type Verdict,
 } from "../../experiments/runner/objectives.js";
+import { type Harm, isOutage } from "../../outages/judgement/harms.js";
+import { fails, judge } from "../../outages/judgement/judge.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
+import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
 import type { Outage } from "../../outages/survivals.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
-import type { Basis } from "./basis.js";
+import { distinctDoubts, doubtsOf } from "../doubts.js";
+import { unmetHarms } from "../findings.js";
 import { type Goal, isAmong } from "./goal.js";
 import type { Obstacle } from "./sizes.js";
-import { isIntact, type Trial } from "./trial.js";
+import type { DesignTrial } from "./trial.js";
 
 /** `objective` is an index into the goal's objectives. A `value` of null means no recovery, or no copy of the data. */
 export type Miss = { readonly failure?: string } & (
@@ -62,100 +67,86 @@ export function lastingMisses(misses: readonly Miss[], bounds: Bounds): Miss[] {
   });
 }
 
-/** The verdicts on one objective. A failure that did not affect its subject gives none. */
-export function verdictsOf(objective: Objective, trial: Trial, goal: Goal): Verdict[] {
+function verdictsOf(objective: Objective, trial: DesignTrial): Verdict[] {
   const { failure, policy, summary, caches } = trial;
   if (!isAmong(objective.under, failure) || isUntested(objective, summary)) return [];
-  const verdicts = evaluateObjectives([objective], [policy], summary, {
+  return evaluateObjectives([objective], [policy], summary, {
     separateFailures: [],
     failures: [failure],
     caches,
   });
-  const capacitySeconds = secondsUntilCapacity(trial, goal);
-  return verdicts.flatMap((verdict) => {
-    if (verdict.untested !== undefined || (verdict.met && verdict.value === null)) return [];
-    if (objective.metric !== "rto" || verdict.value === null) return verdict;
-    const value = Math.max(verdict.value, capacitySeconds);
-    return value === verdict.value
-      ? verdict
-      : { ...verdict, value, met: value <= (objective.atMost ?? Infinity) };
-  });
+}
+
+/** What the trial reaches for one objective. A failure that did not affect its subject gives no value. */
+export function valuesOf(objective: Objective, trial: DesignTrial): (number | null)[] {
+  return verdictsOf(objective, trial).flatMap((one) =>
+    one.met && one.value === null ? [] : [reached(one, trial)],
+  );
+}
+
+/** The least bound that the trial would meet. That of an RTO also bounds the wait for the required capacity. */
+function reached({ objective, value }: Verdict, { judged, recovery }: DesignTrial): number | null {
+  return objective.metric === "rto" && value !== null
+    ? Math.max(value, secondsUntilCapacity(judged, recovery))
+    : value;
 }
 
 /**
  * The slowest recovery of the Services that have an RTO under this failure, or else of any Service. It is Infinity if one
  * does not recover, and undefined without traffic.
  */
-export function recoverySeconds(trial: Trial, goal: Goal): number | undefined {
-  const verdicts = goal.objectives.flatMap((one) =>
-    one.metric === "rto" ? verdictsOf(one, trial, goal) : [],
-  );
-  if (verdicts.length > 0) return Math.max(...verdicts.map(({ value }) => value ?? Infinity));
+export function recoverySeconds(trial: DesignTrial, goal: Goal): number | undefined {
+  const values = goal.objectives.flatMap((one) => (one.metric === "rto" ? valuesOf(one, trial) : []));
+  if (values.length > 0) return Math.max(...values.map((value) => value ?? Infinity));
   const rto = trial.outcome?.rto;
   if (rto == null) return undefined;
-  return rto.course === "recovers" ? Math.max(rto.value, secondsUntilCapacity(trial, goal)) : Infinity;
+  return rto.course === "recovers"
+    ? Math.max(rto.value, secondsUntilCapacity(trial.judged, trial.recovery))
+    : Infinity;
 }
 
-/** Without a load model, a few pods answer all requests. A recovery counts only once there is capacity for the others. */
-function secondsUntilCapacity(trial: Trial, goal: Goal): number {
-  const times = trial.growth.map((fits) => {
-    // If the capacity is never reached, `shortfallsIn` reports that.
-    const needed = Math.min(capacityUnder(trial, goal), fits.at(-1)?.fraction ?? 0);
-    return fits[fits.findLastIndex(({ fraction }) => fraction < needed) + 1]?.seconds ?? 0;
-  });
-  return Math.max(0, ...times);
-}
-
-export function missesIn(trial: Trial, basis: Basis, goal: Goal, bounds: Bounds): Miss[] {
-  const objectives = bounds.flatMap((one, objective) =>
-    verdictsOf(one, trial, goal).flatMap(({ met, of, value }): Miss | [] =>
-      met ? [] : { kind: "objective", objective, of, value },
-    ),
+export function missesIn(trial: DesignTrial, bounds: Bounds): Miss[] {
+  const { judged, recovery, findings, failure } = trial;
+  const requirements = { objectives: bounds, recovery };
+  // The search varies each bound, so each verdict is judged alone, with the only harm that depends on its bound.
+  const timed = { ...judged, doubts: [], harms: judged.harms?.filter(({ kind }) => kind === "growth") ?? [] };
+  const misses = bounds.flatMap((one, objective) =>
+    verdictsOf(one, trial)
+      .filter((verdict) => fails(judge({ ...timed, verdicts: [verdict] }, requirements)))
+      .map(
+        (verdict): Miss => ({ kind: "objective", objective, of: verdict.of, value: reached(verdict, trial) }),
+      ),
   );
-  const others =
-    isIntact(trial) || isAmong(goal.recovered, trial.failure) ? shortfallsIn(trial, basis, goal) : [];
-  return [...objectives, ...others].map((miss) => ({ ...miss, failure: trial.failure.name }));
+  const harms = unmetHarms(judge({ ...judged, doubts: [] }, requirements));
+  const has = (kind: Harm["kind"]): boolean => harms.some((harm) => harm.kind === kind);
+  for (const { kind, of } of harms.filter(isOutage)) misses.push({ kind: "outage", outage: { kind, of } });
+  if (has("unreplaced") || has("leaderless"))
+    misses.push({ kind: "unreplaced", pods: findings.stranded, cause: findings.cause });
+  if (has("capacity")) misses.push({ kind: "capacity", fraction: trial.carried });
+  if (has("pending")) misses.push({ kind: "pending", pods: findings.left });
+  return misses.map((miss) => ({ ...miss, failure: failure.name }));
+}
+
+/** For a design that passes. */
+export function doubtsAbout(trials: readonly DesignTrial[], { objectives }: Goal): Reason[] {
+  const outcomes = trials.map((trial) => ({
+    ...trial.judged,
+    verdicts: objectives.flatMap((one) => verdictsOf(one, trial)),
+  }));
+  const untested = objectives.filter(
+    (one) => !outcomes.some(({ verdicts }) => verdicts.some(({ objective }) => objective === one)),
+  );
+  return distinctDoubts([
+    ...untested.map(({ of, metric }): Reason => ({ kind: "unmeasured", of, metric })),
+    ...doubtsOf(outcomes, trials[0]?.recovery),
+  ]);
 }
 
 /** `seatrial run` counts an objective as missed if no run has its metric. */
-export function unmeasured(trials: readonly Trial[], bounds: Bounds): Miss[] {
+export function unmeasured(trials: readonly DesignTrial[], bounds: Bounds): Miss[] {
   return bounds.flatMap((one, objective): Miss | [] =>
     one.of !== "*" && !one.of.startsWith("etcd") && trials.every(({ summary }) => isUntested(one, summary))
       ? { kind: "unmeasured", objective }
       : [],
   );
-}
-
-/** If an RTO says what must recover from a failure, other Services may stay down, and so may a store that no design places. */
-function isTolerated({ kind, of }: Outage, { failure }: Trial, { stores }: Basis, goal: Goal): boolean {
-  const hasObjective = goal.objectives.some(
-    ({ metric, under }) => metric === "rto" && isAmong(under, failure),
-  );
-  const isOwn = of === "etcd" || stores.some((store) => store.of === of && store.isPlaced);
-  return goal.source !== "survive" && hasObjective && !isOwn && kind !== "down";
-}
-
-function capacityUnder({ losesHome }: Trial, { capacity }: Goal): number {
-  return losesHome ? capacity : 1;
-}
-
-function shortfallsIn(trial: Trial, basis: Basis, goal: Goal): Miss[] {
-  const { findings, caches } = trial;
-  const { left, stranded, cause, outages, clusters } = findings;
-  const [fraction, capacity] = [trial.carried, capacityUnder(trial, goal)];
-  // The pods that may stay Pending count against the nodes too, so the Pending pods decide instead.
-  const { allowPending = [] } = basis.opened.parsed.scenario.spec.plan ?? {};
-  const mayWait =
-    allowPending.length > 0 && capacity === 1 && trial.outcome?.carriedLoad?.bottleneck?.resource !== "pods";
-  const required = outages.filter(
-    (one) => !isTolerated(one, trial, basis, goal) && !(one.kind === "data" && caches.includes(one.of)),
-  );
-  return [
-    ...required.map((outage): Miss => ({ kind: "outage", outage })),
-    ...(stranded > 0 || cause !== undefined ? [{ kind: "unreplaced", pods: stranded, cause } as const] : []),
-    ...(fraction < capacity && !mayWait ? [{ kind: "capacity", fraction } as const] : []),
-    ...(left.length > 0 && (capacity === 1 || clusters !== undefined)
-      ? [{ kind: "pending", pods: left } as const]
-      : []),
-  ];
 }

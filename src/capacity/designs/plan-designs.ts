@@ -5,8 +5,8 @@ import { compileAndValidate, openScenario } from "../../experiments/input/open-s
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { choose } from "../../experiments/statistics/choice.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
-import { fractionOf } from "../../scenario/scalars.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { withPlanFolder } from "../plan-folder.js";
@@ -22,8 +22,8 @@ import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
 import type { Design } from "./design.js";
 import { scenarioOf } from "./design-scenario.js";
-import { type Goal, goalOf, objectivesOf, recoversHome } from "./goal.js";
-import { isMissed, missedObjectives } from "./misses.js";
+import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
+import { doubtsAbout, isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
 import { type Assessment, DesignSearch } from "./search.js";
 import { Sizer } from "./sizes.js";
@@ -36,7 +36,7 @@ import {
   type TradeOff,
   tradeOffsOf,
 } from "./trade-offs.js";
-import type { Trial } from "./trial.js";
+import type { DesignTrial } from "./trial.js";
 import { LAST_STAGE, STAGES, TrialRunner } from "./trial-runner.js";
 
 export interface DesignPlan {
@@ -56,6 +56,8 @@ export interface DesignPlan {
   readonly otherCapacity: { readonly fraction: number; readonly best: Assessment | undefined } | undefined;
   /** The user's objectives that apply to none of the losses of `--survive`. */
   readonly untested: readonly Objective[];
+  /** What keeps the trials of the answer from a plain PASS. */
+  readonly doubts: readonly Reason[];
   readonly runs: number;
   readonly planned: PlannedDesign | undefined;
 }
@@ -97,7 +99,7 @@ export async function findDesign(
   const objectives = await objectivesOf(basis);
   return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
-    const journal = folder.openJournal<Trial>(
+    const journal = folder.openJournal<DesignTrial>(
       basis.opened,
       (await compileAndValidate(basis.opened)).compiled,
     );
@@ -128,8 +130,8 @@ async function planFor(
 ): Promise<Omit<DesignPlan, "runs">> {
   onPhase?.("Searching for the cheapest design");
   const forFullLoad = searchFor(goalOf(basis, objectives, 1));
+  const stated = statedCapacity(basis);
   const today = await capacityToday(basis, forFullLoad);
-  const stated = basis.choices.capacity === undefined ? undefined : fractionOf(basis.choices.capacity);
   const goal = goalOf(basis, objectives, stated ?? (today?.isDefault ? today.fraction : 1));
   const search = goal.capacity === 1 ? forFullLoad : searchFor(goal);
   const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
@@ -172,6 +174,7 @@ async function planFor(
     conflict,
     otherCapacity,
     untested,
+    doubts: best ? doubtsAbout(best.trials, goal) : [],
     planned,
   };
 }
@@ -242,13 +245,12 @@ async function capacityToday(
   search: DesignSearch,
 ): Promise<{ fraction: number; isDefault: boolean } | undefined> {
   if (!recoversHome(basis, search.goal)) return undefined;
-  const trial = (await search.trialsOfToday("sites")).find(({ losesHome }) => losesHome);
-  const fraction = trial?.carried ?? 0;
-  if (fraction === 0) return undefined;
-  return {
-    fraction,
-    isDefault: search.goal.source !== "survive" && trial?.outcome?.rto?.course === "recovers",
-  };
+  const first = (await search.trialsOfToday("sites")).filter(({ losesHome }) => losesHome);
+  const isDefault = search.goal.source !== "survive" && first[0]?.outcome?.rto?.course === "recovers";
+  // Pods pack differently in each run, so the default is the least of all the runs by which today's design is judged.
+  const further = isDefault && statedCapacity(basis) === undefined ? await search.furtherHomeLosses() : [];
+  const fractions = [...first, ...further].flatMap(({ carried }) => (carried > 0 ? carried : []));
+  return first[0]?.carried ? { fraction: Math.min(...fractions), isDefault } : undefined;
 }
 
 /** Of designs that fail: the one that misses the fewest objectives, and got furthest. */

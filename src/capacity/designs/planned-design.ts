@@ -6,11 +6,10 @@ import { formatDuration } from "../../base/units/time.js";
 import { compileAndValidate } from "../../experiments/input/open-scenario.js";
 import { settlingUs } from "../../outages/settling.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
-import type { FailureInput } from "../../scenario/schema/failures.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { PLAN_FILES } from "../plan-folder.js";
 import { scenarioText } from "../scenario-file.js";
-import { lossUs, withScenario } from "../variant.js";
+import { failuresOf, lossUs, withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, type Selector, standardClasses } from "./goal.js";
 import { roundsOf } from "./trial-runner.js";
@@ -36,7 +35,7 @@ export async function plannedDesign(
     typeof one === "object" && tested.includes("centre" in one ? "anyCentre" : "anySite");
   const failures = tested
     .filter((one) => !isCovered(one))
-    .flatMap((one) => failuresOf(one, basis))
+    .flatMap((one) => failuresOf(one, basis.model))
     .map((one) => ({ ...one, at, separateRuns: true }));
   const opened = { ...basis.opened, options };
   const { model } = (
@@ -71,28 +70,4 @@ export async function plannedDesign(
     commandInFolder: commandLine(["run", PLAN_FILES.planned, ...flags]),
     command: commandLine(["run", join(folder, PLAN_FILES.planned), ...flags]),
   };
-}
-
-function failuresOf(
-  selector: Selector,
-  { model: { topology } }: Basis,
-): Pick<FailureInput, "name" | "kind" | "scope">[] {
-  if (typeof selector === "object")
-    return [{ name: `${Object.values(selector)[0]}-lost`, kind: "power", scope: selector }];
-  switch (selector) {
-    case "anyNode":
-      return [{ kind: "power", scope: { eachNode: true } }];
-    case "anyRack":
-      return topology.racks.length === 0 ? [] : [{ kind: "power", scope: { eachRack: true } }];
-    case "anyCentre":
-      return [{ kind: "power", scope: { eachCentre: true } }];
-    case "anySite":
-      return topology.sites.map(({ name }) => ({ kind: "power", scope: { site: name } }));
-    case "anyCluster":
-      return [{ kind: "power", scope: { eachCluster: true } }];
-    case "anyLink":
-      return [{ kind: "linkDown", scope: { eachLink: true } }];
-    case "anyIsolation":
-      return [{ kind: "isolate", scope: { eachCentre: true } }];
-  }
 }

@@ -27,7 +27,7 @@ import type { Goal } from "./goal.js";
 import { type Bounds, lastingMisses, type Miss, missesIn, shortFailures, unmeasured } from "./misses.js";
 import { Rejections } from "./rejections.js";
 import type { Sizer } from "./sizes.js";
-import type { Trial } from "./trial.js";
+import type { DesignTrial } from "./trial.js";
 import { STAGES, type Stage, type TrialCase, type TrialRunner } from "./trial-runner.js";
 
 /** What is known about a design. */
@@ -40,7 +40,7 @@ export interface Assessment {
   readonly nodes: Nodes | undefined;
   /** The last stage that was simulated. */
   readonly stage: Stage | undefined;
-  readonly trials: readonly Trial[];
+  readonly trials: readonly DesignTrial[];
   /** The failures of that stage that were left out, because another had rejected the design. */
   readonly untried: readonly ClassifiedFailure[];
   readonly misses: readonly Miss[];
@@ -76,7 +76,7 @@ export class DesignSearch {
   readonly #sizer: Sizer;
   readonly #runner: TrialRunner;
   readonly #attempts = new Map<string, Attempt>();
-  readonly #trials = new Map<TrialCase, Trial>();
+  readonly #trials = new Map<TrialCase, DesignTrial>();
   readonly #rejections = new Rejections();
 
   constructor(basis: Basis, goal: Goal, sizer: Sizer, runner: TrialRunner) {
@@ -118,10 +118,22 @@ export class DesignSearch {
     }
   }
 
-  async trialsOfToday(last: Stage): Promise<readonly Trial[]> {
+  async trialsOfToday(last: Stage): Promise<readonly DesignTrial[]> {
     const attempt = this.#attemptOf(TODAY, this.#nodesToday());
     await this.#tryAll(attempt, last);
     return this.#trialsOf(attempt.stages.flat());
+  }
+
+  /** Tries today's design under the failures that take the home site, in the remaining stages. */
+  async furtherHomeLosses(): Promise<DesignTrial[]> {
+    const { scenario, stages } = this.#attemptOf(TODAY, this.#nodesToday());
+    const cases: TrialCase[] = [];
+    for (const stage of STAGES.slice(stages.length))
+      cases.push(...(await this.#runner.casesOf({ scenario, goal: this.goal, stage })));
+    return this.#runner.run(
+      cases.filter(({ losesHome }) => losesHome),
+      "today's capacity",
+    );
   }
 
   /** Adds to a design that failed early what a table needs: its price, and its trials up to the stage `last`. */
@@ -275,7 +287,7 @@ export class DesignSearch {
       this.#trials.set(one, present(trials[index], "every case has a trial"));
   }
 
-  #trialsOf(cases: readonly TrialCase[]): Trial[] {
+  #trialsOf(cases: readonly TrialCase[]): DesignTrial[] {
     return cases.flatMap((one) => this.#trials.get(one) ?? []);
   }
 
@@ -288,7 +300,7 @@ export class DesignSearch {
     const trials = this.#trialsOf(stages.flat());
     const untried = this.#untried(attempt).map(({ failure }) => failure);
     const misses = [
-      ...trials.flatMap((trial) => missesIn(trial, this.#basis, this.goal, bounds)),
+      ...trials.flatMap((trial) => missesIn(trial, bounds)),
       ...(untried.length === 0 && stages.length > STAGES.indexOf("machines")
         ? unmeasured(trials, bounds)
         : []),
@@ -307,7 +319,7 @@ export class DesignSearch {
   }
 
   /** Returns a trial to add nodes for, unless the design also fails in a way that more nodes do not change. */
-  #shortage({ design, trials, misses }: Assessment, bounds: Bounds): Trial | undefined {
+  #shortage({ design, trials, misses }: Assessment, bounds: Bounds): DesignTrial | undefined {
     if (design.layout === "today" || lastingMisses(misses, bounds).length > 0) return undefined;
     const short = shortFailures(misses);
     return trials.find(({ failure, findings }) => findings.left.length > 0 && short.includes(failure.name));

@@ -16,10 +16,11 @@ import { setUpPlan } from "../setup.js";
 import { withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { standbyClusters } from "./design-requirements.js";
 import { poolsOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, recoversHome } from "./goal.js";
 import { scaleSteps } from "./runbooks.js";
-import { standbyClusters, type Trial } from "./trial.js";
+import type { DesignTrial } from "./trial.js";
 
 /** Why no nodes are enough: what the requirements show, or else how the largest counts fail. */
 export type Obstacle = string | FitResult;
@@ -65,7 +66,7 @@ export class Sizer {
     design: Design,
     goal: Goal,
     nodes: Nodes,
-    trial: Trial,
+    trial: DesignTrial,
     times: number,
   ): Promise<Nodes | undefined> {
     const { standing, added } = nodes;

@@ -1,7 +1,7 @@
 /** Repeats the search with other bounds: for the price of a looser or stricter objective, and to find those that conflict. */
 import type { Objective } from "../../scenario/objectives.js";
 import type { Goal } from "./goal.js";
-import { type Bounds, isMissed, verdictsOf } from "./misses.js";
+import { type Bounds, isMissed, valuesOf } from "./misses.js";
 import type { Assessment, DesignSearch } from "./search.js";
 import type { Stage } from "./trial-runner.js";
 
@@ -47,7 +47,7 @@ export async function tradeOffsOf(
 ): Promise<TradeOff[]> {
   const tradeOffs: TradeOff[] = [];
   for (const [index, objective] of search.goal.objectives.entries()) {
-    const value = worstValue(objective, best, search.goal);
+    const value = worstValue(objective, best);
     const looser =
       (await cheapestWith(search, index, unbounded(objective), best.price)) ??
       (await cheapestOf(searchWithout(index), best.price));
@@ -121,7 +121,7 @@ async function cheapestWith(
     COMPARED_STAGE,
     { below },
   );
-  return assessment && { assessment, value: worstValue(changed, assessment, search.goal) };
+  return assessment && { assessment, value: worstValue(changed, assessment) };
 }
 
 async function cheapestBelow(
@@ -144,10 +144,8 @@ async function cheapestOf(
 }
 
 /** The worst value under the failures that the objective names. */
-function worstValue(objective: Objective, { trials }: Assessment, goal: Goal): number | undefined {
-  const values = trials.flatMap((trial) =>
-    verdictsOf(objective, trial, goal).flatMap(({ value }) => value ?? []),
-  );
+function worstValue(objective: Objective, { trials }: Assessment): number | undefined {
+  const values = trials.flatMap((trial) => valuesOf(objective, trial).filter((value) => value !== null));
   if (values.length === 0) return undefined;
   return objective.atMost === undefined ? Math.min(...values) : Math.max(...values);
 }

@@ -7,6 +7,7 @@ import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { entityNumber } from "../../engine/random.js";
 import { resultOf, scenarioOutcome } from "../../experiments/runner/experiment.js";
 import { type Journal, type RunPlan, runPlan } from "../../experiments/runner/runner.js";
@@ -18,7 +19,7 @@ import { type PlanExecution, PlanStopped } from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, isAmong } from "./goal.js";
-import { NO_FAILURE, type Trial, trialOf } from "./trial.js";
+import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.js";
 
 type FailureGroup = "none" | "centres" | "sites" | "network" | "machines";
 
@@ -58,6 +59,7 @@ interface StagedScenario {
 /** What one trial simulates. */
 export interface TrialCase extends StagedScenario {
   readonly failure: ClassifiedFailure;
+  readonly losesHome: boolean;
   readonly rounds: readonly RunIndex[];
 }
 
@@ -70,11 +72,11 @@ export class TrialRunner {
   readonly #basis: Basis;
   readonly #execution: PlanExecution;
   readonly #folder: string;
-  readonly #journal: Journal<Trial>;
-  readonly #ended: ReadonlyMap<number, EndedRun<Trial>>;
+  readonly #journal: Journal<DesignTrial>;
+  readonly #ended: ReadonlyMap<number, EndedRun<DesignTrial>>;
   #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
-  constructor(basis: Basis, execution: PlanExecution, folder: string, journal: Journal<Trial>) {
+  constructor(basis: Basis, execution: PlanExecution, folder: string, journal: Journal<DesignTrial>) {
     this.#basis = basis;
     this.#execution = execution;
     this.#folder = folder;
@@ -90,14 +92,17 @@ export class TrialRunner {
     const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
     const due = model.failures
-      .map((failure) => classifyFailure(failure, model.topology))
-      .filter((failure) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
-    const failures = groups.includes("none") ? [NO_FAILURE, ...due] : due;
-    return failures.map((failure) => ({ ...staged, failure, rounds }));
+      .map((one) => ({
+        failure: classifyFailure(one, model.topology),
+        losesHome: this.#basis.home.every((centre) => lostCentresOf(one, model.topology).includes(centre)),
+      }))
+      .filter(({ failure }) => isAmong(goal.tested, failure) && groups.includes(groupOf(failure)));
+    const all = groups.includes("none") ? [{ failure: NO_FAILURE, losesHome: false }, ...due] : due;
+    return all.map((one) => ({ ...staged, ...one, rounds }));
   }
 
   /** Throws {@link PlanStopped} if it is aborted, or if a run ends in an error, which says nothing about the design. */
-  async run(batch: readonly TrialCase[], label: string): Promise<Trial[]> {
+  async run(batch: readonly TrialCase[], label: string): Promise<DesignTrial[]> {
     const cases: (TrialCase & { own: ScenarioModel; id: number })[] = [];
     for (const one of batch) cases.push({ ...one, own: await this.#modelOf(one), id: idOf(one) });
     const caseOf = (variant: number) => present(cases[variant], "a run has a failure");
@@ -126,13 +131,13 @@ export class TrialRunner {
       ...(signal && { signal }),
       onProgress: (progress, run) => {
         onProgress?.({ ...progress, outcome: scenarioOutcome(run) });
-        const { own, rounds, scenario, goal, id } = caseOf(run.variant);
+        const { own, rounds, goal, id } = caseOf(run.variant);
         const runs = ended[run.variant] ?? [];
         if (runs.push(run) < rounds.length) return;
         const result = resultOf(own, runs.sort((a, b) => a.replication - b.replication).map(scenarioOutcome));
         hasFailed ||= result.failed.length > 0;
         if (result.failed.length > 0) return onFailedRuns?.(result.failed);
-        const trial = trialOf(own, result, scenario, this.#basis, goal);
+        const trial = trialOf(own, result, this.#basis, goal);
         trials[run.variant] = trial;
         this.#journal.add(heldRun({ variant: id, policyIndex: 0, replication: 0 }, trial));
       },

@@ -4,11 +4,14 @@
  * the nodes of the peak and no more load is left out.
  */
 import type { Model } from "../../cluster/model/model.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import type { KnownOutage } from "../../outages/survivals.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { distinctDoubts } from "../doubts.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
+import { distinct, type Excused } from "../plan-requirements.js";
 import { prove, shortfallOf } from "../proof.js";
 import { type SetAside, setAsideFields } from "../set-aside.js";
 import { Verifier } from "../verifier.js";
@@ -24,6 +27,10 @@ export interface Confirmation {
   readonly setAside?: readonly SetAside[];
   /** What does not survive a loss on the planned nodes, and does not today either. */
   readonly outagesAsToday?: readonly KnownOutage[];
+  /** The exceptions in the requirements of `planned.yaml`. */
+  readonly excused?: readonly Excused[];
+  /** What keeps the simulations from a plain PASS. */
+  readonly doubts?: readonly Reason[];
   /** Why `steps` ends early. */
   readonly failure?: string | FitResult | undefined;
 }
@@ -58,10 +65,14 @@ async function simulate(
   const countsIn = (month: number): Counts => placed[month - 1]?.counts ?? {};
   const setAside: SetAside[] = [];
   const outages = new Map<string, KnownOutage>();
+  const excused: Excused[] = [];
+  const doubts: Reason[] = [];
   const accepted = new Set<string>();
   const harms = () => ({
     ...setAsideFields(setAside),
     ...(outages.size > 0 && { outagesAsToday: [...outages.values()] }),
+    ...(excused.length > 0 && { excused: distinct(excused) }),
+    ...(doubts.length > 0 && { doubts: distinctDoubts(doubts) }),
   });
   let failure: Confirmation["failure"];
   const passed = new Map<number, Counts>();
@@ -95,6 +106,8 @@ async function simulate(
     if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
     if (failure !== undefined) return undefined;
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
+    excused.push(...(result.excused ?? []));
+    doubts.push(...(result.doubts ?? []));
     passed.set(month, counts);
     return counts;
   };

@@ -32,6 +32,7 @@ import type { KubeletModel } from "./kubelet.js";
 import type { ActorModel } from "./manual-actions.js";
 import type { MeshModel } from "./mesh.js";
 import type { NetworkModel, TrafficModel } from "./network.js";
+import type { RequirementsModel } from "./requirements.js";
 import type { ArrivalModel, CronJobModel, RolloutModel } from "./workload.js";
 
 export interface Model {
@@ -40,6 +41,8 @@ export interface Model {
    * only the wording of the output.
    */
   readonly terms?: TopologyTerms;
+  /** They change what a run records, and never what happens in it. */
+  readonly requirements?: RequirementsModel;
   readonly name: string;
   /** The release whose scheduling rules apply. The default is 1.34. */
   readonly kubernetesVersion?: KubernetesVersion;

@@ -47,6 +47,11 @@ export function waitingPodRows(
     const example = pods.find(({ message }) => message === schedulerMessage);
     const pending = example?.reasons ?? NO_REASONS;
     const holder = example && holders.factsOf(example, pending, model.horizonUs);
+    const isNamed = cause === "message" && (model.requirements?.allowPending.length ?? 0) > 0;
+    const facts = {
+      ...(filterMessage !== undefined && { filterMessage, pending, ...holder }),
+      ...(isNamed && { podNames: pods.map(({ namespace, name }) => `${namespace}/${name}`) }),
+    };
     return {
       of: pods[0]?.workload ?? "",
       condition: cause === "message" ? "unscheduled" : "notReplaced",
@@ -56,7 +61,7 @@ export function waitingPodRows(
       fromUs: Math.min(...since),
       untilUs: null,
       detail: schedulerMessage ?? (detail || nodesOfPods(model, pods)),
-      ...(filterMessage === undefined ? {} : { facts: { filterMessage, pending, ...holder } }),
+      ...(Object.keys(facts).length > 0 && { facts }),
     };
   });
 }

@@ -20,6 +20,7 @@ import { clusterOfCentre } from "../../topology/topology.js";
 import { isActive } from "../controllers/pods.js";
 import { nodesOf } from "../failures/failure-targets.js";
 import type { Model } from "../model/model.js";
+import { requiredCapacity } from "../model/requirements.js";
 import { scalableWorkloads } from "../requests/workload-replicas.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -27,9 +28,10 @@ import { type Amounts, capacityFit, type FreeNode, type WorkloadDemand } from ".
 import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
 import { lostClustersOf } from "./lost-clusters.js";
+import { limitedByScheduling, type ScheduledLoad } from "./scheduled-load.js";
 
 interface Loss extends RemainingCapacity {
-  readonly fits: RemainingCapacity["fits"][number][];
+  fits: RemainingCapacity["fits"][number][];
   readonly lostNodes: ReadonlySet<number>;
   readonly load: readonly WorkloadLoad[];
   /** The workloads that carry the load. A standby without pods has no demand. */
@@ -73,7 +75,10 @@ export class RemainingCapacities {
   begin(failure: number, occurrence: number, targets: readonly FailureTarget[], now: Micros): void {
     const { failures, topology, clusters, load, applications = [] } = this.#model;
     const kind = failures[failure]?.kind;
-    if (kind === undefined || this.#trafficWorkloads.length === 0) return;
+    const hasTraffic = this.#trafficWorkloads.length > 0;
+    // Without traffic, nothing shows which of several clusters carry the load.
+    const isRequired = clusters === undefined && (requiredCapacity(this.#model, { targets }) ?? 1) < 1;
+    if (kind === undefined || !(hasTraffic || isRequired)) return;
     const losesPlace =
       hasTrait(kind, "disruptsPods") &&
       targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster");
@@ -88,7 +93,7 @@ export class RemainingCapacities {
     const pods = [...this.#store.livePods].filter((pod) => pod.node >= 0 && isActive(pod));
     const priorityMin = pods.reduce(
       (min, pod) => (needed.has(pod.workload) ? Math.min(min, priorityOf(pod)) : min),
-      Infinity,
+      hasTraffic ? Infinity : -Infinity,
     );
     const replicas = pods.filter(
       (pod) =>
@@ -146,7 +151,10 @@ export class RemainingCapacities {
   }
 
   end(failure: number, occurrence: number): void {
-    this.#open.delete(`${failure}/${occurrence}`);
+    const key = `${failure}/${occurrence}`;
+    const loss = this.#open.get(key);
+    if (loss !== undefined) loss.fits = this.#finalFits(loss);
+    this.#open.delete(key);
   }
 
   /** A workload that is scaled to zero leaves its capacity to the others, and one that takes over can be scaled up. */
@@ -167,10 +175,48 @@ export class RemainingCapacities {
   }
 
   results(): RemainingCapacity[] {
+    const open = new Set(this.#open.values());
     // Of failures that begin together, the last is reported. That must be one that knows the lost nodes.
     return this.#losses
       .toSorted((a, b) => Math.sign(a.lostNodes.size) - Math.sign(b.lostNodes.size))
-      .map(({ atUs, fits, unlimited }) => ({ atUs, fits: [...fits], unlimited }));
+      .map((loss) => ({
+        atUs: loss.atUs,
+        fits: open.has(loss) ? this.#finalFits(loss) : loss.fits,
+        unlimited: loss.unlimited,
+      }));
+  }
+
+  #finalFits(loss: Loss): Loss["fits"] {
+    const { fits, carriers, needed, lostNodes, leftClusters } = loss;
+    const last = fits.at(-1);
+    if (last === undefined) return [];
+    const isCarrying = ({ cluster = 0 }: PodRecord): boolean =>
+      last.clusters?.includes(this.#model.clusters?.[cluster]?.name ?? "") ?? true;
+    const live = [...this.#store.livePods].filter(
+      (pod) => carriers.has(pod.workload) && isActive(pod) && isCarrying(pod),
+    );
+    // A pod without a message has not been tried yet.
+    const isRejected = ({ node, message }: PodRecord): boolean => node < 0 && message !== "";
+    if (!live.some(isRejected)) return [...fits];
+    const omitted = [...this.#stoppedWorkloads(), ...last.withoutNodes].filter((one) => !needed.has(one));
+    const podsOf = groupedBy(live, ({ workload }) => workload);
+    const loadOf = new Map(loss.load.map((one) => [one.workload, one]));
+    const sizeOf = (pods: readonly PodRecord[]) => ({ ...this.#totalOf(pods), pods: pods.length });
+    const loads = [...carriers]
+      .filter((one) => !omitted.includes(one))
+      .map((workload): ScheduledLoad => {
+        const [before, now = []] = [loadOf.get(workload), podsOf.get(workload)];
+        return {
+          workload,
+          needed: sizeOf(before ? sharesOf(this.#model, before, loss).flatMap(({ pods }) => pods) : []),
+          scheduled: sizeOf(
+            now.filter(({ node }) => node >= 0 && !lostNodes.has(node) && !this.#isDown(node)),
+          ),
+          isFinal: leftClusters.length > 0 || now.some(isRejected),
+          peers: before?.peers.map((peer) => peer.workload) ?? [],
+        };
+      });
+    return limitedByScheduling(fits, loads);
   }
 
   #measure(loss: Loss, now: Micros): void {

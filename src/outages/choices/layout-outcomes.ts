@@ -1,5 +1,6 @@
 /** How each layout fares under each failure. */
 import { hasLostData } from "../data-losses.js";
+import { finalFraction } from "../timeline.js";
 import { type FailureOutcome, type StoreOutcome, worstCourse } from "../types.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
@@ -61,7 +62,7 @@ export function isScaledDown(outcome: FailureOutcome): boolean {
 
 /** The fraction of the load that the remaining nodes and replicas can hold in the end, if that was measured. */
 export function carriedFraction({ carriedLoad }: FailureOutcome): number | undefined {
-  return carriedLoad?.later?.fraction ?? carriedLoad?.fraction;
+  return carriedLoad && finalFraction(carriedLoad);
 }
 
 export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {

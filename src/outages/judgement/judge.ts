@@ -7,9 +7,10 @@ import { namePattern } from "../../base/name-pattern.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Course } from "../types.js";
+import type { Harm } from "./harms.js";
 import { REASONS, RESULTS, type Reason, type Result, ranked } from "./reasons.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
-import { type Harm, unmetRequirements } from "./shortfalls.js";
+import { mustRecover, unmetRequirements } from "./shortfalls.js";
 
 /** A measured value beside the bound of its objective. */
 export type Measurement = Omit<Verdict, "mean" | "detail">;
@@ -40,6 +41,9 @@ export interface Judgement {
 
 /** The objectives on these metrics bound the outages of a Service. */
 export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost", "rto"];
+
+/** What flatters one of these can also flatter a required recovery. */
+const RECOVERY_METRICS: readonly string[] = ["rto", "podsPendingAtEnd"];
 
 export function judge(outcome: Outcome, requirements: Requirements): Judgement {
   const isRequired = requiresAnything(requirements);
@@ -120,7 +124,9 @@ function reasonOf(verdict: Measurement, { course, capacityCourse }: Outcome): Re
 }
 
 /** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
-function counts(doubt: Reason, { verdicts }: Outcome, { objectives }: Requirements): boolean {
+function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requirements): boolean {
+  const { verdicts } = outcome;
+  const needsRecovery = mustRecover(outcome, recovery);
   // An objective for all failures has no verdict under one that did not affect its subject.
   const applying = objectives.filter(
     (one) => !one.under || verdicts.some(({ objective }) => objective === one),
@@ -135,9 +141,10 @@ function counts(doubt: Reason, { verdicts }: Outcome, { objectives }: Requiremen
     case "lateFailure":
       return (
         !verdicts.some(({ objective, runs }) => objective.metric === "rto" && runs > 0) &&
-        applying.some(({ metric }) => metric === "rto")
+        (needsRecovery || applying.some(({ metric }) => metric === "rto"))
       );
     case "simplification":
+      if (needsRecovery && doubt.metrics.some((metric) => RECOVERY_METRICS.includes(metric))) return true;
       return applying.some(
         (one) =>
           isAbout(one, doubt.metrics, doubt.subjects) &&

@@ -5,10 +5,11 @@ import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
 import { doubtsIn, lossesWithoutFailure, UNANIMOUS_KINDS } from "./doubts.js";
+import { harmsIn } from "./harms.js";
 import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";
 import { type Reason, ranked } from "./reasons.js";
 import type { Requirements } from "./requirements.js";
-import { harmsIn } from "./shortfalls.js";
+import { untriedRequirements } from "./shortfalls.js";
 
 export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {
   const verdicts = sources.verdicts.filter((one) => one.policy === policy);
@@ -82,7 +83,10 @@ export function judgeOutcomes(
 ): Judgement {
   const parts = withVerdicts(outcomes, verdicts);
   const placed = new Set(parts.flatMap((part) => part.verdicts));
-  const rest = { verdicts: verdicts.filter((one) => !placed.has(one)), doubts: unmeasured(verdicts) };
+  const rest = {
+    verdicts: verdicts.filter((one) => !placed.has(one)),
+    doubts: [...unmeasured(verdicts), ...untriedRequirements(outcomes, requirements)],
+  };
   return combined([...parts, rest].map((part) => judge(part, requirements)));
 }
 

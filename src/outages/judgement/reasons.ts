@@ -1,7 +1,9 @@
 /** Everything that can stand between an outcome and a plain PASS, and how much each weighs. */
+
+import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { Reliance } from "../simplifications/table.js";
-import type { Harm } from "./shortfalls.js";
+import type { Harm } from "./harms.js";
 
 /**
  * From the worst to the best:
@@ -33,6 +35,7 @@ const TABLE = {
   didNotOccur: { result: "untested" },
   lateFailure: { result: "untested" },
   noSuchFailure: { result: "untested", always: true },
+  untriedRecovery: { result: "untested" },
   unmeasured: { result: "untested", always: true },
   openOutage: { result: "untested" },
   simplification: { result: "warn" },
@@ -63,6 +66,7 @@ interface Details {
   unmeasured: { readonly metric: string };
   missedRuns: { readonly metric: string };
   requirement: { readonly harm: Harm };
+  untriedRecovery: { readonly failures: readonly FailureSelector[] };
   simplification: Reliance;
   uncoveredOutage: { readonly workloads: readonly string[] };
   overload: { readonly seconds: number };

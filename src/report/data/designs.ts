@@ -5,6 +5,7 @@ import { capitalised, listText, nameText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
+import { designStatus } from "../../capacity/status.js";
 import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
@@ -56,7 +57,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
     kind: "plan",
     name: basis.model.name,
     verdict: {
-      status: best ? "pass" : "fail",
+      status: designStatus(plan),
       question: "Which is the cheapest design that meets the objectives?",
       headline: verdict.join(" "),
       detail: "",

@@ -1,6 +1,7 @@
 /** The data of the report that compares layouts. */
 
 import { amountText } from "../../base/metrics/metric-text.js";
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText, listText, nameText } from "../../base/words.js";
@@ -23,7 +24,6 @@ import {
   rankLayouts,
 } from "../../outages/choices/layout-ranking.js";
 import type { LayoutCell, LayoutSketch, LayoutView } from "../../outages/choices/layouts-view.js";
-import { fractionText } from "../disaster-text.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import {
   applicationLatencies,

@@ -3,7 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
 import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
-import type { Trial } from "../../capacity/plan.js";
+import type { CheckedCounts } from "../../capacity/plan.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
 import { constraintsOf } from "../../remedies/constraints.js";
@@ -70,13 +70,13 @@ function trialChart({ report, trials, terms }: MultiPoolPlan, money: Money): Any
   const { counts: planned, cost: plannedCost, bound } = plan.search;
   const costAt = (counts: Counts): number => costOf(report, pointOf(report, counts));
   const keyOf = (counts: Counts): string => pointOf(report, counts).join();
-  const labelOf = ({ counts }: Trial): string | undefined =>
+  const labelOf = ({ counts }: CheckedCounts): string | undefined =>
     planned !== null && keyOf(counts) === keyOf(planned)
       ? "plan"
       : keyOf(counts) === keyOf(now)
         ? "today"
         : undefined;
-  const distance = (trial: Trial): number =>
+  const distance = (trial: CheckedCounts): number =>
     labelOf(trial) ? -1 : Math.abs(costAt(trial.counts) - plannedCost);
   const shown = trials
     .filter(

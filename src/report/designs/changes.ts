@@ -9,7 +9,7 @@ import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import type { StoreChoice } from "../../capacity/designs/stores.js";
-import { isIntact, type Trial } from "../../capacity/designs/trial.js";
+import { type DesignTrial, isIntact } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
@@ -31,7 +31,7 @@ export function changesFromToday(
   const added = Object.entries(nodes.added).flatMap(([pool, count]) =>
     count > 0 ? `${count} x ${pool}` : [],
   );
-  const waitsForNodes = (trial: Trial): boolean =>
+  const waitsForNodes = (trial: DesignTrial): boolean =>
     trial.losesHome && (recoverySeconds(trial, plan.goal) ?? 0) > (trial.outcome?.rto?.value ?? Infinity);
   const wait = trials.some(waitsForNodes)
     ? "; the RTO here includes the wait for them, and that of seatrial run does not"
@@ -85,7 +85,7 @@ function liftedRuleTexts(choice: StoreChoice, design: Design, { basis }: DesignP
 }
 
 /** The centre of each replica of each store in today's design. */
-function replicaCentresToday({ designs: [today] }: DesignPlan): Trial["replicaCentres"] {
+function replicaCentresToday({ designs: [today] }: DesignPlan): DesignTrial["replicaCentres"] {
   return today?.trials.find(isIntact)?.replicaCentres ?? {};
 }
 

@@ -6,7 +6,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { missedObjectives, recoverySeconds } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
-import type { Trial } from "../../capacity/designs/trial.js";
+import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import { csvText } from "../data/csv.js";
@@ -16,7 +16,7 @@ import { designName, etcdText, missText, moneyText, monthly } from "./words.js";
 /** Failures that share a column. */
 export interface FailureColumn {
   readonly title: string;
-  readonly has: (trial: Trial) => boolean;
+  readonly has: (trial: DesignTrial) => boolean;
 }
 
 /** A table of 80 characters has room for this many. */
@@ -25,9 +25,9 @@ const PLACE_COLUMNS = 4;
 
 /** The largest failures that were tried, the smaller one first. */
 export function failureColumns({ basis, goal, designs }: DesignPlan): FailureColumn[] {
-  const isIn = (name: ClassifiedFailure["classes"][number]) => (trial: Trial) =>
+  const isIn = (name: ClassifiedFailure["classes"][number]) => (trial: DesignTrial) =>
     trial.failure.classes.includes(name);
-  const isHome = ({ failure }: Trial): boolean => failure.site === basis.homeSite;
+  const isHome = ({ failure }: DesignTrial): boolean => failure.site === basis.homeSite;
   // A home site with one centre is among the centres, if all of those are tried.
   const hasHomeColumn = basis.home.length > 1 || !goal.tested.includes("anyCentre");
   const all: FailureColumn[] = [
@@ -128,7 +128,7 @@ export function designRow(one: Assessment, plan: DesignPlan) {
   const { design, result, nodes, trials, untried, misses } = one;
   const listed = (counts: Counts = {}): string =>
     countsText(Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)));
-  const worstOf = (has: (trial: Pick<Trial, "failure">) => boolean): number | null => {
+  const worstOf = (has: (trial: Pick<DesignTrial, "failure">) => boolean): number | null => {
     // The slowest recovery could be from a failure that was left out.
     if (untried.some((failure) => has({ failure }))) return null;
     const seconds = recoveryIn(one, { title: "", has }, plan);

@@ -3,6 +3,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
 import { pendingReasonText } from "../../base/metrics/pending-reasons.js";
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
@@ -18,7 +19,6 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
-import { fractionText } from "../disaster-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;
 

@@ -2,7 +2,9 @@
 
 import type { TextTable } from "../../base/text-table.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { planDoubts, planStatus } from "../../capacity/status.js";
 import type { Note, VerdictData } from "../data/report.js";
+import { planDoubtSentences } from "../summary/reason-text.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { assumptionsOf } from "./growth.js";
 import { monthsAnswer } from "./months-answer.js";
@@ -55,7 +57,9 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
   const isOfPools = plan.kind === "multiPool";
   return {
     ...answer,
-    ...statusOf(plan, answer),
+    ...planStatus(plan, { isConfirmed: confirmation !== undefined, hasCaveats: answer.warnings.length > 0 }),
+    // The terminal always has space for two warnings.
+    warnings: answer.warnings.toSpliced(1, 0, ...doubtWarnings(plan)),
     question: isOfPools
       ? `Which nodes ${claimText(plan.report, 2, plan.terms)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
@@ -78,18 +82,10 @@ function searchAnswer(plan: CapacityPlan): SearchAnswer {
   };
 }
 
-function statusOf(
-  plan: CapacityPlan,
-  { confirmation, warnings }: SearchAnswer,
-): Pick<VerdictData, "status" | "label"> {
-  const { stopped, uncounted, blockedDrains, drained = 0 } = plan.kind === "multiPool" ? plan.report : {};
-  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
-  if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
-  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
-  if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
-  if (confirmation === undefined) return { status: "warn", label: "NOT SIMULATED" };
-  if (warnings.length > 0) return { status: "warn" };
-  // Only placement checks a drain.
-  if (drained > 0) return { status: "warn", label: "DRAIN NOT SIMULATED" };
-  return { status: "pass", label: "CONFIRMED" };
+/** The outages that today's nodes have too are among the warnings already. */
+function doubtWarnings(plan: CapacityPlan): string[] {
+  const { outagesAsToday = [] } = plan.kind === "multiPool" ? (plan.report.byMonth ?? plan.report) : {};
+  return planDoubtSentences(plan.isFeasible ? planDoubts(plan) : [], ({ of }) =>
+    outagesAsToday.some((one) => one.of === of),
+  );
 }

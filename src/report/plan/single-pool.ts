@@ -173,6 +173,7 @@ function limitNotes(plan: SinglePoolPlan, evaluation: CountEvaluation): Note[] {
   const missed = objectivesAt(plan, evaluation).filter(({ verdict }) => !verdict.met);
   return [
     ...missed.map(({ verdict }) => `With ${nodes}, ${missedText(verdict)}.`),
+    ...(missed.length === 0 && !evaluation.met ? [`With ${nodes}, ${evaluation.detail}.`] : []),
     ...(binding === undefined ? [] : [`Limiting factor with ${nodes}: ${binding.text}.`]),
     ...(binding?.moreNodesHelp === false && plan.report.enough === null
       ? ["Adding nodes to this pool does not help."]

@@ -1,4 +1,6 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
+
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { listText } from "../../base/words.js";
 import { isMissedIn, isUndecidedIn, missedIn } from "../../outages/choices/layout-judgement.js";
 import {
@@ -20,7 +22,6 @@ import {
   type RatedLayout,
 } from "../../outages/choices/layout-ranking.js";
 import type { FailureOutcome } from "../../outages/types.js";
-import { fractionText } from "../disaster-text.js";
 import {
   applicationLatencies,
   hasStandIn,

@@ -1,10 +1,12 @@
 /** Puts the reasons of a judgement into words, for every command. */
 import { unreachable } from "../../base/assert.js";
+import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText, subjectText } from "../../base/words.js";
+import { harmText } from "../../capacity/detail-text.js";
 import { type Judgement, statusOf } from "../../outages/judgement/judge.js";
-import type { Reason, ReasonKind } from "../../outages/judgement/reasons.js";
+import { type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { stateText } from "../states.js";
 import { whenText } from "./objective-text.js";
@@ -39,6 +41,15 @@ export function doubtSentences(judgement: Judgement, chosen: readonly string[]):
   return [...new Set([...first, ...simplificationsAmong(own)])].map(reasonSentence);
 }
 
+/** For a plan: each simplification, and the first other doubt for which it has no sentence of its own. */
+export function planDoubtSentences(
+  doubts: readonly Reason[],
+  isStated: (doubt: Reason) => boolean,
+): string[] {
+  const other = doubts.filter((one) => one.kind !== "simplification" && !isStated(one)).slice(0, 1);
+  return ranked([...simplificationsAmong(doubts), ...other]).map(reasonSentence);
+}
+
 /** Returns the first reason of each simplification. */
 export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
   const all = reasons.filter((one) => one.kind === "simplification");
@@ -58,7 +69,9 @@ function clauseOf(reason: Reason): string {
     case "objective":
       return `${objective} is missed${when}`;
     case "requirement":
-      return `${name} misses a requirement${when}`;
+      return `A requirement is missed${when}: ${harmText(reason.harm)}`;
+    case "untriedRecovery":
+      return `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
     case "runTooShort":
     case "sharedRuns":
       return `${objective} is not decided${when}`;

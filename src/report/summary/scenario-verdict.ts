@@ -4,7 +4,7 @@ import { type Judgement, type Status, statusOf } from "../../outages/judgement/j
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { requirementsIn } from "../../outages/judgement/results.js";
-import type { FailureOutcome, RecoveryResult } from "../../outages/types.js";
+import { type FailureOutcome, REQUIREMENTS, type RecoveryResult } from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
 import type { ComparisonAnswer } from "./comparison.js";
 import type { FactSources } from "./facts/fact.js";
@@ -197,10 +197,11 @@ function countStatements(failures: readonly FailureOutcome[]): Statement[] {
   if (missed === 0) return [{ text: `The runs are too short to decide ${undecided} of ${total} failures.` }];
   const meet = met === 1 ? "meets its objectives" : "meet their objectives";
   const all = total === 2 ? "Both" : `All ${total}`;
-  if (missed === total) return [{ text: `${all} failures miss an objective.` }];
+  const what = failures.some((one) => one.missed.includes(REQUIREMENTS)) ? "a requirement" : "an objective";
+  if (missed === total) return [{ text: `${all} failures miss ${what}.` }];
   if (missed === 1 && met === total - 1)
     return [{ text: `The other ${met === 1 ? "failure" : counted(met, "failure")} ${meet}.` }];
-  return [{ text: `${missed} of ${total} failures ${missed === 1 ? "misses" : "miss"} an objective.` }];
+  return [{ text: `${missed} of ${total} failures ${missed === 1 ? "misses" : "miss"} ${what}.` }];
 }
 
 /** Without a failure, a lowest success rate from this on matters less than a bad state. */

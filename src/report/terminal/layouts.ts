@@ -1,5 +1,6 @@
 /** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
 
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { counted, tableLines } from "../../base/text-table.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { missedIn } from "../../outages/choices/layout-judgement.js";
@@ -18,7 +19,6 @@ import {
   rankLayouts,
 } from "../../outages/choices/layout-ranking.js";
 import type { LayoutsView } from "../../outages/choices/layouts-view.js";
-import { fractionText } from "../disaster-text.js";
 import {
   applicationLatencies,
   LATENCY_HEADER,

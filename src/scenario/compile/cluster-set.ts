@@ -125,7 +125,8 @@ function compileShared(
     context,
     denying && { ...denying, later: [] },
   );
-  const { name, kubernetesVersion, terms, seed, warmUpUs, horizonUs, kubelet, metrics } = firstOf(clusters);
+  const { name, kubernetesVersion, terms, seed, warmUpUs, horizonUs, kubelet, metrics, requirements } =
+    firstOf(clusters);
   const { objects } = loaded;
   const { entryPoints } = network;
   const scope = { topology, controlPlane, loaded, entryPointHosts: hostsOf(entryPoints) };
@@ -142,6 +143,7 @@ function compileShared(
     name,
     ...(kubernetesVersion && { kubernetesVersion }),
     ...(terms && { terms }),
+    ...(requirements && { requirements }),
     seed,
     warmUpUs,
     horizonUs,

@@ -41,6 +41,7 @@ import { compileArrivals, compileObjects, type ObjectContext, type ScenarioObjec
 import { withOverrides } from "./overrides.js";
 import { compilePlacement } from "./placement.js";
 import { compileProvider, hasSurgeUpgrade } from "./provider.js";
+import { compileRequirements } from "./requirements.js";
 import {
   callFields,
   compilePaths,
@@ -192,6 +193,7 @@ export function compileCluster(
     horizonUs,
     ...(spec.finishJobs === true && { finishJobs: true }),
     ...compileProvider(spec),
+    ...(spec.requirements && { requirements: compileRequirements(spec.requirements) }),
     ...isolated,
     objects: withOverrides(
       resized.overrides ?? workload.overrides ?? [],

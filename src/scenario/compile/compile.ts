@@ -47,6 +47,7 @@ import {
   policyNamed,
 } from "./policies.js";
 import { checkProvider } from "./provider.js";
+import { checkRequirements } from "./requirements.js";
 import { checkSizeLimits } from "./size-limits.js";
 import type { NodePoolCount } from "./topology.js";
 import { versionOf } from "./version.js";
@@ -140,6 +141,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   checkQueues(model, policies, place, problems);
   const objectives = resolveObjectives(parsed, model, place, problems);
   checkObjectives(parsed, model, policies, place, problems);
+  if (model !== undefined) checkRequirements(model, place, problems);
   checkWithout(parsed, model, place, problems);
   for (const cluster of model ? clustersOf(model) : []) checkFeatureGates(cluster.model, place, problems);
   if (model !== undefined) checkProvider(model, place, problems);

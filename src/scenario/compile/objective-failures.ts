@@ -23,7 +23,7 @@ export function resolveObjectives(
   const { objectives = [] } = scenario.spec;
   if (model === undefined || objectives.every(({ under }) => under === undefined))
     return compileObjectives(objectives);
-  const { topology, controlPlane, objects, network, terms } = model;
+  const { topology, controlPlane, objects, network } = model;
   const cluster = {
     topology,
     controlPlane,
@@ -34,22 +34,8 @@ export function resolveObjectives(
   const written = classified(compileFailures(replacedFailures, cluster, place, new Problems()));
   const failures = [...written, ...classified(model.failures)];
   const resolve = (selector: FailureSelector, at: Place): FailureSelector => {
-    if (typeof selector === "string") return selector;
-    if ("cluster" in selector) {
-      const [value, known] = [selector.cluster, clusterNames(topology)];
-      if (!known.includes(value)) addUnknown(at, ["cluster"], { what: "a cluster", value, known }, problems);
-      return selector;
-    }
-    if (!("name" in selector)) {
-      const [key, value, places] =
-        "centre" in selector
-          ? (["centre", selector.centre, topology.centres] as const)
-          : (["site", selector.site, topology.sites] as const);
-      const known = places.map(({ name }) => name);
-      if (!known.includes(value))
-        addUnknown(at, [key], { what: `a ${termFor(key, terms)}`, value, known }, problems);
-      return selector;
-    }
+    checkPlace(selector, model, at, problems);
+    if (typeof selector === "string" || !("name" in selector)) return selector;
     if (!failures.some((failure) => selects(selector, failure)))
       reportUnknownName(
         selector.name,
@@ -70,6 +56,24 @@ export function resolveObjectives(
     );
     return compileObjectives([input]).map((objective) => ({ ...objective, ...(under && { under }) }));
   });
+}
+
+/** Reports a centre, site or cluster that the scenario does not have. */
+export function checkPlace(
+  selector: FailureSelector,
+  { topology, terms }: Model,
+  at: Place,
+  problems: Problems,
+): void {
+  if (typeof selector === "string" || "name" in selector) return;
+  const [key, value, known] =
+    "cluster" in selector
+      ? ["cluster", selector.cluster, clusterNames(topology)]
+      : "centre" in selector
+        ? ["centre", selector.centre, topology.centres.map(({ name }) => name)]
+        : ["site", selector.site, topology.sites.map(({ name }) => name)];
+  if (!known.includes(value))
+    addUnknown(at, [key], { what: `a ${termFor(key, terms)}`, value, known }, problems);
 }
 
 function reportUnknownName(

@@ -20,7 +20,6 @@ import { flag, oneOf, optional, withExactlyOneOf } from "../fields.js";
 import {
   duration,
   fraction,
-  locationName,
   name,
   path,
   policyName,
@@ -43,6 +42,7 @@ import { kubelet } from "./kubelet.js";
 import { layouts } from "./layouts.js";
 import { network } from "./network.js";
 import { poolUpgrade } from "./node-upgrades.js";
+import { placeSelectors, requirements } from "./requirements.js";
 import { topology } from "./topology.js";
 import { workload } from "./workload.js";
 
@@ -138,9 +138,7 @@ const SELECTOR_EXPECTED =
 const failureSelectors = [
   z.enum(FAILURE_CLASSES, { error: SELECTOR_EXPECTED }),
   z.string().min(1),
-  z.strictObject({ centre: locationName.describe("The loss of this centre.") }),
-  z.strictObject({ site: locationName.describe("The loss of this site.") }),
-  z.strictObject({ cluster: name.describe("The loss of this cluster, whose centres keep their power.") }),
+  ...placeSelectors,
 ] as const;
 
 export const objective = withExactlyOneOf(
@@ -376,6 +374,10 @@ const spec = z.strictObject({
     z.array(objective),
     "Bounds on metrics (SLOs). If one is missed, the exit code is 1.",
     [],
+  ),
+  requirements: optional(
+    requirements,
+    "What must recover, besides the objectives. If something does not, the exit code is 1. `seatrial plan` writes this field into `planned.yaml`.",
   ),
   ...declaredMetricFields(
     "What the metric is measured for, such as `service/<namespace>/<name>` or `resource/<name>`. Default: `cluster`.",

@@ -140,14 +140,14 @@ it("names the required rules of a store that the answer lifts", async () => {
   );
 });
 
-it("says why a run shows more of the load than the plan", async () => {
+it("shows the same part of the load as a run of its file", async () => {
   const stores = [{ of: PG, centres: [["a", "far"]] }];
   const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores, capacity: "20%" };
   // Beside the database, a node has 3 cores for the 7.2 of the portal, but holds only one of its 4 pods.
   const { stdout } = await plan({ pods: 4, cpu: 1.8, objectives: [rto("30m", CITY)], layouts }, "part");
-  expect(oneLine(stdout)).toContain(
-    "The 25 % counts whole pods; run adds up their requests, and shows 42 %.",
-  );
+  expect(oneLine(stdout)).toContain("the remaining nodes hold 25 % of the load");
+  const run = await workspace.inFolder("run", "part/planned.yaml");
+  expect([run.code, oneLine(run.stdout)]).toEqual([0, expect.stringContaining("(25 %)")]);
 });
 
 describe("a plan of layouts without an answer", () => {

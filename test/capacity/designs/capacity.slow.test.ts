@@ -1,10 +1,22 @@
 /** How many nodes a design gets, and when its capacity counts as enough. The figures are worked out by hand. */
+import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
+import { findDesign } from "../../../src/capacity/designs/plan-designs.js";
 import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.js";
 import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, PG, PORTAL, rto, searchOf, TIMES, workload } from "./support.js";
+import {
+  CITY,
+  type Company,
+  PG,
+  PORTAL,
+  rto,
+  scenarioOfCompany,
+  searchOf,
+  TIMES,
+  workload,
+} from "./support.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -146,4 +158,25 @@ it("adds a node in an empty zone before it doubles the others", async () => {
     layouts: { only: ["homeOnly"] },
   });
   expect(nodes?.standing).toEqual({ "a/app": 1, "b/app": 1, "c/app": 1 });
+});
+
+it.each([
+  "1",
+  "2",
+])("never finds today's design too small for the default capacity, with seed %s", async (seed) => {
+  const company = {
+    pods: 4,
+    cpu: 1.5,
+    replicas: 0,
+    remoteNodes: 2,
+    objects: [workload("Deployment", "api", 4, 1.1), workload("Deployment", "search", 3, 2)],
+    workload: { calls: [] },
+    objectives: [rto("30m", CITY)],
+    layouts: { only: ["homeOnly"] },
+    spec: { controlPlane: { etcd: { members: { far: 3 } } }, applications: undefined, data: undefined },
+  };
+  const file = join(workspace.folder, workspace.write("today.yaml", scenarioOfCompany(company)));
+  const { designs, goal } = await findDesign(file, { seed, out: `${file}-${seed}` }, { workers: 0 });
+  expect(goal.capacity).toBeLessThan(1);
+  expect(designs[0]?.misses).toEqual([]);
 });

@@ -1,5 +1,7 @@
 import { afterAll, expect, it } from "vitest";
-import type { Trial } from "../../../src/capacity/designs/trial.js";
+import { TODAY } from "../../../src/capacity/designs/design.js";
+import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
+import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
 import { TrialRunner } from "../../../src/capacity/designs/trial-runner.js";
 import type { EndedRun } from "../../../src/experiments/runner/runs.js";
 import { Workspace } from "../../app/cli/harness.js";
@@ -10,9 +12,10 @@ afterAll(() => workspace.remove());
 
 it("a resumed search finds its trials in the journal, also if it asks for them in another order", async () => {
   const { basis, goal, runner } = await searchOf(workspace, { objectives: [rto("5m", "anyCentre")] });
-  const cases = await runner.casesOf({ scenario: basis.opened.parsed.scenario, goal, stage: "centres" });
-  const ended: EndedRun<Trial>[] = [];
-  const add = (run: EndedRun<Trial>): EndedRun<Trial> => {
+  const scenario = scenarioOf(TODAY, { standing: {}, added: {} }, basis, goal);
+  const cases = await runner.casesOf({ scenario, goal, stage: "centres" });
+  const ended: EndedRun<DesignTrial>[] = [];
+  const add = (run: EndedRun<DesignTrial>): EndedRun<DesignTrial> => {
     ended.push(run);
     return run;
   };

@@ -1,0 +1,31 @@
+/** Decides the label of a plan. It is never better than that of the trials which confirmed it. */
+import type { Status } from "../outages/judgement/judge.js";
+import type { Reason } from "../outages/judgement/reasons.js";
+import type { DesignPlan } from "./designs/plan-designs.js";
+import type { CapacityPlan } from "./plan-capacity.js";
+
+/** `hasCaveats` says whether the search or its input leaves something for the user to act on. */
+export function planStatus(
+  plan: CapacityPlan,
+  { isConfirmed, hasCaveats }: Readonly<Record<"isConfirmed" | "hasCaveats", boolean>>,
+): { readonly status: Status; readonly label?: string } {
+  const { stopped, uncounted, blockedDrains, drained = 0 } = plan.kind === "multiPool" ? plan.report : {};
+  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
+  if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
+  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
+  if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
+  if (!isConfirmed) return { status: "warn", label: "NOT SIMULATED" };
+  if (hasCaveats) return { status: "warn" };
+  // Only placement checks a drain.
+  if (drained > 0) return { status: "warn", label: "DRAIN NOT SIMULATED" };
+  return planDoubts(plan).length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
+}
+
+export function planDoubts(plan: CapacityPlan): readonly Reason[] {
+  return ((plan.kind === "multiPool" && plan.report.byMonth) || plan.report).doubts ?? [];
+}
+
+export function designStatus({ best, doubts, untested }: DesignPlan): Status {
+  if (best === undefined) return "fail";
+  return doubts.length + untested.length > 0 ? "warn" : "pass";
+}

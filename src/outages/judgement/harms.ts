@@ -1,0 +1,165 @@
+/** Finds the harms that count only if a recovery is required. Those of several runs can be concatenated. */
+import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
+import { fittingFraction } from "../../base/metrics/remaining-capacity.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { SECOND } from "../../base/units/time.js";
+import { OUTAGE_KINDS } from "../../cluster/model/requirements.js";
+import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
+import { capacityLeft, quorumOutcomes } from "../aftermath.js";
+import type { OutageRun } from "../recovery-time.js";
+import type { Outage } from "../survivals.js";
+import { finalFraction } from "../timeline.js";
+import type { TrialFacts } from "../trial-facts.js";
+import type { Course, MeasuredFailure } from "../types.js";
+
+/** An outage `isOpen` if the run ended before the cluster had settled. */
+interface Details extends Record<Outage["kind"], { readonly isOpen?: true }> {
+  pending: {
+    readonly pods: number;
+    /** As `namespace/name`. A run records them only if some pods may stay Pending. */
+    readonly names?: readonly string[];
+    /** Set if a failure has moved no load to their cluster. */
+    readonly isIdle?: true;
+  };
+  unreplaced: { readonly pods: number; readonly cause: CauseName | null; readonly isLasting: boolean };
+  /** A part of the control plane has no leader at the end. */
+  leaderless: { readonly cause: CauseName | null };
+  /** It is there whenever the capacity was measured. */
+  capacity: { readonly fraction: number; readonly lacksReplicas: boolean };
+  /** How the capacity changed after the failure, if no load model simulates what too few pods can serve. */
+  growth: { readonly steps: readonly { readonly seconds: number; readonly fraction: number }[] };
+}
+
+export type Harm<Kind extends keyof Details = keyof Details> = {
+  [One in Kind]: {
+    readonly kind: One;
+    readonly of: string;
+    readonly cluster?: string;
+    /** A run that shows it. */
+    readonly replication?: number;
+  } & Details[One];
+}[Kind];
+
+/** `runs` are those of one policy under one failure. `measured` is undefined if nothing failed. */
+export function harmsIn(
+  runs: readonly OutageRun[],
+  measured: MeasuredFailure | undefined,
+  facts: TrialFacts,
+): Harm[] {
+  if (facts.recovery === undefined || measured?.didNotOccur) return [];
+  if (measured === undefined) return runs.flatMap((run) => pendingIn(run, facts, () => false));
+  const { stores, rows, carriedLoad } = measured;
+  const outage = (
+    kind: Outage["kind"],
+    of: string,
+    { replication, course }: { replication: number; course?: Course },
+  ): Harm => ({ kind, of, replication, ...(course === "unknown" && { isOpen: true }) });
+  const remaining = runs.map((run) => {
+    const lost = lostClustersIn(run);
+    return {
+      ...run,
+      lost,
+      conditions: run.conditions?.filter(({ cluster = "" }) => !lost.includes(cluster)) ?? [],
+    };
+  });
+  const lacksReplicas = runs.some((run) => lastFitOf(run)?.bottleneck?.resource === "pods");
+  return [
+    ...stores.flatMap(({ store, rpo }) => (rpo?.censored ? outage("data", store, rpo) : [])),
+    ...quorumOutcomes(remaining, facts).flatMap(({ of, lostFor }) =>
+      lostFor.course === "recovers" ? [] : outage("quorum", of, lostFor),
+    ),
+    ...rows.flatMap(({ of, rto }) =>
+      rto === null || rto.course === "recovers" ? [] : outage("service", of, rto),
+    ),
+    ...rows.flatMap(({ of, wasDown }): Harm | [] => (wasDown ? { kind: "down", of } : [])),
+    ...(carriedLoad
+      ? [{ kind: "capacity", of: "cluster", fraction: finalFraction(carriedLoad), lacksReplicas } as const]
+      : []),
+    ...remaining.flatMap(({ lost, ...run }) => [
+      ...run.conditions
+        .filter(staysLeaderless)
+        .map((row): Harm => ({ kind: "leaderless", ...placeOf(row, run), cause: row.cause })),
+      ...pendingIn(
+        run,
+        facts,
+        (cluster) => lost.length === 0 && !lastFitOf(run)?.clusters?.includes(cluster),
+      ),
+      // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
+      ...(lost.length > 0 ? [] : unreplacedIn(run, facts)),
+      ...growthIn(run),
+    ]),
+  ];
+}
+
+export function isOutage(harm: Harm): harm is Harm<Outage["kind"]> {
+  return OUTAGE_KINDS.some((kind) => kind === harm.kind);
+}
+
+/** Returns the clusters that are down as a whole, or abandoned. */
+export function lostClustersIn(run: OutageRun): string[] {
+  return [...downClustersIn(run), ...abandonedClustersIn(run)];
+}
+
+/** Returns the clusters that still have nodes, but no control plane, and whose users have moved to another. */
+export function abandonedClustersIn(run: OutageRun): string[] {
+  const carriers = lastFitOf(run)?.clusters ?? [];
+  if (carriers.length === 0) return [];
+  const leaderless = new Set(run.conditions?.filter(staysLeaderless).flatMap(({ cluster }) => cluster ?? []));
+  return [...leaderless].filter((name) => !carriers.includes(name) && !downClustersIn(run).includes(name));
+}
+
+function downClustersIn({ failures, unfelt = [] }: OutageRun): string[] {
+  return [...failures, ...unfelt].flatMap(({ lostClusters = [] }) => lostClusters);
+}
+
+function lastFitOf({ facts }: OutageRun) {
+  return facts?.remainingCapacity?.at(-1)?.fits.at(-1);
+}
+
+function staysLeaderless({ condition, untilUs }: ConditionRow): boolean {
+  return condition === "noLeader" && untilUs === null;
+}
+
+function placeOf({ of, cluster }: ConditionRow, { replication }: OutageRun) {
+  return { of, ...(cluster !== undefined && { cluster }), replication };
+}
+
+function pendingIn(run: OutageRun, { recovery }: TrialFacts, isIdle: (cluster: string) => boolean): Harm[] {
+  const isBatch = (of: string): boolean =>
+    ["arrival", "cronjob"].includes(parseSubject(of).kind) ||
+    (workloadKindOfSubject(of)?.controller === "Job" && !recovery?.endlessJobs.includes(of));
+  return (run.conditions ?? [])
+    .filter(({ condition, of }) => condition === "unscheduled" && !isBatch(of))
+    .map((row) => ({
+      kind: "pending",
+      ...placeOf(row, run),
+      pods: row.amount,
+      ...(row.facts?.podNames && { names: row.facts.podNames }),
+      ...(row.cluster !== undefined && isIdle(row.cluster) && { isIdle: true }),
+    }));
+}
+
+/**
+ * A lost pod that gets no replacement leaves no Pending pod. That is normal for a StatefulSet, which waits for the node.
+ * Nor does any number of nodes free a volume that is attached to the lost one.
+ */
+function unreplacedIn(run: OutageRun, facts: TrialFacts): Harm[] {
+  const { workloads, course, replication } = capacityLeft([run], facts);
+  return workloads.flatMap(({ of, missingPods, pendingPods, cause }): Harm | [] => {
+    const controller = workloadKindOfSubject(of)?.controller;
+    const pods = missingPods - pendingPods;
+    return (controller === "Deployment" || controller === "ReplicaSet") && pods > 0 && cause !== "silentNode"
+      ? { kind: "unreplaced", of, replication, pods, cause, isLasting: course === "untilRepair" }
+      : [];
+  });
+}
+
+function growthIn({ facts, replication }: OutageRun): Harm[] {
+  const { atUs = 0, fits = [], unlimited = [] } = facts?.remainingCapacity?.at(-1) ?? {};
+  if (!fits.some(({ bottleneck }) => bottleneck?.workloads.some((one) => unlimited.includes(one)))) return [];
+  const steps = fits.map(({ fromUs, bottleneck }) => ({
+    seconds: (fromUs - atUs) / SECOND,
+    fraction: fittingFraction(bottleneck),
+  }));
+  return [{ kind: "growth", of: "cluster", replication, steps }];
+}

@@ -1,0 +1,117 @@
+/** A plan accepts a set of nodes exactly if `seatrial run` passes the file with these nodes and the plan's requirements. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { TODAY } from "../../src/capacity/designs/design.js";
+import { scenarioOf } from "../../src/capacity/designs/design-scenario.js";
+import { doubtsAbout } from "../../src/capacity/designs/misses.js";
+import { plannedDesign } from "../../src/capacity/designs/planned-design.js";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import { RandomStreams } from "../../src/engine/random.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { Workspace } from "../app/cli/harness.js";
+import { CITY, rto, searchOf, TIMES } from "../capacity/designs/support.js";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { type Finding, testLaw } from "./law.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** The label that a plan gave to some nodes, and the arguments with which `run` tries them. */
+interface Claim {
+  readonly status: string;
+  readonly args: readonly string[];
+}
+
+async function compared(claims: readonly Claim[]): Promise<Finding> {
+  const violations = [];
+  for (const { status, args } of claims) {
+    const { code, stdout, stderr } = await workspace.inFolder("run", ...args);
+    if (code !== Number(status === "fail") || (status === "pass" && !/^PASS/m.test(stdout)))
+      violations.push({ status, args, code, stdout, stderr });
+  }
+  return { isDecided: new Set(claims.map(({ status }) => status === "fail")).size === 2, violations };
+}
+
+function chooser(seed: number) {
+  const random = new RandomStreams("same judgement").counted("inputs");
+  let count = 0;
+  return <Value>(...values: Value[]): Value =>
+    present(values[Math.floor(random.uniform(seed, count++) * values.length)], "there is a value");
+}
+
+testLaw("plan and run agree on node counts", {
+  seeds: [1, 2, 3, 4],
+  decidedFractionMin: 0.5,
+  async check(seed) {
+    const oneOf = chooser(seed);
+    const names = ["web", "other"];
+    const objects = [
+      workloadOf("web", oneOf(7, 9, 11)),
+      workloadOf("other", oneOf(1, 3), {}, oneOf("Deployment", "StatefulSet")),
+      ...names.map((name) => ({
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name },
+        spec: { selector: { app: name }, ports: [{ port: 80 }] },
+      })),
+    ];
+    const traffic = names.map((service) => ({ service: `default/${service}`, from: { metro: "1/s" } }));
+    const file = writeScenario(workspace, { a: [nodePool("app", 4)], b: [nodePool("app", 4)] }, [], {
+      workload: { objects, traffic },
+      objectives: [{ metric: "availability", of: "service/default/web", atLeast: "10%" }],
+      plan: { allowPending: oneOf([], ["default/other-*"]), survive: [oneOf("anyCentre", "anyNode")] },
+    });
+    const plan = await findPlan(file, { out: `${file}-plan` }, { workers: 0 });
+    const planned = workspace.write("planned.yaml", present(plan.planned, "today's nodes are enough").text);
+    const rejected = plan.kind === "multiPool" ? plan.report.proofs.filter(({ met }) => !met) : [];
+    return compared([
+      { status: planAnswer(plan).status, args: [planned] },
+      ...rejected.map(({ counts, pool = "", replay = "" }) => {
+        // The plan can have found the miss on another seed.
+        const example = readFileSync(
+          join(plan.folder, /counter-example-\d+\.yaml/.exec(replay)?.[0] ?? ""),
+          "utf8",
+        );
+        const seeds = /^ {2}seed: (\S+)/m.exec(example)?.slice(1) ?? [];
+        return {
+          status: "fail",
+          args: [planned, "--nodes", `${pool}=${counts[pool]}`, ...seeds.flatMap((one) => ["--seed", one])],
+        };
+      }),
+    ]);
+  },
+});
+
+testLaw("plan --layouts and run agree on designs", {
+  seeds: [1, 2, 3],
+  decidedFractionMin: 0.5,
+  async check(seed) {
+    const oneOf = chooser(seed);
+    const layouts = {
+      only: [oneOf("stretched", "warmStandby")],
+      times: { ...TIMES, decide: "1m", addNodes: "20m" },
+    };
+    const company = {
+      pods: oneOf(3, 5),
+      cpu: oneOf(1, 2.5),
+      remoteNodes: 1,
+      objectives: [rto(oneOf("18m", "1h"), CITY)],
+      layouts,
+    };
+    const { search, basis, goal } = await searchOf(workspace, company, {}, oneOf(0.6, 1));
+    const { best, all } = await search.cheapest(goal.objectives, "sites");
+    const rejected = all.filter(({ result, trials }) => result === "fails" && trials.length > 0).slice(-1);
+    const today = await search.simulated(TODAY, goal.objectives, "sites");
+    const claims: Claim[] = [];
+    for (const one of [best ?? [], today, rejected].flat()) {
+      const scenario = scenarioOf(one.design, present(one.nodes, "it was simulated"), basis, goal);
+      const { text } = await plannedDesign(scenario, basis, goal, workspace.folder);
+      const status =
+        one.result === "fails" ? "fail" : doubtsAbout(one.trials, goal).length > 0 ? "warn" : "pass";
+      claims.push({ status, args: [workspace.write(`design-${claims.length}.yaml`, text)] });
+    }
+    return compared(claims);
+  },
+});

@@ -1,0 +1,165 @@
+import { afterAll, describe, expect, it } from "vitest";
+import { doubtsOf } from "../../src/capacity/doubts.js";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import type { Harm } from "../../src/outages/judgement/harms.js";
+import { judge, type Measurement, type Outcome } from "../../src/outages/judgement/judge.js";
+import type { RequiredRecovery } from "../../src/outages/trial-facts.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { planDoubtSentences } from "../../src/report/summary/reason-text.js";
+import { Workspace } from "../app/cli/harness.js";
+import { partly, SERVICE, WEB } from "../hand-made.js";
+import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+
+describe("a required recovery", () => {
+  function resultOf(outcome: Partial<Outcome>, fields: Partial<RequiredRecovery> = {}) {
+    const recovery = {
+      allowPending: [],
+      standbys: [],
+      except: [],
+      capacities: [],
+      endlessJobs: [],
+      ...fields,
+    };
+    const verdicts = [partly<Measurement>({ objective: { metric: "rto", atMost: 60 }, met: true, value: 5 })];
+    return judge(
+      { failure: "a", occurred: [{ name: "a", classes: ["anyCentre"] }], verdicts, ...outcome },
+      { objectives: [], recovery },
+    ).result;
+  }
+
+  const down: Harm = { kind: "service", of: SERVICE };
+  const pending: Harm = {
+    kind: "pending",
+    of: WEB,
+    pods: 2,
+    names: ["shop/web-0", "shop/web-1"],
+    cluster: "dr",
+  };
+  const half: Harm = { kind: "capacity", of: "cluster", fraction: 0.5, lacksReplicas: false };
+  const late: Harm = {
+    kind: "growth",
+    of: "cluster",
+    steps: [
+      { seconds: 0, fraction: 0.5 },
+      { seconds: 61, fraction: 1 },
+    ],
+  };
+  const needs = (fraction: number) => ({ capacities: [{ failure: "a", fraction }] });
+
+  it.each<[string, Harm[], Partial<RequiredRecovery>]>([
+    ["missed", [down], {}],
+    ["met", [down], { recoverFrom: ["anyNode"] }],
+    ["met", [down], { except: [{ of: "service/*" }] }],
+    [
+      "missed",
+      [down],
+      { except: [{ of: "*", under: ["anyNode"] }, { of: "*", harms: ["data"] }, { of: WEB }] },
+    ],
+    ["met", [pending], { allowPending: ["shop/web-*"] }],
+    ["missed", [pending], { allowPending: ["shop/web-0"] }],
+    ["missed", [pending], { standbys: ["dr"] }],
+    ["met", [{ ...pending, isIdle: true }], { standbys: ["dr"] }],
+    ["met", [pending, half, late], needs(0.5)],
+    ["missed", [pending], needs(0.5)],
+    ["missed", [half], { ...needs(0.6), except: [{ of: "*" }] }],
+    ["met", [half], { ...needs(1), allowPending: ["*"] }],
+    ["missed", [{ ...half, lacksReplicas: true }], { ...needs(1), allowPending: ["*"] }],
+    ["missed", [late], needs(0.6)],
+  ])("is %s in case %#", (expected, harms, fields) => {
+    expect(resultOf({ harms }, fields)).toBe(expected);
+  });
+
+  it.each([
+    ["rto", "warn"],
+    ["latencyP99", "met"],
+  ])("with a simplification that flatters %s is %s", (metric, expected) => {
+    expect(
+      resultOf({
+        doubts: [{ kind: "simplification", name: "", of: WEB, metrics: [metric], text: "", field: "" }],
+      }),
+    ).toBe(expected);
+  });
+});
+
+describe("spec.requirements", () => {
+  const workspace = new Workspace();
+  afterAll(() => workspace.remove());
+
+  /** Each node holds one pod, although it has the cores for 1.6. */
+  function fileWith(requirements: object | undefined, replicas = 2, kind = "Deployment") {
+    const containers = [{ name: "web", image: "web", resources: { requests: { cpu: "2500m" } } }];
+    const service = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
+      spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+    };
+    return writeScenario(workspace, { a: [nodePool("app", 1)], b: [nodePool("app", 1)] }, [], {
+      horizon: "20m",
+      workload: {
+        objects: [workloadOf("web", replicas, { containers }, kind), service],
+        traffic: [{ service: "default/web", from: { metro: "1/s" } }],
+      },
+      failures: [{ kind: "power", scope: { centre: "a" }, at: "2m" }],
+      requirements,
+    });
+  }
+
+  it.each([
+    [{}, 1, "1 pod of web stays Pending"],
+    [{ capacity: "60%" }, 1, "only 50 % of the load fits"],
+    [{ capacity: "50%" }, 0, "The requirements are met"],
+    [{ allowPending: ["default/web-*"] }, 0, "The requirements are met"],
+    [{ recoverFrom: ["anyNode"] }, 0, "any node is required, but no such failure occurred"],
+    [{ recoverFrom: [{ centre: "c" }] }, 2, "expected a centre"],
+    [{ capacityWithout: { city: 0.5 } }, 2, "expected a site"],
+    [{ standbys: ["dr"] }, 2, "expected a cluster"],
+  ])("%j gives a run the exit code %d", async (requirements, expected, text) => {
+    const { code, stdout, stderr } = await workspace.inFolder("run", fileWith(requirements));
+    expect([code, (stdout + stderr).replace(/\s+/g, " ")]).toEqual([expected, expect.stringContaining(text)]);
+  });
+
+  it("is enough to size one pool", async () => {
+    const file = fileWith({});
+    const plan = await findPlan(file, { pool: "b/app", max: 3, out: `${file}-plan` }, { workers: 0 });
+    expect(plan.report).toMatchObject({ count: 2 });
+  });
+
+  it("gives a plan a warning if it names a failure that the plan does not try", async () => {
+    const file = fileWith({ recoverFrom: ["anyCentre", "anyLink"] });
+    const { status, warnings } = planAnswer(await findPlan(file, { out: `${file}-plan` }, { workers: 0 }));
+    expect([status, warnings[0]]).toEqual(["warn", expect.stringContaining("from any link is required")]);
+  });
+
+  it("keeps a plan from excusing an outage that today's nodes have too", async () => {
+    const statusWith = async (requirements?: object) => {
+      const file = fileWith(requirements, 1, "StatefulSet");
+      return planAnswer(
+        await findPlan(file, { survive: ["anyCentre"], max: 1, out: `${file}-plan` }, { workers: 0 }),
+      ).status;
+    };
+    expect([
+      await statusWith(),
+      await statusWith({}),
+      await statusWith({ except: [{ of: "service/*" }] }),
+    ]).toEqual(["warn", "fail", "warn"]);
+  });
+});
+
+it("a plan names the simplification on which its trials relied, once", () => {
+  const doubt = {
+    kind: "simplification",
+    name: "n",
+    of: WEB,
+    metrics: ["rto"],
+    text: "disks move",
+    field: "disks",
+  } as const;
+  const outcomes = ["centre a lost", "centre b lost"].map((failure) => ({
+    failure,
+    verdicts: [],
+    doubts: [doubt],
+  }));
+  const doubts = doubtsOf(outcomes, partly<RequiredRecovery>({ except: [] }));
+  expect(planDoubtSentences(doubts, () => true)).toEqual([expect.stringContaining("disks move (disks)")]);
+});
