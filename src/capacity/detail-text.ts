@@ -1,15 +1,10 @@
 /** Says why a simulation met or missed the objectives, in a text whose length does not grow with the cluster. */
 
-import { CAUSES } from "../base/metrics/conditions.js";
-import { fractionText } from "../base/metrics/remaining-capacity.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
-import { secondsText } from "../base/units/duration-text.js";
-import { groupedBy } from "../base/units/lists.js";
-import { listText, nameText } from "../base/words.js";
-import type { Harm } from "../outages/judgement/harms.js";
-import { type Outage, placeOfLoss } from "../outages/survivals.js";
+import { listText } from "../base/words.js";
+import { placeOfLoss } from "../outages/survivals.js";
 import type { Gathering } from "../snapshot/pools/gathering.js";
 import type { Kept } from "../snapshot/pools/replica-rules.js";
 import type { BlockingWebhook } from "./blocking-webhook.js";
@@ -60,50 +55,9 @@ export function gatheringText(
     : `${name} can lose ${LOSES[keeps]} in the loss of ${loss ?? `a ${term}`}${when}`;
 }
 
-const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {
-  data: (names) => `no copy of ${names} is left`,
-  quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
-  service: (names) => `requests to ${names} fail until the repair`,
-  down: (names) => `requests to ${names} are already failing`,
-};
-
-/** An application without a copy has no quorum either, so each name appears once. */
-export function outagesText(outages: readonly Outage[]): string {
-  const first = outages.filter((one) => outages.find(({ of }) => of === one.of) === one);
-  return [...groupedBy(first, ({ kind }) => kind)]
-    .map(([kind, own]) => OUTAGES[kind](listText(own.map(({ of }) => qualifiedName(of)))))
-    .join(", and ");
-}
-
 export function webhookText({ name, singleReplica }: BlockingWebhook): string {
   const rejects = `the admission webhook ${name} (failurePolicy: Fail) rejects new pods`;
   return singleReplica === undefined
     ? rejects
     : `${rejects}, because the only pod of ${singleReplica}, which serves it, is lost and cannot be replaced`;
-}
-
-/** Says how a harm misses the requirements. */
-export function harmText(harm: Harm): string {
-  const { of, cluster } = harm;
-  switch (harm.kind) {
-    case "pending":
-      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending`;
-    case "unreplaced":
-      return `${counted(harm.pods, "pod")} of ${of} not replaced${harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`}`;
-    case "leaderless": {
-      const effect = `has no leader${harm.cause === null ? "" : ` (${CAUSES[harm.cause]})`}, so no lost pod is replaced`;
-      return cluster === undefined
-        ? `${of} ${effect}`
-        : `${of} in cluster ${cluster} ${effect}, and no other cluster takes over`;
-    }
-    case "capacity":
-      return `only ${fractionText(harm.fraction)} of the load fits`;
-    case "growth":
-      return `the capacity is there only after ${secondsText(harm.steps[0]?.seconds ?? 0)}, which is later than the RTO allows`;
-    default:
-      if (harm.isOpen) return `${nameText(of)} had not recovered when the run ended`;
-      return of === "etcd" && harm.kind === "quorum"
-        ? "etcd has no quorum until the repair"
-        : outagesText([harm]);
-  }
 }

@@ -4,6 +4,7 @@ import { parseNamespacedName } from "../base/metrics/subject.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
+import { harmText } from "../outages/judgement/harm-text.js";
 import { abandonedClustersIn, type Harm, isOutage, lostClustersIn } from "../outages/judgement/harms.js";
 import { fails, type Judgement, judge, type Outcome } from "../outages/judgement/judge.js";
 import { outcomesOf } from "../outages/judgement/outcomes.js";
@@ -14,7 +15,7 @@ import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { Layout } from "../snapshot/pools/gathering.js";
 import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
-import { harmText, objectivesText, webhookText } from "./detail-text.js";
+import { objectivesText, webhookText } from "./detail-text.js";
 import { bindingOfRuns } from "./pending.js";
 import { objectiveKey, type SetAside } from "./set-aside.js";
 

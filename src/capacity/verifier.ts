@@ -1,6 +1,7 @@
 /** Decides by simulation whether one set of node counts is enough. */
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
+import { harmText, outagesText } from "../outages/judgement/harm-text.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import { mustRecover } from "../outages/judgement/shortfalls.js";
 import type { KnownOutage, Outage } from "../outages/survivals.js";
@@ -9,7 +10,7 @@ import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
 import type { PendingPod } from "../snapshot/pools/pending-pods.js";
 import { Baseline } from "./baseline.js";
-import { gatheringText, harmText, objectivesText, outagesText, strandedText } from "./detail-text.js";
+import { gatheringText, objectivesText, strandedText } from "./detail-text.js";
 import { doubtsOf } from "./doubts.js";
 import type { ExcusableHarm, Findings } from "./findings.js";
 import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";

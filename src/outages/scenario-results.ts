@@ -5,7 +5,6 @@ import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
-import { durationText } from "../base/units/duration-text.js";
 import type { Unmodelled } from "../base/unmodelled.js";
 import { ROLES } from "../cluster/applications/rules/model.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
@@ -29,7 +28,7 @@ export type MetricSummary = Pick<
 /** An objective with its result under one policy. */
 export type EvaluatedObjective = Omit<Verdict, "mean" | "detail">;
 
-export interface ReportInput {
+export interface ScenarioResults {
   readonly name: string;
   /** The question that the scenario's author wrote, or "". */
   readonly question: string;
@@ -107,17 +106,6 @@ export interface ReportInput {
   readonly recovery?: readonly RecoveryTable[];
 }
 
-/** The length of the longest run after its warm-up. */
-export function measuredText({
-  horizonUs,
-  warmUpUs,
-  finishJobs,
-  runs,
-}: Pick<ReportInput, "horizonUs" | "warmUpUs" | "finishJobs" | "runs">): string {
-  const varies = finishJobs || runs.some(({ endUs = horizonUs }) => endUs < horizonUs);
-  return `${varies ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
-}
-
 export interface SyncStore {
   readonly of: string;
   readonly mode: "sync" | "semiSync";
@@ -133,16 +121,16 @@ export interface StandbyStore {
 }
 
 /**
- * Converts an experiment's result into the input of the reports. Unlike comparison.csv, the reports treat a
+ * Collects an experiment's result. Unlike comparison.csv, the reports treat a
  * difference between policies that is identical in every replication as significant, because it held in all
  * of these runs. A separate warning says that it may not hold for other inputs.
  */
-export function reportInputOf(
+export function scenarioResultsOf(
   result: CompactResult,
   verdicts: readonly Verdict[],
   question: string,
   { model, policies, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
-): ReportInput {
+): ScenarioResults {
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
   const placeholders = placeholdersOf(model);
@@ -183,7 +171,7 @@ export function reportInputOf(
 }
 
 /** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */
-export function inputUnder(input: ReportInput, failure: string): ReportInput {
+export function inputUnder(input: ScenarioResults, failure: string): ScenarioResults {
   const { policies, separateFailures = [], declaredMetrics = [] } = input;
   if (separateFailures.length < 2) return input;
   const runs = input.runs.filter(
@@ -238,6 +226,6 @@ function standbyStoresOf({ applications = [], topology }: Model): StandbyStore[]
 }
 
 /** Whether the objectives were generated, and not chosen by the user. */
-export function areObjectivesAssumed({ assumptions = [] }: Pick<ReportInput, "assumptions">): boolean {
+export function areObjectivesAssumed({ assumptions = [] }: Pick<ScenarioResults, "assumptions">): boolean {
   return assumptions.some(({ field }) => field === "objectives");
 }

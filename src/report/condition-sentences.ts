@@ -21,20 +21,20 @@ import {
   subjectText,
 } from "../base/words.js";
 import { causeText } from "../outages/diagnosis/root-text.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
 import {
   type ConditionGroup,
   type ConditionRun,
   conditionGroups,
   launchOutcomeOf,
 } from "./condition-groups.js";
-import type { ReportInput } from "./report-input.js";
 
 export interface DescribedCondition extends ConditionGroup {
   readonly sentence: string;
 }
 
 /** Returns the sentences for a policy's runs, the most severe first. */
-export function conditionSentences(result: Pick<ReportInput, "runs">, policy: string): string[] {
+export function conditionSentences(result: Pick<ScenarioResults, "runs">, policy: string): string[] {
   return describedConditions(result.runs.filter((run) => run.policy === policy)).map(
     ({ sentence }) => sentence,
   );

@@ -4,12 +4,13 @@ import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
+import { fails, reliesOn } from "../outages/judgement/judge.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
 import type { Summary } from "./summary/types.js";
 
 /** Returns what must stand beside the verdict: a step that was refused, pods that never ran, and an RTO that rests on too few pods. */
-export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Summary): string[] {
+export function disasterCaveats({ recovery, worseRecovery, facts, opening, judgement }: Summary): string[] {
   const failures = (worseRecovery ?? recovery)?.failures ?? [];
   const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
   const isStated = (runbook: string): boolean =>
@@ -26,9 +27,12 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening }: Sum
     ),
   );
   const short = leastCarried(failures);
+  const isInVerdict = !fails(judgement) && reliesOn(judgement, "unlimitedPods");
   const assumed =
     short?.carriedLoad &&
-    `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`;
+    (isInVerdict
+      ? `${capitalised(fitText(short.carriedLoad, `the remaining nodes${under(short)}`))}.`
+      : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`);
   const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
   return [refused, pending, assumed].filter((text) => text !== undefined);
 }

@@ -41,7 +41,7 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
     kinds.add(kindOf(slowest));
     const plain =
       members.length === 1 ? slowest.failure : `${kindText(slowest, terms)} (${failureCount(members)})`;
-    const label = isPrimary(slowest) ? "the primary's node" : plain;
+    const label = isPrimary(slowest) && isFirstOfKind ? "the primary's node" : plain;
     const failing = slowest.failing === null ? null : Math.max(...members.map((one) => one.failing ?? 0));
     const [noQuorum = null] = members.flatMap((one) => one.noQuorum ?? []).sort((a, b) => b.value - a.value);
     const downtimePerYear = totalDowntime(members);

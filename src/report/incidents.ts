@@ -14,8 +14,8 @@ import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import { listText, subjectText } from "../base/words.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
 import { at } from "./condition-sentences.js";
-import type { ReportInput } from "./report-input.js";
 
 /** One failure, as it occurred in the first run that had it. */
 export interface Incident {
@@ -39,7 +39,7 @@ export interface Incident {
 const DESCRIBED_MAX = 2;
 
 /** Returns each failure once, in order of time. */
-export function incidentsOf({ runs }: Pick<ReportInput, "runs">): Incident[] {
+export function incidentsOf({ runs }: Pick<ScenarioResults, "runs">): Incident[] {
   const incidents = new Map<string, Incident>();
   for (const run of runs) {
     for (const { failure, kind, scope, atUs, endedUs, repairDueUs } of [

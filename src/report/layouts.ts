@@ -25,10 +25,10 @@ import type {
   LayoutView,
   SketchCentre,
 } from "../outages/choices/layouts-view.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";
 import { quorumCell, rpoCell, rtoCell, yearlyCell } from "./recovery-text.js";
-import type { ReportInput } from "./report-input.js";
 
 export const DOWNTIME_HEADER = "downtime per year";
 export const PRICE_HEADER = "price a month";
@@ -198,7 +198,7 @@ export interface Waterfall {
  * Returns the stages of up to two recoveries: that of the request success rate, and that of the replica
  * count. Each is given for the workload that took longest.
  */
-export function waterfallsOf(result: ReportInput): Waterfall[] {
+export function waterfallsOf(result: ScenarioResults): Waterfall[] {
   const [policy = ""] = result.policies;
   const slowestOf = (which: "users" | "capacity"): MeanBreakdown | undefined =>
     meanBreakdowns(result, policy, which)

@@ -6,7 +6,7 @@
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
-import type { ReportInput } from "./report-input.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
 
 export type BreakdownKind = "users" | "capacity";
 
@@ -33,7 +33,7 @@ interface Recovery {
  * failed to recover come first, followed by the slowest.
  */
 export function meanBreakdowns(
-  { runs }: Pick<ReportInput, "runs">,
+  { runs }: Pick<ScenarioResults, "runs">,
   policy: string,
   kind: BreakdownKind,
 ): MeanBreakdown[] {

@@ -3,8 +3,9 @@
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
-import { secondsText } from "../base/units/duration-text.js";
+import { durationText, secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
 import {
   type FailureOutcome,
   type Measured,
@@ -216,4 +217,15 @@ function downtimeText({ seconds, certainty }: YearlyDowntime): string {
 function roundedText(seconds: number): string {
   const step = seconds >= 86_400 ? 3_600 : seconds >= 600 ? 60 : 1;
   return seconds > 0 && seconds < 1 ? "< 1s" : secondsText(Math.round(seconds / step) * step);
+}
+
+/** The length of the longest run after its warm-up. */
+export function measuredText({
+  horizonUs,
+  warmUpUs,
+  finishJobs,
+  runs,
+}: Pick<ScenarioResults, "horizonUs" | "warmUpUs" | "finishJobs" | "runs">): string {
+  const varies = finishJobs || runs.some(({ endUs = horizonUs }) => endUs < horizonUs);
+  return `${varies ? "up to " : ""}${durationText(horizonUs - warmUpUs)}`;
 }

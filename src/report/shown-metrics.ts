@@ -4,7 +4,7 @@ import { METRICS, type Metric, type MetricName } from "../base/metrics/metric-ta
 import { isOneCluster } from "../base/metrics/subject.js";
 import { isWaitOfGroup } from "../base/metrics/waits.js";
 import { nameText } from "../base/words.js";
-import type { MetricSummary } from "./report-input.js";
+import type { MetricSummary } from "../outages/scenario-results.js";
 
 export interface ShownMetric extends Metric<MetricName> {
   /**

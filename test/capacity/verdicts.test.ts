@@ -5,10 +5,11 @@ import { NO_REASONS } from "../../src/base/metrics/pending-reasons.js";
 import type { PodRow, Replication } from "../../src/base/metrics/replication.js";
 import type { EvaluatedRuns } from "../../src/capacity/adaptive-runs.js";
 import { type FailureSummaryRow, undecidedOf } from "../../src/capacity/certainty.js";
-import { gatheringText, objectivesText, outagesText } from "../../src/capacity/detail-text.js";
+import { gatheringText, objectivesText } from "../../src/capacity/detail-text.js";
 import { findingsOf } from "../../src/capacity/findings.js";
 import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
 import type { Verdict } from "../../src/experiments/runner/objectives.js";
+import { outagesText } from "../../src/outages/judgement/harm-text.js";
 import { compileRequirements } from "../../src/scenario/compile/requirements.js";
 import type { Gathering } from "../../src/snapshot/pools/gathering.js";
 import {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { bandOf } from "../../src/report/data/timeline-lines.js";
 import { runTimelineOf } from "../../src/report/data/timeline-run.js";
-import { measuredText } from "../../src/report/report-input.js";
+import { measuredText } from "../../src/report/recovery-text.js";
 import { conditionRow, failureRow, seconds } from "../hand-made.js";
 import { runOf } from "./hand-made-runs.js";
 

@@ -7,10 +7,10 @@ import { policyRankings } from "../../src/experiments/results/rankings.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
-import type { ReportInput } from "../../src/report/report-input.js";
+import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 
-export type Run = ReportInput["runs"][number];
+export type Run = ScenarioResults["runs"][number];
 
 /** What a zone outage does to one Service in one run. `seconds` is its recovery time, and 0 means unaffected. */
 interface Outage {
@@ -53,9 +53,9 @@ export function runOf(replication: number, outages: readonly Outage[], more: Par
 export function inputOf(
   runs: readonly Run[],
   objectives: readonly Objective[] = [],
-  more: Partial<ReportInput> = {},
+  more: Partial<ScenarioResults> = {},
   caches: readonly string[] = [],
-): ReportInput {
+): ScenarioResults {
   const policies = more.policies ?? [...new Set(runs.map(({ policy }) => policy))];
   const { rows } = summarise(policies, runs);
   const { separateFailures } = more;

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
+import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
 import { overallTables, resultTables } from "../../src/report/data/run-tables.js";
-import type { ReportInput } from "../../src/report/report-input.js";
 import { pendingGroups } from "../../src/report/summary/facts/capacity.js";
 import { isolationResults } from "../../src/report/summary/facts/isolation.js";
 import { PolicyResults } from "../../src/report/summary/spread.js";
@@ -14,11 +14,11 @@ import { summaryOf } from "../../src/report/summary/summary.js";
 import { partly } from "../hand-made.js";
 import { inputOf, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
-function numbersOf(input: ReportInput) {
+function numbersOf(input: ScenarioResults) {
   return runVerdict({ input, summary: summaryOf(input) }).numbers;
 }
 
-function tableOf(input: ReportInput, title: string) {
+function tableOf(input: ScenarioResults, title: string) {
   const summary = summaryOf(input);
   const tables = [
     ...overallTables(input),

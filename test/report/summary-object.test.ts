@@ -4,7 +4,7 @@ import { renderedLine, usesColour } from "../../src/app/cli/colour.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { ReportInput } from "../../src/report/report-input.js";
+import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { assumptionsText } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { fittedLines } from "../../src/report/terminal/screen.js";
@@ -13,7 +13,7 @@ import { summaryParagraphs } from "../../src/report/terminal/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
 
-function screenOf(input: ReportInput): string[] {
+function screenOf(input: ScenarioResults): string[] {
   const summary = summaryOf(
     input,
     ({ replication }) => `seatrial run shop.yaml --replication ${replication}`,
@@ -22,7 +22,7 @@ function screenOf(input: ReportInput): string[] {
 }
 
 /** Gives each run the failure whose turn it is. */
-function inTurn(runs: readonly Run[], separateFailures: readonly string[]): ReportInput {
+function inTurn(runs: readonly Run[], separateFailures: readonly string[]): ScenarioResults {
   const named = runs.map((run) => {
     const failure = separateFailures[run.replication % separateFailures.length] ?? "";
     return { ...run, failures: run.failures.map((row) => ({ ...row, failure })) };
@@ -125,7 +125,7 @@ describe("the summary of one policy", () => {
     const assumptions = [
       { text: "objectives from a trial", file: "k8s/shop.yaml", line: 9, field: "objectives" },
     ];
-    const statusOf = (input: ReportInput) => summaryOf(input).verdict.status;
+    const statusOf = (input: ScenarioResults) => summaryOf(input).verdict.status;
     expect(statusOf(inputOf(SOMETIMES_DOWN, loose))).toBe("pass");
     expect(statusOf(inputOf(SOMETIMES_DOWN))).toBe("none");
     expect(statusOf(inputOf(SOMETIMES_DOWN, loose, { assumptions }))).toBe("none");
@@ -431,7 +431,10 @@ describe("the summary of one policy", () => {
 
 describe("the summary of a comparison", () => {
   /** Each policy has a cost and a success rate in each run. */
-  const compared = (costs: Readonly<Record<string, readonly number[]>>, more: Partial<ReportInput> = {}) => {
+  const compared = (
+    costs: Readonly<Record<string, readonly number[]>>,
+    more: Partial<ScenarioResults> = {},
+  ) => {
     const runs = Object.entries(costs).flatMap(([policy, values]) =>
       values.map((cost, replication) => {
         const metrics = [measurement("availability", "cluster", 0.999), measurement("cost", "cluster", cost)];

@@ -8,10 +8,10 @@ import { durationText } from "../../src/base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { listText, nameText, subjectText } from "../../src/base/words.js";
 import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
+import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";
-import type { ReportInput } from "../../src/report/report-input.js";
 
 /**
  * Returns the result row for a node that loses power at 3m. The request success rate recovers after `rto`
@@ -48,8 +48,8 @@ function failure(rto: number, full: number | null): FailureRow {
 function resultOf(
   failures: readonly (readonly FailureRow[])[],
   conditions: readonly ConditionRow[] = [],
-  more: Partial<ReportInput> = {},
-): ReportInput {
+  more: Partial<ScenarioResults> = {},
+): ScenarioResults {
   return {
     name: "study",
     question: "",

@@ -52,6 +52,7 @@ export function nightlySteps(seed) {
       "laws/bystander.slow",
       "laws/longer-run.slow",
       "laws/same-judgement.slow",
+      "laws/same-judgement-plans.slow",
     ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(

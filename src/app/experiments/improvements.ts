@@ -9,12 +9,12 @@ import { objectiveContext } from "../../experiments/runner/objective-context.js"
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
+import { scenarioResultsOf } from "../../outages/scenario-results.js";
 import type { VersionResults } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
 import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
-import { reportInputOf } from "../../report/report-input.js";
 
 type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;
 
@@ -42,7 +42,7 @@ export function tryFixes(
     );
     // A random failure may occur in no run.
     const [table = { policy: policies[0] ?? "", failures: [] }] =
-      reportInputOf(result, verdicts, "", compiled).recovery ?? [];
+      scenarioResultsOf(result, verdicts, "", compiled).recovery ?? [];
     return { model, runs: result.replications, verdicts, table, isEachFailure };
   };
   const simulate: Simulate = (scenario, count) => {

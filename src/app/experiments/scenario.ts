@@ -41,6 +41,7 @@ import { constantWarnings } from "../../experiments/statistics/summary.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
+import { type ScenarioResults, scenarioResultsOf } from "../../outages/scenario-results.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -48,8 +49,6 @@ import { type CompareReport, compareReportOf } from "../../report/data/compare.j
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import { DIAGNOSES_FILE } from "../../report/diagnoses-csv.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
-import type { ReportInput } from "../../report/report-input.js";
-import { reportInputOf } from "../../report/report-input.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
@@ -64,7 +63,7 @@ export interface ScenarioDetails {
   readonly model: Model;
   readonly answer: Summary;
   /** The same result in the form that the reports take. */
-  readonly report: ReportInput;
+  readonly report: ScenarioResults;
   readonly inputs: ExperimentInputs;
   /** Warnings about the input files. */
   readonly warnings: readonly string[];
@@ -117,7 +116,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       result.summary,
       objectiveContext(scenario.model, result.replications),
     );
-    const report = { ...reportInputOf(result, verdicts, question, scenario), settingLines };
+    const report = { ...scenarioResultsOf(result, verdicts, question, scenario), settingLines };
     const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );

@@ -16,7 +16,7 @@ import { outcomesIn, requirementsIn } from "../judgement/results.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */
-export function judgeLayouts({ layouts }: LayoutsView): Judgement {
+export function judgeLayouts({ layouts }: Pick<LayoutsView, "layouts">): Judgement {
   return combined(layouts.flatMap((layout) => judgeLayout(layout) ?? []));
 }
 

@@ -3,7 +3,7 @@
  * centres and sites.
  */
 import type { Micros } from "../../base/units/time.js";
-import type { ReportInput } from "../scenario-results.js";
+import type { ScenarioResults } from "../scenario-results.js";
 
 export interface CommitLatency {
   readonly centre: string;
@@ -61,7 +61,7 @@ export interface LayoutView {
 
 export interface LayoutCell {
   readonly failure: string;
-  readonly result: ReportInput;
+  readonly result: ScenarioResults;
   /** Set if the cell is the worst of several, which all count in the yearly downtime. */
   readonly worstOf?: readonly LayoutCell[];
   /** Whether users can move to a second cluster. */

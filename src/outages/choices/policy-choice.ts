@@ -21,7 +21,7 @@ import { fails, isMissed } from "../judgement/judge.js";
 import { REASONS } from "../judgement/reasons.js";
 import { judgePolicy } from "../judgement/results.js";
 import { isJobFailure } from "../judgement/states.js";
-import { inputUnder, type ReportInput } from "../scenario-results.js";
+import { inputUnder, type ScenarioResults } from "../scenario-results.js";
 import type { FailureOutcome, RecoveryRow } from "../types.js";
 import { type UserWait, userWaits } from "./user-waits.js";
 
@@ -73,7 +73,7 @@ export interface PolicyFigures {
 
 export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
-export function choosePolicy(input: ReportInput): PolicyChoice {
+export function choosePolicy(input: ScenarioResults): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
   const { summary, runs: ranked } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
   const brokenRules = (policy: string): number =>
@@ -166,11 +166,11 @@ export function recoverySeconds(slowest: PolicyFigures["slowest"]): number {
     : Number.POSITIVE_INFINITY;
 }
 
-function failuresOf({ recovery = [] }: ReportInput, policy: string): readonly FailureOutcome[] {
+function failuresOf({ recovery = [] }: ScenarioResults, policy: string): readonly FailureOutcome[] {
   return recovery.find((table) => table.policy === policy)?.failures ?? [];
 }
 
-function slowestOf(input: ReportInput, policy: string): PolicyFigures["slowest"] {
+function slowestOf(input: ScenarioResults, policy: string): PolicyFigures["slowest"] {
   const [slowest = null] = failuresOf(input, policy)
     .flatMap(({ failure, rows }) => rows.map((row) => ({ ...row, failure })))
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
@@ -179,14 +179,14 @@ function slowestOf(input: ReportInput, policy: string): PolicyFigures["slowest"]
 }
 
 /** Counts the runs in which pods ran out of memory or disk, or kept failing for a reason other than an injected crash. */
-function runsWithPodProblems({ runs }: ReportInput, policy: string): number {
+function runsWithPodProblems({ runs }: ScenarioResults, policy: string): number {
   const isProblem = ({ facts: { problem } = {}, untilUs }: ConditionRow): boolean =>
     problem !== undefined &&
     (problem.shortage !== undefined || (untilUs === null && problem.kind !== "crash"));
   return runs.filter((run) => run.policy === policy && run.conditions?.some(isProblem)).length;
 }
 
-function failedJobs({ runs }: ReportInput, policy: string): number {
+function failedJobs({ runs }: ScenarioResults, policy: string): number {
   return runs
     .flatMap((run) => (run.policy === policy ? (run.conditions ?? []) : []))
     .filter(isJobFailure)

@@ -2,10 +2,10 @@
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { ReportInput } from "../scenario-results.js";
+import type { ScenarioResults } from "../scenario-results.js";
 import { type Fault, type PolicyChoice, type PolicyFigures, recoverySeconds } from "./policy-choice.js";
 
-export function isChoiceDoubtful(choice: PolicyChoice, results: ReportInput): boolean {
+export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults): boolean {
   const { rankings = [], lenientPolicies = [], objectives } = results;
   const { steps, passes, risk, clairvoyant, isFairByDelay } = choice;
   const idle = steps.flatMap(({ merit, removed }) =>

@@ -1,5 +1,5 @@
 /** The mean wait of each user of a job log. */
-import type { ReportInput } from "../scenario-results.js";
+import type { ScenarioResults } from "../scenario-results.js";
 
 export interface UserWait {
   readonly user: string;
@@ -12,7 +12,7 @@ export interface UserWait {
 const USER = "user/";
 
 /** The longest wait comes first. */
-export function userWaits({ summary }: Pick<ReportInput, "summary">, policy: string): UserWait[] {
+export function userWaits({ summary }: Pick<ScenarioResults, "summary">, policy: string): UserWait[] {
   return summary
     .filter((row) => row.policy === policy && row.metric === "jobWaitMean" && row.of.startsWith(USER))
     .map(({ of, censored, runs = [] }) => ({

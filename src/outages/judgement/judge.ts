@@ -4,6 +4,7 @@
  */
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { namePattern } from "../../base/name-pattern.js";
+import type { SimplificationName } from "../../base/simplification-names.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Course } from "../types.js";
@@ -98,6 +99,10 @@ export function statusOf({ result }: Pick<Judgement, "result">): Status {
 
 export function fails(judgement: Pick<Judgement, "result">): boolean {
   return statusOf(judgement) === "fail";
+}
+
+export function reliesOn({ reasons }: Judgement, name: SimplificationName): boolean {
+  return reasons.some((one) => one.kind === "simplification" && one.name === name);
 }
 
 export function isMissed({ met, judged }: Measurement): boolean {

@@ -1,7 +1,7 @@
 /** Judges the results of a scenario: each policy, each objective, and the whole. */
 import { groupedBy } from "../../base/units/lists.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
-import { areObjectivesAssumed, type ReportInput } from "../scenario-results.js";
+import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import type { TrialFacts } from "../trial-facts.js";
 import {
   combined,
@@ -15,7 +15,7 @@ import { judgeOutcomes, outcomesOf } from "./outcomes.js";
 import type { Reason } from "./reasons.js";
 import { type Requirements, requirementsOf } from "./requirements.js";
 
-export function judgeResults(results: ReportInput, isChoiceDoubtful = false): Judgement {
+export function judgeResults(results: ScenarioResults, isChoiceDoubtful = false): Judgement {
   const { policies, failedRuns = [], unmodelled } = results;
   const parts = policies.map((policy) =>
     policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
@@ -33,13 +33,13 @@ export function unmodelledDoubts(unmodelled: readonly Unmodelled[] = []): Reason
   return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
 }
 
-export function judgePolicy(results: ReportInput, policy: string): Judgement {
+export function judgePolicy(results: ScenarioResults, policy: string): Judgement {
   const verdicts = results.objectives.filter((one) => one.policy === policy);
   return judgeOutcomes(outcomesIn(results, policy), verdicts, requirementsIn(results));
 }
 
 /** Judges the verdicts of one objective alone. Of the doubts, only those count that deny that it was tested. */
-export function judgeObjective(results: ReportInput, verdicts: readonly Measurement[]): Judgement {
+export function judgeObjective(results: ScenarioResults, verdicts: readonly Measurement[]): Judgement {
   const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
   const hasValue = verdicts.some(({ runs }) => runs > 0);
   const parts = Array.from(
@@ -60,28 +60,28 @@ export function judgeVerdicts(verdicts: readonly Measurement[]): Judgement {
   return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
 }
 
-export function requirementsIn(results: ReportInput): Requirements {
+export function requirementsIn(results: ScenarioResults): Requirements {
   const objectives = results.objectives.map(({ objective }) => objective);
   return requirementsOf(objectives, factsOf(results), areObjectivesAssumed(results));
 }
 
 /** Finding the doubts takes a diagnosis of every run, and a summary asks for them once for each objective. */
-const KNOWN = new WeakMap<ReportInput, Map<string, Outcome[]>>();
+const KNOWN = new WeakMap<ScenarioResults, Map<string, Outcome[]>>();
 
-export function outcomesIn(results: ReportInput, policy: string): Outcome[] {
+export function outcomesIn(results: ScenarioResults, policy: string): Outcome[] {
   const known = KNOWN.get(results) ?? new Map<string, Outcome[]>();
   const outcomes = known.get(policy) ?? findOutcomes(results, policy);
   KNOWN.set(results, known.set(policy, outcomes));
   return outcomes;
 }
 
-function findOutcomes(results: ReportInput, policy: string): Outcome[] {
+function findOutcomes(results: ScenarioResults, policy: string): Outcome[] {
   const { runs, objectives: verdicts, recovery, separateFailures } = results;
   const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
   const own = failures.filter(({ failure }) => failure === (results.failure ?? failure));
   return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts }, policy, own);
 }
 
-function factsOf({ trialFacts, horizonUs, placeholders = [] }: ReportInput): TrialFacts {
+function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
   return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
 }

@@ -15,7 +15,7 @@ import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { checkSingleResult, writeSingleResult } from "../../experiments/results/single-result.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { type ObjectiveContext, objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives, isUntested, type Verdict } from "../../experiments/runner/objectives.js";
+import { evaluateObjectives, isUntested } from "../../experiments/runner/objectives.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { planRuns } from "../../experiments/runner/runs.js";
@@ -25,6 +25,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { compileWithFailures } from "../compile-failures.js";
+import { harmText } from "../judgement/harm-text.js";
 import { isMissed, isTested, judge, type Outcome } from "../judgement/judge.js";
 import { outcomesOf } from "../judgement/outcomes.js";
 import type { Reason } from "../judgement/reasons.js";
@@ -67,7 +68,13 @@ export type WorstCase =
       readonly simplifications: readonly Reason[];
     };
 
-type Miss = Verdict & { readonly isUndecided: boolean };
+interface Miss {
+  /** It is absent for a miss of `spec.requirements`. */
+  readonly objective?: Objective;
+  readonly detail: string;
+  /** Whether a longer run could still pass. */
+  readonly isUndecided: boolean;
+}
 
 type Schedule = readonly ScheduledFailure[];
 
@@ -100,7 +107,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const opened = await openScenario(file, options, "first");
   const { compiled: scenario, objectives } = await compileWithFailures(opened);
   const [firstObjective] = objectives;
-  if (firstObjective === undefined) {
+  if (firstObjective === undefined && trialFactsOf(scenario.model).recovery === undefined) {
     throw new BadInput([
       `${file}: expected objectives, because the search looks for failures that break one`,
     ]);
@@ -120,10 +127,15 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       const { reasons } = judge({ ...outcome, verdicts: tried }, requirementsOf(objectives, facts));
       for (const { failure: _, ...reason } of reasons)
         if (reason.kind === "simplification") simplifications.set(reason.name, reason);
-      return verdicts.filter(isMissed).map((verdict) => ({
+      const isUnsettled = outcome?.course === "unknown" || outcome?.capacityCourse === "unknown";
+      const unmet = reasons.flatMap((one) =>
+        one.kind === "requirement" ? { detail: harmText(one.harm), isUndecided: isUnsettled } : [],
+      );
+      const missed = verdicts.filter(isMissed).map((verdict) => ({
         ...verdict,
         isUndecided: judge({ ...outcome, verdicts: [verdict] }, { objectives }).result === "undecided",
       }));
+      return [...missed, ...unmet];
     });
   const missedBy = (schedules: readonly Schedule[]) => firstMisses(opened, schedules, missesIn);
   const [withoutFailure] = await missedBy([[]]);
@@ -158,7 +170,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       { failures, horizonUs: miss?.horizonUs },
       opened.parsed.file,
       out,
-      firstObjective.metric,
+      firstObjective?.metric ?? "podsPendingAtEnd",
     );
     writeSingleResult(out, text, UNSEALED_STUDY, options.onSetAside);
   }

@@ -2,7 +2,7 @@
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, subjectText } from "../../base/words.js";
-import type { ReportInput } from "../report-input.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import type { PolicySummary } from "./compare-matrices.js";
 
@@ -35,7 +35,10 @@ export function jobMatrix(policies: readonly PolicySummary[]): AnyChart[] {
 }
 
 /** The Jobs of an arrival stream are left out, because they have no completion times of their own. */
-function outcomesByOwner({ metrics, conditions = [] }: ReportInput["runs"][number]): Map<string, Outcomes> {
+function outcomesByOwner({
+  metrics,
+  conditions = [],
+}: ScenarioResults["runs"][number]): Map<string, Outcomes> {
   const rowsOf = groupedBy(conditions, ({ of }) => of);
   const jobs = groupedBy(
     metrics.filter(({ metric }) => metric === "completion"),

@@ -1,6 +1,6 @@
 /** The matrices that show how each Service and each isolation rule fares under each policy. */
 import { durationText } from "../../base/units/duration-text.js";
-import type { ReportInput } from "../report-input.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { isolationResults, type RuleResult } from "../summary/facts/isolation.js";
 import { isHarmed, serviceState } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";
@@ -11,7 +11,7 @@ import { titleUnder } from "./run-failures.js";
 /** One policy's part of a comparison. */
 export interface PolicySummary {
   readonly name: string;
-  readonly input: ReportInput;
+  readonly input: ScenarioResults;
   readonly summary: Summary;
 }
 
@@ -50,7 +50,7 @@ export function serviceMatrix(policies: readonly PolicySummary[]): AnyChart[] {
   ];
 }
 
-export function isolationMatrix(policies: readonly PolicySummary[], ranked: ReportInput): AnyChart[] {
+export function isolationMatrix(policies: readonly PolicySummary[], ranked: ScenarioResults): AnyChart[] {
   const results = policies.map(({ name, input }) => isolationResults(new PolicyResults(input, name)));
   const rules = [...new Set(results.flat().map(({ rule }) => rule))];
   if (rules.length === 0) return [];
@@ -76,7 +76,7 @@ export function isolationMatrix(policies: readonly PolicySummary[], ranked: Repo
 /** What keeping the rules costs, as means over the runs that are ranked. */
 function costRows(
   policies: readonly PolicySummary[],
-  { summary, failure }: ReportInput,
+  { summary, failure }: ScenarioResults,
 ): HeatMapData["rows"] {
   const rowOf = (name: string, metric: string) => ({
     name: titleUnder(name, failure),
@@ -92,7 +92,7 @@ function costRows(
   );
 }
 
-function serviceCell(service: ServiceRow | undefined, { runs }: ReportInput): HeatCell | null {
+function serviceCell(service: ServiceRow | undefined, { runs }: ScenarioResults): HeatCell | null {
   if (service === undefined) return null;
   const { health, text } = serviceState(service);
   if (!isHarmed(service)) return { health, text };

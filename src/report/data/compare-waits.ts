@@ -4,14 +4,14 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
-import type { ReportInput } from "../report-input.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { AnyChart, DistributionCurve, DistributionGroup } from "./chart-types.js";
 
 /** A shorter wait is only the scheduler's processing time. */
 const WAIT_MIN_S = 1;
 
 /** Returns nothing if each pod or job started at once or never. The chart opens with the first wait that the policies are ranked by. */
-export function waitChart({ runs, policies, rankings = [] }: ReportInput): AnyChart[] {
+export function waitChart({ runs, policies, rankings = [] }: ScenarioResults): AnyChart[] {
   const histograms = runs.flatMap(
     ({ policy, facts }) => facts?.waits?.map((one) => ({ ...one, policy })) ?? [],
   );

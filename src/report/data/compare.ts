@@ -4,9 +4,9 @@ import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { gainOf } from "../../outages/choices/policy-doubts.js";
-import { areObjectivesAssumed } from "../../outages/scenario-results.js";
+import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankingTable, rankingTable } from "../ranking-table.js";
-import { inputUnder, measuredText, type ReportInput } from "../report-input.js";
+import { measuredText } from "../recovery-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import { withPolicy } from "../summary/prose.js";
 import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.js";
@@ -158,7 +158,7 @@ function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
 }
 
 /** Summarises one policy as if it had been run alone. */
-function policySummary(all: ReportInput, name: string): PolicySummary {
+function policySummary(all: ScenarioResults, name: string): PolicySummary {
   const isOwn = ({ policy }: { readonly policy: string }): boolean => policy === name;
   const input = {
     ...all,
@@ -174,7 +174,7 @@ function policySummary(all: ReportInput, name: string): PolicySummary {
 
 /** Two policies are also shown as before, after and difference. */
 function differenceCharts(
-  { rankings = [], policies, summary }: ReportInput,
+  { rankings = [], policies, summary }: ScenarioResults,
   further: readonly Ranking[],
 ): AnyChart[] {
   const [before = "", after = "", third] = policies;
@@ -183,7 +183,7 @@ function differenceCharts(
   return [{ type: "difference", ...difference, title: `${after} against ${before}` }];
 }
 
-function sourceOf(input: ReportInput, ranking: Ranking): RankingSource {
+function sourceOf(input: ScenarioResults, ranking: Ranking): RankingSource {
   const { summary, objectives } = input;
   const rows = summary.filter(({ metric, of }) => metric === ranking.metric && of === ranking.of);
   return {

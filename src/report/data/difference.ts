@@ -4,7 +4,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
 import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.js";
-import type { MetricSummary } from "../report-input.js";
+import type { MetricSummary } from "../../outages/scenario-results.js";
 import { shownMetrics } from "../shown-metrics.js";
 import { metricTitle } from "../summary/spread.js";
 import { significanceText } from "./chart-text.js";

@@ -3,7 +3,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
-import type { EvaluatedObjective, MetricSummary } from "../report-input.js";
+import type { EvaluatedObjective, MetricSummary } from "../../outages/scenario-results.js";
 import type { Estimate, Limit, Outcome } from "./chart-types.js";
 
 /** More single runs than this cannot be told apart in a chart. */

@@ -24,6 +24,7 @@ import {
   rankLayouts,
 } from "../../outages/choices/layout-ranking.js";
 import type { LayoutCell, LayoutSketch, LayoutView } from "../../outages/choices/layouts-view.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import {
   applicationLatencies,
@@ -42,7 +43,6 @@ import {
   valueColumns,
 } from "../layouts.js";
 import { rpoCell, yearlyCell } from "../recovery-text.js";
-import type { ReportInput } from "../report-input.js";
 import { openingOf } from "../summary/choice-text.js";
 import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
@@ -216,7 +216,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   };
 }
 
-function failureDetails(result: ReportInput): FailureDetails {
+function failureDetails(result: ScenarioResults): FailureDetails {
   const { paragraphs, items } = proseOf(summaryOf(result));
   return { sentences: [...paragraphs, ...items], breakdowns: breakdownsOf(result.runs) };
 }

@@ -5,7 +5,7 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { isMissed } from "../../outages/judgement/judge.js";
-import type { EvaluatedObjective } from "../report-input.js";
+import type { EvaluatedObjective } from "../../outages/scenario-results.js";
 import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
 import { metricTitle } from "../summary/spread.js";
 import { NO_VALUE } from "./chart-text.js";

@@ -3,7 +3,7 @@
 import { nameText, rangeText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import { decidingRow } from "../../outages/recovery-table.js";
-import { areObjectivesAssumed } from "../../outages/scenario-results.js";
+import { areObjectivesAssumed, type ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { failureGroups, worstStores } from "../failure-groups.js";
 import {
@@ -24,7 +24,6 @@ import {
   yearlyCell,
   yearlySentences,
 } from "../recovery-text.js";
-import type { ReportInput } from "../report-input.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { Health } from "./report.js";
 
@@ -69,7 +68,7 @@ const FAILURES_SHOWN = 10;
 const POLICIES_SHOWN = 4;
 
 /** Returns null if nothing failed, or if the table would have no values. */
-export function recoveryOf(input: ReportInput, remarks: readonly string[] = []): RecoveryData | null {
+export function recoveryOf(input: ScenarioResults, remarks: readonly string[] = []): RecoveryData | null {
   const tables = (input.recovery ?? []).filter(({ policy }) => input.policies.includes(policy));
   const outcomes = tables
     .flatMap(({ policy, failures }) => failures.map((outcome, rank) => ({ policy, outcome, rank })))

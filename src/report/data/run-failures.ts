@@ -1,17 +1,17 @@
 /** Divides the results by failure, so that no table or chart of a page mixes the runs of unlike failures. */
-import { inputUnder, type ReportInput } from "../report-input.js";
+import { inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
 
 export interface FailureResults {
   /** It is undefined unless the failures take turns. */
   readonly failure: string | undefined;
-  readonly input: ReportInput;
+  readonly input: ScenarioResults;
   readonly summary: Summary;
 }
 
 /** Returns the failures in the order of the recovery table, or all runs as one if the failures do not take turns. */
-export function resultsByFailure(input: ReportInput, summary: Summary): FailureResults[] {
+export function resultsByFailure(input: ScenarioResults, summary: Summary): FailureResults[] {
   if (summary.recovery === null || (input.separateFailures ?? []).length < 2)
     return [{ failure: undefined, input, summary }];
   return summary.recovery.failures.map(({ failure }) => {

@@ -4,8 +4,11 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
-import { areObjectivesAssumed } from "../../outages/scenario-results.js";
-import type { EvaluatedObjective, ReportInput } from "../report-input.js";
+import {
+  areObjectivesAssumed,
+  type EvaluatedObjective,
+  type ScenarioResults,
+} from "../../outages/scenario-results.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
 import { isolationResults } from "../summary/facts/isolation.js";
 import { objectiveHealth } from "../summary/objectives.js";
@@ -33,12 +36,16 @@ export type Cell = string | { readonly text: string; readonly note?: string; rea
 const ROWS_MAX = 500;
 
 /** The tables that cover all failures. */
-export function overallTables(input: ReportInput): ResultTable[] {
+export function overallTables(input: ScenarioResults): ResultTable[] {
   return shownTables([objectiveTable(input)]);
 }
 
 /** The tables about the runs of one failure. */
-export function resultTables(input: ReportInput, summary: Summary, results: PolicyResults): ResultTable[] {
+export function resultTables(
+  input: ScenarioResults,
+  summary: Summary,
+  results: PolicyResults,
+): ResultTable[] {
   return shownTables([
     serviceTable(summary),
     isolationTable(input),
@@ -115,7 +122,7 @@ function serviceTable({ services, runs }: Summary): ResultTable {
 
 const WORST_FIRST: readonly Health[] = ["down", "degraded", "unknown", "ok"];
 
-function objectiveTable(input: ReportInput): ResultTable {
+function objectiveTable(input: ScenarioResults): ResultTable {
   const hasPolicies = input.policies.length > 1;
   const areAssumed = areObjectivesAssumed(input);
   const rows = input.objectives
@@ -164,7 +171,7 @@ function objectiveResultText({
   return objective.runsFraction === undefined ? "met on average" : "met in enough runs";
 }
 
-function isolationTable(input: ReportInput): ResultTable {
+function isolationTable(input: ScenarioResults): ResultTable {
   const byPolicy = input.policies.map((policy) => isolationResults(new PolicyResults(input, policy)));
   const rules = [...new Set(byPolicy.flat().map(({ rule }) => rule))];
   return {
@@ -243,7 +250,7 @@ function subjectTable(
 }
 
 /** The declared metrics, and those of the whole cluster that were not always zero. */
-function clusterTable({ declaredMetrics = [] }: ReportInput, results: PolicyResults): ResultTable {
+function clusterTable({ declaredMetrics = [] }: ScenarioResults, results: PolicyResults): ResultTable {
   const isDeclared = (metric: string): boolean =>
     declaredMetrics.some((one) => one.metric === metric && one.of === "cluster");
   const others = METRICS.Scenario.all

@@ -2,8 +2,9 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { disasterCaveats } from "../disaster-text.js";
-import { measuredText, type ReportInput } from "../report-input.js";
+import { measuredText } from "../recovery-text.js";
 import type { Highlight } from "../summary/facts/fact.js";
 import { dividedAssumptions, proseOf, tableRemarks, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
@@ -74,7 +75,7 @@ export interface Provenance {
 }
 
 export interface RunReportInput {
-  readonly input: ReportInput;
+  readonly input: ScenarioResults;
   readonly summary: Summary;
   readonly runs: readonly CompactRun[];
   /** The warnings about the input files. */

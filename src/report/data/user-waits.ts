@@ -1,11 +1,11 @@
 /** The matrix of the mean wait of each user under each policy. */
 
 import { userWaits } from "../../outages/choices/user-waits.js";
-import type { ReportInput } from "../report-input.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { waitText } from "../summary/spread.js";
 import type { AnyChart } from "./chart-types.js";
 
-export function userWaitChart(input: Pick<ReportInput, "summary" | "policies">): AnyChart[] {
+export function userWaitChart(input: Pick<ScenarioResults, "summary" | "policies">): AnyChart[] {
   const waits = input.policies.map((policy) => userWaits(input, policy));
   const all = waits.flat().sort((a, b) => b.seconds - a.seconds);
   const users = [...new Set(all.map(({ user }) => user))];

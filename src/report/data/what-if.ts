@@ -5,7 +5,7 @@ import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { type MeasuredRun, summarise } from "../../experiments/statistics/summary.js";
-import type { MetricSummary } from "../report-input.js";
+import type { MetricSummary } from "../../outages/scenario-results.js";
 import type { DifferenceData } from "./chart-types.js";
 import { differenceOf, furtherRankings, keyOf } from "./difference.js";
 import { titleUnder } from "./run-failures.js";

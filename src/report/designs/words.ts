@@ -14,9 +14,9 @@ import type { Miss } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import { NO_FAILURE } from "../../capacity/designs/trial.js";
-import { outagesText } from "../../capacity/detail-text.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
+import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
 

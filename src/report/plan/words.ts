@@ -2,7 +2,8 @@
 
 import { counted } from "../../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
-import { gatheringText, lossText, outagesText } from "../../capacity/detail-text.js";
+import { gatheringText, lossText } from "../../capacity/detail-text.js";
+import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Survival } from "../../outages/survivals.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";

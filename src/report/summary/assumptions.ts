@@ -5,9 +5,9 @@ import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
-import type { ReportInput } from "../report-input.js";
 import { isHarmed, isUnrecovered } from "./services.js";
 import { type PolicyHarm, slowestRecovery } from "./worst-run.js";
 
@@ -16,7 +16,7 @@ type Decided = OutageDefault["decides"];
 /** The results under one failure, or under all if they share their runs. */
 interface Outage extends PolicyHarm {
   readonly causes: readonly RankedCause[];
-  readonly input: Pick<ReportInput, "failure">;
+  readonly input: Pick<ScenarioResults, "failure">;
   readonly recovery: RecoveryTable | null;
 }
 
@@ -32,7 +32,7 @@ const BY_STAGE: Partial<Record<OutageStage, Decided>> = {
 
 /** The worst outage comes first in `outages`, and so do its defaults in the result. */
 export function assumptionsOf(
-  { assumptions = [], outageDefaults = [] }: ReportInput,
+  { assumptions = [], outageDefaults = [] }: ScenarioResults,
   outages: readonly Outage[],
 ): Assumption[] {
   const uses = outages.map((outage) => ({ outage, defaults: decidingDefaults(outage, outageDefaults) }));

@@ -4,9 +4,9 @@ import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { choosePolicy, type PolicyChoice } from "../../outages/choices/policy-choice.js";
 import { isJobFailure } from "../../outages/judgement/states.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { describedConditions } from "../condition-sentences.js";
 import { horizonText } from "../recovery-text.js";
-import type { ReportInput } from "../report-input.js";
 import { adviceOf, clairvoyantSentence, NO_ADVICE, unfairSentence } from "./choice-text.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
@@ -31,7 +31,7 @@ export interface ComparisonAnswer {
 
 /** A comparison leads with the choice, or else says that the policies tie. */
 export function comparisonAnswer(
-  input: ReportInput,
+  input: ScenarioResults,
   baseline: FactSources & Pick<ComparisonAnswer, "facts">,
   policies: readonly FactSources[],
 ): ComparisonAnswer {

@@ -1,11 +1,11 @@
 /** Puts the runs that ended in an error first, because any other result is then incomplete. */
-import type { ReportInput } from "../report-input.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { verdictOf } from "./prose.js";
 import type { Summary } from "./types.js";
 
 export function withFailedRuns(
   summary: Summary,
-  { policies, replications, failedRuns = [] }: ReportInput,
+  { policies, replications, failedRuns = [] }: ScenarioResults,
 ): Summary {
   const lead = policies.flatMap((policy) => {
     const own = failedRuns.filter((run) => run.policy === policy);

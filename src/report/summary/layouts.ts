@@ -2,7 +2,7 @@
 
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { listText } from "../../base/words.js";
-import { isMissedIn, isUndecidedIn, missedIn } from "../../outages/choices/layout-judgement.js";
+import { isMissedIn, isUndecidedIn, judgeLayouts, missedIn } from "../../outages/choices/layout-judgement.js";
 import {
   hasClusters,
   isReplicatedDifferently,
@@ -21,6 +21,7 @@ import {
   type Merit,
   type RatedLayout,
 } from "../../outages/choices/layout-ranking.js";
+import { reliesOn } from "../../outages/judgement/judge.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import {
   applicationLatencies,
@@ -87,6 +88,8 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
 
 /** A small standby recovers as fast as a large one, unless a load model overloads it. */
 function assumedCapacitySentences({ chosen: [best], ranked }: LayoutRanking): string[] {
+  // With an objective on the requests, the verdict names this as a simplification.
+  if (best && reliesOn(judgeLayouts({ layouts: [best] }), "unlimitedPods")) return [];
   const [least] = (best && hasClusters(ranked) ? best.cells : [])
     .flatMap((cell) => {
       const { isAssumed = false, fraction = 1 } = outcomeOf(cell)?.carriedLoad ?? {};

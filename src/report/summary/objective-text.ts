@@ -6,7 +6,7 @@ import { boundText, percentText, preciseValueText, shortBoundText } from "../../
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { EvaluatedObjective } from "../report-input.js";
+import type { EvaluatedObjective } from "../../outages/scenario-results.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
 

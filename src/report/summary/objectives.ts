@@ -6,8 +6,8 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../outages/judgement/judge.js";
 import { judgeObjective } from "../../outages/judgement/results.js";
+import type { EvaluatedObjective, ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
-import type { EvaluatedObjective, ReportInput } from "../report-input.js";
 import { measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
 import type { ObjectiveResult } from "./types.js";
 
@@ -17,7 +17,7 @@ import type { ObjectiveResult } from "./types.js";
  */
 export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
-  input: ReportInput,
+  input: ScenarioResults,
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
@@ -59,7 +59,7 @@ export function worstVerdict(verdicts: readonly EvaluatedObjective[]): Evaluated
 function resultOf(
   group: readonly EvaluatedObjective[],
   hasPolicies: boolean,
-  input: ReportInput,
+  input: ScenarioResults,
 ): ObjectiveResult[] {
   const { separateFailures = [], terms, recovery = [] } = input;
   const worst = worstVerdict(group);

@@ -7,14 +7,14 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentClause, incidentsOf } from "../incidents.js";
-import type { ReportInput } from "../report-input.js";
 import { rowOfService, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
 
-type Run = ReportInput["runs"][number];
+type Run = ScenarioResults["runs"][number];
 
 /** A shorter delay is the ordinary time in which connections and endpoints return, and needs no explanation. */
 const EXPLAINED_US_MIN = 30 * SECOND;

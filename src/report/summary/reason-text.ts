@@ -4,7 +4,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText, subjectText } from "../../base/words.js";
-import { harmText } from "../../capacity/detail-text.js";
+import { harmText } from "../../outages/judgement/harm-text.js";
 import { type Judgement, statusOf } from "../../outages/judgement/judge.js";
 import { type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
 import { METRIC_NAMES } from "../recovery-text.js";

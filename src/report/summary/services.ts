@@ -8,8 +8,8 @@ import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { recoveryIn } from "../../outages/recovery-time.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
-import type { ReportInput } from "../report-input.js";
 import type { PolicyResults } from "./spread.js";
 import type { FailureHarm, ServiceRow } from "./types.js";
 
@@ -184,7 +184,7 @@ function lowestAfterFailures(rows: readonly Pick<FailureRow, "preShare" | "minSh
 }
 
 function lowestInSeries(
-  series: ReportInput["runs"][number]["series"],
+  series: ScenarioResults["runs"][number]["series"],
   column: number | undefined,
   fromUs: Micros,
 ): number {

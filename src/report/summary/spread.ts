@@ -9,25 +9,25 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
+import type { MetricSummary, ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome } from "../../outages/types.js";
-import type { MetricSummary, ReportInput } from "../report-input.js";
 import type { Spread } from "./types.js";
 
 /** The finished runs of one policy, with their metrics indexed by name. */
 export class PolicyResults {
   readonly policy: string;
-  readonly runs: ReportInput["runs"];
-  readonly terms: ReportInput["terms"];
+  readonly runs: ScenarioResults["runs"];
+  readonly terms: ScenarioResults["terms"];
   readonly warmUpUs: Micros;
   readonly #separateFailures: readonly string[];
   /** The place of each failure in the recovery table. */
   readonly #places: ReadonlyMap<string | undefined, number>;
   readonly #outcomes: readonly FailureOutcome[];
-  readonly #runs: ReadonlyMap<number, ReportInput["runs"][number]>;
+  readonly #runs: ReadonlyMap<number, ScenarioResults["runs"][number]>;
   readonly #rows = new Map<string, Map<string, MetricSummary>>();
 
   constructor(
-    { runs, summary, terms, warmUpUs, separateFailures = [], recovery }: ReportInput,
+    { runs, summary, terms, warmUpUs, separateFailures = [], recovery }: ScenarioResults,
     policy: string,
   ) {
     this.policy = policy;
@@ -50,7 +50,7 @@ export class PolicyResults {
     return this.#separateFailures.length > 1;
   }
 
-  run(replication: number): ReportInput["runs"][number] | undefined {
+  run(replication: number): ScenarioResults["runs"][number] | undefined {
     return this.#runs.get(replication);
   }
 

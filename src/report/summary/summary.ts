@@ -7,9 +7,9 @@ import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
 import { isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
+import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
-import { type EvaluatedObjective, inputUnder, type ReportInput } from "../report-input.js";
 import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import { missedRtoExpiry } from "./facts/expiry.js";
@@ -31,7 +31,7 @@ export type ReplayCommand = (run: { readonly policy: string; readonly replicatio
 
 const KEY_NUMBERS_MAX = 4;
 
-export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Summary {
+export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand): Summary {
   const input = withoutUntested(given);
   const { question, rankings = [] } = input;
   const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
@@ -97,9 +97,9 @@ export function summaryOf(given: ReportInput, replayCommand?: ReplayCommand): Su
 
 /** `inputs` has the runs of each failure. */
 function sourcesOf(
-  input: ReportInput,
+  input: ScenarioResults,
   policy: string,
-  inputs: ReadonlyMap<string, ReportInput>,
+  inputs: ReadonlyMap<string, ScenarioResults>,
 ): FactSources {
   const results = new PolicyResults(input, policy);
   const recovery = input.recovery?.find((table) => table.policy === policy) ?? null;
@@ -121,7 +121,7 @@ function sourcesOf(
 const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };
 
 /** Failures that take turns have the recovery table instead. */
-function incidentText(input: ReportInput, results: PolicyResults): string {
+function incidentText(input: ScenarioResults, results: PolicyResults): string {
   if (results.takesTurns) return "";
   const incidents = incidentsOf(input);
   const scopes = new Map(incidents.map(({ name, scope }) => [name, scope]));
@@ -133,7 +133,7 @@ function incidentText(input: ReportInput, results: PolicyResults): string {
 }
 
 function worstRunOf(
-  input: ReportInput,
+  input: ScenarioResults,
   outcomes: readonly FactSources[],
   [keyNumber]: readonly KeyNumber[],
   replayCommand: ReplayCommand | undefined,

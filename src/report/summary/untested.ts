@@ -3,10 +3,10 @@
 import type { Micros } from "../../base/units/time.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { firstFailureUs, wasDownBefore } from "../../outages/recovery-time.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { incidentsOf } from "../incidents.js";
-import type { ReportInput } from "../report-input.js";
 
-export function withoutUntested(input: ReportInput): ReportInput {
+export function withoutUntested(input: ScenarioResults): ScenarioResults {
   const isIdle = input.hasFailures === true && incidentsOf(input).length === 0;
   return {
     ...input,
@@ -19,7 +19,7 @@ export function withoutUntested(input: ReportInput): ReportInput {
 }
 
 /** A Service that was down before the first failure is explained by what took it down, and not by that failure. */
-function withEarlierCauses(run: ReportInput["runs"][number]): ReportInput["runs"][number] {
+function withEarlierCauses(run: ScenarioResults["runs"][number]): ScenarioResults["runs"][number] {
   const atUs = firstFailureUs(run);
   const down = Object.keys(run.backends ?? {}).filter(
     (service) => wasDownBefore(run, service) && neverServed(run, service, atUs),
@@ -41,7 +41,7 @@ function withEarlierCauses(run: ReportInput["runs"][number]): ReportInput["runs"
 
 /** A Service that was only still starting may have been harmed by the failure later. */
 function neverServed(
-  { conditions = [] }: ReportInput["runs"][number],
+  { conditions = [] }: ScenarioResults["runs"][number],
   service: string,
   atUs: Micros,
 ): boolean {

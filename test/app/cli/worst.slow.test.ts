@@ -29,6 +29,17 @@ describe("seatrial worst", () => {
     expect(await workspace.inFolder("run", "results/worst.yaml", "--workers=0")).toMatchObject({ code: 0 });
   });
 
+  it("finds a failure that breaks the requirements of a file without objectives", async () => {
+    workspace.write("pods.yaml", deployment(3));
+    const text = PLACEMENT.replace("mode: ideal", "managed: true").replace(
+      /objectives:[^}]*\}\]?/,
+      "requirements: { recoverFrom: [anyNode, anyCentre] }",
+    );
+    const file = workspace.write("required.yaml", text);
+    const found = await workspace.inProcess("worst", file, "--out", "broken.yaml", "--most=1", "--workers=0");
+    expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/Pending|not replaced/) });
+  });
+
   it("does not take a run that ended before the eviction for a missed objective", async () => {
     workspace.write("pods.yaml", deployment(4));
     const search = (atMost: string) => {

@@ -7,8 +7,8 @@ import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { boundsText, countText, nameText } from "../../../base/words.js";
+import type { ScenarioResults } from "../../../outages/scenario-results.js";
 import { shortReason } from "../../playback/map-data.js";
-import type { ReportInput } from "../../report-input.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { Spread } from "../types.js";
 import { type Fact, type FactSources, type HighlightRow, rowsFact, titleFor } from "./fact.js";
@@ -112,7 +112,10 @@ export interface PendingGroup {
 }
 
 /** Groups the pods that were Pending at the end by their reason, in the run that had the most of them. */
-export function pendingGroups(runs: ReportInput["runs"]): { replication: number; groups: PendingGroup[] } {
+export function pendingGroups(runs: ScenarioResults["runs"]): {
+  replication: number;
+  groups: PendingGroup[];
+} {
   const total = (rows: readonly { readonly amount: number }[]): number =>
     rows.reduce((sum, { amount }) => sum + amount, 0);
   const [{ replication, rows } = { replication: 0, rows: [] }] = runs

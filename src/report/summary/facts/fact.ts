@@ -1,12 +1,12 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
 import { secondsText } from "../../../base/units/duration-text.js";
 import type { ReasonKind } from "../../../outages/judgement/reasons.js";
+import type { ScenarioResults } from "../../../outages/scenario-results.js";
 import type { Course, FailureOutcome, RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
 import type { Selection } from "../../playback/selection.js";
-import type { ReportInput } from "../../report-input.js";
 import type { ExplainedState } from "../../states.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { KeyNumber, ServiceRow, Spread } from "../types.js";
@@ -48,7 +48,7 @@ export interface Fact {
 
 /** What the facts of one policy are found in. */
 export interface FactSources {
-  readonly input: ReportInput;
+  readonly input: ScenarioResults;
   readonly results: PolicyResults;
   /** The most harmed Service comes first. */
   readonly services: readonly ServiceRow[];

@@ -1,1 +1,0 @@
-export * from "../outages/scenario-results.js";
