@@ -13,7 +13,7 @@ import { withInconsistencyWarnings } from "./invariants/result-invariants.js";
 import { TrafficInvariants } from "./invariants/traffic-invariants.js";
 import type { Model, PolicyModel, RunOptions } from "./model/model.js";
 import type { PairedRuns, RunChange } from "./paired-runs.js";
-import { dataPodsOf } from "./results/data-pods.js";
+import { dataPodsOf, workloadPodsOf } from "./results/data-pods.js";
 import { randomnessOf } from "./results/randomness.js";
 import { modelForRun, roundOf, streamsForRun } from "./under-policy.js";
 import type { WarmUp } from "./warm-up.js";
@@ -49,11 +49,17 @@ export function tablesOf(
   const randomness = randomnessOf(model, simulated.core.streams.used());
   const dataPods = clustersIn(simulated).flatMap((cluster) => dataPodsOf(model, cluster));
   const { usedStandby } = simulated.traffic;
+  const workloadPods = workloadPodsOf(model, clustersIn(simulated), tables.failures);
+  const commits = simulated.applications?.commits() ?? [];
+  const redirected = simulated instanceof ClusterSet ? [...(simulated.globalServices?.redirected ?? [])] : [];
   const facts = {
     ...tables.facts,
     randomness,
     ...(dataPods.length > 0 && { dataPods }),
     ...(usedStandby && { usedStandby }),
+    ...(workloadPods.length > 0 && { workloadPods }),
+    ...(commits.length > 0 && { commits }),
+    ...(redirected.length > 0 && { redirected }),
   };
   const run = { ...tables, facts };
   return withInconsistencyWarnings(

@@ -40,6 +40,15 @@ describe("a claim whose volume is not in the input", () => {
   });
 });
 
+describe("a volume without a nodeAffinity", () => {
+  it("is named as one that survives the loss of a zone", async () => {
+    const volume =
+      "{ apiVersion: v1, kind: PersistentVolume, metadata: { name: nas }, spec: { nfs: { server: nas, path: /d }, accessModes: [ReadWriteMany], capacity: { storage: 1Gi } } }";
+    const { assumptions } = await assessed(`${workload("Deployment", 1, "", "")}---\n${volume}\n`);
+    expect(assumptions.map(({ text }) => text).join()).toContain("survive the loss of any zone");
+  });
+});
+
 describe("a StatefulSet with an unknown image", () => {
   it("is a quorum if its members list each other", async () => {
     const result = await assessed(

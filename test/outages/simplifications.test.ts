@@ -50,7 +50,7 @@ function compiled({ web: front = web(3, 0.1), db: back = db(3), pool, workload, 
   ];
   const [a, b, far] = ["a", "b", "far"].map((name) => ({
     name,
-    nodePools: name === "far" && spec.network ? [] : nodePools,
+    nodePools: name === "far" && "standby" in Object(spec.network) ? [] : nodePools,
   }));
   const topology = {
     sites: [
@@ -151,6 +151,15 @@ const PLACED_VOLUME = {
   },
 };
 
+const SWITCH = { switchover: { of: DB, to: "far" } };
+const B_RETURNS = fail("power", { centre: "b" }, { for: "1m" });
+const loseNodes = (...nodes: string[]) => ({
+  failures: nodes.flatMap((node) => fail("power", { node }).failures),
+});
+const withAutoscaler = (replicas: number, pod: object) => ({
+  web: [...web(3, 5), ...app("cluster-autoscaler", replicas, { cpu: 0.1, pod })],
+});
+
 interface Case {
   readonly fires: Setup;
   /** A metric and a subject that it must then cover. */
@@ -213,6 +222,55 @@ const CASES: Record<SimplificationName, Case> = {
     flatters: ["rto", WEB],
     nearMiss: lose("b"),
     settled: primary("patroni", { mode: "async", promoteAsync: false }),
+  },
+  nearestStandby: {
+    fires: {
+      ...PATRONI,
+      failures: [...B_RETURNS.failures, ...fail("power", { centre: "far" }, { at: "8m" }).failures],
+    },
+    flatters: ["rto", WEB],
+    nearMiss: B_RETURNS,
+  },
+  asyncSwitchover: {
+    fires: { ...PATRONI, ...steps(SWITCH) },
+    flatters: ["rto", WEB],
+    nearMiss: steps({ switchover: { of: DB, to: "b" } }),
+    settled: steps({ relaxReplication: { of: DB } }, SWITCH),
+  },
+  globalFailover: {
+    fires: {
+      ...PATRONI,
+      clusters: ["a", "b", "far"].map((centre) => ({ name: `in-${centre}`, centres: [centre] })),
+      network: { globalServices: ["default/db"] },
+      ...rule("patroni"),
+      ...data({ acrossClusters: { primary: "in-b", mode: "async" } }),
+      ...lose("b"),
+      ...steps(PROMOTE),
+    },
+    flatters: ["rto", WEB],
+    nearMiss: { ...lose("far"), actors: [] },
+  },
+  commitTimeout: {
+    fires: { ...PATRONI, web: web(1, 0.1, STARTS_IN_A), workload: users({ timeout: "50ms" }), ...lose("b") },
+    flatters: ["rto", WEB],
+    nearMiss: lose("far"),
+  },
+  clientHop: {
+    fires: { workload: { ...LOAD.workload, calls: [] }, ...bound("responseTime", "40ms") },
+    flatters: ["responseTime", "service/default/web"],
+    nearMiss: { web: web(1, 0.1, STARTS_IN_A) },
+  },
+  lostAutoscaler: {
+    fires: {
+      ...withAutoscaler(1, { nodeSelector: { [ZONE]: "a" } }),
+      pool: { min: 1, max: 2 },
+      autoscaling: { nodes: { provisioning: "1m" } },
+      horizon: "30m",
+      ...loseNodes("a-w-0"),
+    },
+    flatters: ["fullCapacity", WEB],
+    nearMiss: loseNodes("b-w-0"),
+    settled: withAutoscaler(3, spread("cluster-autoscaler")),
   },
   isolatedSessions: {
     fires: { ...primary("cloudnativepg", { mode: "async" }), ...fail("isolate", { centre: "a" }) },
@@ -340,6 +398,34 @@ describe("the table of simplifications", () => {
   it("doubts the volume of an unknown provisioner after the loss of one centre, but only for those that need it", () => {
     const setup = { ...withVolume("array.example.com"), ...A_REPLACED, workload: { calls: [] } };
     expect(reliances(setup)).toMatchObject([{ name: "survivingVolume", subjects: [DB] }]);
+  });
+
+  const names = (setup: Setup) => reliances(setup).map(({ name }) => name);
+
+  it("counts a commit against the timeout of a call", () => {
+    const workload = { calls: [{ from: WEB, to: "default/db", timeout: "8ms" }] };
+    expect(names({ ...PATRONI, workload })).toEqual(["commitTimeout"]);
+  });
+
+  it("doubts the pods that the loss of nodes leaves, unless the lost ones are replaced", () => {
+    expect(names({ web: web(3, 7), ...loseNodes("b-w-0") })).toEqual(["unlimitedPods"]);
+    expect(names({ web: web(3, 7), ...fail("isolate", { centre: "b" }) })).toEqual(["unlimitedPods"]);
+    expect(names({ web: web(3, 7), ...loseNodes("b-w-0"), ...LOAD })).toEqual([]);
+    expect(names({ web: web(3, 3), ...loseNodes("b-w-0") })).toEqual([]);
+    expect(reliances(loseNodes("b-w-0", "far-w-0"))).toMatchObject([{ name: "unlimitedPods", of: DB }]);
+  });
+
+  it.each([
+    [6, "broker.rack=$ZONE", []],
+    [6, "broker.rack=one", ["lostPartitions"]],
+    [3, "min.insync.replicas=3", ["lostPartitions"]],
+    [3, "default.replication.factor=1", ["lostPartitions"]],
+    [3, "default.replication.factor=2", []],
+  ])("judges the loss of a zone by %i brokers with %s", (brokers, setting, expected) => {
+    const containers = [{ name: "main", image: "db:1", args: ["--override", setting] }];
+    expect(
+      names({ db: db(brokers, { ...spread("db"), containers }), ...rule("kafka"), ...lose("b") }),
+    ).toEqual(expected);
   });
 
   it("works without the facts that older versions did not store", () => {

@@ -229,6 +229,22 @@ export interface DataPod extends Pick<PodRow, "workload" | "endedUs"> {
   }[];
 }
 
+export interface WorkloadPods {
+  readonly of: string;
+  /** The centres in which it had a Ready pod at any time. */
+  readonly centres: readonly number[];
+  /** The number of its pods when a failure first took any of them. */
+  readonly countBefore: number;
+}
+
+/** How an application's writes were confirmed after the warm-up. */
+export interface Commits {
+  readonly of: string;
+  readonly longestUs: Micros;
+  /** When a nearer replica first took the role of a synchronous one that still worked. */
+  readonly displacedUs?: Micros;
+}
+
 /** What a pod asks of the scheduler. The requests include init containers and overhead. */
 export interface PodDemand {
   readonly priority: number;
@@ -360,6 +376,11 @@ export interface Replication {
     readonly dataPods?: readonly DataPod[];
     /** Set if the users of another centre moved to one of `network.standby`. */
     readonly usedStandby?: true;
+    /** The workloads that lost pods, or all if there is an objective on latency. */
+    readonly workloadPods?: readonly WorkloadPods[];
+    readonly commits?: readonly Commits[];
+    /** The workloads behind the global Services whose callers moved from one remote cluster to another. */
+    readonly redirected?: readonly string[];
     /** The conditions of the same run without its failures, if a bad state made the runner simulate that. */
     readonly conditionsWithoutFailures?: readonly ConditionRow[];
   };

@@ -205,6 +205,10 @@ export class Application {
     return { metrics, conditions: [...conditions, ...rows] };
   }
 
+  get commits(): Replication["commits"] {
+    return this.#replication.commits;
+  }
+
   #working(): readonly Member[] {
     return this.#shards?.serving ?? (this.model.serves === "quorum" ? this.#leaderless() : this.#led());
   }

@@ -39,7 +39,7 @@ interface Pending {
   actedUs?: Micros;
   /** The member whose promotion it has ordered. */
   successor?: Member;
-  demotedCluster?: true;
+  facts?: ConditionRow["facts"];
   blockedUs?: Micros | undefined;
   restoredUs?: Micros | undefined;
   wakesUs: Micros;
@@ -113,7 +113,7 @@ export class DataSteps {
   }
 
   #end(pending: Pending, refusal?: CauseName): void {
-    const { step, actedUs: fromUs, demotedCluster } = pending;
+    const { step, actedUs: fromUs, facts } = pending;
     this.#pending.delete(pending);
     if (fromUs !== undefined && refusal === undefined) {
       const period = { fromUs, untilUs: this.#core.sim.now };
@@ -123,7 +123,7 @@ export class DataSteps {
         ...row,
         ...period,
         detail: step.kind,
-        ...(demotedCluster && { facts: { demotedCluster } }),
+        ...(facts && { facts }),
       });
     }
     pending.done(refusal);
@@ -210,7 +210,14 @@ export class DataSteps {
     const obstacle = members.isStandby(target) ? this.#obstacleTo(target) : this.#lockObstacle(target);
     if (obstacle !== undefined) return obstacle;
     pending.successor = target;
-    if (pending.step.kind !== "switchover" && members.isStandby(target)) pending.demotedCluster = true;
+    if (pending.step.kind !== "switchover" && members.isStandby(target))
+      pending.facts = { demotedCluster: true };
+    if (
+      pending.step.kind === "switchover" &&
+      !members.isStandby(target) &&
+      replication.choseOthersThan(reached)
+    )
+      pending.facts = { toAsyncReplica: true };
     // A replica that has reconnected at this very instant is in step, although the log has not advanced it yet.
     replication.log.bringUpToDate(target, members.lagOf(target));
     leadership.order(target, true);

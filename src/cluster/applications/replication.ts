@@ -3,6 +3,7 @@
  */
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
+import type { Commits } from "../../base/metrics/replication.js";
 import { everyPair } from "../../base/units/lists.js";
 import { MILLISECOND, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
@@ -41,6 +42,8 @@ export class Replication {
   readonly #backup: Copy;
   #isBackingUp = false;
   #latencyUs: Micros = 0;
+  #latencyMaxUs: Micros = 0;
+  #displacedUs: Micros | undefined;
   #hasFailureBegun = false;
   #isRerouted = false;
   #advancedUs: Micros = 0;
@@ -87,6 +90,17 @@ export class Replication {
     return this.#receiving[0];
   }
 
+  get commits(): Commits {
+    const displacedUs = this.#displacedUs;
+    return { of: this.#model.name, longestUs: this.#latencyMaxUs, ...(displacedUs && { displacedUs }) };
+  }
+
+  /** Whether the primary names its synchronous replicas, and none of these is among them. */
+  choseOthersThan(replicas: readonly Member[]): boolean {
+    const chosen = this.#model.replication.replacementUs === undefined ? [] : this.#confirming.slice(1);
+    return chosen.length > 0 && !chosen.some((one) => replicas.includes(one));
+  }
+
   get #needed(): number {
     const { confirmations } = this.#model.replication;
     return confirmations === "majority" ? this.#members.primary.quorum - 1 : confirmations;
@@ -105,6 +119,7 @@ export class Replication {
     if (this.#isBackingUp) this.#backup.positionUs = Math.max(this.#backup.positionUs, log.headUs - everyUs);
     if (!log.isWritable) return;
     this.#confirmedCount = this.#confirming.length;
+    if (measuredUs > 0) this.#latencyMaxUs = Math.max(this.#latencyMaxUs, this.#latencyUs);
     if (this.#isRerouted) {
       this.#totals.reroutedUs += measuredUs;
       this.#totals.reroutedLatency += measuredUs * this.#latencyUs;
@@ -155,9 +170,16 @@ export class Replication {
       this.#isAcknowledging(leader, confirming.length, needed) &&
       (!this.awaitsStandby || standby !== undefined);
     const awaited = standby === undefined ? confirming : [...confirming, standby];
+    const working =
+      leader === this.writer && log.isWritable
+        ? replicas.filter((one) => this.#confirming.includes(one))
+        : [];
     this.#receiving = [leader, ...replicas];
     this.#latencyUs = Math.max(0, ...awaited.map((one) => members.roundTripUs(leader, one)));
     this.#confirming = [leader, ...confirming];
+    const { sim, model } = this.#core;
+    if (sim.now > model.warmUpUs && working.some((one) => this.choseOthersThan([one])))
+      this.#displacedUs ??= sim.now;
     const lagOf = (one: Member): Micros =>
       isWritable && (one === leader || awaited.includes(one)) ? 0 : members.lagOf(one);
     const lagsUs = new Map(this.#receiving.map((one) => [one, lagOf(one)]));

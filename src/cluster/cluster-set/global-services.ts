@@ -14,6 +14,10 @@ import { type EndpointDetails, readyEndpoints } from "../traffic/rules/endpoint-
 import type { Members } from "./members.js";
 
 export class GlobalServices implements ObservedEndpoints {
+  /** The workloads whose callers moved from one remote cluster to another. */
+  readonly redirected = new Set<string>();
+  /** The remote cluster that was last used, by Service and centre of the callers. */
+  readonly #remotes = new Map<string, number>();
   readonly #core: ClusterCore;
   readonly #members: Members;
   readonly #local: ObservedEndpoints;
@@ -92,7 +96,17 @@ export class GlobalServices implements ObservedEndpoints {
       .sort((a, b) => delayUs(a) - delayUs(b));
     const isUsable = (one: number): boolean =>
       this.#hasRunningNode([one]) && this.#ready(service, one).some((pod) => this.#isAlive(pod));
-    return others.find(isUsable) ?? this.#viewOfFailure(service, [centre, ...others]) ?? others[0] ?? centre;
+    const usable = others.find(isUsable);
+    if (usable !== undefined) this.#recordRemote(service, centre, usable);
+    return usable ?? this.#viewOfFailure(service, [centre, ...others]) ?? others[0] ?? centre;
+  }
+
+  #recordRemote(service: number, centre: number, view: number): void {
+    const { sim, model, store } = this.#core;
+    const [key, { index }] = [`${service}/${centre}`, this.#members.at(view)];
+    if (sim.now >= model.warmUpUs && (this.#remotes.get(key) ?? index) !== index)
+      for (const pod of this.#ready(service, view)) this.redirected.add(store.pod(pod).workload);
+    this.#remotes.set(key, index);
   }
 
   /** Requests that fail in any cluster go to the pods that can tell why: running ones first, such as a standby's. */

@@ -1,5 +1,6 @@
-/** Lists where the pods that hold data ran. The summary of a run, which has no table of pods, keeps this list. */
-import type { DataPod } from "../../base/metrics/replication.js";
+/** Lists where pods ran. The summary of a run, which has no table of pods, keeps these lists. */
+import type { DataPod, FailureRow, WorkloadPods } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { claimNameOf, podVolumesOf } from "../../policies/framework/volumes.js";
 import { instancesOf } from "../applications/rules/model.js";
 import type { Cluster } from "../cluster.js";
@@ -22,6 +23,33 @@ export function dataPodsOf(model: Model, cluster: Cluster): DataPod[] {
     if (claims.length === 0 && !stores.has(workload)) return [];
     return { workload, centre, readyUs, endedUs: endedUs < 0 ? null : endedUs, claims };
   });
+}
+
+export function workloadPodsOf(
+  model: Model,
+  clusters: readonly Cluster[],
+  rows: readonly FailureRow[],
+): WorkloadPods[] {
+  const losses = groupedBy(
+    rows.filter(({ capacity }) => capacity?.lostPods),
+    ({ workload }) => workload,
+  );
+  const isListed = ({ workload, readyUs, owner }: PodRecord): boolean =>
+    readyUs >= 0 &&
+    (owner.kind === "ReplicaSet" || owner.kind === "StatefulSet" || owner.kind === "DaemonSet") &&
+    (losses.has(workload) || model.metrics.latencyBounds !== undefined);
+  const pods = clusters.flatMap(({ store }) => store.pods.filter(isListed));
+  return Array.from(
+    groupedBy(pods, ({ workload }) => workload),
+    ([of, own]) => {
+      const atUs = losses.get(of)?.[0]?.atUs ?? 0;
+      const before = own.filter(
+        ({ readyUs, endedUs }) => readyUs <= atUs && (endedUs < 0 || endedUs >= atUs),
+      );
+      const centres = new Set(own.flatMap(({ node }) => model.topology.nodes[node]?.centre ?? []));
+      return { of, centres: [...centres], countBefore: before.length };
+    },
+  );
 }
 
 function claimsOf(pod: PodRecord, { core, scheduler, claimDeletions }: Cluster): DataPod["claims"] {

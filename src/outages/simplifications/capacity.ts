@@ -1,17 +1,30 @@
 /** The simplifications that give a recovery more capacity than it may have. */
+import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
-import { listText } from "../../base/words.js";
-import { occurrencesOf, REQUESTS, RESPONSE_TIMES, type Simplification, type Use } from "./row.js";
+import { listText, nameText } from "../../base/words.js";
+import type { OutageRun } from "../recovery-time.js";
+import type { SimplificationFacts } from "./facts.js";
+import {
+  conditionsOf,
+  dependentsOf,
+  lostPodsAt,
+  occurrencesOf,
+  REQUESTS,
+  RESPONSE_TIMES,
+  type Simplification,
+  type Use,
+} from "./row.js";
 
 export const unlimitedPods: Simplification = {
   limit: "Without a load model, one pod serves any load.",
-  when: "Requests recovered from the loss of a centre or site on nodes that cannot hold all the pods that they need.",
+  when: "Requests recovered on nodes that cannot hold all the pods that they need, or most pods of a workload were never replaced.",
   remedy: { field: "workload.load", text: "give the [cost of a request](concepts/load.md)" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
-  find: (run, _facts, measured) => {
-    if (measured?.carriedLoad?.isAssumed !== true) return [];
+  find: (run, facts, measured) => {
+    if (measured?.carriedLoad?.isAssumed !== true)
+      return unreplacedPods(run, facts, measured?.carriedLoad !== undefined);
     const { bottleneck, fraction } = measured.carriedLoad;
     const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((one) => one.unlimited));
     const text = `the remaining pods can carry the whole load with ${Math.min(99, Math.round(100 * fraction))} % of the capacity`;
@@ -37,13 +50,36 @@ export const launchedNodes: Simplification = {
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
   find: (run, { losses }) =>
     occurrencesOf(run, losses).flatMap(({ failure, atUs, endedUs, places }) => {
-      const usedUs = (run.conditions ?? [])
-        .flatMap(({ facts }) => facts?.firstPodsUs ?? [])
-        .reduce((first, us) => (us > atUs ? Math.min(first, us) : first), Infinity);
+      const usedUs = newNodeUsedUs(run, atUs);
       if (usedUs >= (endedUs ?? Infinity)) return [];
       const rows = run.failures.filter((row) => row.failure === failure);
       const text = `new nodes can be launched during the outage of ${listText(places)}`;
       return [...waitsForPods(rows, usedUs, text), { of: "cluster", text, metrics: ["podsPendingAtEnd"] }];
+    }),
+};
+
+export const lostAutoscaler: Simplification = {
+  limit: "A node autoscaler keeps working while its own pods are lost.",
+  when: "It launched nodes while all its pods in the manifests were lost, and a recovery waited for pods.",
+  remedy: { field: "workload.manifests", text: "spread its replicas" },
+  metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
+  find: (run, { autoscalers }) =>
+    (run.facts?.workloadPods ?? []).flatMap(({ of, countBefore }) => {
+      if (!autoscalers.includes(of)) return [];
+      const rows = run.failures.filter(({ workload }) => workload === of);
+      const launches = (run.conditions ?? []).filter(({ condition }) => condition === "nodesAdded");
+      const downUs = launches
+        .flatMap(({ fromUs, untilUs }) => [
+          fromUs,
+          ...rows.map(({ atUs }) => atUs).filter((us) => fromUs < us && us <= (untilUs ?? 0)),
+        ])
+        .find((us) => lostPodsAt(rows, us) >= Math.max(1, countBefore));
+      if (downUs === undefined) return [];
+      const text = `${nameText(of)} launches nodes while its own pods are lost`;
+      return [
+        ...waitsForPods(run.failures, newNodeUsedUs(run, downUs), text),
+        { of: "cluster", text, metrics: ["podsPendingAtEnd"] },
+      ];
     }),
 };
 
@@ -83,5 +119,33 @@ function waitsForPods(rows: readonly FailureRow[], us: Micros, text: string): Us
         ? [{ of, text, metrics: ["fullCapacity"], subjects: [of] }]
         : []),
     ];
+  });
+}
+
+function newNodeUsedUs({ conditions = [] }: OutageRun, afterUs: Micros): Micros {
+  return conditions
+    .flatMap(({ facts }) => facts?.firstPodsUs ?? [])
+    .reduce((first, us) => (us > afterUs ? Math.min(first, us) : first), Infinity);
+}
+
+/** `isMeasured` says that the capacity of the remaining nodes is known, as after the loss of a centre. */
+function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: boolean): Use[] {
+  const losses = groupedBy(
+    run.failures.filter(({ lostClusters }) => !lostClusters),
+    ({ workload }) => workload,
+  );
+  return (run.facts?.workloadPods ?? []).flatMap(({ of, countBefore }) => {
+    const missing = (losses.get(of) ?? []).reduce(
+      (sum, { capacity }) => sum + (capacity?.missingPods ?? 0),
+      0,
+    );
+    if (missing === 0 || missing >= countBefore || facts.withLoad.includes(of)) return [];
+    if (facts.stores.some(({ workloads }) => workloads.includes(of))) return [];
+    const lacksNodes = conditionsOf(run, of, "unscheduled").some(
+      (row) => row.facts?.pending && lacksCapacity(row.facts.pending),
+    );
+    if (2 * missing <= countBefore && (isMeasured || !lacksNodes)) return [];
+    const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
+    return isServing ? { of, text: `the remaining pods of ${nameText(of)} can carry its whole load` } : [];
   });
 }

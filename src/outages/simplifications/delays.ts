@@ -47,10 +47,50 @@ export const commitTime: Simplification = {
         const leftUs = atMostUs - commitUs(store, run, facts);
         const subjects = dependentsOf([of], run, facts).filter(
           (one) =>
-            namePattern(pattern).test(one) && (metricOf(run, metric, one) ?? -Infinity) * SECOND > leftUs,
+            namePattern(pattern).test(one) &&
+            (metricOf(run, metric, one) ?? -Infinity) * SECOND + hopUs(one, run, facts) > leftUs,
         );
         const text = `requests do not wait for the synchronous replicas of ${nameText(of)}`;
         return subjects.length === 0 || leftUs === atMostUs ? [] : { of, text, subjects, metrics: [metric] };
+      }),
+    ),
+};
+
+export const commitTimeout: Simplification = {
+  limit: "The wait for a synchronous replica does not count against a `timeout`.",
+  when: "With the run's longest such wait, a request or a call that needs the store would time out.",
+  metrics: REQUESTS,
+  find: (run, facts) =>
+    facts.stores.flatMap((store) => {
+      const waitUs = store.isSynchronous ? commitUs(store, run, facts) : 0;
+      const waiting = waitUs > 0 ? dependentsOf([store.of], run, facts) : [];
+      const isLate = (of: string, timeoutUs = Infinity): boolean =>
+        waiting.includes(of) && waitUs + (metricOf(run, "responseTime", of) ?? 0) * SECOND > timeoutUs;
+      const text = `the commits of ${nameText(store.of)} end before its callers time out`;
+      return [
+        ...facts.users.flatMap(({ of, timeoutUs }) =>
+          isLate(of, timeoutUs) ? (run.backends?.[of] ?? []) : [],
+        ),
+        ...facts.timedCalls.flatMap(({ of, to, timeoutUs }) =>
+          to.some((one) => isLate(one, timeoutUs)) ? of : [],
+        ),
+      ].map((of) => ({ of, text }));
+    }),
+};
+
+export const clientHop: Simplification = {
+  limit: "Response times start at the first pod, and leave out the network between it and the user.",
+  when: "With the round trip to its farthest pod, a Service would miss its objective.",
+  metrics: RESPONSE_TIMES,
+  find: (run, facts) =>
+    facts.latencyBounds.flatMap(({ metric, of: pattern, atMostUs }) =>
+      facts.users.flatMap(({ of }) => {
+        if (!RESPONSE_TIMES.includes(metric) || !namePattern(pattern).test(of)) return [];
+        const leftUs = atMostUs - (metricOf(run, metric, of) ?? Infinity) * SECOND;
+        const text = `users reach the pods of ${nameText(of)} without any network delay`;
+        return leftUs >= 0 && hopUs(of, run, facts) > leftUs
+          ? { of, text, subjects: [of], metrics: [metric] }
+          : [];
       }),
     ),
 };
@@ -60,11 +100,11 @@ export const slowRequests: Simplification = {
   when: "A `slow` failure raised the delay of a link to 500ms or more.",
   remedy: { field: "workload.traffic[].timeout", text: "say when users give up" },
   metrics: REQUESTS,
-  find: (run, { slowdowns, timed }) => {
+  find: (run, { slowdowns, users }) => {
     const links = occurrencesOf(run, slowdowns).flatMap((one) => one.links);
     if (links.every(({ oneWayUs }) => oneWayUs < SECOND / 2)) return [];
     const subjects = Object.entries(run.backends ?? {}).flatMap(([of, workloads]) =>
-      timed.includes(of) ? [] : [of, ...workloads],
+      users.some((one) => one.of === of && one.timeoutUs) ? [] : [of, ...workloads],
     );
     return subjects.length === 0
       ? []
@@ -97,8 +137,20 @@ function linksAmong(
   );
 }
 
+/** Returns the longest round trip on a link between the users of a Service and its pods. */
+function hopUs(service: string, run: OutageRun, { users, links, slowdowns }: SimplificationFacts): Micros {
+  const homes = users.flatMap(({ of, centres }) => (of === service ? centres : []));
+  const pods = run.facts?.workloadPods?.filter(({ of }) => run.backends?.[service]?.includes(of));
+  const used = [...links, ...occurrencesOf(run, slowdowns).flatMap((one) => one.links)].filter(
+    ({ from, to }) => homes.includes(from) && pods?.some(({ centres }) => centres.includes(to)),
+  );
+  return 2 * Math.max(0, ...used.map(({ oneWayUs }) => oneWayUs));
+}
+
 /** If the run has not measured it, the round trip between the store's two nearest centres stands in. */
 function commitUs(store: Store, run: OutageRun, { links }: SimplificationFacts): Micros {
+  const longestUs = run.facts?.commits?.find(({ of }) => of === store.of)?.longestUs;
+  if (longestUs !== undefined) return longestUs;
   const measured = ["writeLatency", "reroutedWriteLatency"].flatMap(
     (metric) => metricOf(run, metric, store.of) ?? [],
   );

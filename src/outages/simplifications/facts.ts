@@ -9,6 +9,7 @@ import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
+import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { workloadsBehind } from "../../scenario/call-graph.js";
 
 export interface SimplificationFacts {
@@ -19,8 +20,20 @@ export interface SimplificationFacts {
   readonly losses: readonly Loss[];
   readonly slowdowns: readonly Slowing[];
   readonly links: readonly Delay[];
-  /** The Services whose users have a timeout. */
-  readonly timed: readonly string[];
+  /** For each Service with traffic: where its users are, and when they give up. */
+  readonly users: readonly {
+    readonly of: string;
+    readonly centres: readonly number[];
+    readonly timeoutUs?: Micros;
+  }[];
+  readonly timedCalls: readonly {
+    readonly of: string;
+    readonly to: readonly string[];
+    readonly timeoutUs: Micros;
+  }[];
+  /** The workloads whose requests have a cost, and those that run a node autoscaler. */
+  readonly withLoad: readonly string[];
+  readonly autoscalers: readonly string[];
   readonly latencyBounds: readonly LatencyBound[];
 }
 
@@ -35,6 +48,7 @@ export interface Store {
   readonly centres?: readonly number[];
   readonly profile?: string | undefined;
   readonly election?: ApplicationModel["election"];
+  readonly partitions?: ApplicationModel["partitions"];
   readonly hasLeader?: boolean;
   /** The workloads that hold data. */
   readonly holders?: readonly string[];
@@ -66,6 +80,7 @@ interface Delay {
 
 /** Without a `writeSize`: about the least that PostgreSQL logs for one row and its commit. */
 const WRITE_BYTES_MIN = 100;
+const AUTOSCALER_IMAGE = /cluster-autoscaler|karpenter/;
 
 export function simplificationFactsOf(model: Model): SimplificationFacts {
   const { topology, failures, applications = [], data = [] } = model;
@@ -84,9 +99,18 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
     losses: failures.flatMap((failure) => lossOf(model, failure)),
     slowdowns: failures.flatMap((failure) => slowingOf(model, failure, links)),
     links,
-    timed: [...(model.load?.users ?? [])].flatMap(([name, { timeoutUs }]) =>
-      timeoutUs < Infinity ? `service/${name}` : [],
+    users: model.traffic.map(({ namespace, service, ratePerSecond }) => {
+      const { timeoutUs = Infinity } = model.load?.users.get(`${namespace}/${service}`) ?? {};
+      const centres = ratePerSecond.flatMap((rate, centre) => (rate > 0 ? centre : []));
+      return { of: `service/${namespace}/${service}`, centres, ...(timeoutUs < Infinity && { timeoutUs }) };
+    }),
+    timedCalls: made.flatMap(({ timeoutUs, ...call }) =>
+      timeoutUs === undefined ? [] : { of: call.from, to: workloadsBehind(call, model), timeoutUs },
     ),
+    withLoad: [...(model.load?.costs.keys() ?? [])],
+    autoscalers: model.objects
+      .filter((one) => podSpecOf(one)?.containers.some(({ image }) => AUTOSCALER_IMAGE.test(image)))
+      .map(subjectOf),
     latencyBounds: model.metrics.latencyBounds ?? [],
   };
 }
@@ -103,6 +127,7 @@ function applicationStore(application: ApplicationModel): Store {
     isCache: application.isCache === true,
     profile,
     election,
+    partitions: application.partitions,
     hasLeader: serves !== "quorum",
     lagBytes: (replication.lagUs / SECOND) * writesPerSecond * (recovery?.writeBytes || WRITE_BYTES_MIN),
   };

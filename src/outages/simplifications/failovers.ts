@@ -8,6 +8,7 @@ import {
   failuresOf,
   LOST_WRITES,
   metricOf,
+  REQUESTS,
   SERVING,
   type Simplification,
   stepOn,
@@ -68,6 +69,38 @@ export const laggingReplica: Simplification = {
         of,
         text: `Patroni promotes a replica of ${nameText(of)} that lags by over 1 MiB`,
       })),
+};
+
+export const nearestStandby: Simplification = {
+  limit:
+    "Patroni's synchronous standby is the nearest replica. The real one keeps its role for as long as it streams.",
+  when: "A nearer replica took that role back, and a switchover, a partition or the loss of a member followed.",
+  metrics: [...SERVING, ...LOST_WRITES],
+  find: (run, { stores }) =>
+    stores.flatMap(({ of, profile, workloads }) => {
+      const displacedUs = run.facts?.commits?.find((one) => one.of === of)?.displacedUs;
+      if (profile !== "patroni" || displacedUs === undefined) return [];
+      const losses = run.failures.filter((row) => workloads.includes(row.workload) && row.capacity?.lostPods);
+      const mattered =
+        [...losses, ...failuresOf(run).filter(isPartition)].some(({ atUs }) => atUs > displacedUs) ||
+        conditionsOf(run, of, "intervention").some(
+          (one) => one.detail === "switchover" && one.fromUs >= displacedUs,
+        );
+      const text = `the nearest replica of ${nameText(of)} becomes its synchronous standby again`;
+      return mattered ? { of, text } : [];
+    }),
+};
+
+export const asyncSwitchover: Simplification = {
+  limit: "`switchover` accepts any replica. Patroni in synchronous mode accepts only a synchronous standby.",
+  when: "The step chose another replica.",
+  remedy: { field: "actors[].do[].relaxReplication", text: "leave synchronous mode first" },
+  metrics: [...SERVING, ...LOST_WRITES],
+  find: (run, { stores }) =>
+    stores
+      .filter(({ profile }) => profile === "patroni")
+      .filter(({ of }) => conditionsOf(run, of, "intervention").some(({ facts }) => facts?.toAsyncReplica))
+      .map(({ of }) => ({ of, text: `Patroni switches ${nameText(of)} over to an asynchronous replica` })),
 };
 
 export const isolatedSessions: Simplification = {
@@ -133,6 +166,18 @@ export const unfencedCluster: Simplification = {
         subjects: [of],
         text: `the old primary of ${nameText(of)} stops when its standby cluster is promoted, although nothing fences it`,
       })),
+};
+
+export const globalFailover: Simplification = {
+  limit:
+    "The callers of a global Service learn at once that another cluster is lost. By default, Cilium keeps its endpoints.",
+  when: "They moved from one remote cluster to another.",
+  metrics: REQUESTS,
+  find: ({ facts }) =>
+    (facts?.redirected ?? []).map((of) => ({
+      of,
+      text: `the callers of ${nameText(of)} change clusters at once`,
+    })),
 };
 
 function isPartition({ kind }: InjectedFailure): boolean {

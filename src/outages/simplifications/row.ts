@@ -2,7 +2,7 @@
 
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { DataPod, InjectedFailure } from "../../base/metrics/replication.js";
+import type { DataPod, FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
 import type { StepKind } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 import type { OutageRun } from "../recovery-time.js";
@@ -74,6 +74,13 @@ export function podsDuring({ facts }: OutageRun, fromUs: Micros, untilUs: Micros
   return (facts?.dataPods ?? []).filter(
     ({ readyUs, endedUs }) => readyUs <= (untilUs ?? Infinity) && (endedUs ?? Infinity) >= fromUs,
   );
+}
+
+/** Returns how many pods these failures had taken that were not all back at this time. */
+export function lostPodsAt(rows: readonly FailureRow[], us: Micros): number {
+  return rows
+    .filter(({ atUs, capacity }) => atUs <= us && us < atUs + (capacity?.fullUs ?? Infinity))
+    .reduce((sum, { capacity }) => sum + (capacity?.lostPods ?? 0), 0);
 }
 
 export function centresOfStore({ centres, workloads }: Store, pods: readonly DataPod[]): readonly number[] {

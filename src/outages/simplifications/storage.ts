@@ -1,12 +1,15 @@
 /** The simplifications of where data is: in volumes, in declared copies and in partitions. */
 import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import {
   conditionsOf,
   dependentsOf,
   LOST_WRITES,
+  lostPodsAt,
   metricOf,
   occurrencesOf,
   podsDuring,
@@ -106,27 +109,38 @@ const PARTITIONED = ["kafka", "kafka-zookeeper", "cassandra", "cockroachdb", "el
 export const lostPartitions: Simplification = {
   limit:
     "The partitions of Kafka, Cassandra, CockroachDB, Elasticsearch and ingesters always keep enough replicas.",
-  when: "The application kept its quorum without two or more of the members that hold its data.",
+  when: "The application kept its quorum without two or more of the members that hold its data. For Kafka, `default.replication.factor`, `min.insync.replicas` and `broker.rack` decide how many.",
   metrics: [...SERVING, ...LOST_WRITES],
-  find: (run, { stores }) =>
-    stores.flatMap(({ of, profile = "", holders = [] }) => {
+  find: (run, { stores, losses }) =>
+    stores.flatMap(({ of, profile = "", holders = [], partitions }) => {
       if (!PARTITIONED.includes(profile)) return [];
       const rows = run.failures.filter(
         ({ workload, kind, lostClusters }) =>
           holders.includes(workload) && hasTrait(kindOfRecorded(kind), "disruptsPods") && !lostClusters,
       );
+      const { replicas = 3, inSync = 2, spansZones = false } = partitions ?? {};
+      const pods = podsDuring(run, 0, rows[0]?.atUs ?? 0).filter(({ workload }) =>
+        holders.includes(workload),
+      );
+      const zones = new Set(pods.map(({ centre }) => centre));
+      // Rack awareness puts a replica into every zone before it puts a second one into any.
+      const replicasIn = (failure: string): number => {
+        const lost = spansZones && losses.find(({ name }) => name === failureNameOf(failure));
+        return lost
+          ? lost.centres.filter((one) => zones.has(one)).length + Math.max(0, replicas - zones.size)
+          : Infinity;
+      };
+      const failures = [...groupedBy(rows, ({ failure }) => failure)];
       const lostAt = (us: number): number =>
-        rows
-          .filter(({ atUs, capacity }) => atUs <= us && us < atUs + (capacity?.fullUs ?? Infinity))
-          .reduce((sum, { capacity }) => sum + (capacity?.lostPods ?? 0), 0);
+        failures.reduce((sum, [failure, own]) => sum + Math.min(replicasIn(failure), lostPodsAt(own, us)), 0);
       const hasQuorumAt = (us: number): boolean =>
         !conditionsOf(run, of, "noQuorum").some(
           ({ fromUs, untilUs }) => fromUs <= us && us < (untilUs ?? Infinity),
         );
-      if (!rows.some(({ atUs }) => lostAt(atUs) > 1 && hasQuorumAt(atUs))) return [];
+      if (!rows.some(({ atUs }) => lostAt(atUs) > replicas - inSync && hasQuorumAt(atUs))) return [];
       return {
         of,
-        text: `every partition of ${nameText(of)} survives the loss of several pods`,
+        text: `every partition of ${nameText(of)} survives the loss of ${replicas > inSync ? "several pods" : "a pod"}`,
       };
     }),
 };

@@ -8,13 +8,23 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure } from "../types.js";
-import { busyControlPlane, launchedNodes, standbyCentre, unlimitedPods } from "./capacity.js";
-import { commitTime, slowLatency, slowReplication, slowRequests } from "./delays.js";
+import { busyControlPlane, launchedNodes, lostAutoscaler, standbyCentre, unlimitedPods } from "./capacity.js";
+import {
+  clientHop,
+  commitTime,
+  commitTimeout,
+  slowLatency,
+  slowReplication,
+  slowRequests,
+} from "./delays.js";
 import type { SimplificationFacts } from "./facts.js";
 import {
+  asyncSwitchover,
   forcedQuorum,
+  globalFailover,
   isolatedSessions,
   laggingReplica,
+  nearestStandby,
   rejoiningMembers,
   unfencedCluster,
   unfencedSite,
@@ -37,16 +47,22 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   forcedQuorum,
   rejoiningMembers,
   laggingReplica,
+  nearestStandby,
+  asyncSwitchover,
   isolatedSessions,
   unfencedSite,
   unfencedCluster,
+  globalFailover,
   slowReplication,
   commitTime,
+  commitTimeout,
+  clientHop,
   slowRequests,
   slowLatency,
   unlimitedPods,
   standbyCentre,
   launchedNodes,
+  lostAutoscaler,
   busyControlPlane,
 };
 
@@ -73,7 +89,10 @@ const NO_FACTS: SimplificationFacts = {
   losses: [],
   slowdowns: [],
   links: [],
-  timed: [],
+  users: [],
+  timedCalls: [],
+  withLoad: [],
+  autoscalers: [],
   latencyBounds: [],
 };
 

@@ -19,6 +19,7 @@ import { describeRule } from "./describe.js";
 import { type FoundApplication, settingsOf } from "./detect.js";
 import { type FoundApplications, workloadsMatching } from "./find.js";
 import { type Derived, exactly } from "./mechanism.js";
+import { partitionsOf } from "./partitions.js";
 import type { ResolvedServices } from "./services.js";
 import { shardLayout } from "./shard-layout.js";
 import { hasImage, keyOfAny, type Workload } from "./workloads.js";
@@ -95,6 +96,7 @@ export function compileApplications(
       reportsData: serves === "primary" || shards !== undefined,
       ...(profile?.asyncOnly === true && { isAsyncOnly: true }),
       ...(profile?.rewinds === true && { rewindsAfterFailover: true }),
+      ...partitionsOf(application),
       ...(settings.cache === true && { isCache: true }),
       services: services.get(application) ?? [],
     };

@@ -77,6 +77,8 @@ export interface ApplicationModel {
   readonly reportsData: boolean;
   /** Set if its data may be lost. The simulation does not read it. */
   readonly isCache?: true;
+  /** For Kafka: the defaults of its topics, and whether its racks are zones. The simulation does not read it. */
+  readonly partitions?: { readonly replicas: number; readonly inSync: number; readonly spansZones: boolean };
   /** Set if it cannot replicate synchronously. The simulation does not read it. */
   readonly isAsyncOnly?: true;
   /** Set if a former primary undoes its own writes after an automatic failover. `recovery.rewinds` overrides it. */

@@ -2,6 +2,7 @@
  * Strimzi's Kafka, with KafkaNodePools or, in older files, with ZooKeeper. Source: KafkaCluster.java and
  * PodDisruptionBudgetUtils.java of the cluster operator. Since 0.49, it adds no anti-affinity for `rack`.
  */
+import { isZoneLabel } from "../../api/provisioners.js";
 import type { Field } from "../field.js";
 import {
   antiAffinity,
@@ -131,6 +132,11 @@ function poolPods(
   const pod = inherited("template").at("pod");
   const rack = spec.in("kafka", "rack", "topologyKey");
   const env = hasZooKeeper ? [{ name: "ZOOKEEPER_CONNECT", value: `${name}-zookeeper-client:2181` }] : [];
+  for (const key of ["default.replication.factor", "min.insync.replicas"]) {
+    const setting = spec.in("kafka", "config", key);
+    if (setting.present) env.push({ name: key, value: String(setting.value) });
+  }
+  if (isZoneLabel(String(rack.value))) env.push({ name: "broker.rack", value: "$STRIMZI_RACK_ID" });
   return statefulSet({
     name: `${name}-${pool.name}`,
     replicas: pool.replicas,

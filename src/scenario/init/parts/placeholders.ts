@@ -2,6 +2,7 @@
 import { counted } from "../../../base/text-table.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
+import { isNetworkStorage, isZoneLabel } from "../../../kube/api/provisioners.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { assumedStorage } from "../../../kube/read/storage.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../../kube/rules/admission.js";
@@ -22,9 +23,15 @@ const UNZONED: Guess = {
   field: "workload.objects",
 };
 
+const SURVIVING: Guess = {
+  text: "volumes without a nodeAffinity, such as those of NFS, survive the loss of any zone",
+  field: "workload.objects",
+};
+
 export function placeholdersPart({ objects, given, provider }: ClusterFacts): Contribution {
   const placeholders = [...assumedPriorityClasses(given), ...assumedStorage(objects, provider)];
-  if (placeholders.length === 0) return {};
+  const surviving = objects.some(isWithoutTopology) ? [SURVIVING] : [];
+  if (placeholders.length === 0) return surviving.length === 0 ? {} : { assumptions: surviving };
   const counts = [...groupedBy(placeholders, ({ kind }) => String(kind))].map(([kind, { length }]) =>
     counted(length, kind, kind.endsWith("s") ? `${kind}es` : `${kind}s`),
   );
@@ -35,8 +42,19 @@ export function placeholdersPart({ objects, given, provider }: ClusterFacts): Co
       { text: `placeholders for ${counts.join(", ")}`, field: "workload.objects" },
       ...(placeholders.some(({ parameters }) => parameters !== undefined) ? [ZONE_REDUNDANT] : []),
       ...(placeholders.some(({ kind }) => kind === "PersistentVolume") ? [UNZONED] : []),
+      ...surviving,
     ],
   };
+}
+
+function isWithoutTopology(object: KubernetesObject): boolean {
+  if (object.kind === "StorageClass")
+    return isNetworkStorage(object.provisioner) && object.allowedTopologies.length === 0;
+  return (
+    object.kind === "PersistentVolume" &&
+    !object.nodeAffinity &&
+    !Object.keys(object.metadata.labels).some(isZoneLabel)
+  );
 }
 
 function assumedPriorityClasses(objects: readonly KubernetesObject[]): Mapping[] {
