@@ -10,8 +10,9 @@ import { dataLosses, hasLostData, worst } from "./data-losses.js";
 import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
 import { harmsIn } from "./judgement/harms.js";
 import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
-import { REASONS } from "./judgement/reasons.js";
+import { REASONS, type Reason } from "./judgement/reasons.js";
 import { mustRecover, unmetRequirements } from "./judgement/shortfalls.js";
+import { lateFailures } from "./judgement/untested-failures.js";
 import {
   failingFractionOf,
   isWithoutQuorum,
@@ -67,6 +68,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       verdicts: under(failure).filter(isTested),
       bounded: [...everywhere, ...under(failure).filter(({ objective }) => objective.under)],
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
+      shared: [...quorumDoubts(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
       needsQuorum: own.some(needsHelpForQuorum),
       facts: sources.failures?.find(({ name }) => name === failure),
     }),
@@ -99,6 +101,8 @@ interface FailureSources extends RecoverySources {
   /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
   readonly bounded: readonly Pick<Measurement, "of" | "objective">[];
   readonly didOccur: boolean;
+  /** The doubts that apply to every row. */
+  readonly shared: readonly Reason[];
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
   readonly facts: FailureFacts | undefined;
@@ -123,7 +127,8 @@ function outcomeOf(
     ...quorums.map(({ lostFor }) => lostFor.course),
   ]);
   const capacity = capacityLeft(runs, sources);
-  const doubts = [...rows.flatMap(rowDoubts), ...quorumDoubts(runs)];
+  const { shared } = sources;
+  const doubts = [...rows.flatMap(rowDoubts), ...shared];
   const { isUndecided, ...result } = resultOf(
     { verdicts, course, capacityCourse: capacity.course, doubts },
     bounded,
@@ -296,11 +301,11 @@ function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
 function judged(
   row: MeasuredRow,
   workloads: readonly string[],
-  { verdicts, bounded, didOccur, runs }: FailureSources,
+  { verdicts, bounded, didOccur, shared }: FailureSources,
 ): RecoveryRow {
   const isOwn = ({ of }: Pick<Measurement, "of">): boolean => of === row.of || workloads.includes(of);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
-  const doubts = [...rowDoubts(measured), ...quorumDoubts(runs)];
+  const doubts = [...rowDoubts(measured), ...shared];
   // Whether a longer run could decide depends on the course of the whole failure.
   const { isUndecided: _, ...result } = resultOf(
     { verdicts: verdicts.filter(isOwn), doubts },

@@ -16,7 +16,7 @@ import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/s
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 import { recoveryTable, worstTable } from "./recovery-table.js";
-import { type TrialFacts, trialFactsOf } from "./trial-facts.js";
+import { factsUnder, type TrialFacts, trialFactsOf } from "./trial-facts.js";
 import type { RecoveryTable } from "./types.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
@@ -182,6 +182,7 @@ export function inputUnder(input: ScenarioResults, failure: string): ScenarioRes
     ...input,
     failure,
     separateFailures: [],
+    ...(input.trialFacts && { trialFacts: factsUnder(input.trialFacts, failure, separateFailures) }),
     replications: Math.ceil(input.replications / separateFailures.length),
     runs,
     summary: rows,

@@ -68,6 +68,8 @@ export interface FailureFacts {
   readonly name: string;
   readonly kind?: FailureKindName;
   readonly class?: FailureClass | undefined;
+  /** Set unless it occurs at fixed times. */
+  readonly isRandom?: true;
   readonly classified?: ClassifiedFailure;
   readonly standsFor?: number | undefined;
   readonly settlingUs: Micros;
@@ -172,6 +174,7 @@ function failureFactsOf(model: Model): FailureFacts[] {
       kind: failure.kind,
       class: classified.classes[0],
       classified,
+      ...(failure.occurrence.kind !== "at" && { isRandom: true }),
       standsFor: failure.standsFor,
       ...times,
       untestedStores: storesOfLostMachines(model, failure),
@@ -203,4 +206,11 @@ function untimedServicesOf({ load, traffic }: Model): NonNullable<TrialFacts["un
     .map(({ namespace, service }) => `${namespace}/${service}`)
     .filter((name) => !Number.isFinite(load?.users.get(name)?.timeoutUs))
     .map((name) => ({ of: `service/${name}`, slowSeconds: slowUs / SECOND }));
+}
+
+/** Returns the facts of runs that have only one of the failures which take turns. */
+export function factsUnder(facts: TrialFacts, failure: string, turns: readonly string[]): TrialFacts {
+  const others = new Set(turns.filter((name) => name !== failure));
+  const failures = facts.failures?.filter(({ name }) => !others.has(name));
+  return { ...facts, separateFailures: [], ...(failures && { failures }) };
 }

@@ -10,6 +10,8 @@ import {
   outcomesOf,
 } from "../../src/outages/judgement/outcomes.js";
 import { REASONS, RESULTS, type Reason } from "../../src/outages/judgement/reasons.js";
+import { recoveryTable } from "../../src/outages/recovery-table.js";
+import type { TrialFacts } from "../../src/outages/trial-facts.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../report/hand-made-runs.js";
@@ -21,8 +23,12 @@ const RPO: Objective = { metric: "rpo", of: "*", atMost: 5 };
 const verdictsOf = (runs: readonly Run[], objectives: readonly Objective[]) =>
   evaluateObjectives(objectives, ["default"], summarise(["default"], runs).rows);
 
-function judged(runs: readonly Run[], objectives: readonly Objective[]): string[] {
-  const sources = { ...FACTS, runs, verdicts: verdictsOf(runs, objectives) };
+function judged(
+  runs: readonly Run[],
+  objectives: readonly Objective[],
+  facts: Partial<TrialFacts> = {},
+): string[] {
+  const sources = { ...FACTS, ...facts, runs, verdicts: verdictsOf(runs, objectives) };
   const { result, reasons } = judgeRuns(sources, "default", { objectives });
   return [result, ...reasons.map(({ kind }) => kind)];
 }
@@ -70,6 +76,43 @@ describe("the judgement", () => {
     ],
   ])("covers %s", (_, runs, objectives, expected) => {
     expect(judged(runs, objectives)).toEqual(expected);
+  });
+
+  const declared = (name: string) => ({ name, settlingUs: 15 * MINUTE, getsHelp: false, untestedStores: [] });
+
+  it("lets no harmless failure hide one that came late or never", () => {
+    const late = withFailure(web(0), { failure: "late", atUs: 19.9 * MINUTE });
+    const both = { ...late, failures: [...web(0).failures, ...late.failures] };
+    const available: Objective = { metric: "availability", of: "*", atLeast: 0.9 };
+    for (const objective of [WEB, available])
+      expect(judged([both], [objective])).toEqual(["untested", "lateFailure"]);
+    const table = recoveryTable({ ...FACTS, runs: [both], verdicts: verdictsOf([both], [WEB]) }, "default");
+    expect(table?.failures[0]?.result).toBe("warn");
+    expect(judged([web(9)], [WEB], { failures: [declared("never")] })).toEqual(["untested", "didNotOccur"]);
+    const failures = [{ ...declared("rare"), isRandom: true } as const];
+    expect([0, 9].map((seconds) => judged([web(seconds)], [WEB], { failures })[0])).toEqual([
+      "untested",
+      "met",
+    ]);
+  });
+
+  it.each([
+    ["notReady", "untested"],
+    ["power", "met"],
+  ] as const)("takes a run that ends before the eviction, under a harmless %s failure, as %s", (kind, expected) => {
+    const waiting = {
+      of: WEB.of,
+      condition: "notReplaced",
+      cause: "tolerated",
+      unit: "pods",
+      amount: 1,
+      detail: "",
+    } as const;
+    const run = {
+      ...withFailure(web(0), { kind, atUs: 17 * MINUTE }),
+      conditions: [{ ...waiting, fromUs: 17 * MINUTE, untilUs: null }],
+    };
+    expect(judged([run], [WEB], { failures: [declared("outage")] })[0]).toBe(expected);
   });
 
   it("counts a simplification only against an objective that it can flatter", () => {

@@ -36,7 +36,7 @@ import { compileWithFailures } from "../../outages/compile-failures.js";
 import { withDoubts } from "../../outages/judgement/judge.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
-import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
+import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
@@ -282,6 +282,7 @@ function evaluateLayout(
   // A recovery objective does not apply to a failure that did not affect the workload. If it applies to none, it is
   // evaluated as in `seatrial run`.
   const unmeasured = objectives.filter((one) => measured.every(({ summary }) => isUntested(one, summary)));
+  const names = measured.map(({ failure }) => failure.name);
   const byFailure = measured.flatMap(({ variant, failure, runs, summary }) => {
     const applicable = objectives.filter((one) => unmeasured.includes(one) || !isUntested(one, summary));
     const evaluated = evaluateObjectives(
@@ -297,7 +298,9 @@ function evaluateLayout(
         failure: failure.name,
       })),
     );
-    const known = facts ?? { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
+    const known = facts
+      ? factsUnder(facts, failure.name, names)
+      : { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
     const { recovery: _, ...advisory }: TrialFacts = known;
     const sources = {
       ...(isAdvisory ? advisory : known),

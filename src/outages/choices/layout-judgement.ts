@@ -38,12 +38,12 @@ function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement
 
 function outcomeIn({ failure, result }: LayoutCell): Outcome {
   const [outcome] = outcomesIn(result, result.policies[0] ?? "");
-  const absent = { verdicts: result.objectives, doubts: [{ kind: "didNotOccur", of: "cluster" }] } as const;
+  const absent = { verdicts: result.objectives, doubts: [{ kind: "didNotOccur", of: failure }] } as const;
   return { ...(outcome?.failure === undefined ? absent : outcome), failure, hasOwnRuns: true };
 }
 
 /** A layout is not recommended while one of these leaves the outcome of a failure open. */
-const OPEN_KINDS: readonly ReasonKind[] = ["noRun", "wasDown", "didNotOccur", "openOutage"];
+const OPEN_KINDS: readonly ReasonKind[] = ["noRun", "wasDown", "didNotOccur", "lateFailure", "openOutage"];
 
 /** Whether something is required under the failure, and is missed or not shown to hold. */
 export function isMissedIn(cell: LayoutCell): boolean {

@@ -1,8 +1,6 @@
 /** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
 
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
-import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { hasLostData } from "../data-losses.js";
 import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
@@ -11,6 +9,7 @@ import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../types.js";
 import { brokenRulesIn } from "./isolation.js";
 import type { Reason } from "./reasons.js";
 import { stateDoubts } from "./states.js";
+import { absentFailures, lateFailures } from "./untested-failures.js";
 
 /** `measured` is undefined if no failure found a target. */
 export function doubtsIn(
@@ -28,7 +27,8 @@ export function doubtsIn(
       ...stateDoubts(run, facts),
       ...brokenRulesIn(run).map((of): Reason => ({ kind: "isolation", of })),
     ]),
-    ...idleFailures(runs, facts),
+    ...absentFailures(runs, facts),
+    ...lateFailures(runs, facts),
   ];
 }
 
@@ -42,7 +42,7 @@ export const UNANIMOUS_KINDS: readonly Reason["kind"][] = [
 
 export function rowDoubts(row: MeasuredRow): Reason[] {
   const { of, rto, wasDown, didNotOccur, store } = row;
-  if (didNotOccur) return [{ kind: "didNotOccur", of: "cluster" }];
+  if (didNotOccur) return [{ kind: "didNotOccur", of }];
   const doubts: Reason[] = store === null ? [] : storeDoubts({ ...row, store });
   if (wasDown) doubts.push({ kind: "wasDown", of });
   if (rto?.course === "unknown") doubts.push({ kind: "openOutage", of });
@@ -59,11 +59,19 @@ function storeDoubts(store: StoreOutcome): Reason[] {
   return store.rpo === null && !store.isCache ? [{ kind: "untestedStore", of: store.store }] : [];
 }
 
-function recoveryDoubts({ rows, stores, quorums, timeline, didNotOccur }: MeasuredFailure): Reason[] {
+function recoveryDoubts({
+  failure,
+  rows,
+  stores,
+  quorums,
+  timeline,
+  didNotOccur,
+}: MeasuredFailure): Reason[] {
+  if (didNotOccur) return [{ kind: "didNotOccur", of: failure }];
   return [
     ...rows.flatMap(rowDoubts),
     // A row shows only one of the stores behind its Service.
-    ...(didNotOccur ? [] : stores.flatMap(storeDoubts)),
+    ...stores.flatMap(storeDoubts),
     ...quorums.flatMap(({ of, lostFor: { censored, course } }): Reason[] =>
       censored ? [{ kind: course === "unknown" ? "openOutage" : "noQuorum", of }] : [],
     ),
@@ -74,23 +82,6 @@ function recoveryDoubts({ rows, stores, quorums, timeline, didNotOccur }: Measur
 /** A planned switchover or a restore can lose writes without any failure. */
 export function lossesWithoutFailure(stores: readonly StoreOutcome[], { caches = [] }: TrialFacts): Reason[] {
   return stores.filter(({ store }) => !caches.includes(store)).flatMap(storeDoubts);
-}
-
-/** The failures that tested nothing: they did not occur, found no target, or came too late for Kubernetes to react. */
-function idleFailures(
-  runs: readonly OutageRun[],
-  { failures = [], graceUs = 0, horizonUs }: TrialFacts,
-): Reason[] {
-  const all = runs.flatMap(({ failures: felt, unfelt = [], endUs = horizonUs, isSettled }) =>
-    [...felt, ...unfelt].map(({ failure, atUs, endedUs }) => ({
-      name: failureNameOf(failure),
-      isLate: !isSettled && endedUs === null && endUs - atUs <= graceUs,
-    })),
-  );
-  if (all.length === 0) return failures.length > 0 ? [{ kind: "noFailure", of: "cluster" }] : [];
-  const injected = new Set(injectedIn(runs));
-  if (all.some(({ name }) => !injected.has(name))) return [{ kind: "didNotOccur", of: "cluster" }];
-  return all.every(({ isLate }) => isLate) ? [{ kind: "lateFailure", of: "cluster" }] : [];
 }
 
 /**

@@ -143,11 +143,6 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
       );
     case "uncoveredOutage":
       return !objectives.some((one) => isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]));
-    case "lateFailure":
-      return (
-        !verdicts.some(({ objective, runs }) => objective.metric === "rto" && runs > 0) &&
-        (needsRecovery || applying.some(({ metric }) => metric === "rto"))
-      );
     case "simplification":
       if (needsRecovery && doubt.metrics.some((metric) => RECOVERY_METRICS.includes(metric))) return true;
       return applying.some(

@@ -78,7 +78,7 @@ interface Details {
 export type Reason<Kind extends ReasonKind = ReasonKind> = {
   [One in Kind]: {
     readonly kind: One;
-    /** The subject, such as `service/shop/web`, `etcd` or `cluster`. */
+    /** The subject, such as `service/shop/web`, `etcd` or `cluster`, or the name of a failure or runbook. */
     readonly of: string;
     readonly failure?: string;
     /** In a comparison: the policy, variant or layout. */

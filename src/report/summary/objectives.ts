@@ -5,7 +5,7 @@ import { boundText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
 import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../outages/judgement/judge.js";
-import { judgeObjective } from "../../outages/judgement/results.js";
+import { judgeObjective, NO_TEST } from "../../outages/judgement/results.js";
 import type { EvaluatedObjective, ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
 import { measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
@@ -80,9 +80,7 @@ function resultOf(
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
   const judgement = judgeObjective(input, group);
   const [isFailed, isOpen] = [fails(judgement), judgement.result === "undecided"];
-  const isUnharmed =
-    worst.unharmed === true &&
-    !judgement.reasons.some(({ kind }) => kind === "lateFailure" || kind === "wasDown");
+  const isUnharmed = worst.unharmed === true && !judgement.reasons.some(({ kind }) => NO_TEST.includes(kind));
   const hasResult = worst.runs > 0 || isUnharmed;
   const outages =
     outcomeOf(worst)?.rows.flatMap(({ rto, missed }) => (missed.includes("rto") && rto) || []) ?? [];

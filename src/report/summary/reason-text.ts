@@ -83,9 +83,9 @@ function clauseOf(reason: Reason): string {
     case "wasDown":
       return `${name} was already down, so its recovery was not tested${when}`;
     case "didNotOccur":
-      return `A failure did not occur or found no target${reason.failure === undefined ? "" : `: ${reason.failure}`}`;
+      return `Failure ${reason.of} did not occur or found no target`;
     case "lateFailure":
-      return `The run ended too soon to show any harm${when}; raise the horizon`;
+      return `The run ended too soon to show the harm of ${reason.of}; raise the horizon`;
     case "noSuchFailure":
       return "An objective names a failure that did not occur";
     case "unmeasured":
