@@ -4,6 +4,7 @@ export const SIMPLIFICATION_NAMES = [
   "emptyVolume",
   "stoppedWrites",
   "primaryWithoutPods",
+  "undetectedStore",
   "lostPartitions",
   "forcedQuorum",
   "rejoiningMembers",

@@ -51,6 +51,7 @@ export function tablesOf(
   const { usedStandby } = simulated.traffic;
   const workloadPods = workloadPodsOf(model, clustersIn(simulated), tables.failures);
   const commits = simulated.applications?.commits() ?? [];
+  const writeStops = simulated.data?.writeStops() ?? [];
   const redirected = simulated instanceof ClusterSet ? [...(simulated.globalServices?.redirected ?? [])] : [];
   const facts = {
     ...tables.facts,
@@ -59,6 +60,7 @@ export function tablesOf(
     ...(usedStandby && { usedStandby }),
     ...(workloadPods.length > 0 && { workloadPods }),
     ...(commits.length > 0 && { commits }),
+    ...(writeStops.length > 0 && { writeStops }),
     ...(redirected.length > 0 && { redirected }),
   };
   const run = { ...tables, facts };

@@ -31,6 +31,7 @@ const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   discovery: true,
   applications: true,
   unreplicatedStores: true,
+  undetectedStores: true,
   acceptedSimplifications: true,
   data: true,
   isolation: true,

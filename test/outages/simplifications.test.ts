@@ -160,6 +160,13 @@ const withAutoscaler = (replicas: number, pod: object) => ({
   web: [...web(3, 5), ...app("cluster-autoscaler", replicas, { cpu: 0.1, pod })],
 });
 
+const together = (...all: { failures: object[] }[]) => ({ failures: all.flatMap((one) => one.failures) });
+const cut = (...between: string[]) => fail("linkDown", { between });
+const FAR_CUT_OFF = together(cut("a", "far"), cut("b", "far"));
+const running = (image: string, replicas = 3) => ({
+  db: db(replicas, { ...spread("db"), containers: [{ name: "main", image }] }),
+});
+
 interface Case {
   readonly fires: Setup;
   /** A metric and a subject that it must then cover. */
@@ -196,6 +203,12 @@ const CASES: Record<SimplificationName, Case> = {
     flatters: ["writesStopped", DB],
     nearMiss: lose("a"),
     settled: PATRONI,
+  },
+  undetectedStore: {
+    fires: { ...running("cassandra:4"), ...lose("b") },
+    flatters: ["rto", WEB],
+    nearMiss: { failures: [] },
+    settled: { applications: { detect: true } },
   },
   lostPartitions: {
     fires: { db: db(6), ...rule("kafka"), ...lose("b") },
@@ -346,7 +359,7 @@ const CASES: Record<SimplificationName, Case> = {
       ...A_REPLACED,
     },
     flatters: ["fullCapacity", WEB],
-    nearMiss: { ...fail("power", { node: "a-w-0" }), actors: [] },
+    nearMiss: { web: web(6, 5), pool: { count: 2, min: 2, max: 3 }, ...loseNodes("a-w-0"), actors: [] },
     settled: { pool: { count: 2, min: 2, max: 3 } },
   },
   busyControlPlane: {
@@ -401,6 +414,59 @@ describe("the table of simplifications", () => {
   });
 
   const names = (setup: Setup) => reliances(setup).map(({ name }) => name);
+
+  it.each([
+    ["two centres", together(lose("a"), lose("b"))],
+    ["nodes", loseNodes("a-w-0", "b-w-0")],
+    ["links", FAR_CUT_OFF],
+  ])("sees the loss of a site that is written as that of %s", (_, failures) => {
+    expect(names({ ...CASES.survivingVolume.fires, ...failures })).toContain("survivingVolume");
+  });
+
+  it("does not take one failed link for the loss of a site", () => {
+    expect(names({ ...CASES.survivingVolume.fires, ...cut("a", "far") })).toEqual([]);
+  });
+
+  it("sees the loss of a centre in that of its nodes or links", () => {
+    expect(names({ ...CASES.launchedNodes.fires, ...loseNodes("a-w-0") })).toContain("launchedNodes");
+    expect(names({ ...running("apache/kafka:3.8.0"), ...FAR_CUT_OFF })).toContain("undetectedStore");
+    expect(names({ db: db(6), ...rule("cassandra"), ...FAR_CUT_OFF })).toContain("lostPartitions");
+    expect(names({ db: db(3), ...rule("cassandra"), ...FAR_CUT_OFF })).toEqual([]);
+  });
+
+  it.each([
+    [1, "2m"],
+    [2, "10m"],
+  ])("doubts the pods that remain without one of a centre's %i nodes for %s", (count, time) => {
+    const setup = { pool: { count }, horizon: "20m", ...fail("power", { node: "b-w-0" }, { for: time }) };
+    expect(names({ ...setup, web: web(3 * count, 7) })).toEqual(["unlimitedPods"]);
+    expect(names({ ...setup, web: web(3 * count, 3) })).toEqual([]);
+  });
+
+  it("does not let outages at other times stand for stopped writes", () => {
+    const later = ["8m", "14m", "20m"].map((at) => fail("power", { centre: "far" }, { at, for: "2m" }));
+    const failures = together(fail("power", { centre: "b" }, { for: "100s" }), ...later);
+    expect(names({ ...copies("sync"), horizon: "30m", ...failures })).toContain("stoppedWrites");
+  });
+
+  it("does not ask to detect a single instance, or a store with a rule or copies", () => {
+    const rules = [{ of: DB, serves: "any" }];
+    for (const change of [
+      running("cassandra:4", 1),
+      { applications: { rules } },
+      { data: copies("async").data },
+    ])
+      expect(names({ ...CASES.undetectedStore.fires, ...loseCity(), ...change })).not.toContain(
+        "undetectedStore",
+      );
+  });
+
+  it("ignores a mild slowdown, unless it meets another or makes a commit time out", () => {
+    expect(names({ ...PATRONI, ...slow(5) })).toEqual([]);
+    expect(names({ ...PATRONI, ...together(slow(5), slow(5)) })).toEqual(["slowReplication"]);
+    const workload = { calls: [{ from: WEB, to: "default/db", timeout: "40ms" }] };
+    expect(names({ ...PATRONI, ...slow(5), workload })).toEqual(["commitTimeout"]);
+  });
 
   it("counts a commit against the timeout of a call", () => {
     const workload = { calls: [{ from: WEB, to: "default/db", timeout: "8ms" }] };

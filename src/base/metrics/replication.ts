@@ -229,6 +229,17 @@ export interface DataPod extends Pick<PodRow, "workload" | "endedUs"> {
   }[];
 }
 
+/** A period in which the centre `seenFrom` reached no node of `centres`. It ends when any failure begins or ends. */
+export interface CentreLoss extends Pick<InjectedFailure, "atUs" | "endedUs"> {
+  readonly seenFrom: number;
+  readonly centres: readonly number[];
+  /** Those of them whose whole site is lost, and the names of the lost sites and centres. */
+  readonly withSite: readonly number[];
+  readonly places: readonly string[];
+  /** The centres whose nodes are all stopped or isolated. The others are only behind failed links. */
+  readonly down: readonly number[];
+}
+
 export interface WorkloadPods {
   readonly of: string;
   /** The centres in which it had a Ready pod at any time. */
@@ -378,6 +389,9 @@ export interface Replication {
     readonly usedStandby?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */
     readonly workloadPods?: readonly WorkloadPods[];
+    readonly centreLosses?: readonly CentreLoss[];
+    /** When etcd and the stores with `copies` accepted no writes. */
+    readonly writeStops?: readonly Pick<OutageRow, "of" | "fromUs" | "untilUs">[];
     readonly commits?: readonly Commits[];
     /** The workloads behind the global Services whose callers moved from one remote cluster to another. */
     readonly redirected?: readonly string[];

@@ -22,6 +22,7 @@ export class WriteLog {
   isWritable = false;
   /** The time after the warm-up for which they were not. */
   stoppedUs: Micros = 0;
+  readonly stops: { readonly fromUs: Micros; untilUs: Micros }[] = [];
   readonly #warmUpUs: Micros;
   /** The copies that receive the writes, each with how far it is behind. */
   #lagsUs: ReadonlyMap<Copy, Micros> = new Map();
@@ -51,7 +52,12 @@ export class WriteLog {
     if (this.isWritable) {
       this.headUs += now - this.#advancedUs;
       this.lastWriteUs = now;
-    } else this.stoppedUs += measuredUs;
+    } else if (measuredUs > 0) {
+      this.stoppedUs += measuredUs;
+      const last = this.stops.at(-1);
+      if (last?.untilUs === this.#advancedUs) last.untilUs = now;
+      else this.stops.push({ fromUs: now - measuredUs, untilUs: now });
+    }
     if (this.hasWrites && !this.#hasSecondCopy) this.#singleCopyUs += measuredUs;
     for (const [copy, lagUs] of this.#lagsUs) this.bringUpToDate(copy, lagUs);
     this.#advancedUs = now;

@@ -94,6 +94,8 @@ export interface Model {
   readonly applications?: readonly ApplicationModel[];
   /** The workloads that hold data without replicating it. This affects only the remedies in the output. */
   readonly unreplicatedStores?: readonly string[];
+  /** The replicated stores that have no serving rule, because detection is off. The simulation does not read it. */
+  readonly undetectedStores?: readonly string[];
   /** The simplifications that the user has checked elsewhere. The simulation does not read it. */
   readonly acceptedSimplifications?: readonly string[];
   /** The stores that run in several clusters, each with the only one that has its data. */

@@ -67,6 +67,13 @@ export class DataItems {
     });
   }
 
+  /** Call it after `metrics`, which brings the logs up to the end of the run. */
+  writeStops() {
+    return this.#items.flatMap(({ model: { of }, source }) =>
+      source.log.stops.map((one) => ({ of, ...one })),
+    );
+  }
+
   conditions(): ConditionRow[] {
     return this.#items.flatMap(({ model, losses }) =>
       dataLossRows(model.of, model.writesPerSecond, losses, this.#core.model.topology),

@@ -13,6 +13,7 @@ export function dataPodsOf(model: Model, cluster: Cluster): DataPod[] {
   const members = (model.applications ?? []).flatMap(instancesOf).flatMap((one) => one.members);
   const stores = new Set([
     ...members.map(({ workload }) => workload),
+    ...(model.undetectedStores ?? []),
     ...(model.data ?? []).map(({ of }) => of),
   ]);
   return cluster.store.pods.flatMap((pod) => {

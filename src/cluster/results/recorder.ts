@@ -283,7 +283,8 @@ export class ClusterRecorder implements Observer {
     if (action === "begin") {
       const started = { failure, occurrence, targets, repairDueUs };
       this.#trackers.recovery.begin(started, now, this.#store.livePods, this.#leaders);
-      this.#trackers.capacities.begin(failure, occurrence, targets, now);
+      const loss = this.#trackers.recovery.centreLosses.at(-1);
+      this.#trackers.capacities.begin(started, loss?.endedUs === null ? loss.down : [], now);
       this.#trackers.conditions.failureBegan();
       this.#trackers.losses.failureBegan(failure, occurrence, targets);
     } else {

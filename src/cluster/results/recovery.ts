@@ -18,7 +18,7 @@
  * stages whose durations add up to the total.
  */
 
-import type { InjectedFailure, StageName } from "../../base/metrics/replication.js";
+import type { CentreLoss, InjectedFailure, StageName } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { IdSet } from "../../engine/id-set.js";
@@ -29,6 +29,7 @@ import type { ClusterStore } from "../store/store.js";
 import { FailedNodes } from "./failed-nodes.js";
 import { describeFailure, failureRows, type RowContext } from "./failure-rows.js";
 import { gracePeriodsOf } from "./grace-periods.js";
+import { lostCentres } from "./lost-centres.js";
 import { neededPods } from "./lost-clusters.js";
 import {
   createOccurrence,
@@ -55,6 +56,7 @@ type ServicesOf = (pod: number) => readonly number[];
 
 export class RecoveryTracker {
   readonly failedNodes: FailedNodes;
+  readonly centreLosses: CentreLoss[] = [];
   readonly #model: Model;
   readonly #store: ClusterStore;
   readonly #longestGraceUs: Micros;
@@ -124,6 +126,7 @@ export class RecoveryTracker {
     }
     this.#occurrences.push(record);
     this.#open.push(record);
+    this.#updateCentres(now);
     if (record.lostClusters.length > 0) this.#awaitTakeover(record, now);
   }
 
@@ -143,6 +146,15 @@ export class RecoveryTracker {
     if (found === undefined) return;
     found.endedUs = now;
     this.#settling.push(found);
+    this.#updateCentres(now);
+  }
+
+  #updateCentres(now: Micros): void {
+    const losses = this.centreLosses;
+    const ended = losses.splice(losses.findLastIndex(({ endedUs }) => endedUs !== null) + 1);
+    const active = this.#open.filter(({ endedUs }) => endedUs === null);
+    losses.push(...ended.flatMap((one) => (one.atUs < now ? { ...one, endedUs: now } : [])));
+    losses.push(...lostCentres(this.#model, this.#store, active, now));
   }
 
   /** Records that etcd has lost its leader. */

@@ -10,7 +10,6 @@
  * cluster, so the others are measured too, from the moment that this happens.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
 import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
@@ -28,6 +27,7 @@ import { type Amounts, capacityFit, type FreeNode, type WorkloadDemand } from ".
 import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./cluster-load.js";
 import { backendsInUse, withCallees } from "./dependencies.js";
 import { lostClustersOf } from "./lost-clusters.js";
+import type { Injection } from "./occurrence.js";
 import { limitedByScheduling, type ScheduledLoad } from "./scheduled-load.js";
 
 interface Loss extends RemainingCapacity {
@@ -72,18 +72,20 @@ export class RemainingCapacities {
     this.#isDown = isDown;
   }
 
-  begin(failure: number, occurrence: number, targets: readonly FailureTarget[], now: Micros): void {
+  begin({ failure, occurrence, targets }: Injection, downCentres: readonly number[], now: Micros): void {
     const { failures, topology, clusters, load, applications = [] } = this.#model;
     const kind = failures[failure]?.kind;
     const hasTraffic = this.#trafficWorkloads.length > 0;
     // Without traffic, nothing shows which of several clusters carry the load.
     const isRequired = clusters === undefined && (requiredCapacity(this.#model, { targets }) ?? 1) < 1;
     if (kind === undefined || !(hasTraffic || isRequired)) return;
+    const nodes = targets.flatMap((target) => nodesOf(topology, target));
     const losesPlace =
       hasTrait(kind, "disruptsPods") &&
-      targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster");
+      (targets.some(({ kind }) => kind === "centre" || kind === "site" || kind === "cluster") ||
+        nodes.some((id) => downCentres.includes(topology.nodes[id]?.centre ?? -1)));
     if (!losesPlace && clusters === undefined) return;
-    const lostNodes = new Set(losesPlace ? targets.flatMap((target) => nodesOf(topology, target)) : []);
+    const lostNodes = new Set(losesPlace ? nodes : []);
     const affectedClusters = losesPlace
       ? topology.nodes.flatMap(({ id, centre }) =>
           lostNodes.has(id) || this.#isDown(id) ? clusterOfCentre(topology, centre) : [],

@@ -129,6 +129,7 @@ export class Trackers {
       backends: this.users.backends(),
       facts: {
         remainingCapacity: this.capacities.results(),
+        ...(this.recovery.centreLosses.length > 0 && { centreLosses: this.recovery.centreLosses }),
         waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
         waitLog: this.conditions.log.waits(),
       },

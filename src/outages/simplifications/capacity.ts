@@ -1,4 +1,5 @@
 /** The simplifications that give a recovery more capacity than it may have. */
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { lacksCapacity } from "../../base/metrics/pending-reasons.js";
 import { type FailureRow, outageStartUs } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -9,8 +10,8 @@ import type { SimplificationFacts } from "./facts.js";
 import {
   conditionsOf,
   dependentsOf,
+  holdsAt,
   lostPodsAt,
-  occurrencesOf,
   REQUESTS,
   RESPONSE_TIMES,
   type Simplification,
@@ -19,16 +20,19 @@ import {
 
 export const unlimitedPods: Simplification = {
   limit: "Without a load model, one pod serves any load.",
-  when: "Requests recovered on nodes that cannot hold all the pods that they need, or most pods of a workload were never replaced.",
+  when: "Requests recovered on nodes that cannot hold all the pods that they need, or most pods of a workload could not be replaced before a repair.",
   remedy: { field: "workload.load", text: "give the [cost of a request](concepts/load.md)" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: (run, facts, measured) => {
-    if (measured?.carriedLoad?.isAssumed !== true)
-      return unreplacedPods(run, facts, measured?.carriedLoad !== undefined);
+    // The measured capacity is that after one failure, and says nothing about those at other times.
+    const isMeasured = measured?.carriedLoad && new Set(run.failures.map(({ atUs }) => atUs)).size === 1;
+    const unreplaced = unreplacedPods(run, facts, isMeasured === true);
+    if (measured?.carriedLoad?.isAssumed !== true) return unreplaced;
     const { bottleneck, fraction } = measured.carriedLoad;
     const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((one) => one.unlimited));
     const text = `the remaining pods can carry the whole load with ${Math.min(99, Math.round(100 * fraction))} % of the capacity`;
-    return (bottleneck?.workloads ?? []).filter((of) => unlimited.has(of)).map((of) => ({ of, text }));
+    const short = (bottleneck?.workloads ?? []).filter((of) => unlimited.has(of));
+    return [...short.map((of) => ({ of, text })), ...unreplaced.filter(({ of }) => !short.includes(of))];
   },
 };
 
@@ -45,14 +49,14 @@ export const standbyCentre: Simplification = {
 
 export const launchedNodes: Simplification = {
   limit: "A provider launches nodes as usual while one of its zones is down.",
-  when: "A recovery from the loss of a centre or site waited for pods, and an autoscaler's new node got its first one in that time.",
+  when: "A recovery waited for pods while a centre was down or cut off, and an autoscaler's new node got its first one in that time.",
   remedy: { field: "topology", text: "keep spare nodes" },
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
-  find: (run, { losses }) =>
-    occurrencesOf(run, losses).flatMap(({ failure, atUs, endedUs, places }) => {
+  find: (run) =>
+    (run.facts?.centreLosses ?? []).flatMap(({ atUs, endedUs, places, seenFrom, down }) => {
       const usedUs = newNodeUsedUs(run, atUs);
-      if (usedUs >= (endedUs ?? Infinity)) return [];
-      const rows = run.failures.filter((row) => row.failure === failure);
+      if (usedUs >= (endedUs ?? Infinity) || down.includes(seenFrom)) return [];
+      const rows = run.failures.filter((row) => row.atUs <= usedUs);
       const text = `new nodes can be launched during the outage of ${listText(places)}`;
       return [...waitsForPods(rows, usedUs, text), { of: "cluster", text, metrics: ["podsPendingAtEnd"] }];
     }),
@@ -88,24 +92,19 @@ const MANY_PODS = 1000;
 export const busyControlPlane: Simplification = {
   limit:
     "The control plane does not slow down under load. Only client rate limits and in-flight limits apply.",
-  when: "A recovery waited for pods after a failure that made 1,000 or more of them start again.",
+  when: "A recovery waited for pods after failures that made 1,000 or more of them start again together.",
   metrics: [...REQUESTS, "fullCapacity"],
-  find: ({ failures }) =>
-    [...groupedBy(failures, ({ failure }) => failure).values()]
-      .filter(
-        (rows) =>
-          rows.reduce(
-            (sum, { capacity }) => sum + (capacity ? capacity.lostPods - capacity.missingPods : 0),
-            0,
-          ) >= MANY_PODS,
-      )
-      .flatMap((rows) =>
-        waitsForPods(
-          rows,
-          0,
-          "the control plane does not slow down while a thousand pods or more start again",
-        ),
-      ),
+  find: ({ failures }) => {
+    const restarted = (rows: readonly FailureRow[]): number =>
+      rows.reduce((sum, { capacity }) => sum + (capacity ? capacity.lostPods - capacity.missingPods : 0), 0);
+    if (restarted(failures) < MANY_PODS) return [];
+    const text = "the control plane does not slow down while a thousand pods or more start again";
+    let open: FailureRow[] = [];
+    return [...groupedBy(failures, ({ atUs }) => atUs)].flatMap(([us, rows]) => {
+      open = [...open.filter((row) => lostPodsAt([row], us) > 0), ...rows];
+      return restarted(open) < MANY_PODS ? [] : waitsForPods(open, us, text);
+    });
+  },
 };
 
 /** Returns the recoveries, of requests and of capacity, that still waited for pods at `us`. */
@@ -135,16 +134,26 @@ function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: 
     ({ workload }) => workload,
   );
   return (run.facts?.workloadPods ?? []).flatMap(({ of, countBefore }) => {
-    const missing = (losses.get(of) ?? []).reduce(
-      (sum, { capacity }) => sum + (capacity?.missingPods ?? 0),
-      0,
-    );
-    if (missing === 0 || missing >= countBefore || facts.withLoad.includes(of)) return [];
-    if (facts.stores.some(({ workloads }) => workloads.includes(of))) return [];
-    const lacksNodes = conditionsOf(run, of, "unscheduled").some(
-      (row) => row.facts?.pending && lacksCapacity(row.facts.pending),
-    );
-    if (2 * missing <= countBefore && (isMeasured || !lacksNodes)) return [];
+    if (facts.withLoad.includes(of) || facts.stores.some(({ workloads }) => workloads.includes(of)))
+      return [];
+    const rows = losses.get(of) ?? [];
+    const isShort = (missing: number, waits: readonly ConditionRow[]): boolean => {
+      const lacksNodes = waits.some((row) => row.facts?.pending && lacksCapacity(row.facts.pending));
+      return (
+        missing > 0 && missing < countBefore && (2 * missing > countBefore || (lacksNodes && !isMeasured))
+      );
+    };
+    const late = conditionsOf(run, of, "scheduledLate");
+    const wasShortAtRepair = rows.some(({ atUs, endedUs, stages }) => {
+      if (endedUs === null || atUs + (stages.evicted ?? Infinity) >= endedUs) return false;
+      const waits = late.filter((row) => holdsAt([row], endedUs));
+      // A StatefulSet has no Pending pods, because it creates no replacement until the node is back.
+      const isHeld = atUs + (stages.replacementCreated ?? 0) > endedUs;
+      const waiting = isHeld ? Infinity : waits.reduce((sum, { amount }) => sum + amount, 0);
+      return waiting > 0 && isShort(Math.min(waiting, lostPodsAt(rows, endedUs)), waits);
+    });
+    const missingAtEnd = rows.reduce((sum, { capacity }) => sum + (capacity?.missingPods ?? 0), 0);
+    if (!wasShortAtRepair && !isShort(missingAtEnd, conditionsOf(run, of, "unscheduled"))) return [];
     const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
     return isServing ? { of, text: `the remaining pods of ${nameText(of)} can carry its whole load` } : [];
   });

@@ -9,30 +9,35 @@ import {
   dependentsOf,
   LOST_WRITES,
   metricOf,
-  occurrencesOf,
   podsDuring,
   REQUESTS,
   RESPONSE_TIMES,
   SERVING,
   type Simplification,
+  slowLinks,
 } from "./row.js";
+
+/**
+ * etcd's tuning guide asks for a timeout of ten round trips, and its default of 1s stands in for the timers that a rule
+ * lacks. A shorter delay still counts in `commitTime` and `commitTimeout`.
+ */
+const ROUND_TRIPS_PER_TIMEOUT = 10;
 
 export const slowReplication: Simplification = {
   limit: "The commits, heartbeats and lag of a store ignore `slow` failures.",
-  when: "The network between two of its members was slow or lost packets.",
+  when: "The network between two of its members lost packets, or a round trip grew by a tenth of its detection time, its lag, its replication timeout or 1s.",
   metrics: [...SERVING, ...LOST_WRITES, ...RESPONSE_TIMES],
-  find: (run, { stores, slowdowns }) =>
-    occurrencesOf(run, slowdowns).flatMap(({ atUs, endedUs, links }) =>
-      stores
-        .filter(
-          (store) => linksAmong(centresOfStore(store, podsDuring(run, atUs, endedUs)), links).length > 0,
-        )
-        .map(({ of, isSynchronous, election }) => ({
-          of,
-          text: `the members of ${nameText(of)} replicate as usual over a slow or lossy network`,
-          ...(!isSynchronous && election !== "members" && { metrics: LOST_WRITES, subjects: [of] }),
-        })),
-    ),
+  find: (run, facts) =>
+    facts.stores
+      .filter((store) => {
+        const limitUs = Math.min(SECOND, ...store.timesUs.filter((us) => us > 0)) / ROUND_TRIPS_PER_TIMEOUT;
+        return slowLinksOf(store, run, facts).some(({ loss, addedUs }) => loss > 0 || 2 * addedUs >= limitUs);
+      })
+      .map(({ of, isSynchronous, election }) => ({
+        of,
+        text: `the members of ${nameText(of)} replicate as usual over a slow or lossy network`,
+        ...(!isSynchronous && election !== "members" && { metrics: LOST_WRITES, subjects: [of] }),
+      })),
 };
 
 export const commitTime: Simplification = {
@@ -100,11 +105,10 @@ export const slowRequests: Simplification = {
   when: "A `slow` failure raised the delay of a link to 500ms or more.",
   remedy: { field: "workload.traffic[].timeout", text: "say when users give up" },
   metrics: REQUESTS,
-  find: (run, { slowdowns, users }) => {
-    const links = occurrencesOf(run, slowdowns).flatMap((one) => one.links);
-    if (links.every(({ oneWayUs }) => oneWayUs < SECOND / 2)) return [];
+  find: (run, facts) => {
+    if (slowLinks(run, facts).every(({ oneWayUs }) => oneWayUs < SECOND / 2)) return [];
     const subjects = Object.entries(run.backends ?? {}).flatMap(([of, workloads]) =>
-      users.some((one) => one.of === of && one.timeoutUs) ? [] : [of, ...workloads],
+      facts.users.some((one) => one.of === of && one.timeoutUs) ? [] : [of, ...workloads],
     );
     return subjects.length === 0
       ? []
@@ -117,9 +121,9 @@ export const slowLatency: Simplification = {
   when: "They were measured in a run with a slow or lossy link.",
   remedy: { field: "objectives[].metric", text: "use `responseTimeP99`" },
   metrics: ["latencyP50", "latencyP99"],
-  find: (run, { slowdowns }) =>
-    occurrencesOf(run, slowdowns)
-      .filter(({ links }) => links.length > 0 && run.metrics.some(({ metric }) => metric === "latencyP99"))
+  find: (run, facts) =>
+    slowLinks(run, facts)
+      .filter(() => run.metrics.some(({ metric }) => metric === "latencyP99"))
       .map(() => ({
         of: "cluster",
         text: "a slow link adds no latency, which only response times would show",
@@ -138,17 +142,30 @@ function linksAmong(
 }
 
 /** Returns the longest round trip on a link between the users of a Service and its pods. */
-function hopUs(service: string, run: OutageRun, { users, links, slowdowns }: SimplificationFacts): Micros {
-  const homes = users.flatMap(({ of, centres }) => (of === service ? centres : []));
+function hopUs(service: string, run: OutageRun, facts: SimplificationFacts): Micros {
+  const homes = facts.users.flatMap(({ of, centres }) => (of === service ? centres : []));
   const pods = run.facts?.workloadPods?.filter(({ of }) => run.backends?.[service]?.includes(of));
-  const used = [...links, ...occurrencesOf(run, slowdowns).flatMap((one) => one.links)].filter(
-    ({ from, to }) => homes.includes(from) && pods?.some(({ centres }) => centres.includes(to)),
+  const leads = (from: number, to: number) =>
+    homes.includes(from) && pods?.some(({ centres }) => centres.includes(to));
+  const used = [...facts.links, ...slowLinks(run, facts)].filter(
+    ({ from, to }) => leads(from, to) || leads(to, from),
   );
   return 2 * Math.max(0, ...used.map(({ oneWayUs }) => oneWayUs));
 }
 
+function slowLinksOf(store: Store, run: OutageRun, facts: SimplificationFacts) {
+  return slowLinks(run, facts).filter(
+    (link) => linksAmong(centresOfStore(store, podsDuring(run, link.atUs, link.endedUs)), [link]).length > 0,
+  );
+}
+
+function commitUs(store: Store, run: OutageRun, facts: SimplificationFacts): Micros {
+  const addedUs = slowLinksOf(store, run, facts).reduce((max, one) => Math.max(max, one.addedUs), 0);
+  return usualCommitUs(store, run, facts) + 2 * addedUs;
+}
+
 /** If the run has not measured it, the round trip between the store's two nearest centres stands in. */
-function commitUs(store: Store, run: OutageRun, { links }: SimplificationFacts): Micros {
+function usualCommitUs(store: Store, run: OutageRun, { links }: SimplificationFacts): Micros {
   const longestUs = run.facts?.commits?.find(({ of }) => of === store.of)?.longestUs;
   if (longestUs !== undefined) return longestUs;
   const measured = ["writeLatency", "reroutedWriteLatency"].flatMap(

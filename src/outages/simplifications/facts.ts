@@ -1,10 +1,10 @@
 /** What the table of simplifications needs to know about a scenario. It is plain data, which a shard can store. */
-import { hasTrait } from "../../base/failures/failure-kinds.js";
+import type { Slowdown } from "../../base/failures/fault-injector.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type ApplicationModel, instancesOf, ROLES } from "../../cluster/applications/rules/model.js";
-import { centresOf, nameOf } from "../../cluster/failures/failure-targets.js";
+import { centresOf } from "../../cluster/failures/failure-targets.js";
 import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -17,7 +17,7 @@ export interface SimplificationFacts {
   readonly stores: readonly Store[];
   /** For each Service that is called, the workloads that call it and those behind it. */
   readonly calls: readonly { readonly from: readonly string[]; readonly to: readonly string[] }[];
-  readonly losses: readonly Loss[];
+  readonly undetected: readonly string[];
   readonly slowdowns: readonly Slowing[];
   readonly links: readonly Delay[];
   /** For each Service with traffic: where its users are, and when they give up. */
@@ -44,6 +44,8 @@ export interface Store {
   /** Whether a write waits for a replica. */
   readonly isSynchronous: boolean;
   readonly isCache: boolean;
+  /** Its detection time, lags and semi-synchronous timeouts. */
+  readonly timesUs: readonly Micros[];
   /** For `copies`: the centre of the primary, and then those of the copies. */
   readonly centres?: readonly number[];
   readonly profile?: string | undefined;
@@ -56,17 +58,8 @@ export interface Store {
   readonly lagBytes?: number;
 }
 
-/** A failure that takes whole centres. */
-export interface Loss {
-  readonly name: string;
-  readonly places: readonly string[];
-  readonly centres: readonly number[];
-  /** Those of them whose whole site is lost. */
-  readonly withSite: readonly number[];
-}
-
 /** A failure that makes links slow or lossy. */
-interface Slowing {
+interface Slowing extends Slowdown {
   readonly name: string;
   readonly links: readonly Delay[];
 }
@@ -96,7 +89,9 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
       from: calls.map(({ from }) => from),
       to: calls.slice(0, 1).flatMap((call) => workloadsBehind(call, model)),
     })),
-    losses: failures.flatMap((failure) => lossOf(model, failure)),
+    undetected: (model.undetectedStores ?? []).filter(
+      (one) => !data.some(({ of, source }) => of === one && source),
+    ),
     slowdowns: failures.flatMap((failure) => slowingOf(model, failure, links)),
     links,
     users: model.traffic.map(({ namespace, service, ratePerSecond }) => {
@@ -125,6 +120,9 @@ function applicationStore(application: ApplicationModel): Store {
     isSynchronous:
       serves === "quorum" || replication.confirmations !== 0 || application.acrossClusters?.mode === "sync",
     isCache: application.isCache === true,
+    timesUs: [mean(application.detectionUs), replication.lagUs, replication.timeoutUs].filter(
+      Number.isFinite,
+    ),
     profile,
     election,
     partitions: application.partitions,
@@ -137,16 +135,8 @@ function declaredStore({ of, source, isCache }: DataModel): Store[] {
   if (source === undefined) return [];
   const centres = [source, ...source.copies].map(({ centre }) => centre);
   const isSynchronous = source.copies.some(({ mode }) => mode !== "async");
-  return [{ of, workloads: [of], centres, isSynchronous, isCache: isCache === true }];
-}
-
-function lossOf(model: Model, { name, kind, targets }: FailureModel): Loss[] {
-  const all = model.topology.centres;
-  const centres = targets.flatMap((target) => centresOf(model.topology, target));
-  if (centres.length === 0 || !hasTrait(kind, "disruptsPods")) return [];
-  const sitesLeft = all.flatMap(({ id, site }) => (centres.includes(id) ? [] : site));
-  const withSite = all.flatMap(({ id, site }) => (sitesLeft.includes(site) ? [] : id));
-  return [{ name, places: targets.map((target) => nameOf(model, target).name), centres, withSite }];
+  const timesUs = source.copies.flatMap(({ lagUs, timeoutUs }) => [lagUs, timeoutUs]).filter(Number.isFinite);
+  return [{ of, workloads: [of], centres, timesUs, isSynchronous, isCache: isCache === true }];
 }
 
 function slowingOf(
@@ -161,10 +151,5 @@ function slowingOf(
         ? target.from === from && target.to === to
         : centresOf(topology, target).some((centre) => centre === from || centre === to),
     );
-  return [
-    {
-      name,
-      links: all.filter(isSlowed).map((link) => ({ ...link, oneWayUs: link.oneWayUs * slow.latency })),
-    },
-  ];
+  return [{ name, ...slow, links: all.filter(isSlowed) }];
 }

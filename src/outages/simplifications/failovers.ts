@@ -6,6 +6,7 @@ import { nameText } from "../../base/words.js";
 import {
   conditionsOf,
   failuresOf,
+  holdsAt,
   LOST_WRITES,
   metricOf,
   REQUESTS,
@@ -60,11 +61,17 @@ export const laggingReplica: Simplification = {
   find: (run, { stores }) =>
     stores
       .filter(({ profile, lagBytes = 0 }) => profile === "patroni" && lagBytes > LAG_BYTES_MAX)
-      .filter(
-        ({ of }) =>
-          metricOf(run, "rpo", of) && !stepOn(run, of, "promoteReplica") && !stepOn(run, of, "restoreData"),
-      )
-      .filter(({ of }) => conditionsOf(run, of, "noPrimary").every(({ untilUs }) => untilUs !== null))
+      .filter(({ of }) => {
+        const manual = conditionsOf(run, of, "intervention").filter(
+          ({ detail }) => detail === "promoteReplica" || detail === "restoreData",
+        );
+        const gaps = conditionsOf(run, of, "noPrimary");
+        const wasAutomatic = gaps.some(
+          ({ untilUs }) =>
+            untilUs !== null && !holdsAt(gaps, untilUs) && manual.every(({ fromUs }) => fromUs > untilUs),
+        );
+        return metricOf(run, "rpo", of) && (wasAutomatic || gaps.length + manual.length === 0);
+      })
       .map(({ of }) => ({
         of,
         text: `Patroni promotes a replica of ${nameText(of)} that lags by over 1 MiB`,

@@ -58,15 +58,30 @@ export function failuresOf({ failures, unfelt = [] }: OutageRun): InjectedFailur
   return [...new Map([...failures, ...unfelt].map((one) => [one.failure, one])).values()];
 }
 
-/** Returns the occurrences of the failures in `known`, each with its entry. */
-export function occurrencesOf<Known extends { readonly name: string }>(
-  run: OutageRun,
-  known: readonly Known[],
-): (InjectedFailure & Known)[] {
-  if (known.length === 0) return [];
-  return failuresOf(run).flatMap((one) =>
-    known.filter(({ name }) => name === failureNameOf(one.failure)).map((entry) => ({ ...one, ...entry })),
+/** Returns the links of each `slow` failure. The factors of overlapping failures multiply. */
+export function slowLinks(run: OutageRun, { slowdowns }: SimplificationFacts) {
+  if (slowdowns.length === 0) return [];
+  const all = failuresOf(run).flatMap((one) =>
+    slowdowns.filter(({ name }) => name === failureNameOf(one.failure)).map((slow) => ({ ...one, ...slow })),
   );
+  return all.flatMap(({ atUs, endedUs, links, loss }) =>
+    links.map(({ from, to, oneWayUs: usualUs }) => {
+      const oneWayUs = all
+        .filter(
+          (one) => isActive(one, atUs) && one.links.some((link) => link.from === from && link.to === to),
+        )
+        .reduce((us, { latency }) => us * latency, usualUs);
+      return { atUs, endedUs, from, to, loss, oneWayUs, addedUs: oneWayUs - usualUs };
+    }),
+  );
+}
+
+export function isActive({ atUs, endedUs }: Pick<InjectedFailure, "atUs" | "endedUs">, us: Micros): boolean {
+  return atUs <= us && us < (endedUs ?? Infinity);
+}
+
+export function holdsAt(rows: readonly ConditionRow[], us: Micros): boolean {
+  return rows.some(({ fromUs, untilUs }) => fromUs <= us && us < (untilUs ?? Infinity));
 }
 
 /** Returns the pods with data that existed at some time in the period, and had been Ready by then. */

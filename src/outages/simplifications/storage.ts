@@ -1,17 +1,14 @@
 /** The simplifications of where data is: in volumes, in declared copies and in partitions. */
 import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
-import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { FailureRow } from "../../base/metrics/replication.js";
-import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import {
   conditionsOf,
   dependentsOf,
+  holdsAt,
+  isActive,
   LOST_WRITES,
   lostPodsAt,
-  metricOf,
-  occurrencesOf,
   podsDuring,
   REQUESTS,
   SERVING,
@@ -20,11 +17,11 @@ import {
 
 export const survivingVolume: Simplification = {
   limit: "A volume without a topology works everywhere, wherever its replicas are.",
-  when: "A pod used it while a centre that had used it was lost. For a [class that spans zones](reference/kubernetes-support.md#storage-classes), that centre's whole site was lost.",
+  when: "A pod used it while a centre that had used it was down or cut off. For a [class that spans zones](reference/kubernetes-support.md#storage-classes), that centre's whole site was lost.",
   remedy: { field: "workload.manifests", text: "add its PersistentVolume, with a `nodeAffinity`" },
   metrics: [...SERVING, ...LOST_WRITES, "fullCapacity", "podsPendingAtEnd"],
-  find: (run, { losses }) =>
-    occurrencesOf(run, losses).flatMap(({ atUs, endedUs, centres, withSite, places }) => {
+  find: (run) =>
+    (run.facts?.centreLosses ?? []).flatMap(({ seenFrom, atUs, endedUs, centres, withSite, places }) => {
       const lostIn = { anywhere: centres, multiZone: withSite, replaced: [] as number[] };
       const lost = new Set(
         podsDuring(run, 0, atUs).flatMap(({ centre, claims }) =>
@@ -34,8 +31,7 @@ export const survivingVolume: Simplification = {
       return podsDuring(run, atUs, endedUs)
         .filter(
           ({ centre, claims }) =>
-            !centres.includes(centre) &&
-            claims.some(({ key, volume }) => volume !== "replaced" && lost.has(key)),
+            centre === seenFrom && claims.some(({ key, volume }) => volume !== "replaced" && lost.has(key)),
         )
         .map(({ workload: of }) => ({
           of,
@@ -61,20 +57,22 @@ export const emptyVolume: Simplification = {
 
 export const stoppedWrites: Simplification = {
   limit: "Requests to a store with `copies` succeed even while it accepts no writes.",
-  when: "Its writes stopped for longer than a Service that needs it was failing. A runbook that ends the outage is taken to replace a lost primary.",
+  when: "Its writes were stopped at a time when a Service that needs it had no outage. A runbook that ends the outage is taken to replace a lost primary.",
   remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
   metrics: REQUESTS,
   find: (run, facts) =>
-    facts.stores.flatMap(({ of, centres, isCache }) => {
-      if (centres === undefined || isCache) return [];
+    (run.facts?.writeStops ?? []).flatMap(({ of, fromUs, untilUs }) => {
+      if (!facts.stores.some((one) => one.of === of && !one.isCache)) return [];
       const { outages = [], backends = {} } = run;
-      const stoppedUs = Math.round((metricOf(run, "writesStopped", of) ?? 0) * SECOND);
-      const isLost = conditionsOf(run, of, "dataLost").length > 0;
-      const failingUs = (service: string): number =>
-        outages.reduce((sum, one) => (one.of === service ? sum + one.untilUs - one.fromUs : sum), 0);
+      const isDuring = (us: number): boolean => fromUs <= us && us <= untilUs;
+      const isLost = conditionsOf(run, of, "dataLost").some((one) => isDuring(one.fromUs));
+      const covered = [
+        // A load model notices an outage only at its next step.
+        ...outages.filter((one) => one.fromUs <= fromUs + SECOND && one.untilUs >= untilUs),
+        ...(run.facts?.endedByRunbooks ?? []).filter((one) => isLost && isDuring(one.untilUs ?? untilUs)),
+      ];
       const subjects = dependentsOf([of], run, facts)
-        .filter((service) => service in backends && failingUs(service) < stoppedUs)
-        .filter((service) => !(isLost && run.facts?.endedByRunbooks?.some((one) => one.of === service)))
+        .filter((service) => service in backends && !covered.some((one) => one.of === service))
         .flatMap((service) => [service, ...(backends[service] ?? [])]);
       const text = isLost
         ? `a copy of ${nameText(of)} takes over from its lost primary at once`
@@ -85,21 +83,39 @@ export const stoppedWrites: Simplification = {
 
 export const primaryWithoutPods: Simplification = {
   limit: "The primary of a store with `copies` is available whenever its centre has power.",
-  when: "A failure took all its pods, but not that centre.",
+  when: "Failures took all its pods, but not that centre.",
   remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
   metrics: [...LOST_WRITES, "writesStopped"],
   find: (run, { stores }) =>
     stores.flatMap(({ of, centres }) => {
-      if (centres === undefined || conditionsOf(run, of, "dataLost").length > 0) return [];
-      const tookAll = ({ atUs, capacity }: FailureRow): boolean =>
-        (capacity?.lostPods ?? 0) >=
-        Math.max(1, podsDuring(run, atUs, atUs).filter((pod) => pod.workload === of).length);
-      if (!run.failures.some((row) => row.workload === of && tookAll(row))) return [];
+      if (centres === undefined) return [];
+      const rows = run.failures.filter((row) => row.workload === of && row.capacity?.lostPods);
+      const tookAll = (us: number): boolean =>
+        lostPodsAt(rows, us) >=
+        Math.max(1, podsDuring(run, us, us).filter((pod) => pod.workload === of).length);
+      if (!rows.some(({ atUs }) => tookAll(atUs) && !holdsAt(conditionsOf(run, of, "dataLost"), atUs)))
+        return [];
       return {
         of,
         subjects: [of],
         text: `${nameText(of)} keeps its data and accepts writes while its pods are down`,
       };
+    }),
+};
+
+export const undetectedStore: Simplification = {
+  limit: "Without a serving rule or `copies`, any pod of a replicated store serves.",
+  when: "A failure took or cut off pods of a StatefulSet with several replicas that runs a product with a profile.",
+  remedy: { field: "applications.detect", text: "set it to `true`" },
+  metrics: REQUESTS,
+  find: (run, { undetected }) =>
+    undetected.flatMap((of) => {
+      const isSplit = run.facts?.centreLosses?.some(({ atUs, endedUs, seenFrom, centres }) => {
+        const own = podsDuring(run, atUs, endedUs).flatMap((pod) => (pod.workload === of ? pod.centre : []));
+        return own.includes(seenFrom) && own.some((one) => centres.includes(one));
+      });
+      const lostPods = run.failures.some((row) => row.workload === of && row.capacity?.lostPods);
+      return isSplit || lostPods ? { of, text: `any pod of ${nameText(of)} serves without the others` } : [];
     }),
 };
 
@@ -111,7 +127,7 @@ export const lostPartitions: Simplification = {
     "The partitions of Kafka, Cassandra, CockroachDB, Elasticsearch and ingesters always keep enough replicas.",
   when: "The application kept its quorum without two or more of the members that hold its data. For Kafka, `default.replication.factor`, `min.insync.replicas` and `broker.rack` decide how many.",
   metrics: [...SERVING, ...LOST_WRITES],
-  find: (run, { stores, losses }) =>
+  find: (run, { stores }) =>
     stores.flatMap(({ of, profile = "", holders = [], partitions }) => {
       if (!PARTITIONED.includes(profile)) return [];
       const rows = run.failures.filter(
@@ -119,25 +135,31 @@ export const lostPartitions: Simplification = {
           holders.includes(workload) && hasTrait(kindOfRecorded(kind), "disruptsPods") && !lostClusters,
       );
       const { replicas = 3, inSync = 2, spansZones = false } = partitions ?? {};
-      const pods = podsDuring(run, 0, rows[0]?.atUs ?? 0).filter(({ workload }) =>
-        holders.includes(workload),
-      );
-      const zones = new Set(pods.map(({ centre }) => centre));
-      // Rack awareness puts a replica into every zone before it puts a second one into any.
-      const replicasIn = (failure: string): number => {
-        const lost = spansZones && losses.find(({ name }) => name === failureNameOf(failure));
-        return lost
-          ? lost.centres.filter((one) => zones.has(one)).length + Math.max(0, replicas - zones.size)
-          : Infinity;
-      };
-      const failures = [...groupedBy(rows, ({ failure }) => failure)];
-      const lostAt = (us: number): number =>
-        failures.reduce((sum, [failure, own]) => sum + Math.min(replicasIn(failure), lostPodsAt(own, us)), 0);
-      const hasQuorumAt = (us: number): boolean =>
-        !conditionsOf(run, of, "noQuorum").some(
-          ({ fromUs, untilUs }) => fromUs <= us && us < (untilUs ?? Infinity),
+      const losses = run.facts?.centreLosses ?? [];
+      const lostAt = (us: number): number => {
+        const zones = podsDuring(run, us, us).flatMap((pod) =>
+          holders.includes(pod.workload) ? pod.centre : [],
         );
-      if (!rows.some(({ atUs }) => lostAt(atUs) > replicas - inSync && hasQuorumAt(atUs))) return [];
+        const taken = lostPodsAt(rows, us);
+        const counts = losses
+          .filter((one) => isActive(one, us))
+          .flatMap(({ seenFrom, centres, down }) => {
+            const lost = zones.filter((one) => centres.includes(one));
+            // The smaller side of a partition does not serve, and each of several clusters has its own members.
+            if (2 * lost.length > zones.length || !zones.includes(seenFrom) || down.includes(seenFrom))
+              return [];
+            const stopped = Math.min(taken, lost.filter((one) => down.includes(one)).length);
+            // Rack awareness puts a replica into every zone before it puts a second one into any.
+            const most = spansZones
+              ? new Set(lost).size + Math.max(0, replicas - new Set(zones).size)
+              : Infinity;
+            return Math.min(most, run.clusters ? stopped : lost.length) + taken - stopped;
+          });
+        return counts.length === 0 ? taken : Math.max(...counts);
+      };
+      const gaps = conditionsOf(run, of, "noQuorum");
+      const timesUs = [...new Set([...rows, ...losses].map(({ atUs }) => atUs))];
+      if (!timesUs.some((us) => lostAt(us) > replicas - inSync && !holdsAt(gaps, us))) return [];
       return {
         of,
         text: `every partition of ${nameText(of)} survives the loss of ${replicas > inSync ? "several pods" : "a pod"}`,

@@ -36,6 +36,7 @@ import {
   primaryWithoutPods,
   stoppedWrites,
   survivingVolume,
+  undetectedStore,
 } from "./storage.js";
 
 export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification>> = {
@@ -43,6 +44,7 @@ export const SIMPLIFICATIONS: Readonly<Record<SimplificationName, Simplification
   emptyVolume,
   stoppedWrites,
   primaryWithoutPods,
+  undetectedStore,
   lostPartitions,
   forcedQuorum,
   rejoiningMembers,
@@ -86,7 +88,7 @@ const NO_FACTS: SimplificationFacts = {
   accepted: [],
   stores: [],
   calls: [],
-  losses: [],
+  undetected: [],
   slowdowns: [],
   links: [],
   users: [],

@@ -44,6 +44,19 @@ export function detectApplications(
   });
 }
 
+/** A product's image is enough here, unless its pattern matches every image. */
+export function replicatedStores(
+  workloads: readonly Workload[],
+  profiles: readonly ApplicationProfile[],
+): string[] {
+  const runs = (one: Workload, profile: ApplicationProfile): boolean =>
+    profile.workloads.some(({ image }) => hasImage(one, image) && search(image, "x") === null) ||
+    entryFor(profile, one) !== undefined;
+  return workloads
+    .filter((one) => one.isStateful && one.replicas > 1 && profiles.some((profile) => runs(one, profile)))
+    .map(({ subject }) => subject);
+}
+
 /** Returns the workload's role, or undefined if the profile does not recognise it. */
 export function roleIn(profile: ApplicationProfile, workload: Workload): Role | undefined {
   const entry = entryFor(profile, workload);

@@ -19,8 +19,15 @@ import {
   applicationAnnotation,
 } from "../schema/applications.js";
 import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.js";
-import { detectApplications, type FoundApplication, merged, roleIn, settingsOf } from "./detect.js";
-import { loadProfiles } from "./registry.js";
+import {
+  detectApplications,
+  type FoundApplication,
+  merged,
+  replicatedStores,
+  roleIn,
+  settingsOf,
+} from "./detect.js";
+import { BUILT_IN_PROFILES, loadProfiles } from "./registry.js";
 import { describeUnrecognised } from "./unrecognised.js";
 import { type Workload, workloadsOf } from "./workloads.js";
 
@@ -39,6 +46,8 @@ export interface FoundApplications {
   readonly all: readonly FoundApplication[];
   /** What the profiles recognise, before annotations and rules override it. */
   readonly detected: readonly FoundApplication[];
+  /** The replicated stores that serve from any pod only because detection is off. */
+  readonly undetected: readonly string[];
   readonly profiles: readonly ApplicationProfile[];
   readonly workloads: readonly Workload[];
 }
@@ -48,8 +57,13 @@ export function findApplications(
   { objects, complete, configuration }: ScenarioObjects & { readonly configuration: PodConfiguration },
   context: ObjectContext,
 ): FoundApplications {
-  if (input === undefined && !objects.some(isAnnotated))
-    return { found: [], all: [], detected: [], profiles: [], workloads: [] };
+  if (input === undefined && !objects.some(isAnnotated)) {
+    const sets = objects.filter(
+      (one) => one.kind === "Service" || (one.kind === "StatefulSet" && one.replicas > 1),
+    );
+    const undetected = replicatedStores(workloadsOf(sets, configuration), BUILT_IN_PROFILES);
+    return { found: [], all: [], detected: [], undetected, profiles: [], workloads: [] };
+  }
   const { problems } = context;
   const place = placeBelow(context.place, "applications");
   const { detect = false, without = [], rules = [], profiles: files = [] } = input ?? {};
@@ -87,7 +101,14 @@ export function findApplications(
   }
   const unrecognised = detect ? describeUnrecognised(workloads, found) : undefined;
   if (unrecognised !== undefined) addKeyAssumption(place, ["detect"], unrecognised, problems);
-  return { found: found.filter(needsRule), all: found, detected, profiles, workloads };
+  const ruled = new Set(found.flatMap(({ members }) => members.map(({ workload }) => workload.subject)));
+  // Generated scenarios state `detect: false` beside a rule for all that was detected, and must give the same result.
+  const known =
+    input?.detect === undefined
+      ? workloads
+      : detected.flatMap(({ members }) => members.map((one) => one.workload));
+  const undetected = detect ? [] : replicatedStores(known, enabled).filter((one) => !ruled.has(one));
+  return { found: found.filter(needsRule), all: found, detected, undetected, profiles, workloads };
 }
 
 export function needsRule(application: FoundApplication): boolean {

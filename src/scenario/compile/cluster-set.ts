@@ -175,6 +175,7 @@ function compileShared(
       place,
       problems,
     }),
+    ...(found.undetected.length > 0 && { undetectedStores: found.undetected }),
     ...unreplicatedStores(objects, found.found),
     ...(load && { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),

@@ -225,6 +225,7 @@ export function compileCluster(
       place,
       problems,
     }),
+    ...(found.undetected.length > 0 && { undetectedStores: found.undetected }),
     ...unreplicatedStores(objects, found.found),
     ...(load === undefined ? {} : { load }),
     ...compileDisks(spec, { topology, controlPlane }, loaded, jobs, context),

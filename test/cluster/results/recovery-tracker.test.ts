@@ -56,6 +56,7 @@ function failureOf(pods: PodRecord[], kind: FailureKindName = "power") {
     replicaSet: () => partly<ReplicaSetRecord>(replicaSet),
     pod: (id: number) => podRecord(id, { services: [0] }),
     defectOf: () => undefined,
+    node: () => partly<NodeRecord>({ exists: true }),
     service: (id: number) => partly<ServiceRecord>({ publishNotReadyAddresses: id === 1 }),
   });
   const tracker = new RecoveryTracker(modelWith({ failures: [failureModel(kind, targets)] }), store, []);
