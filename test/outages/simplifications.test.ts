@@ -449,6 +449,18 @@ describe("the table of simplifications", () => {
     expect(names({ ...copies("sync"), horizon: "30m", ...failures })).toContain("stoppedWrites");
   });
 
+  it("lets a partial outage stand for stopped writes only in the RTO", () => {
+    const found = reliances({ ...copies("sync"), ...fail("power", { centre: "b" }, { for: "20s" }) });
+    expect(found).toMatchObject([{ name: "stoppedWrites", metrics: ["availability", "requestsLost"] }]);
+  });
+
+  it("accepts no fence that comes too late, or covers only part of the old site", () => {
+    const partial = steps({ fence: { of: DB, in: "b" } }, NEW_ETCD, PROMOTE);
+    const late = steps(NEW_ETCD, PROMOTE, { ...FENCE, duration: "5m" });
+    for (const change of [partial, late])
+      expect(names({ ...CASES.unfencedSite.fires, ...change })).toContain("unfencedSite");
+  });
+
   it("does not ask to detect a single instance, or a store with a rule or copies", () => {
     const rules = [{ of: DB, serves: "any" }];
     for (const change of [

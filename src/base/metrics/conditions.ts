@@ -289,6 +289,8 @@ export interface ConditionFacts {
   };
   /** For the condition `intervention`: set if the promotion of a standby cluster demoted a working primary. */
   readonly demotedCluster?: true;
+  /** For the same: the centres of the members that a fence stopped. */
+  readonly fencedCentres?: readonly number[];
   /** For the same: set if a switchover passed over the synchronous replicas that the primary had chosen. */
   readonly toAsyncReplica?: true;
   /** For the condition `nodeRepair`. */

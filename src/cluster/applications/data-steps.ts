@@ -136,7 +136,7 @@ export class DataSteps {
     if (successor !== undefined && successor === leadership.leader) return "done";
     switch (step.kind) {
       case "fence":
-        return this.#fence(step);
+        return this.#fence(pending);
       case "promoteReplica":
         return this.#promoteReplica(pending);
       case "switchover":
@@ -156,10 +156,14 @@ export class DataSteps {
   }
 
   /** Fencing works out of band, such as by a power switch or a firewall, so it needs no path to the members. */
-  #fence(step: DataStep): Progress {
-    const unfenced = this.#in(step, this.#parts.members.all).filter(({ standing }) => standing !== "fenced");
+  #fence(pending: Pending): Progress {
+    const unfenced = this.#in(pending.step, this.#parts.members.all).filter(
+      ({ standing }) => standing !== "fenced",
+    );
     for (const member of unfenced) member.standing = "fenced";
-    return unfenced.length > 0 ? "acted" : "done";
+    if (unfenced.length === 0) return "done";
+    pending.facts = { fencedCentres: unfenced.map((one) => this.#parts.members.homeOf(one)) };
+    return "acted";
   }
 
   #promoteReplica(pending: Pending): Progress {

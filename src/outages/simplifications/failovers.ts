@@ -2,13 +2,16 @@
 import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import type { InjectedFailure } from "../../base/metrics/replication.js";
 import { isStep } from "../../base/step-kinds.js";
+import type { Micros } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
+import type { OutageRun } from "../recovery-time.js";
 import {
   conditionsOf,
   failuresOf,
   holdsAt,
   LOST_WRITES,
   metricOf,
+  podsDuring,
   REQUESTS,
   SERVING,
   type Simplification,
@@ -39,7 +42,7 @@ export const rejoiningMembers: Simplification = {
   find: (run, { stores }) =>
     stores.flatMap(({ of, profile }) => {
       const forced = profile === "mongodb" && stepOn(run, of, "forceQuorum");
-      if (!forced || stepOn(run, of, "fence") || stepOn(run, of, "rebuildReplica")) return [];
+      if (!forced || isFenced(run, of, forced.fromUs) || stepOn(run, of, "rebuildReplica")) return [];
       const failures = failuresOf(run);
       if (!failures.some(({ atUs, endedUs }) => atUs <= forced.fromUs && forced.fromUs < (endedUs ?? 0)))
         return [];
@@ -132,12 +135,12 @@ export const isolatedSessions: Simplification = {
 export const unfencedSite: Simplification = {
   limit:
     "A forced recovery of etcd stops the old members, even those that it cannot reach. Real ones keep their quorum, and their own primaries.",
-  when: "A store whose failover uses the API was not fenced, and a partition outlasted the recovery or a repair followed a `restore`.",
+  when: "A store whose failover uses the API was not fenced in time in the whole old site, and a partition outlasted the recovery or a repair followed a `restore`.",
   remedy: { field: "actors[].do[].fence", text: "fence the store in the old site" },
   metrics: LOST_WRITES,
   find: (run, { stores }) => {
     const steps = (run.runbooks ?? []).flatMap((one) => one.steps);
-    const mayRunOn = steps.some(({ kind, actedUs, refusal }) => {
+    const forced = steps.find(({ kind, actedUs, refusal }) => {
       if (!isStep(kind, "rollsBackEtcd") || actedUs === undefined || refusal !== undefined) return false;
       // Old members exit when they reach a forced cluster. A restored one has another id, so they ignore it.
       return failuresOf(run).some((one) =>
@@ -149,7 +152,9 @@ export const unfencedSite: Simplification = {
     return stores
       .filter(
         ({ of, election }) =>
-          mayRunOn && (election === "lease" || election === "operator") && !stepOn(run, of, "fence"),
+          forced?.actedUs !== undefined &&
+          (election === "lease" || election === "operator") &&
+          !isFenced(run, of, forced.actedUs),
       )
       .map(({ of }) => ({
         of,
@@ -189,4 +194,22 @@ export const globalFailover: Simplification = {
 
 function isPartition({ kind }: InjectedFailure): boolean {
   return hasTrait(kindOfRecorded(kind), "partitionsNetwork");
+}
+
+/** Whether fences stopped all the members that were lost at `us`, before those could run beside their successor. */
+function isFenced(run: OutageRun, of: string, us: Micros): boolean {
+  const isOngoing = ({ atUs, endedUs }: Pick<InjectedFailure, "atUs" | "endedUs">): boolean =>
+    atUs <= us && us < (endedUs ?? Infinity);
+  const returnsUs = failuresOf(run)
+    .filter(isOngoing)
+    .map((one) => (isPartition(one) ? us : (one.endedUs ?? Infinity)));
+  const dueUs = Math.max(stepOn(run, of, "promoteReplica")?.fromUs ?? us, Math.min(...returnsUs));
+  const fenced = conditionsOf(run, of, "intervention").flatMap(({ fromUs, facts }) =>
+    fromUs <= dueUs ? (facts?.fencedCentres ?? []) : [],
+  );
+  const used = podsDuring(run, 0, us).flatMap(({ workload, centre }) => (workload === of ? centre : []));
+  const lost = (run.facts?.centreLosses ?? [])
+    .filter((loss) => isOngoing(loss) && used.includes(loss.seenFrom) && !fenced.includes(loss.seenFrom))
+    .flatMap(({ centres }) => centres);
+  return fenced.length > 0 && lost.every((centre) => !used.includes(centre) || fenced.includes(centre));
 }

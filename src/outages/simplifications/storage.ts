@@ -1,5 +1,6 @@
 /** The simplifications of where data is: in volumes, in declared copies and in partitions. */
 import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { isDown } from "../../base/metrics/down.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import {
@@ -57,7 +58,7 @@ export const emptyVolume: Simplification = {
 
 export const stoppedWrites: Simplification = {
   limit: "Requests to a store with `copies` succeed even while it accepts no writes.",
-  when: "Its writes were stopped at a time when a Service that needs it had no outage. A runbook that ends the outage is taken to replace a lost primary.",
+  when: "Its writes were stopped at a time when a Service that needs it still answered. A runbook that ends the outage is taken to replace a lost primary.",
   remedy: { field: "applications.rules", text: "give the store a serving rule instead of `copies`" },
   metrics: REQUESTS,
   find: (run, facts) =>
@@ -71,13 +72,19 @@ export const stoppedWrites: Simplification = {
         ...outages.filter((one) => one.fromUs <= fromUs + SECOND && one.untilUs >= untilUs),
         ...(run.facts?.endedByRunbooks ?? []).filter((one) => isLost && isDuring(one.untilUs ?? untilUs)),
       ];
-      const subjects = dependentsOf([of], run, facts)
-        .filter((service) => service in backends && !covered.some((one) => one.of === service))
-        .flatMap((service) => [service, ...(backends[service] ?? [])]);
+      const subjectsBeyond = (periods: typeof covered): string[] =>
+        dependentsOf([of], run, facts)
+          .filter((service) => service in backends && !periods.some((one) => one.of === service))
+          .flatMap((service) => [service, ...(backends[service] ?? [])]);
+      // A partial outage has the right length, but too few failed requests.
+      const total = covered.filter((one) => !("minShare" in one) || isDown(one.minShare));
       const text = isLost
         ? `a copy of ${nameText(of)} takes over from its lost primary at once`
         : `requests succeed while ${nameText(of)} accepts no writes`;
-      return subjects.length === 0 ? [] : { of, subjects, text };
+      return [
+        { of, text, subjects: subjectsBeyond(covered), metrics: ["rto"] },
+        { of, text, subjects: subjectsBeyond(total), metrics: ["availability", "requestsLost"] },
+      ].filter(({ subjects }) => subjects.length > 0);
     }),
 };
 
