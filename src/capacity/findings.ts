@@ -10,6 +10,7 @@ import { fails, type Judgement, judge, type Outcome } from "../outages/judgement
 import { outcomesOf } from "../outages/judgement/outcomes.js";
 import { requirementsOf } from "../outages/judgement/requirements.js";
 import { unmodelledDoubts } from "../outages/judgement/results.js";
+import { failsRequirement } from "../outages/judgement/shortfalls.js";
 import type { Outage } from "../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { Layout } from "../snapshot/pools/gathering.js";
@@ -99,7 +100,7 @@ export function findingsOf(
 }
 
 export function unmetHarms({ reasons }: Judgement): Harm[] {
-  return reasons.flatMap((reason) => (reason.kind === "requirement" ? reason.harm : []));
+  return reasons.filter(failsRequirement).map(({ harm }) => harm);
 }
 
 /** Looks up the pods behind the harms, which tell the search where to add nodes. */

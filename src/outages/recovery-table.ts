@@ -11,7 +11,7 @@ import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
 import { harmsIn } from "./judgement/harms.js";
 import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
 import { REASONS, type Reason } from "./judgement/reasons.js";
-import { mustRecover, unmetRequirements } from "./judgement/shortfalls.js";
+import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement/shortfalls.js";
 import { lateFailures } from "./judgement/untested-failures.js";
 import {
   failingFractionOf,
@@ -178,19 +178,20 @@ function withRequirements(measured: FailureOutcome, sources: FailureSources): Fa
   const injected = injectedIn(runs);
   const occurred = failures.flatMap(({ name, classified }) => (injected.includes(name) && classified) || []);
   const outcome = { failure: measured.failure, occurred, verdicts, harms: harmsIn(runs, measured, sources) };
-  if (!mustRecover(outcome, recovery)) return measured;
-  const unmet = unmetRequirements(outcome, { objectives: [], recovery }).map(({ of }) => of);
+  if (!hasRequirement(outcome, recovery)) return measured;
+  const reasons = unmetRequirements(outcome, { objectives: [], recovery }).filter(failsRequirement);
+  const unmet = reasons.map(({ of }) => of);
+  const isOpen = reasons.every(({ kind }) => kind === "openRequirement");
   const isGeneral = unmet.some((of) => !measured.rows.some((row) => row.of === of));
-  const marked = (
-    { result, missed, bounded }: RecoveryRow,
-    misses: boolean,
-  ): Pick<RecoveryRow, "result" | "missed" | "bounded"> => ({
-    result: misses ? "missed" : result === "none" ? "met" : result,
-    missed: misses && missed.length === 0 ? [REQUIREMENTS] : missed,
-    bounded: [...bounded, REQUIREMENTS],
+  const marked = <Row extends RecoveryRow>(row: Row, misses: boolean): Row => ({
+    ...row,
+    result: misses ? "missed" : row.result === "none" ? "met" : row.result,
+    missed: misses && row.missed.length === 0 ? [REQUIREMENTS] : row.missed,
+    bounded: [...row.bounded, REQUIREMENTS],
+    ...(misses && { isUndecided: (isOpen && (row.result !== "missed" || row.isUndecided)) || undefined }),
   });
-  const rows = measured.rows.map((row) => ({ ...row, ...marked(row, isGeneral || unmet.includes(row.of)) }));
-  return { ...measured, ...marked(measured, unmet.length > 0), rows: rows.sort(worseRowFirst) };
+  const rows = measured.rows.map((row) => marked(row, isGeneral || unmet.includes(row.of)));
+  return { ...marked(measured, unmet.length > 0), rows: rows.sort(worseRowFirst) };
 }
 
 /** Returns the slowest Service whose RTO objective decides the result of a failure, if there is one. */

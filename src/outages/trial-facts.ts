@@ -50,7 +50,15 @@ export interface TrialFacts {
 /** `spec.requirements`, with what it means for the failures and the workloads of the scenario. */
 export interface RequiredRecovery extends Omit<RequirementsModel, "capacity" | "capacityWithout"> {
   /** The fraction of the load that must fit, for each failure that has one. */
-  readonly capacities: readonly { readonly failure: string; readonly fraction: number }[];
+  readonly capacities: readonly {
+    readonly failure: string;
+    readonly fraction: number;
+    readonly site?: string;
+  }[];
+  /** The sites of `capacityWithout`. */
+  readonly sites?: readonly string[];
+  /** Set if only the loss of a place tests `capacity`. With several clusters, any failure can move the load. */
+  readonly needsLoss?: boolean;
   /** The Jobs without a duration. They never make room for each other, so their pods must not wait. */
   readonly endlessJobs: readonly string[];
 }
@@ -107,9 +115,11 @@ function requiredRecovery(
 ): RequiredRecovery {
   return {
     ...rules,
+    sites: capacityWithout.map(({ site }) => site),
+    needsLoss: capacity !== undefined && model.clusters === undefined,
     capacities: model.failures.flatMap((one) => {
-      const fraction = requiredCapacity(model, one);
-      return fraction === undefined ? [] : { failure: one.name, fraction };
+      const required = requiredCapacity(model, one);
+      return required === undefined ? [] : { failure: one.name, ...required };
     }),
     endlessJobs: model.objects.flatMap((one) =>
       isWorkload(one) &&

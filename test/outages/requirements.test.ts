@@ -35,7 +35,7 @@ describe("a required recovery", () => {
     names: ["shop/web-0", "shop/web-1"],
     cluster: "dr",
   };
-  const half: Harm = { kind: "capacity", of: "cluster", fraction: 0.5, lacksReplicas: false };
+  const half: Harm = { kind: "capacity", of: "cluster", fraction: 0.5 };
   const late: Harm = {
     kind: "growth",
     of: "cluster",
@@ -59,14 +59,27 @@ describe("a required recovery", () => {
     ["missed", [pending], { allowPending: ["shop/web-0"] }],
     ["missed", [pending], { standbys: ["dr"] }],
     ["met", [{ ...pending, isIdle: true }], { standbys: ["dr"] }],
-    ["met", [pending, half, late], needs(0.5)],
+    ["met", [{ ...pending, isCounted: true }, half, late], needs(0.5)],
+    ["missed", [pending, half], needs(0.5)],
+    ["undecided", [{ ...pending, isOpen: true }], {}],
     ["missed", [pending], needs(0.5)],
     ["missed", [half], { ...needs(0.6), except: [{ of: "*" }] }],
-    ["met", [half], { ...needs(1), allowPending: ["*"] }],
-    ["missed", [{ ...half, lacksReplicas: true }], { ...needs(1), allowPending: ["*"] }],
+    ["missed", [half], { ...needs(1), allowPending: ["*"] }],
     ["missed", [late], needs(0.6)],
   ])("is %s in case %#", (expected, harms, fields) => {
     expect(resultOf({ harms }, fields)).toBe(expected);
+  });
+
+  it("never passes with a stricter capacity what it fails with a looser one", () => {
+    const all: Harm[] = [pending, { ...pending, isCounted: true }, half, { ...half, fraction: 1 }, late];
+    for (let subset = 0; subset < 2 ** all.length; subset++)
+      for (const fields of [{}, { allowPending: ["*"] }, { except: [{ of: "*" }] }]) {
+        const harms = all.filter((_, index) => (subset >> index) & 1);
+        const misses = [0, 0.5, 0.6, 0.99, 1].map(
+          (part) => resultOf({ harms }, { ...fields, ...needs(part) }) === "missed",
+        );
+        expect(misses, JSON.stringify([subset, fields])).toEqual(misses.toSorted());
+      }
   });
 
   it.each([

@@ -9,6 +9,8 @@ import { objectiveContext } from "../../experiments/runner/objective-context.js"
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
+import { judgePolicy } from "../../outages/judgement/results.js";
+import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import { scenarioResultsOf } from "../../outages/scenario-results.js";
 import type { VersionResults } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
@@ -40,10 +42,13 @@ export function tryFixes(
       result.summary,
       objectiveContext(model, result.replications),
     );
+    const results = scenarioResultsOf(result, verdicts, "", compiled);
     // A random failure may occur in no run.
-    const [table = { policy: policies[0] ?? "", failures: [] }] =
-      scenarioResultsOf(result, verdicts, "", compiled).recovery ?? [];
-    return { model, runs: result.replications, verdicts, table, isEachFailure };
+    const [table = { policy: policies[0] ?? "", failures: [] }] = results.recovery ?? [];
+    const unmet = model.requirements
+      ? judgePolicy(results, table.policy).reasons.filter(failsRequirement)
+      : [];
+    return { model, runs: result.replications, verdicts, table, isEachFailure, unmet };
   };
   const simulate: Simulate = (scenario, count) => {
     const { compiled } = scenario;

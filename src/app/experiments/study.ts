@@ -221,7 +221,8 @@ function caveatsOf({
   unmodelled,
 }: OpenedStudy): Pick<StudyHead, "caveats"> {
   const { assumptions = [] } = compiledVariant(0);
-  const ignoresObjectives = !isJudged(plan) && (study.base.scenario.spec.objectives ?? []).length > 0;
+  const ignoresObjectives =
+    !(plan.objectives ?? plan.eachFailure) && (study.base.scenario.spec.objectives ?? []).length > 0;
   if (assumptions.length + warnings.length === 0 && !ignoresObjectives) return {};
   return {
     caveats: {

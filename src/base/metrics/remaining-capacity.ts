@@ -8,7 +8,7 @@ export interface Bottleneck {
   /** In cores, bytes or pods. */
   readonly requested: number;
   readonly available: number;
-  /** Set if pods stayed Pending, so that `available` is what the pods with a node request. */
+  /** Set if `available` is what the whole pods that fit request, which is less than the free capacity. */
   readonly hasPending?: true;
   /** The workloads that can use only these nodes. */
   readonly workloads: readonly string[];
@@ -26,6 +26,9 @@ export interface CapacityFit {
 export interface RemainingCapacity {
   /** The time of the failure. */
   readonly atUs: Micros;
+  readonly repairedUs?: Micros;
+  /** The workloads whose Pending pods lower the last fit. */
+  readonly counted?: readonly string[];
   /** The first entry is that of the failure, and each further one a change before the repair. */
   readonly fits: readonly (CapacityFit & { readonly fromUs: Micros })[];
   /** The workloads that requests need and that have no cost in `workload.load`, so that one pod serves any load. */

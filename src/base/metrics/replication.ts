@@ -379,6 +379,8 @@ export interface Replication {
     readonly pendingRunbooks?: readonly string[];
     /** An entry for each loss of a centre or site. */
     readonly remainingCapacity?: readonly RemainingCapacity[];
+    /** With requirements: the pods that were Pending or not replaced at each repair. */
+    readonly atRepair?: readonly ConditionRow[];
     readonly waits?: readonly WaitHistogram[];
     /** What rollouts and the pods of workloads waited for, in the order of the start of each wait. */
     readonly waitLog?: readonly Wait[];

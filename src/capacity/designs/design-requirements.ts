@@ -4,23 +4,27 @@ import type { ExceptionInput, RequirementsInput } from "../../scenario/schema/re
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { allowedPending, distinct, withExceptions } from "../plan-requirements.js";
 import type { Basis } from "./basis.js";
-import { type Goal, withoutClusterName } from "./goal.js";
+import { type Goal, recoversHome, withoutClusterName } from "./goal.js";
 
 /** `spec` is that of the design. It still has the user's requirements, whose exceptions replace the usual ones. */
 export function withRequirements(spec: ScenarioSpec, basis: Basis, goal: Goal): ScenarioSpec {
   const { homeSite, home } = basis;
   const { capacity = "100%", capacityWithout = {}, except = [] } = spec.requirements ?? {};
+  // A capacity that none of the failures can test would be a doubt about every design.
+  const losesHome = recoversHome(basis, goal) || goal.recovered.includes("anyCluster");
+  const movesLoad = (spec.clusters?.length ?? 0) > 1 || goal.places.some((one) => one.needsRecovery);
   const bySite = {
     ...capacityWithout,
     // It is rounded down, so that the design whose capacity it is still reaches it.
-    ...((goal.capacity < 1 || spec.requirements) && {
-      [homeSite]: `${Math.floor(goal.capacity * 10_000 + 1e-6) / 100}%`,
-    }),
+    ...(losesHome &&
+      (goal.capacity < 1 || spec.requirements) && {
+        [homeSite]: `${Math.floor(goal.capacity * 10_000 + 1e-6) / 100}%`,
+      }),
   };
   const [allowPending, standbys] = [allowedPending(spec), standbyClusters(spec, homeSite, home)];
   const requirements: RequirementsInput = {
     recoverFrom: [...goal.recovered],
-    capacity,
+    ...((movesLoad || spec.requirements?.capacity !== undefined) && { capacity }),
     ...(Object.keys(bySite).length > 0 && { capacityWithout: bySite }),
     ...(allowPending.length > 0 && { allowPending }),
     ...(standbys.length > 0 && { standbys }),
@@ -28,7 +32,7 @@ export function withRequirements(spec: ScenarioSpec, basis: Basis, goal: Goal): 
   const exceptions = spec.requirements
     ? except.map((one) => ({ ...one, under: one.under?.map(withoutClusterName) }))
     : usualExceptions(basis, goal);
-  return { ...spec, requirements: withExceptions(requirements, exceptions) };
+  return { ...spec, requirements: withExceptions(requirements, [...exceptions, ...goal.waiting]) };
 }
 
 /** If an RTO says what must recover from a failure, other Services may stay down, and so may a store that no design places. */

@@ -14,6 +14,7 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import { compileObjectives, type Objective, selectorsOf } from "../../scenario/objectives.js";
 import { fractionOf } from "../../scenario/scalars.js";
+import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { distinct } from "../plan-requirements.js";
 import { withoutFailureNames } from "../variant.js";
@@ -34,6 +35,8 @@ export interface Goal {
   readonly places: readonly PlaceLoss[];
   /** The fraction of the load that must fit on the remaining nodes when the home site is lost. */
   readonly capacity: number;
+  /** With today's capacity as the default: the pods outside that measure that stay Pending today. */
+  readonly waiting: readonly ExceptionInput[];
 }
 
 export interface PlaceLoss extends ClassifiedFailure {
@@ -74,7 +77,8 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
     (one) => selectorsOf(one)?.map(withoutClusterName) ?? (isAfterFailure(one) ? standard : undefined),
   );
   const { requirements } = opened.parsed.scenario.spec;
-  const required = (requirements?.recoverFrom ?? [])
+  const sites = Object.keys(requirements?.capacityWithout ?? {}).map((site) => ({ site }));
+  const required = (requirements?.recoverFrom ? [...requirements.recoverFrom, ...sites] : [])
     .filter((one) => one !== "anyDrain")
     .map(withoutClusterName);
   const source = survive?.length
@@ -103,6 +107,7 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
   return {
     source,
     capacity,
+    waiting: [],
     inputs,
     objectives: compileObjectives(inputs),
     tested,
@@ -112,10 +117,14 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
 }
 
 /** The part of the load that the user wants to fit without the home site. */
-export function statedCapacity({ choices, opened, homeSite }: Basis): number | undefined {
-  const { capacity, capacityWithout = {} } = opened.parsed.scenario.spec.requirements ?? {};
+export function statedCapacity({ choices, opened, homeSite, model }: Basis): number | undefined {
+  const { requirements } = opened.parsed.scenario.spec;
+  const { capacity, capacityWithout = {}, recoverFrom = ["anySite" as const] } = requirements ?? {};
   const stated = choices.capacity ?? new Map(Object.entries(capacityWithout)).get(homeSite) ?? capacity;
-  return stated === undefined ? undefined : fractionOf(stated);
+  if (stated !== undefined) return fractionOf(stated);
+  // A recovery that is required without a capacity needs a node for every pod.
+  const losses = requirements ? placeLosses(model, [], recoverFrom.map(withoutClusterName)) : [];
+  return losses.some(({ site }) => site === homeSite) ? 1 : undefined;
 }
 
 export function isAmong(

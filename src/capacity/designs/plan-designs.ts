@@ -5,10 +5,13 @@ import { compileAndValidate, openScenario } from "../../experiments/input/open-s
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { choose } from "../../experiments/statistics/choice.js";
+import { judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
+import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
+import { unmetHarms } from "../findings.js";
 import { withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
@@ -132,8 +135,10 @@ async function planFor(
   const forFullLoad = searchFor(goalOf(basis, objectives, 1));
   const stated = statedCapacity(basis);
   const today = await capacityToday(basis, forFullLoad);
-  const goal = goalOf(basis, objectives, stated ?? (today?.isDefault ? today.fraction : 1));
-  const search = goal.capacity === 1 ? forFullLoad : searchFor(goal);
+  const { fraction, waiting } =
+    stated === undefined && today?.isDefault ? today : { fraction: stated ?? 1, waiting: [] };
+  const goal = { ...goalOf(basis, objectives, fraction), waiting };
+  const search = fraction === 1 && waiting.length === 0 ? forFullLoad : searchFor(goal);
   const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
   const planned =
     best?.nodes &&
@@ -145,7 +150,7 @@ async function planFor(
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
     const others = goal.source === "objectives" ? goal.inputs.toSpliced(index, 1) : [];
-    const other = goalOf(basis, others, goal.capacity);
+    const other = { ...goalOf(basis, others, goal.capacity), waiting };
     return others.length > 0 && !hasSameFailures(other, goal) ? searchFor(other) : undefined;
   };
   const otherFraction = goal.capacity < 1 ? 1 : (today?.fraction ?? 1);
@@ -153,7 +158,7 @@ async function planFor(
     best && otherFraction !== goal.capacity && recoversHome(basis, goal)
       ? {
           fraction: otherFraction,
-          best: await resized(best, search, searchFor({ ...goal, capacity: otherFraction })),
+          best: await resized(best, search, searchFor({ ...goal, capacity: otherFraction, waiting: [] })),
         }
       : undefined;
   const tradeOffs = best ? await tradeOffsOf(search, best, searchWithout) : [];
@@ -243,14 +248,19 @@ async function resized(
 async function capacityToday(
   basis: Basis,
   search: DesignSearch,
-): Promise<{ fraction: number; isDefault: boolean } | undefined> {
+): Promise<{ fraction: number; isDefault: boolean; waiting: ExceptionInput[] } | undefined> {
   if (!recoversHome(basis, search.goal)) return undefined;
   const first = (await search.trialsOfToday("sites")).filter(({ losesHome }) => losesHome);
   const isDefault = search.goal.source !== "survive" && first[0]?.outcome?.rto?.course === "recovers";
   // Pods pack differently in each run, so the default is the least of all the runs by which today's design is judged.
   const further = isDefault && statedCapacity(basis) === undefined ? await search.furtherHomeLosses() : [];
   const fractions = [...first, ...further].flatMap(({ carried }) => (carried > 0 ? carried : []));
-  return first[0]?.carried ? { fraction: Math.min(...fractions), isDefault } : undefined;
+  const waiting = [...first, ...further].flatMap(({ judged, recovery, failure: { site, classes } }) =>
+    unmetHarms(judge(judged, { objectives: [], recovery }))
+      .filter((harm) => harm.kind === "pending" && !harm.isCounted)
+      .map(({ of }): ExceptionInput => ({ of, harms: ["pending"], under: site ? [{ site }] : [...classes] })),
+  );
+  return first[0]?.carried ? { fraction: Math.min(...fractions), isDefault, waiting } : undefined;
 }
 
 /** Of designs that fail: the one that misses the fewest objectives, and got furthest. */

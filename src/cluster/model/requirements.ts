@@ -19,18 +19,21 @@ export interface RequirementsModel {
   }[];
 }
 
-/** Returns the fraction of the load that must fit after the failure, if one is required. */
+/** Returns the fraction of the load that must fit after the failure, and the site for which that is required. */
 export function requiredCapacity(
   { requirements, topology }: { readonly requirements?: RequirementsModel; readonly topology: Topology },
   failure: Pick<FailureModel, "targets">,
-): number | undefined {
+): { readonly fraction: number; readonly site?: string } | undefined {
   const isLost = (site: string): boolean => {
     const lost = lostCentresOf(failure, topology);
     return topology.centres.every(
       (one) => topology.sites[one.site]?.name !== site || lost.includes(one.name),
     );
   };
-  return requirements?.capacityWithout.find(({ site }) => isLost(site))?.fraction ?? requirements?.capacity;
+  const { capacity: fraction, capacityWithout = [] } = requirements ?? {};
+  return (
+    capacityWithout.find(({ site }) => isLost(site)) ?? (fraction === undefined ? undefined : { fraction })
+  );
 }
 
 /** Returns the centres that the failure affects as a whole, or whose cluster it does. */

@@ -3,7 +3,7 @@
  *
  * Nodes that only some workloads can use must not be added to the others. So the nodes of each workload are compared
  * with all workloads that are confined to them, and all usable nodes with all workloads. The result is an upper bound,
- * because it ignores that a pod must fit on one node, and the rules between pods.
+ * because it ignores how pods of several sizes pack, and the rules between pods.
  */
 import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -26,6 +26,8 @@ export interface WorkloadDemand {
   readonly clusters?: readonly number[];
   /** The total of its pods. */
   readonly requests: Amounts;
+  /** The requests of one pod, and of one of each peer. */
+  readonly podSizes?: readonly Amounts[];
 }
 
 export interface FreeNode extends Pick<TopologyNode, "name" | "labels" | "taints"> {
@@ -82,8 +84,20 @@ function bottlenecksOf(demands: readonly WorkloadDemand[], nodes: readonly FreeN
     const scale = resource === "cpu" ? 1000 : 1;
     const requested = demands.reduce((sum, { requests }) => sum + requests[resource], 0) / scale;
     const available = nodes.reduce((sum, { free }) => sum + Math.max(0, free[resource]), 0) / scale;
-    return requested === 0 ? [] : { resource, requested, available, workloads: workloadsOf(demands) };
+    if (requested === 0) return [];
+    const sizes = [...new Set(demands.flatMap(({ podSizes }) => podSizes?.map((one) => one[resource]) ?? 1))];
+    const usable = nodes.reduce((sum, { free }) => sum + usableAmount(free[resource], sizes), 0) / scale;
+    const whole =
+      usable < Math.min(requested, available) && ({ available: usable, hasPending: true } as const);
+    return { resource, requested, available, ...whole, workloads: workloadsOf(demands) };
   });
+}
+
+/** Returns an upper bound on what whole pods of these sizes can use of a node. It is exact for one size. */
+function usableAmount(free: number, sizes: readonly number[]): number {
+  const fitting = sizes.filter((size) => size > 0 && size <= free);
+  if (fitting.length === 0) return 0;
+  return Math.min(free, Math.floor(free / Math.min(...fitting)) * Math.max(...fitting));
 }
 
 function workloadsOf(demands: readonly WorkloadDemand[]): string[] {

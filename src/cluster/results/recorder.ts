@@ -24,6 +24,7 @@ import type { ClusterStore } from "../store/store.js";
 import type { NewPod } from "../store/writes.js";
 import type { SuccessRateCause } from "../traffic/traffic.js";
 import { LEADER_STAGES } from "./occurrence.js";
+import { podsAtRepair } from "./pods-at-repair.js";
 import { StoreWatcher } from "./recorder-store.js";
 import type { SuccessRates } from "./recorder-users.js";
 import { Trackers } from "./trackers.js";
@@ -289,7 +290,8 @@ export class ClusterRecorder implements Observer {
       this.#trackers.losses.failureBegan(failure, occurrence, targets);
     } else {
       this.#trackers.recovery.end(failure, occurrence, now);
-      this.#trackers.capacities.end(failure, occurrence);
+      this.#trackers.capacities.end(failure, occurrence, now);
+      this.#trackers.atRepair.push(...podsAtRepair(this.#model, this.#store, failure, targets, now));
       this.#trackers.losses.failureEnded(failure, occurrence);
     }
     this.#trackers.log.failure(action, failure, occurrence, now);

@@ -11,6 +11,7 @@
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { fittingFraction, type RemainingCapacity } from "../../base/metrics/remaining-capacity.js";
+import { namePattern } from "../../base/name-pattern.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { PodSpec } from "../../kube/api/pods.js";
@@ -28,10 +29,14 @@ import { replicaBottleneck, sharesOf, specsIn, type WorkloadLoad } from "./clust
 import { backendsInUse, withCallees } from "./dependencies.js";
 import { lostClustersOf } from "./lost-clusters.js";
 import type { Injection } from "./occurrence.js";
-import { limitedByScheduling, type ScheduledLoad } from "./scheduled-load.js";
+import { isRejected, limitedByScheduling, type ScheduledLoad } from "./scheduled-load.js";
 
 interface Loss extends RemainingCapacity {
-  fits: RemainingCapacity["fits"][number][];
+  readonly fits: RemainingCapacity["fits"][number][];
+  repairedUs?: Micros;
+  counted: readonly string[];
+  /** The workloads that are scaled to zero, and that no request needs. */
+  stopped: readonly string[];
   readonly lostNodes: ReadonlySet<number>;
   readonly load: readonly WorkloadLoad[];
   /** The workloads that carry the load. A standby without pods has no demand. */
@@ -76,9 +81,9 @@ export class RemainingCapacities {
     const { failures, topology, clusters, load, applications = [] } = this.#model;
     const kind = failures[failure]?.kind;
     const hasTraffic = this.#trafficWorkloads.length > 0;
+    const isRequired = requiredCapacity(this.#model, { targets }) !== undefined;
     // Without traffic, nothing shows which of several clusters carry the load.
-    const isRequired = clusters === undefined && (requiredCapacity(this.#model, { targets }) ?? 1) < 1;
-    if (kind === undefined || !(hasTraffic || isRequired)) return;
+    if (kind === undefined || !(hasTraffic || (isRequired && clusters === undefined))) return;
     const nodes = targets.flatMap((target) => nodesOf(topology, target));
     const losesPlace =
       hasTrait(kind, "disruptsPods") &&
@@ -97,11 +102,17 @@ export class RemainingCapacities {
       (min, pod) => (needed.has(pod.workload) ? Math.min(min, priorityOf(pod)) : min),
       hasTraffic ? Infinity : -Infinity,
     );
-    const replicas = pods.filter(
+    const all = pods.filter(
       (pod) =>
         (pod.owner.kind === "ReplicaSet" || pod.owner.kind === "StatefulSet") &&
         priorityOf(pod) >= priorityMin,
     );
+    const waiting = (isRequired && this.#model.requirements?.allowPending.map(namePattern)) || [];
+    const kept = all.filter(
+      ({ namespace, name }) => !waiting.some((one) => one.test(`${namespace}/${name}`)),
+    );
+    // Pods that may stay Pending are no part of the load, unless the required capacity would then say nothing.
+    const replicas = kept.some(({ workload }) => !hasTraffic || needed.has(workload)) ? kept : all;
     const members = new Set(applications.flatMap((one) => one.members.map(({ workload }) => workload)));
     const affected = replicas.flatMap(({ workload, node }) =>
       (!losesPlace || lostNodes.has(node)) && !members.has(workload) ? workload : [],
@@ -118,6 +129,8 @@ export class RemainingCapacities {
     const loss: Loss = {
       atUs: now,
       fits: [],
+      counted: [],
+      stopped: this.#stoppedWorkloads(needed),
       unlimited,
       lostNodes,
       load: carried,
@@ -137,6 +150,7 @@ export class RemainingCapacities {
     for (const loss of this.#open.values()) {
       const left = this.#leftClusters(loss);
       if (left.join() === loss.leftClusters.join()) continue;
+      this.#settle(loss);
       loss.leftClusters = left;
       this.#measure(loss, now);
     }
@@ -152,10 +166,12 @@ export class RemainingCapacities {
     return left.length < clusters.length ? left : lost;
   }
 
-  end(failure: number, occurrence: number): void {
+  end(failure: number, occurrence: number, now: Micros): void {
     const key = `${failure}/${occurrence}`;
     const loss = this.#open.get(key);
-    if (loss !== undefined) loss.fits = this.#finalFits(loss);
+    if (loss === undefined) return;
+    this.#settle(loss);
+    loss.repairedUs = now;
     this.#open.delete(key);
   }
 
@@ -170,6 +186,8 @@ export class RemainingCapacities {
 
   mayHaveGrown(now: Micros): void {
     for (const loss of this.#open.values()) {
+      this.#settle(loss);
+      loss.stopped = this.#stoppedWorkloads(loss.needed);
       const last = loss.fits.at(-1);
       if (last && (fittingFraction(last.bottleneck) < 1 || last.withoutNodes.length > 0))
         this.#measure(loss, now);
@@ -181,26 +199,26 @@ export class RemainingCapacities {
     // Of failures that begin together, the last is reported. That must be one that knows the lost nodes.
     return this.#losses
       .toSorted((a, b) => Math.sign(a.lostNodes.size) - Math.sign(b.lostNodes.size))
-      .map((loss) => ({
-        atUs: loss.atUs,
-        fits: open.has(loss) ? this.#finalFits(loss) : loss.fits,
-        unlimited: loss.unlimited,
-      }));
+      .map((loss) => {
+        const own = { ...loss, fits: [...loss.fits] };
+        if (open.has(loss)) this.#settle(own);
+        const { atUs, fits, unlimited, counted, repairedUs } = own;
+        return { atUs, fits, unlimited, counted, ...(repairedUs !== undefined && { repairedUs }) };
+      });
   }
 
-  #finalFits(loss: Loss): Loss["fits"] {
+  /** Corrects the last fit by what the scheduler made of it, before a change hides that. */
+  #settle(loss: Loss): void {
     const { fits, carriers, needed, lostNodes, leftClusters } = loss;
     const last = fits.at(-1);
-    if (last === undefined) return [];
+    if (last === undefined) return;
     const isCarrying = ({ cluster = 0 }: PodRecord): boolean =>
       last.clusters?.includes(this.#model.clusters?.[cluster]?.name ?? "") ?? true;
     const live = [...this.#store.livePods].filter(
       (pod) => carriers.has(pod.workload) && isActive(pod) && isCarrying(pod),
     );
-    // A pod without a message has not been tried yet.
-    const isRejected = ({ node, message }: PodRecord): boolean => node < 0 && message !== "";
-    if (!live.some(isRejected)) return [...fits];
-    const omitted = [...this.#stoppedWorkloads(), ...last.withoutNodes].filter((one) => !needed.has(one));
+    if (!live.some(isRejected)) return;
+    const omitted = [...loss.stopped, ...last.withoutNodes].filter((one) => !needed.has(one));
     const podsOf = groupedBy(live, ({ workload }) => workload);
     const loadOf = new Map(loss.load.map((one) => [one.workload, one]));
     const sizeOf = (pods: readonly PodRecord[]) => ({ ...this.#totalOf(pods), pods: pods.length });
@@ -218,26 +236,33 @@ export class RemainingCapacities {
           peers: before?.peers.map((peer) => peer.workload) ?? [],
         };
       });
-    return limitedByScheduling(fits, loads);
+    const resource = last.bottleneck?.resource ?? "cpu";
+    loss.counted = loads.flatMap((one) => (one.needed[resource] > 0 ? [one.workload, ...one.peers] : []));
+    fits[fits.length - 1] = { ...last, bottleneck: limitedByScheduling(last.bottleneck, loads) };
   }
 
   #measure(loss: Loss, now: Micros): void {
-    const stopped = new Set(this.#stoppedWorkloads().filter((workload) => !loss.needed.has(workload)));
-    const load = loss.load.filter(({ workload }) => !stopped.has(workload));
+    const stopped = this.#stoppedWorkloads(loss.needed);
+    const load = loss.load.filter(({ workload }) => !stopped.includes(workload));
     const demands = load.flatMap((one) =>
       sharesOf(this.#model, one, loss).flatMap(({ pods, ...where }) =>
         Array.from(
           groupedBy(pods, ({ template }) => template.spec),
-          ([spec, alike]): WorkloadDemand => ({
-            workload: one.workload,
-            spec,
-            peers: [
+          ([spec, alike]): WorkloadDemand => {
+            const peers = [
               ...one.peers.map(({ template }) => template.spec),
               ...specsIn(this.#model, one.workload, where.clusters),
-            ],
-            ...where,
-            requests: this.#totalOf(alike),
-          }),
+            ];
+            const podSizes = [spec, ...peers].map((own) => this.#requestsOf(own));
+            return {
+              workload: one.workload,
+              spec,
+              peers,
+              podSizes,
+              ...where,
+              requests: this.#totalOf(alike),
+            };
+          },
         ),
       ),
     );
@@ -288,9 +313,9 @@ export class RemainingCapacities {
     };
   }
 
-  #stoppedWorkloads(): string[] {
+  #stoppedWorkloads(except?: ReadonlySet<string>): string[] {
     return scalableWorkloads(this.#store).flatMap(({ workload, replicas }) =>
-      replicas === 0 ? workload : [],
+      replicas === 0 && !except?.has(workload) ? workload : [],
     );
   }
 

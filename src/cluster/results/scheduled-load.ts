@@ -1,12 +1,9 @@
 /**
- * Corrects the sums of free capacity by what the scheduler did. Sums ignore that a pod must fit on one node, and the
+ * Corrects the bound of capacity-fit.ts by what the scheduler did. It ignores how pods of several sizes pack, and the
  * rules between pods. A workload whose pods stay Pending therefore carries only what its other pods request.
  */
-import {
-  type Bottleneck,
-  fittingFraction,
-  type RemainingCapacity,
-} from "../../base/metrics/remaining-capacity.js";
+import { type Bottleneck, fittingFraction } from "../../base/metrics/remaining-capacity.js";
+import type { PodRecord } from "../store/records.js";
 
 type Sizes = Readonly<Record<Bottleneck["resource"], number>>;
 
@@ -22,12 +19,12 @@ export interface ScheduledLoad {
   readonly peers: readonly string[];
 }
 
-/** Lowers each fit that promises more than the pods got in the end. */
+/** Lowers a bound that promises more than the pods have got. */
 export function limitedByScheduling(
-  fits: RemainingCapacity["fits"],
+  bound: Bottleneck | null,
   loads: readonly ScheduledLoad[],
-): RemainingCapacity["fits"][number][] {
-  const { resource = "cpu", workloads = [] } = fits.at(-1)?.bottleneck ?? {};
+): Bottleneck | null {
+  const { resource = "cpu", workloads = [] } = bound ?? {};
   const spare = new Map(loads.map((one) => [one.workload, one.scheduled[resource] - one.needed[resource]]));
   const lacking = ({ workload, peers, isFinal }: ScheduledLoad): number => {
     const ofPeers = peers.reduce((sum, peer) => sum + Math.max(0, spare.get(peer) ?? 0), 0);
@@ -47,7 +44,10 @@ export function limitedByScheduling(
       }),
     )
     .sort((a, b) => fittingFraction(a) - fittingFraction(b));
-  return fits.map((fit) =>
-    fittingFraction(limit) < fittingFraction(fit.bottleneck) ? { ...fit, bottleneck: limit } : fit,
-  );
+  return fittingFraction(limit) < fittingFraction(bound) ? limit : bound;
+}
+
+/** A pod without a message has not been tried yet. */
+export function isRejected({ node, message }: PodRecord): boolean {
+  return node < 0 && message !== "";
 }

@@ -1,5 +1,6 @@
 /** The trackers of one run, and how their output is combined into the tables of the run. */
 
+import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
@@ -36,6 +37,7 @@ export class Trackers {
   readonly recovery: RecoveryTracker;
   readonly causes: RecoveryCauses;
   readonly capacities: RemainingCapacities;
+  readonly atRepair: ConditionRow[] = [];
   readonly conditions: Conditions;
   readonly losses: Losses;
   readonly splitBrains = new SplitBrains();
@@ -130,6 +132,7 @@ export class Trackers {
       facts: {
         remainingCapacity: this.capacities.results(),
         ...(this.recovery.centreLosses.length > 0 && { centreLosses: this.recovery.centreLosses }),
+        ...(this.atRepair.length > 0 && { atRepair: this.atRepair }),
         waits: [...waitHistograms("job", jobs, jobGroups), ...waitHistograms("pod", pods, podGroups)],
         waitLog: this.conditions.log.waits(),
       },

@@ -39,6 +39,8 @@ export interface StudyPlan {
    */
   readonly mser5?: string;
   readonly objectives?: readonly Objective[];
+  /** Set if some variant has `spec.requirements`. */
+  readonly hasRequirements?: true;
   /** One for each variant. It is set only if an objective names failures or a store is a cache. */
   readonly contexts?: readonly ObjectiveContext[];
   /** For each variant, the failures that take turns. It is set only if some variant has several. */
@@ -51,8 +53,8 @@ export interface StudyPlan {
 }
 
 /** Whether the runs keep their outcomes. Any other study only ranks its variants. */
-export function isJudged({ objectives, eachFailure }: StudyPlan): boolean {
-  return (objectives ?? eachFailure) !== undefined;
+export function isJudged({ objectives, eachFailure, hasRequirements }: StudyPlan): boolean {
+  return (objectives ?? eachFailure ?? hasRequirements) !== undefined;
 }
 
 export function objectivesOf(

@@ -248,12 +248,15 @@ function optionsOf({ written }: StudyFile, options: ScenarioOptions): ScenarioOp
 }
 
 function planOf(
-  { written, axes }: StudyFile,
+  { written, axes, base, variants }: StudyFile,
   { model, policies }: ScenarioModel,
   contexts: readonly ObjectiveContext[],
   options: ScenarioOptions,
   question: string,
 ): StudyPlan {
+  const hasRequirements =
+    base.scenario.spec.requirements !== undefined ||
+    variants.some(({ settings }) => settings.some(({ path }) => path[1] === "requirements"));
   const {
     primary,
     also = [],
@@ -293,6 +296,7 @@ function planOf(
     ...(typeof warmUp === "object" ? { mser5: warmUp.mser5 } : {}),
     ...(objectives.length === 0 ? {} : { objectives: compileObjectives(objectives) }),
     ...(contexts.some(({ failures, caches }) => failures.length + caches.length > 0) && { contexts }),
+    ...(hasRequirements && { hasRequirements }),
     ...(turns > 1 && { separateFailures }),
   };
 }

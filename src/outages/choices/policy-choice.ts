@@ -120,7 +120,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
       policy,
       ...(worstUser && { worstUser }),
       missedObjectives: new Set(missed.map(({ objective }) => JSON.stringify(objective))).size,
-      isUndecided: result === "undecided" && reasons[0]?.kind === "runTooShort",
+      isUndecided: result === "undecided" && reasons[0]?.kind !== "sharedRuns",
       hasUntested: reasons.some(({ kind }) => REASONS[kind].result === "untested"),
       slowest: slowestOf(input, policy),
       successRate: mean("availability"),

@@ -12,11 +12,12 @@ import type { Harm } from "./harms.js";
 /** Says how a harm misses the requirements. */
 export function harmText(harm: Harm): string {
   const { of, cluster } = harm;
+  const until = harm.atRepair ? " until the repair" : "";
   switch (harm.kind) {
     case "pending":
-      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending`;
+      return `${counted(harm.pods, "pod")} of ${nameText(of)} ${harm.pods === 1 ? "stays" : "stay"} Pending${until}`;
     case "unreplaced":
-      return `${counted(harm.pods, "pod")} of ${of} not replaced${harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`}`;
+      return `${counted(harm.pods, "pod")} of ${of} not replaced${until}${harm.cause === null ? "" : `: ${CAUSES[harm.cause]}`}`;
     case "leaderless": {
       const effect = `has no leader${harm.cause === null ? "" : ` (${CAUSES[harm.cause]})`}, so no lost pod is replaced`;
       return cluster === undefined

@@ -1,31 +1,34 @@
 /** Finds the harms that count only if a recovery is required. Those of several runs can be concatenated. */
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { fittingFraction } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { SECOND } from "../../base/units/time.js";
 import { OUTAGE_KINDS } from "../../cluster/model/requirements.js";
+import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { capacityLeft, quorumOutcomes } from "../aftermath.js";
-import type { OutageRun } from "../recovery-time.js";
+import { type OutageRun, settledAtUs } from "../recovery-time.js";
+import { failuresOf } from "../simplifications/row.js";
 import type { Outage } from "../survivals.js";
-import { finalFraction } from "../timeline.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { Course, MeasuredFailure } from "../types.js";
 
-/** An outage `isOpen` if the run ended before the cluster had settled. */
-interface Details extends Record<Outage["kind"], { readonly isOpen?: true }> {
+interface Details extends Record<Outage["kind"], unknown> {
   pending: {
     readonly pods: number;
     /** As `namespace/name`. A run records them only if some pods may stay Pending. */
     readonly names?: readonly string[];
     /** Set if a failure has moved no load to their cluster. */
     readonly isIdle?: true;
+    /** Set if they lower the measured capacity. */
+    readonly isCounted?: true;
   };
   unreplaced: { readonly pods: number; readonly cause: CauseName | null; readonly isLasting: boolean };
   /** A part of the control plane has no leader at the end. */
   leaderless: { readonly cause: CauseName | null };
-  /** It is there whenever the capacity was measured. */
-  capacity: { readonly fraction: number; readonly lacksReplicas: boolean };
+  /** It is there whenever the capacity was measured. `sites` are those of `capacityWithout` that it tests. */
+  capacity: { readonly fraction: number; readonly sites?: readonly string[] };
   /** How the capacity changed after the failure, if no load model simulates what too few pods can serve. */
   growth: { readonly steps: readonly { readonly seconds: number; readonly fraction: number }[] };
 }
@@ -37,6 +40,10 @@ export type Harm<Kind extends keyof Details = keyof Details> = {
     readonly cluster?: string;
     /** A run that shows it. */
     readonly replication?: number;
+    /** Set if the run ended, or the repair came, before the cluster had settled. */
+    readonly isOpen?: true;
+    /** Set if the harm was there at a repair, and not at the end of the run. */
+    readonly atRepair?: true;
   } & Details[One];
 }[Kind];
 
@@ -48,7 +55,7 @@ export function harmsIn(
 ): Harm[] {
   if (facts.recovery === undefined || measured?.didNotOccur) return [];
   if (measured === undefined) return runs.flatMap((run) => pendingIn(run, facts, () => false));
-  const { stores, rows, carriedLoad } = measured;
+  const { stores, rows } = measured;
   const outage = (
     kind: Outage["kind"],
     of: string,
@@ -60,9 +67,14 @@ export function harmsIn(
       ...run,
       lost,
       conditions: run.conditions?.filter(({ cluster = "" }) => !lost.includes(cluster)) ?? [],
+      atRepair: run.facts?.atRepair?.filter(({ cluster = "" }) => !lost.includes(cluster)) ?? [],
     };
   });
-  const lacksReplicas = runs.some((run) => lastFitOf(run)?.bottleneck?.resource === "pods");
+  const fractionOf = (harm: Harm): number => (harm.kind === "capacity" ? harm.fraction : 1);
+  const injected = injectedIn(runs);
+  const sites = facts.recovery.capacities.flatMap(
+    ({ failure, site }) => (injected.includes(failure) && site) || [],
+  );
   return [
     ...stores.flatMap(({ store, rpo }) => (rpo?.censored ? outage("data", store, rpo) : [])),
     ...quorumOutcomes(remaining, facts).flatMap(({ of, lostFor }) =>
@@ -72,22 +84,22 @@ export function harmsIn(
       rto === null || rto.course === "recovers" ? [] : outage("service", of, rto),
     ),
     ...rows.flatMap(({ of, wasDown }): Harm | [] => (wasDown ? { kind: "down", of } : [])),
-    ...(carriedLoad
-      ? [{ kind: "capacity", of: "cluster", fraction: finalFraction(carriedLoad), lacksReplicas } as const]
-      : []),
-    ...remaining.flatMap(({ lost, ...run }) => [
-      ...run.conditions
-        .filter(staysLeaderless)
-        .map((row): Harm => ({ kind: "leaderless", ...placeOf(row, run), cause: row.cause })),
-      ...pendingIn(
-        run,
-        facts,
-        (cluster) => lost.length === 0 && !lastFitOf(run)?.clusters?.includes(cluster),
-      ),
-      // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
-      ...(lost.length > 0 ? [] : unreplacedIn(run, facts)),
-      ...growthIn(run),
-    ]),
+    ...remaining
+      .flatMap(({ lost, atRepair, ...run }) => {
+        const isIdle = (cluster: string) => lost.length === 0 && !lastFitOf(run)?.clusters?.includes(cluster);
+        const isOpen = !run.isSettled && (run.endUs ?? facts.horizonUs) < settledAtUs(run, facts);
+        return [
+          ...capacitiesIn(run, sites),
+          ...run.conditions
+            .filter(staysLeaderless)
+            .map((row): Harm => ({ kind: "leaderless", ...placeOf(row, run), cause: row.cause })),
+          ...pendingIn({ ...run, conditions: [...run.conditions, ...atRepair] }, facts, isIdle),
+          // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
+          ...(lost.length > 0 ? [] : [...unreplacedIn(run, facts), ...unreplacedAtRepair(run, facts)]),
+        ].map((harm): Harm => (isOpen && !harm.atRepair ? { ...harm, isOpen } : harm));
+      })
+      .sort((a, b) => fractionOf(a) - fractionOf(b)),
+    ...runs.flatMap(growthIn),
   ];
 }
 
@@ -120,14 +132,27 @@ function staysLeaderless({ condition, untilUs }: ConditionRow): boolean {
   return condition === "noLeader" && untilUs === null;
 }
 
-function placeOf({ of, cluster }: ConditionRow, { replication }: OutageRun) {
-  return { of, ...(cluster !== undefined && { cluster }), replication };
+function placeOf({ of, cluster, untilUs }: ConditionRow, { replication }: OutageRun) {
+  return {
+    of,
+    ...(cluster !== undefined && { cluster }),
+    replication,
+    ...(untilUs !== null && { atRepair: true as const }),
+  };
 }
 
 function pendingIn(run: OutageRun, { recovery }: TrialFacts, isIdle: (cluster: string) => boolean): Harm[] {
   const isBatch = (of: string): boolean =>
     ["arrival", "cronjob"].includes(parseSubject(of).kind) ||
     (workloadKindOfSubject(of)?.controller === "Job" && !recovery?.endlessJobs.includes(of));
+  const isCounted = ({ of, cluster = "", untilUs }: ConditionRow) =>
+    lossesIn(run).some(
+      ({ atUs, repairedUs = Infinity, counted, fits }) =>
+        atUs <= (untilUs ?? Infinity) &&
+        (untilUs ?? Infinity) <= repairedUs &&
+        counted?.includes(of) &&
+        (fits.at(-1)?.clusters?.includes(cluster) ?? true),
+    );
   return (run.conditions ?? [])
     .filter(({ condition, of }) => condition === "unscheduled" && !isBatch(of))
     .map((row) => ({
@@ -136,6 +161,7 @@ function pendingIn(run: OutageRun, { recovery }: TrialFacts, isIdle: (cluster: s
       pods: row.amount,
       ...(row.facts?.podNames && { names: row.facts.podNames }),
       ...(row.cluster !== undefined && isIdle(row.cluster) && { isIdle: true }),
+      ...(isCounted(row) && { isCounted: true }),
     }));
 }
 
@@ -154,12 +180,43 @@ function unreplacedIn(run: OutageRun, facts: TrialFacts): Harm[] {
   });
 }
 
-function growthIn({ facts, replication }: OutageRun): Harm[] {
-  const { atUs = 0, fits = [], unlimited = [] } = facts?.remainingCapacity?.at(-1) ?? {};
-  if (!fits.some(({ bottleneck }) => bottleneck?.workloads.some((one) => unlimited.includes(one)))) return [];
-  const steps = fits.map(({ fromUs, bottleneck }) => ({
-    seconds: (fromUs - atUs) / SECOND,
-    fraction: fittingFraction(bottleneck),
-  }));
-  return [{ kind: "growth", of: "cluster", replication, steps }];
+function unreplacedAtRepair(run: OutageRun, { failures }: TrialFacts): Harm[] {
+  return (run.facts?.atRepair ?? []).flatMap((row): Harm | [] => {
+    if (row.condition !== "notReplaced") return [];
+    const { failure = "", atUs = 0 } = failuresOf(run).find(({ endedUs }) => endedUs === row.untilUs) ?? {};
+    const { settlingUs = Infinity } = failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
+    const isLasting = row.fromUs - atUs >= settlingUs;
+    const harm: Harm = { kind: "unreplaced", ...placeOf(row, run), pods: row.amount, cause: null, isLasting };
+    return isLasting ? harm : { ...harm, isOpen: true };
+  });
+}
+
+/** Of failures that begin together, the last has seen all lost nodes. */
+function lossesIn({ facts }: OutageRun) {
+  return [...new Map(facts?.remainingCapacity?.map((loss) => [loss.atUs, loss])).values()];
+}
+
+function capacitiesIn(run: OutageRun, sites: readonly string[]): Harm[] {
+  return lossesIn(run).map(({ fits, repairedUs }) => {
+    const fraction = fittingFraction(fits.at(-1)?.bottleneck ?? null);
+    return {
+      kind: "capacity",
+      of: "cluster",
+      fraction,
+      sites,
+      ...(repairedUs !== undefined && { atRepair: true }),
+    };
+  });
+}
+
+function growthIn(run: OutageRun): Harm[] {
+  return lossesIn(run).flatMap(({ atUs, fits, unlimited }): Harm | [] => {
+    if (!fits.some(({ bottleneck }) => bottleneck?.workloads.some((one) => unlimited.includes(one))))
+      return [];
+    const steps = fits.map(({ fromUs, bottleneck }) => ({
+      seconds: (fromUs - atUs) / SECOND,
+      fraction: fittingFraction(bottleneck),
+    }));
+    return { kind: "growth", of: "cluster", replication: run.replication, steps };
+  });
 }

@@ -27,6 +27,7 @@ const TABLE = {
   objective: { result: "missed", always: true },
   requirement: { result: "missed", always: true },
   runTooShort: { result: "undecided", always: true },
+  openRequirement: { result: "undecided", always: true },
   sharedRuns: { result: "undecided", always: true },
   runError: { result: "untested", always: true },
   noRun: { result: "untested", always: true },
@@ -36,6 +37,8 @@ const TABLE = {
   lateFailure: { result: "untested" },
   noSuchFailure: { result: "untested", always: true },
   untriedRecovery: { result: "untested" },
+  untriedCapacity: { result: "untested" },
+  earlyRepair: { result: "untested" },
   unmeasured: { result: "untested", always: true },
   openOutage: { result: "untested" },
   simplification: { result: "warn" },
@@ -67,6 +70,9 @@ interface Details {
   missedRuns: { readonly metric: string };
   requirement: { readonly harm: Harm };
   untriedRecovery: { readonly failures: readonly FailureSelector[] };
+  untriedCapacity: Details["untriedRecovery"];
+  openRequirement: Details["requirement"];
+  earlyRepair: Details["requirement"];
   simplification: Reliance;
   uncoveredOutage: { readonly workloads: readonly string[] };
   overload: { readonly seconds: number };

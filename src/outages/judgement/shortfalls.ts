@@ -10,7 +10,8 @@ import type { Reason } from "./reasons.js";
 import type { Requirements } from "./requirements.js";
 
 export function unmetRequirements(outcome: Outcome, { recovery }: Requirements): Reason[] {
-  if (recovery === undefined || !mustRecover(outcome, recovery)) return [];
+  if (recovery === undefined || !hasRequirement(outcome, recovery)) return [];
+  const needsRecovery = mustRecover(outcome, recovery);
   const exceptions = recovery.except.filter(({ under }) => isUnder(under, outcome));
   // The capacity has fields of its own.
   const isExcused = ({ kind, of }: Harm): boolean =>
@@ -18,15 +19,38 @@ export function unmetRequirements(outcome: Outcome, { recovery }: Requirements):
       (one) => (one.harms ?? EXCUSABLE_HARMS).some((harm) => harm === kind) && namePattern(one.of).test(of),
     );
   return (outcome.harms ?? [])
+    .filter(({ kind }) => needsRecovery || kind === "capacity" || kind === "growth")
     .flatMap((harm) => (isExcused(harm) ? [] : (excessOf(harm, outcome, recovery) ?? [])))
-    .map((harm) => ({ kind: "requirement", of: harm.of, harm }));
+    .map((harm) => {
+      const kind = !harm.isOpen ? "requirement" : harm.atRepair ? "earlyRepair" : "openRequirement";
+      return { kind, of: harm.of, harm };
+    });
 }
 
-/** Returns a doubt if the requirements name a failure that none of the outcomes had. */
+export function failsRequirement(reason?: Reason): reason is Reason<"requirement" | "openRequirement"> {
+  return reason?.kind === "requirement" || reason?.kind === "openRequirement";
+}
+
+/** Returns a doubt for each requirement whose failure none of the outcomes had. */
 export function untriedRequirements(outcomes: readonly Outcome[], { recovery }: Requirements): Reason[] {
-  const untried =
-    recovery?.recoverFrom?.filter((one) => !outcomes.some((outcome) => isUnder([one], outcome))) ?? [];
-  return untried.length === 0 ? [] : [{ kind: "untriedRecovery", of: "cluster", failures: untried }];
+  const { recoverFrom = [], sites = [], needsLoss } = recovery ?? {};
+  const isUntried = (one: FailureSelector) => !outcomes.some((outcome) => isUnder([one], outcome));
+  const required = outcomes.filter((one) => mustRecover(one, recovery));
+  const measured = required.flatMap(({ harms = [] }) => harms.filter((harm) => harm.kind === "capacity"));
+  const hasLoss =
+    measured.length > 0 || required.some((one) => isUnder(["anyCentre", "anySite", "anyIsolation"], one));
+  const places = sites.flatMap((site) => (measured.some((one) => one.sites?.includes(site)) ? [] : { site }));
+  const doubt = (kind: "untriedRecovery" | "untriedCapacity", failures: FailureSelector[]): Reason[] =>
+    failures.length === 0 ? [] : [{ kind, of: "cluster", failures }];
+  return [
+    ...doubt("untriedRecovery", recoverFrom.filter(isUntried)),
+    ...doubt("untriedCapacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : places.filter(isUntried)),
+  ];
+}
+
+/** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
+export function hasRequirement(outcome: Outcome, recovery: RequiredRecovery | undefined): boolean {
+  return mustRecover(outcome, recovery) || isUnder(recovery?.sites?.map((site) => ({ site })) ?? [], outcome);
 }
 
 /** What must work after a failure must also work without one. */
@@ -54,7 +78,7 @@ function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Har
   switch (harm.kind) {
     case "pending": {
       if (harm.isIdle && recovery.standbys.includes(harm.cluster ?? "")) return undefined;
-      if ((capacity ?? 1) < 1 && outcome.harms?.some(({ kind }) => kind === "capacity")) return undefined;
+      if ((capacity ?? 1) < 1 && harm.isCounted) return undefined;
       const names = harm.names?.filter((pod) => !mayWait(pod));
       if (names === undefined) return harm;
       return names.length > 0 ? { ...harm, names, pods: names.length } : undefined;
@@ -63,8 +87,6 @@ function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Har
       // The patterns match the names of pods, and a pod that was never created has none.
       return mayWait(`${qualifiedName(harm.of)}-0`) ? undefined : harm;
     case "capacity":
-      // The pods that may stay Pending are part of the load, so the other Pending pods decide instead.
-      if (capacity === 1 && waiting.length > 0 && !harm.lacksReplicas) return undefined;
       return harm.fraction < (capacity ?? 0) - ROUNDING ? harm : undefined;
     case "growth": {
       const step = capacity === undefined ? undefined : stepTo(capacity, harm);

@@ -30,6 +30,7 @@ import { isMissed, isTested, judge, type Outcome } from "../judgement/judge.js";
 import { outcomesOf } from "../judgement/outcomes.js";
 import type { Reason } from "../judgement/reasons.js";
 import { requirementsOf } from "../judgement/requirements.js";
+import { failsRequirement } from "../judgement/shortfalls.js";
 import { longestUs, settlingUs } from "../settling.js";
 import { type TrialFacts, trialFactsOf } from "../trial-facts.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
@@ -127,10 +128,9 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       const { reasons } = judge({ ...outcome, verdicts: tried }, requirementsOf(objectives, facts));
       for (const { failure: _, ...reason } of reasons)
         if (reason.kind === "simplification") simplifications.set(reason.name, reason);
-      const isUnsettled = outcome?.course === "unknown" || outcome?.capacityCourse === "unknown";
-      const unmet = reasons.flatMap((one) =>
-        one.kind === "requirement" ? { detail: harmText(one.harm), isUndecided: isUnsettled } : [],
-      );
+      const unmet = reasons
+        .filter(failsRequirement)
+        .map(({ kind, harm }) => ({ detail: harmText(harm), isUndecided: kind === "openRequirement" }));
       const missed = verdicts.filter(isMissed).map((verdict) => ({
         ...verdict,
         isUndecided: judge({ ...outcome, verdicts: [verdict] }, { objectives }).result === "undecided",

@@ -16,6 +16,8 @@ export interface VersionResults {
   readonly verdicts: readonly Verdict[];
   readonly table: RecoveryTable;
   readonly isEachFailure: boolean;
+  /** The misses of `spec.requirements`, which count as one objective for each failure. */
+  readonly unmet?: readonly { readonly failure?: string }[];
 }
 
 /**
@@ -137,6 +139,7 @@ function readingsOf(trial: VersionResults): Map<string, Reading> {
   };
   for (const { objective, failure = null, of, met } of trial.verdicts)
     if (!met) add("objective", failure, of, { value: 1 }, objective);
+  for (const { failure = null } of trial.unmet ?? []) add("objective", failure, "cluster", { value: 1 });
   for (const { failure, rows, noQuorum, manualAction } of trial.table.failures) {
     for (const row of rows) {
       add("rto", failure, row.of, rtoOf(row));

@@ -9,6 +9,7 @@ import { rowOf, type Undecided } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
+import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import { estimateOf } from "../data/estimate.js";
 import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";
@@ -145,6 +146,9 @@ function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
     const own = grid.flatMap((row) => row[index]?.verdict ?? []);
     return own.find(({ unit }) => unit !== "") ?? own[0];
   });
+  const unmet = evaluations.map(({ count }) =>
+    plan.results.get(count)?.judgement.reasons.some(failsRequirement),
+  );
   return {
     title: "Node counts that were tried",
     header: [
@@ -154,6 +158,7 @@ function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
       ...objectives.map((one) =>
         one ? `${objectiveSubject(one.objective)}, ${boundText(one.objective, one.unit)}` : "",
       ),
+      ...(unmet.includes(true) ? ["REQUIREMENTS"] : []),
     ],
     labelColumns: 2,
     rows: evaluations.map(({ count, met }, index) => [
@@ -163,6 +168,7 @@ function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
       ...(grid[index] ?? []).map(
         ({ verdict, isUndecided }) => `${isUndecided ? "? " : ""}${verdictValueText(verdict)}`,
       ),
+      ...(unmet.includes(true) ? [unmet[index] ? "not met" : "met"] : []),
     ]),
   };
 }

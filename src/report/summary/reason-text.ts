@@ -70,6 +70,12 @@ function clauseOf(reason: Reason): string {
       return `${objective} is missed${when}`;
     case "requirement":
       return `A requirement is missed${when}: ${harmText(reason.harm)}`;
+    case "openRequirement":
+      return `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
+    case "earlyRepair":
+      return `The repair came too soon to show whether the pods of ${name} are replaced${when}`;
+    case "untriedCapacity":
+      return `The required capacity was not tested by the loss of ${selectorsText(reason.failures)}`;
     case "untriedRecovery":
       return `The recovery from ${selectorsText(reason.failures)} is required, but no such failure occurred`;
     case "runTooShort":

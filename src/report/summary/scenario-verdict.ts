@@ -4,6 +4,7 @@ import { type Judgement, type Status, statusOf } from "../../outages/judgement/j
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { requirementsIn } from "../../outages/judgement/results.js";
+import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import { type FailureOutcome, REQUIREMENTS, type RecoveryResult } from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
 import type { ComparisonAnswer } from "./comparison.js";
@@ -81,7 +82,7 @@ export function scenarioVerdict(
       ...outcome.slice(0, 1),
       ...assumed,
       ...outcome.slice(1, 2),
-      ...(status === "warn" || reason?.kind === "requirement" ? why : []),
+      ...(status === "warn" || failsRequirement(reason) ? why : []),
     );
   const failures =
     only.recovery?.failures.filter(({ failure }) => failure === (only.input.failure ?? failure)) ?? [];
@@ -89,7 +90,7 @@ export function scenarioVerdict(
   if (only.facts[0]?.kind === "alreadyDown") return ordered(...outcome.slice(0, 2), ...why);
   if (status === "fail") {
     const missed = stated.filter(({ objective }) => objective.status !== "pass" && !objective.untested);
-    const first: Statement[] = reason?.kind === "requirement" ? [...why, ...missed] : missed;
+    const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
     return ordered(...first.toSpliced(1, 0, ...countStatements(failures)), ...outcome.slice(0, 1));
   }
   if (!requiresAnything(requirementsIn(only.input))) {
@@ -127,7 +128,7 @@ function metSentence(
   if (reservation !== undefined) return `${met}, but ${reservation}.`;
   const passed = objectives.filter(({ status }) => status === "pass").length;
   const part = passed > 0 && passed < objectives.length;
-  return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : "No objective is"} missed, but not everything was tested.`;
+  return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : `No ${objectives.length > 0 ? "objective" : "requirement"} is`} missed, but not everything was tested.`;
 }
 
 /** A fact that explains the reason has more detail than the reason's own sentence. */

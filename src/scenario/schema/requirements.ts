@@ -38,16 +38,16 @@ export const requirements = z.strictObject({
   ),
   capacity: optional(
     fraction,
-    "The part of the load that must fit after the loss of a centre, site or cluster. Below `100%`, the other pods may stay Pending. Without a load model, it must fit within the time that an RTO objective allows.",
+    "The part of the load that must fit after the loss of a centre, site or cluster. Below `100%`, the rest of the load may stay Pending. Pods that can be preempted, that can use no remaining node or that `allowPending` names are no part of it. Without a load model, it must fit within the time that an RTO objective allows.",
   ),
   capacityWithout: optional(
     z.record(z.string().min(1), fraction),
-    "By the name of a site: replaces `capacity` if that site is lost or isolated, or if its cluster is lost.",
+    "By the name of a site: replaces `capacity` if that site is lost or isolated, or if its cluster is lost. It applies to the loss of the site even if `recoverFrom` omits that.",
     {},
   ),
   allowPending: optional(
     z.array(z.string().min(1)),
-    "The pods that may stay Pending after a failure, as `namespace/name`, where `*` matches any characters. Those of arrivals, CronJobs and Jobs with a duration always may.",
+    "The pods that may stay Pending after a failure, as `namespace/name`, where `*` matches any characters. Those of arrivals, CronJobs and Jobs with a duration always may. If all pods that serve requests may, they still count for `capacity`.",
     [],
   ),
   standbys: optional(

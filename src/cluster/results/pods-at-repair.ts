@@ -1,0 +1,42 @@
+/** Lists the pods that have no working node when a failure is repaired, which the end of the run no longer shows. */
+import { hasTrait } from "../../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import type { ConditionRow } from "../../base/metrics/conditions.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
+import { isActive } from "../controllers/pods.js";
+import { nodesOf } from "../failures/failure-targets.js";
+import type { Model } from "../model/model.js";
+import type { ClusterStore } from "../store/store.js";
+import { isRejected } from "./scheduled-load.js";
+
+export function podsAtRepair(
+  { requirements, failures, topology, clusters }: Model,
+  store: ClusterStore,
+  failure: number,
+  targets: readonly FailureTarget[],
+  now: Micros,
+): ConditionRow[] {
+  const kind = failures[failure]?.kind;
+  if (!requirements || !kind || !hasTrait(kind, "disruptsPods")) return [];
+  const lost = new Set(hasTrait(kind, "stopsNodes") ? targets.flatMap((one) => nodesOf(topology, one)) : []);
+  const waiting = [...store.livePods].filter(
+    (pod) => isActive(pod) && (isRejected(pod) || (lost.has(pod.node) && pod.owner.kind === "ReplicaSet")),
+  );
+  const groups = groupedBy(waiting, ({ workload, cluster, node }) => [workload, cluster, node < 0].join());
+  return Array.from(groups.values(), (pods) => {
+    const cluster = clusters?.[pods[0]?.cluster ?? 0]?.name;
+    return {
+      of: pods[0]?.workload ?? "",
+      ...(cluster !== undefined && { cluster }),
+      condition: pods.some(isRejected) ? "unscheduled" : "notReplaced",
+      cause: null,
+      amount: pods.length,
+      unit: "pods",
+      fromUs: now,
+      untilUs: now,
+      detail: "",
+      facts: { podNames: pods.map(({ namespace, name }) => `${namespace}/${name}`) },
+    };
+  });
+}
