@@ -159,7 +159,7 @@ describe("the standard failures", () => {
   ])("%j leave the data in centre b untested: %j", (failure, untestedStores) => {
     const model = modelWith({
       failures: [failureModel(...failure)],
-      data: [{ of: DB, source: { centre: 1 } }, { of: "etcd" }],
+      data: [{ of: DB, source: { centre: 1, copies: [] } }, { of: "etcd" }],
     });
     expect(trialFactsOf(model)).toMatchObject({
       hasEtcd: true,

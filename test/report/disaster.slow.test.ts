@@ -105,7 +105,7 @@ describe("a disaster that a runbook ends", () => {
       /The way back to normal operation takes 1[0-3]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
     );
     expect(prose(screen)).toContain(
-      "The RTO assumes that the remaining pods can carry the load, but their nodes have only 4 of the 12 cores that web requests (33 %).",
+      "can carry the whole load with 33 % of the capacity (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
     );
     expect(prose(screen)).toMatch(
       /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,

@@ -34,7 +34,8 @@ describe("the summary of one policy", () => {
   it("starts with the worst run, and shows it beside the median with the command that replays it", () => {
     expect(screenOf(inputOf(SOMETIMES_DOWN, [RTO]))).toMatchInlineSnapshot(`
       [
-        "WARN  The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
+        "WARN  The objective is met, but not in every run.",
+        "      The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
         "      missed in 2 of 5 runs.",
         "",
         "UNDER outage  REQUESTS FAILING     RTO  RESULT",

@@ -12,8 +12,14 @@ import { stateText } from "../states.js";
 import { whenText } from "./objective-text.js";
 import { withPolicy } from "./prose.js";
 
-/** Each follows "All objectives are met, but". A reason without an entry leaves something untested. */
-export const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
+/** Continues "All objectives are met, but". It is undefined for a reason that leaves something untested. */
+export function reservationOf({ failure: _, ...reason }: Reason): string | undefined {
+  return reason.kind === "badState" || reason.kind === "obstacle"
+    ? clauseOf(reason)
+    : RESERVATIONS[reason.kind];
+}
+
+const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
   openOutage: "a run ended before the recovery",
   simplification: "that rests on a simplification",
   missedRuns: "not in every run",
@@ -25,8 +31,6 @@ export const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
   uncoveredOutage: "a Service without one goes down",
   untestedStore: "a possible data loss was not tested",
   isolation: "an isolation rule is broken",
-  badState: "a problem remains",
-  obstacle: "a problem remains",
   unmodelled: "part of the input was not simulated",
 };
 

@@ -13,7 +13,7 @@ import type { RankedFact } from "./facts/table.js";
 import { untestedSentence } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
 import { mainCauses, verdictOf, withPolicy } from "./prose.js";
-import { RESERVATIONS, reasonSentence, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
+import { reasonSentence, reservationOf, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
 
 /** A sentence of the verdict. */
@@ -124,7 +124,7 @@ function metSentence(
     if (covered === total) return `${met} under ${total === 2 ? "both" : `all ${total}`} failures.`;
     return `${met} under ${covered} of ${total} failures; the rest have none.`;
   }
-  const reservation = RESERVATIONS[reason.kind];
+  const reservation = reservationOf(reason);
   if (reservation !== undefined) return `${met}, but ${reservation}.`;
   const passed = objectives.filter(({ status }) => status === "pass").length;
   const part = passed > 0 && passed < objectives.length;

@@ -23,7 +23,7 @@ describe("run", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli", Kubernetes 1\.34$/m);
     expect(stdout).toMatch(
-      /^PASS {2}None of the 5 pods was Pending at the end\.\n {6}The number of Pending pods at the end is 0, within/,
+      /^PASS {2}The number of Pending pods at the end is 0, within .*\n {6}None of the 5 pods was Pending at the end\./,
     );
     expect(stdout).toMatch(/^Pods scheduled +5 +5$/m);
     expect(stdout).toMatch(/^Report: results\/placement\/report\.html$/m);

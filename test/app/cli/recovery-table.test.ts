@@ -142,7 +142,7 @@ describe("the recovery table", () => {
     const covered = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s")));
     expect(covered.answer.verdict.status).toBe("pass");
     expect(covered.answer.opening.sentences).toEqual([
-      "Both failures meet their objectives.",
+      "Both objectives are met under both failures.",
       "The RPO of db is 3s under a-lost, within the objective of 5s.",
     ]);
   });
@@ -161,7 +161,7 @@ describe("the recovery table", () => {
     const late = scenario([REPLICA, SITE], objectives("5s")).replace(/(metro }, at: )2m/, "$19m");
     const { answer, failures } = await answerOf(late);
     expect(failures["metro-lost"]).toMatchObject({ didNotOccur: true, rto: null, rpo: null, result: "warn" });
-    expect(answer.verdict.headline).toBe("1 of 2 failures did not occur or found no target: metro-lost.");
+    expect(answer.verdict.sentences[1]).toBe("Failure metro-lost did not occur or found no target.");
     const none = await answerOf(late.replaceAll("at: 2m", "at: 9m"));
     expect(none.answer.verdict.headline).toBe(
       "No failure occurred in these runs, so no recovery was tested.",

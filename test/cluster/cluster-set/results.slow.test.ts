@@ -257,7 +257,7 @@ describe("the price of a layout", () => {
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
     const text = await output("compare", small, grown, "--out", "layouts");
     expect(text).toMatch(
-      /^Choose grown: .* for 4,380 a month\. Under lost, the RTO of grown assumes that 25 %/,
+      /^Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* 25 % of the capacity/,
     );
     expect(text).toContain("Avoid small: under lost, too few replicas are left");
     expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
@@ -379,7 +379,7 @@ describe("the summary", () => {
       return output("run", write("slow", { ...WARM, workload, objectives }));
     };
     expect(await summaryWith({})).toMatch(
-      /^WARN web was overloaded: responses took up to 2\ds, .* no timeout/,
+      /^WARN The objective is met, but a Service is overloaded\. web was overloaded: responses took up to 2\ds, .* no timeout/,
     );
     expect(await summaryWith({ timeout: "2m" })).toMatch(/^PASS/);
     expect(await summaryWith({ from: { city: "90/s" } })).toMatch(/^PASS/);

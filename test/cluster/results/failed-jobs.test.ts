@@ -65,7 +65,8 @@ describe("a Job that fails", () => {
     const objective = { metric: "podsPendingAtEnd", of: "cluster", atMost: 5 };
     const { verdict } = summaryOf(inputOf([runOf(job("backoffLimit: 2"))], [objective]));
     expect(verdict.status).toBe("warn");
-    expect(verdict.headline).toMatch(
+    expect(verdict.headline).toBe("The objective is met, but Job work has failed.");
+    expect(verdict.detail).toMatch(
       /^Job work failed at 2m.*: evicted, preempted or lost pods exceeded backoffLimit/,
     );
   });
