@@ -107,6 +107,7 @@ describe("a disaster that a runbook ends", () => {
     expect(prose(screen)).toContain(
       "can carry the whole load with 33 % of the capacity (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
     );
+    expect(prose(screen)).toMatch(/RTO of web ≤ 20m 16m 0\ds met, in doubt RPO of pg ≤ 1m 5s met REQ/);
     expect(prose(screen)).toMatch(
       /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
     );

@@ -21,7 +21,11 @@ const WEB_PAGE_ADDRESS =
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const executablePath = (process.env.PATH ?? "")
   .split(delimiter)
-  .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)))
+  .flatMap((folder) =>
+    ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"].map((name) =>
+      join(folder, name),
+    ),
+  )
   .find((file) => existsSync(file));
 if (executablePath === undefined) throw new Error("Chromium is not on the PATH");
 

@@ -62,12 +62,18 @@ export function selectorWord(selector: FailureSelector): string {
 }
 
 /** For example `any node, any link or site city`. */
-export function selectorsText(selectors: readonly FailureSelector[], terms?: TopologyTerms): string {
+export function selectorsText(
+  selectors: readonly FailureSelector[],
+  terms?: TopologyTerms,
+  isShort = false,
+): string {
   const [centre, site] = [termFor("centre", terms), termFor("site", terms)];
-  const texts = selectors.map((selector) => {
-    if (selector === "anyCentre") return `any ${centre}`;
-    if (selector === "anySite") return `any ${site}`;
-    if (typeof selector === "string") return selector.replace("any", "any ").toLowerCase();
+  const texts = selectors.map((selector, index) => {
+    // The short form is `any node, link or centre`.
+    const each = isShort && typeof selectors[index - 1] === "string" ? "" : "any ";
+    if (selector === "anyCentre") return each + centre;
+    if (selector === "anySite") return each + site;
+    if (typeof selector === "string") return selector.replace("any", each).toLowerCase();
     if ("centre" in selector) return `${centre} ${selector.centre}`;
     if ("cluster" in selector) return `cluster ${selector.cluster}`;
     return "site" in selector ? `${site} ${selector.site}` : selector.name;

@@ -41,7 +41,7 @@ export function judgePolicy(results: ScenarioResults, policy: string): Judgement
 /** With one of these, the absence of harm proves nothing. */
 export const NO_TEST: readonly Reason["kind"][] = ["lateFailure", "didNotOccur", "wasDown"];
 
-/** Judges the verdicts of one objective alone. Of the doubts, only those count that deny that it was tested. */
+/** Judges the verdicts of one objective alone. Of the doubts, only those about its own result count. */
 export function judgeObjective(results: ScenarioResults, verdicts: readonly Measurement[]): Judgement {
   const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
   const hasValue = verdicts.some(({ runs }) => runs > 0);
@@ -50,7 +50,9 @@ export function judgeObjective(results: ScenarioResults, verdicts: readonly Meas
     ([policy, own]) => {
       const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
         ...outcome,
-        doubts: doubts.filter(({ kind }) => !hasValue && NO_TEST.includes(kind)),
+        doubts: doubts.filter(
+          ({ kind }) => kind === "simplification" || (!hasValue && NO_TEST.includes(kind)),
+        ),
       }));
       return judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
     },

@@ -45,7 +45,7 @@ export function objectiveCells({ worst, unit, terms, needsRepair, isUnharmed }: 
   const { metric, of, under } = worst.objective;
   const title = metricTitle(SHORT_LABELS[metric] ?? METRICS.Scenario.find(metric)?.label ?? metric, of);
   return {
-    label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms)}` : ""}`,
+    label: `${title} ${shortBoundText(worst.objective, unit)}${under ? `, ${selectorsText(under, terms, true)}` : ""}`,
     reached: isUnharmed ? "not affected" : worst.runs === 0 ? "–" : valueText(worst, needsRepair),
   };
 }

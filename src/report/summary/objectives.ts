@@ -121,6 +121,7 @@ function resultOf(
       ...(isOpen && { isUndecided: true }),
       ...(worst.untested && { untested: "all" }),
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
+      ...(judgement.reasons[0]?.kind === "simplification" && { isSimplified: true }),
       title,
       ...objectiveCells(words),
       measured,

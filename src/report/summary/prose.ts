@@ -14,9 +14,15 @@ export const STATUS_LABELS: Readonly<Record<Status, string>> = {
 };
 
 /** The result of an objective, in the words of the table of failures. */
-export function objectiveResultCell({ status, isUndecided, untested }: ObjectiveResult): string {
+export function objectiveResultCell({
+  status,
+  isUndecided,
+  isSimplified,
+  untested,
+}: ObjectiveResult): string {
   if (isUndecided) return "not decided";
   if (untested === "all") return "not tested";
+  if (isSimplified) return "met, in doubt";
   return { pass: "met", warn: "warning", fail: "missed", none: "met (assumed)" }[status];
 }
 

@@ -55,7 +55,10 @@ export function scenarioVerdict(
     if (one.kind === "noSuchFailure") return untested;
     const own =
       "metric" in one &&
-      stated.find(({ objective }) => objective.metric === one.metric && objective.status === status);
+      stated.find(
+        ({ objective }) =>
+          objective.metric === one.metric && objective.status === status && !objective.isSimplified,
+      );
     return own ? [own] : reasonStatements(one, policies);
   };
   const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
@@ -67,7 +70,9 @@ export function scenarioVerdict(
     ),
   ).flatMap(explain);
   // A simplification must not hide what the runs themselves showed.
-  const observed = reasons.filter(({ kind }) => kind !== "simplification").slice(0, 1);
+  const observed = reasons
+    .filter((one) => one.kind !== "simplification" && !isRepetition(one, reasons))
+    .slice(0, 1);
   const warnings = status === "warn" && only ? [...assumed, ...observed.flatMap(explain)] : [];
   const ordered = (...first: readonly Statement[]) =>
     verdictFrom(
@@ -105,6 +110,21 @@ export function scenarioVerdict(
   if (status === "warn") return ordered(met, ...why, ...(reason ? [] : stated.slice(0, 1)));
   if (failures.length === 0) return ordered(objectives.length === 1 ? (stated[0] ?? met) : met);
   return ordered(...(objectives.length === 1 && failures.length === 1 ? [] : [met]), ...stated.slice(0, 1));
+}
+
+/** The sentence about too little capacity already stands for the pods that are Pending under that failure. */
+function isRepetition(reason: Reason, all: readonly Reason[]): boolean {
+  return (
+    reason.kind === "badState" &&
+    reason.condition === "unscheduled" &&
+    all.some(
+      (one) =>
+        one.kind === "simplification" &&
+        one.name === "unlimitedPods" &&
+        one.failure === reason.failure &&
+        one.subjects?.includes(reason.of),
+    )
+  );
 }
 
 /** For example `All 7 objectives are met, but not everything recovers by itself.` */

@@ -174,6 +174,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly isUndecided?: true;
   /** Set if all or some of the failures that it is limited to did not occur, and nothing else casts doubt on it. */
   readonly untested?: "all" | "some";
+  /** Set if it is met by way of a simplification. */
+  readonly isSimplified?: true;
   /** Set if `sentence` opens the verdict. */
   readonly isStated?: true;
   /** The objective and its result, as a sentence. */

@@ -28,7 +28,9 @@ export function objectiveSection(
       showAll || kind === "comparison" || full.length === count + 1
         ? full
         : tableLines(shown, width, (one) =>
-            (one.status === "warn" || one.isUndecided) && !one.untested ? one.measured : one.reached,
+            (one.status === "warn" || one.isUndecided) && !one.untested && !one.isSimplified
+              ? one.measured
+              : one.reached,
           );
     const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
     const more =

@@ -180,7 +180,10 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
       ...(isMinor && objective === undefined
         ? { dispensable: Infinity }
         : index > 0 && { dispensable: 1 + index / stores.length }),
-      note: `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
+      note:
+        isMinor && objective === undefined && largest.rpo?.value === 0 && !largest.rpo.censored
+          ? ""
+          : `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
     };
   });
 }

@@ -52,7 +52,7 @@ const RANKS = {
   diagnoses: [0.8, 2.5, 5],
   /** What to change comes before the rows of further failures. */
   fix: 0.9,
-  /** For a missed RTO, the bare remedy comes even before the timeline. */
+  /** For a missed RTO or RPO, the bare remedy comes even before the timeline. */
   bareFix: 0.2,
   expiry: 1,
   endedWaits: [6],
@@ -265,8 +265,9 @@ function lossSection(
   if (highlight === undefined || cause === undefined) return [];
   if (!showAll && !harmsToRemedy(recovery?.failures ?? []).data) return [];
   const fix = `Fix for the RPO of ${nameText(of)}: ${cause.remedy}`;
+  const isUrgent = recovery?.failures[0]?.stores.some(({ objective }) => objective === "missed");
   return [
-    { rank: improvements ? 4 : RANKS.fix, lines: prose([fix]) },
+    { rank: improvements ? 4 : isUrgent ? RANKS.bareFix : RANKS.fix, lines: prose([fix]) },
     { rank: 4, lines: prose([`${highlight.title}: ${cause.sentence}`, fix]) },
   ];
 }

@@ -116,7 +116,7 @@ function lossReason(
     sentence,
     asyncOnlyStores?.includes(of)
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
-      : "Replicate synchronously to a copy that survives; the nearest replicas confirm first. Unlike semiSync, mode sync stops writes while too few are left.",
+      : "Replicate synchronously to a copy that survives. The nearest confirm first, and writes can stop while too few are left.",
   ];
 }
 
