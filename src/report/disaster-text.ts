@@ -7,10 +7,19 @@ import { capitalised, inClustersText, listText, nameText } from "../base/words.j
 import { fails, reliesOn } from "../outages/judgement/judge.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { withPolicy } from "./summary/prose.js";
 import type { Summary } from "./summary/types.js";
 
 /** Returns what must stand beside the verdict: a step that was refused, pods that never ran, and an RTO that rests on too few pods. */
-export function disasterCaveats({ recovery, worseRecovery, facts, opening, judgement }: Summary): string[] {
+export function disasterCaveats({
+  recovery,
+  worseRecovery,
+  facts,
+  opening,
+  judgement,
+  choice,
+  policy,
+}: Summary): string[] {
   const failures = (worseRecovery ?? recovery)?.failures ?? [];
   const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
   const isStated = (runbook: string): boolean =>
@@ -34,7 +43,9 @@ export function disasterCaveats({ recovery, worseRecovery, facts, opening, judge
       ? `${capitalised(fitText(short.carriedLoad, `the remaining nodes${under(short)}`))}.`
       : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`);
   const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
-  return [refused, pending, assumed].filter((text) => text !== undefined);
+  // In a comparison, it is about one policy, which need not be the chosen one.
+  const named = isInVerdict ? undefined : assumed && withPolicy(worseRecovery?.policy ?? policy, assumed);
+  return [refused, pending, choice ? named : assumed].filter((text) => text !== undefined);
 }
 
 /** Returns the failure whose RTO rests on the fewest pods. */

@@ -12,6 +12,7 @@ import {
 import { REASONS, RESULTS, type Reason } from "../../src/outages/judgement/reasons.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
 import type { TrialFacts } from "../../src/outages/trial-facts.js";
+import { doubtSentences } from "../../src/report/summary/reason-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "../report/hand-made-runs.js";
@@ -113,6 +114,34 @@ describe("the judgement", () => {
       conditions: [{ ...waiting, fromUs: 17 * MINUTE, untilUs: null }],
     };
     expect(judged([run], [WEB], { failures: [declared("outage")] })[0]).toBe(expected);
+  });
+
+  it.each([
+    [3, ["met"]],
+    [6, ["warn", "uncoveredOutage"]],
+  ])("holds an outage of %i minutes that no failure caused to the bound of the RTO", (minutes, expected) => {
+    const outage = {
+      of: "service/shop/web",
+      attribution: "anyway",
+      minShare: 0,
+      ongoing: false,
+      failures: [],
+    } as const;
+    const run = { ...web(9), outages: [{ ...outage, fromUs: 5 * MINUTE, untilUs: (5 + minutes) * MINUTE }] };
+    expect(judged([run], [WEB])).toEqual(expected);
+  });
+
+  it.each([
+    "none",
+    "warn",
+    "missed",
+  ] as const)("names the doubt about the chosen candidate under the result %s", (result) => {
+    const reasons = ["first", "best"].map(
+      (candidate): Reason => ({ kind: "lastingOutage", of: WEB.of, candidate }),
+    );
+    expect(doubtSentences({ result, reasons }, ["best"])).toEqual([
+      "With best, shop/web does not recover by itself.",
+    ]);
   });
 
   it("counts a simplification only against an objective that it can flatter", () => {

@@ -5,7 +5,7 @@ import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { RunSummary } from "../../experiments/runner/task.js";
-import type { Judgement, Measurement, Outcome } from "../../outages/judgement/judge.js";
+import { type Judgement, type Measurement, type Outcome, withDoubts } from "../../outages/judgement/judge.js";
 import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../outages/judgement/outcomes.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
 import { areObjectivesAssumed } from "../../outages/scenario-results.js";
@@ -49,10 +49,13 @@ export function judgeVariant(
   verdicts: readonly Measurement[],
 ): Judgement {
   const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? []));
-  const { result, reasons } = judgeOutcomes(outcomes, verdicts, requiredOf(head, variant));
+  const { result, reasons } = withDoubts(
+    judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
+    head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
+  );
   // Reasons that differ only in a measured amount would grow with the number of runs.
   const alike = groupedBy(reasons, (one) =>
-    JSON.stringify({ ...one, seconds: 0, harm: "harm" in one && one.harm.kind }),
+    JSON.stringify({ ...one, seconds: 0, secondsAnyway: 0, harm: "harm" in one && one.harm.kind }),
   );
   return { result, reasons: [...alike.values()].flatMap((same) => same.slice(0, 1)) };
 }

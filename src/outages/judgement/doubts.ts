@@ -1,6 +1,7 @@
 /** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
+import { SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../data-losses.js";
 import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
@@ -103,7 +104,7 @@ export function overloadsIn(
 }
 
 function totalOutagesIn(run: OutageRun): Reason[] {
-  return run.metrics.flatMap(({ metric, of, value }): Reason | [] => {
+  return run.metrics.flatMap(({ metric, of, value }): Reason[] => {
     const workloads = run.backends?.[of];
     if (metric !== "requestsLost" || value < FAILED_MIN || workloads === undefined) return [];
     // Runs that version 0.4.0 or earlier stored have only the rows of their failures.
@@ -113,6 +114,14 @@ function totalOutagesIn(run: OutageRun): Reason[] {
         .map((row) => recoveryIn(row, of))
         .filter(({ preShare }) => preShare > 0),
     ];
-    return periods.some(({ minShare }) => isDown(minShare)) ? { kind: "uncoveredOutage", of, workloads } : [];
+    if (!periods.some(({ minShare }) => isDown(minShare))) return [];
+    const doubt = { kind: "uncoveredOutage", of, workloads } as const;
+    // An outage at time 0 is the start of the first pods.
+    const anywayUs = (run.outages ?? [])
+      .filter(
+        (one) => one.of === of && one.attribution === "anyway" && one.fromUs > 0 && isDown(one.minShare),
+      )
+      .reduce((max, { fromUs, untilUs }) => Math.max(max, untilUs - fromUs), 0);
+    return anywayUs > 0 ? [doubt, { ...doubt, secondsAnyway: anywayUs / SECOND }] : [doubt];
   });
 }

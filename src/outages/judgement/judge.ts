@@ -142,7 +142,12 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
         ({ of, objective }) => of === doubt.of && DATA_METRICS.includes(objective.metric),
       );
     case "uncoveredOutage":
-      return !objectives.some((one) => isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]));
+      // The RTO does not measure an outage that no failure caused, but still says how long one may last.
+      return !objectives.some(
+        (one) =>
+          isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]) &&
+          (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),
+      );
     case "simplification":
       if (needsRecovery && doubt.metrics.some((metric) => RECOVERY_METRICS.includes(metric))) return true;
       return applying.some(

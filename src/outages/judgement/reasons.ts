@@ -39,6 +39,7 @@ const TABLE = {
   untriedRecovery: { result: "untested" },
   untriedCapacity: { result: "untested" },
   earlyRepair: { result: "untested" },
+  unappliedObjectives: { result: "untested", always: true },
   unmeasured: { result: "untested", always: true },
   openOutage: { result: "untested" },
   simplification: { result: "warn" },
@@ -74,7 +75,8 @@ interface Details {
   openRequirement: Details["requirement"];
   earlyRepair: Details["requirement"];
   simplification: Reliance;
-  uncoveredOutage: { readonly workloads: readonly string[] };
+  /** `secondsAnyway` is its length, if no failure caused it. */
+  uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
   overload: { readonly seconds: number };
   badState: { readonly condition: ConditionName };
   obstacle: { readonly condition: ConditionName };

@@ -5,8 +5,8 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { nameText, subjectText } from "../../base/words.js";
 import { harmText } from "../../outages/judgement/harm-text.js";
-import { type Judgement, statusOf } from "../../outages/judgement/judge.js";
-import { type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
+import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
+import { REASONS, type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { stateText } from "../states.js";
 import { whenText } from "./objective-text.js";
@@ -28,7 +28,7 @@ const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
   lastingOutage: "not everything recovers by itself",
   noQuorum: "a quorum or a primary stays lost",
   dataLoss: "data without an objective is lost",
-  uncoveredOutage: "a Service without one goes down",
+  uncoveredOutage: "there is an outage that no objective covers",
   untestedStore: "a possible data loss was not tested",
   isolation: "an isolation rule is broken",
   unmodelled: "part of the input was not simulated",
@@ -39,10 +39,20 @@ export const SELF_EXPLAINED: readonly ReasonKind[] = ["runError", "noRun", "doub
 
 /** For a comparison: why its label is WARN, and on which simplifications the result of the chosen candidate rests. */
 export function doubtSentences(judgement: Judgement, chosen: readonly string[]): string[] {
+  const own = judgement.reasons.filter((one) => isOfAny(one, chosen));
+  return [...new Set([...firstDoubt(judgement, chosen), ...simplificationsAmong(own)])].map(reasonSentence);
+}
+
+/** A doubt about the chosen candidate matters most, and matters even if another candidate fails. */
+export function firstDoubt(judgement: Judgement, chosen: readonly string[]): Reason[] {
   const all = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
-  const own = all.filter(({ candidate }) => candidate === undefined || chosen.includes(candidate));
-  const first = statusOf(judgement) === "warn" ? [...own, ...all].slice(0, 1) : [];
-  return [...new Set([...first, ...simplificationsAmong(own)])].map(reasonSentence);
+  const own = all.find((one) => isOfAny(one, chosen));
+  if (own !== undefined) return fails(REASONS[own.kind]) ? [] : [own];
+  return statusOf(judgement) === "warn" ? all.slice(0, 1) : [];
+}
+
+export function isOfAny({ candidate }: Reason, candidates: readonly string[]): boolean {
+  return candidate === undefined || candidates.includes(candidate);
 }
 
 /** For a plan: each simplification, and the first other doubt for which it has no sentence of its own. */
@@ -98,6 +108,8 @@ function clauseOf(reason: Reason): string {
       return `The run ended too soon to show the harm of ${reason.of}; raise the horizon`;
     case "noSuchFailure":
       return "An objective names a failure that did not occur";
+    case "unappliedObjectives":
+      return "The scenario's objectives are not applied";
     case "unmeasured":
       return `${objective} was not tested`;
     case "openOutage":
@@ -117,7 +129,9 @@ function clauseOf(reason: Reason): string {
     case "dataLoss":
       return `${name} loses acknowledged writes${when}, and no RPO objective covers that`;
     case "uncoveredOutage":
-      return `No objective covers the outage of ${name}${when}`;
+      return reason.secondsAnyway === undefined
+        ? `No objective covers the outage of ${name}${when}`
+        : `${name} is down for ${secondsText(reason.secondsAnyway)} even without a failure, which no objective covers`;
     case "untestedStore":
       return `The runs do not show whether ${name} loses writes${when}`;
     case "isolation":

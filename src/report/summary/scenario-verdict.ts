@@ -13,7 +13,14 @@ import type { RankedFact } from "./facts/table.js";
 import { untestedSentence } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
 import { mainCauses, verdictOf, withPolicy } from "./prose.js";
-import { reasonSentence, reservationOf, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
+import {
+  firstDoubt,
+  isOfAny,
+  reasonSentence,
+  reservationOf,
+  SELF_EXPLAINED,
+  simplificationsAmong,
+} from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
 
 /** A sentence of the verdict. */
@@ -65,9 +72,7 @@ export function scenarioVerdict(
   const [reason] = reasons;
   const why = reason ? explain(reason) : [];
   const assumed = simplificationsAmong(
-    judgement.reasons.filter(
-      ({ candidate }) => candidate === undefined || choice?.chosen.includes(candidate),
-    ),
+    judgement.reasons.filter((one) => isOfAny(one, choice?.chosen ?? [])),
   ).flatMap(explain);
   // A simplification must not hide what the runs themselves showed.
   const observed = reasons
@@ -87,7 +92,8 @@ export function scenarioVerdict(
       ...outcome.slice(0, 1),
       ...assumed,
       ...outcome.slice(1, 2),
-      ...(status === "warn" || failsRequirement(reason) ? why : []),
+      ...(failsRequirement(reason) ? why : []),
+      ...firstDoubt(judgement, choice?.chosen ?? []).flatMap(explain),
     );
   const failures =
     only.recovery?.failures.filter(({ failure }) => failure === (only.input.failure ?? failure)) ?? [];

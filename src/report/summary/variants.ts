@@ -10,6 +10,7 @@ import { rankLayouts } from "../../outages/choices/layout-ranking.js";
 import type { LayoutsView } from "../../outages/choices/layouts-view.js";
 import { judgeChoice, withoutTie } from "../../outages/choices/variant-doubts.js";
 import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
+import type { ReasonKind } from "../../outages/judgement/reasons.js";
 import {
   adviceVerb,
   alternativesText,
@@ -166,14 +167,20 @@ const REQUIREMENTS = {
   objectives: ["meet every objective", "misses an objective"],
 } as const;
 
+/** The table and the sentences about the best layout say these, so they are repeated only as the reason for a WARN. */
+const SHOWN_FOR_LAYOUTS: readonly ReasonKind[] = ["noSuchFailure", "lastingOutage", "noQuorum", "dataLoss"];
+
 /** `judgement` decides the label. It leaves out objectives that only guide the choice. */
 export function layoutsAnswer(view: LayoutsView, judgement: Judgement): Answer {
   const ranking = rankLayouts(view);
   const choice = { chosen: ranking.chosen.map(({ name }) => name), passes: ranking.passes };
+  const reasons = judgeLayouts(view).reasons.filter(
+    ({ kind }) => statusOf(judgement) === "warn" || !SHOWN_FOR_LAYOUTS.includes(kind),
+  );
   const sentences = layoutSentences(ranking).toSpliced(
     1,
     0,
-    ...doubtSentences({ ...judgeLayouts(view), result: judgement.result }, choice.chosen),
+    ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
   const verdict = verdictOf(statusOf(judgement), sentences);
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;

@@ -152,6 +152,12 @@ describe("the label of a study", () => {
     expect(both.map(({ stdout }) => stdout.slice(0, 4))).toEqual([label, label]);
   });
 
+  it("is no PASS if it applies the scenario's requirements, but not its objectives", async () => {
+    const base = { ...loss({ centre: "a" }), requirements: {}, objectives: [{ ...OBJECTIVE, atMost: "1s" }] };
+    const { stdout } = await run(study("required", { vary: {} }, base), "--out", "required");
+    expect(prose(stdout)).toMatch(/^WARN [^.]*\. [^.]*objectives are not applied/);
+  });
+
   it("ignores the scenario's objectives without --each-failure, and says so", async () => {
     const { code, stdout } = await run(
       study("plain", {}, { ...loss({ centre: "a" }), objectives: [OBJECTIVE] }),
