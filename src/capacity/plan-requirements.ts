@@ -11,7 +11,8 @@ import type { PlanSetup } from "./setup.js";
 
 /** An outage that the plan does not promise to avoid. Which loss of a class causes it can depend on the seed. */
 export interface Excused extends Outage {
-  readonly under: Survival;
+  /** It is absent if the outage needs no loss. */
+  readonly under?: Survival;
 }
 
 /** They apply to whatever the trial loses. */
@@ -35,11 +36,17 @@ export function plannedRequirements(
   const survive = cluster.survive.filter((loss) => loss !== "anyRack" || model.topology.racks.length > 0);
   const own = spec.requirements ? spec.requirements.recoverFrom : [];
   const added = survive.filter((loss) => own?.includes(loss) === false);
-  const allowed = (excused ?? survive.flatMap(anyOutageUnder)).filter(({ under }) => added.includes(under));
+  const isUntried = survive.length === 0 && !spec.requirements && spec.workload?.traffic?.length;
+  const unknown: Excused[] = isUntried ? [{ kind: "down", of: "*" }] : survive.flatMap(anyOutageUnder);
+  const allowed = (excused ?? unknown).filter(({ under }) => !under || added.includes(under));
   const exceptions = [...groupedBy(allowed, ({ under }) => under)].flatMap(([under, all]) =>
     Array.from(
       groupedBy(all, ({ of }) => of),
-      ([of, same]) => ({ of, harms: distinct(same.map(({ kind }) => kind)), under: [under] }),
+      ([of, same]) => ({
+        of,
+        harms: distinct(same.map(({ kind }) => kind)),
+        ...(under && { under: [under] }),
+      }),
     ),
   );
   return withExceptions(

@@ -136,7 +136,7 @@ export class Verifier {
           else if (harm.kind === "objective") setAside.push(harm);
           else {
             if (!outages.has(harm.key)) outages.set(harm.key, { ...outageOf(harm), lost: one.loss?.name });
-            if (under) excused.push({ ...outageOf(harm), under });
+            excused.push({ ...outageOf(harm), ...(under && { under }) });
           }
         }
         if (under && one.loss?.isSample) excused.push(...anyOutageUnder(under));

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { doubtsOf } from "../../src/capacity/doubts.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
@@ -99,7 +100,12 @@ describe("spec.requirements", () => {
   afterAll(() => workspace.remove());
 
   /** Each node holds one pod, although it has the cores for 1.6. */
-  function fileWith(requirements: object | undefined, replicas = 2, kind = "Deployment") {
+  function fileWith(
+    requirements: object | undefined,
+    replicas = 2,
+    kind = "Deployment",
+    { rollouts, ...spec }: Record<string, unknown> = {},
+  ) {
     const containers = [{ name: "web", image: "web", resources: { requests: { cpu: "2500m" } } }];
     const service = {
       apiVersion: "v1",
@@ -112,9 +118,11 @@ describe("spec.requirements", () => {
       workload: {
         objects: [workloadOf("web", replicas, { containers }, kind), service],
         traffic: [{ service: "default/web", from: { metro: "1/s" } }],
+        rollouts,
       },
       failures: [{ kind: "power", scope: { centre: "a" }, at: "2m" }],
       requirements,
+      ...spec,
     });
   }
 
@@ -130,6 +138,47 @@ describe("spec.requirements", () => {
   ])("%j gives a run the exit code %d", async (requirements, expected, text) => {
     const { code, stdout, stderr } = await workspace.inFolder("run", fileWith(requirements));
     expect([code, (stdout + stderr).replace(/\s+/g, " ")]).toEqual([expected, expect.stringContaining(text)]);
+  });
+
+  const rollouts = [{ at: "10m", deployment: "default/web", change: { ready: false } }];
+  const power = { kind: "power", scope: { centre: "a" } };
+
+  it.each([
+    [[]],
+    [[{ kind: "power", scope: { centre: "b" }, at: "2m", for: "10s" }]],
+  ])("is missed by a broken rollout beside the failures %j", async (failures) => {
+    const file = fileWith({ except: [{ of: "*", harms: ["service"] }] }, 1, "Deployment", {
+      rollouts,
+      failures,
+    });
+    const { code, stdout } = await workspace.inFolder("run", file);
+    expect([code, stdout]).toEqual([1, expect.stringContaining("web is down")]);
+  });
+
+  it("of a plan excuses a rollout that is broken on today's nodes too", async () => {
+    const file = fileWith(undefined, 1, "Deployment", { rollouts, failures: [] });
+    const plan = await workspace.inFolder("plan", file, "--survive", "anyCentre", "--out", `${file}-plan`);
+    const { code } = await workspace.inFolder("run", `${file}-plan/planned.yaml`);
+    expect([plan.code, code]).toEqual([0, 0]);
+  });
+
+  const late = { kind: "power", scope: { centre: "b" }, timeToFailure: "1130s", timeToRepair: "2m" };
+  it.each([
+    [[late], 0, "came too late"],
+    [[{ ...power, at: "19m" }], 1, "too short"],
+    [[late, { ...power, at: "2m" }], 1, "FAIL"],
+  ])("does not count a late random failure, but all others: %j", async (failures, expected, text) => {
+    const { code, stdout } = await workspace.inFolder("run", fileWith({}, 2, "Deployment", { failures }));
+    expect([code, stdout]).toEqual([expected, expect.stringContaining(text)]);
+  });
+
+  it.each([{}, { capacity: "60%" }])("%j gets more nodes as its first remedy", async (requirements) => {
+    const file = fileWith(requirements);
+    const { stdout } = await workspace.inFolder("run", file, "--out", `${file}-out`);
+    expect(/Fix.*/.exec(stdout)?.[0]).toContain("Add nodes");
+    expect(/"change":"[^"]*/.exec(readFileSync(`${file}-out/report.html`, "utf8"))?.[0]).toContain(
+      "Add nodes",
+    );
   });
 
   it("is enough to size one pool", async () => {

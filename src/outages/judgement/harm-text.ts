@@ -28,6 +28,8 @@ export function harmText(harm: Harm): string {
       return `only ${fractionText(harm.fraction)} of the load fits`;
     case "growth":
       return `the capacity is there only after ${secondsText(harm.steps[0]?.seconds ?? 0)}, which is later than the RTO allows`;
+    case "down":
+      return `${nameText(of)} is down, and no failure is to blame`;
     default:
       if (harm.isOpen) return `${nameText(of)} had not recovered when the run ended`;
       return of === "etcd" && harm.kind === "quorum"

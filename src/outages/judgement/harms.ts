@@ -1,6 +1,7 @@
 /** Finds the harms that count only if a recovery is required. Those of several runs can be concatenated. */
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
+import { isDown } from "../../base/metrics/down.js";
 import { fittingFraction } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { SECOND } from "../../base/units/time.js";
@@ -8,11 +9,12 @@ import { OUTAGE_KINDS } from "../../cluster/model/requirements.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { capacityLeft, quorumOutcomes } from "../aftermath.js";
-import { type OutageRun, settledAtUs } from "../recovery-time.js";
+import { type OutageRun, recoveryIn, recoveryTimeOf, settledAtUs } from "../recovery-time.js";
 import { failuresOf } from "../simplifications/row.js";
 import type { Outage } from "../survivals.js";
 import type { TrialFacts } from "../trial-facts.js";
-import type { Course, MeasuredFailure } from "../types.js";
+import type { MeasuredFailure, RecoveryTime } from "../types.js";
+import { followsLateRandomFailure } from "./untested-failures.js";
 
 interface Details extends Record<Outage["kind"], unknown> {
   pending: {
@@ -42,6 +44,8 @@ export type Harm<Kind extends keyof Details = keyof Details> = {
     readonly replication?: number;
     /** Set if the run ended, or the repair came, before the cluster had settled. */
     readonly isOpen?: true;
+    /** Set if it is open only because a random failure fell near the end, as one can with any horizon. */
+    readonly isLate?: true;
     /** Set if the harm was there at a repair, and not at the end of the run. */
     readonly atRepair?: true;
   } & Details[One];
@@ -54,13 +58,21 @@ export function harmsIn(
   facts: TrialFacts,
 ): Harm[] {
   if (facts.recovery === undefined || measured?.didNotOccur) return [];
-  if (measured === undefined) return runs.flatMap((run) => pendingIn(run, facts, () => false));
+  if (measured === undefined)
+    return runs.flatMap((run) => [...pendingIn(run, facts, () => false), ...downIn(run, facts)]);
   const { stores, rows } = measured;
-  const outage = (
-    kind: Outage["kind"],
-    of: string,
-    { replication, course }: { replication: number; course?: Course },
-  ): Harm => ({ kind, of, replication, ...(course === "unknown" && { isOpen: true }) });
+  const open = (harm: Harm, run: OutageRun): Harm => ({
+    ...harm,
+    isOpen: true,
+    ...(followsLateRandomFailure(harm.of, run, facts) && { isLate: true }),
+  });
+  const outage = (kind: Outage["kind"], of: string, { replication, course }: RecoveryTime): Harm | [] => {
+    if (course === "recovers") return [];
+    const run = course === "unknown" && runs.find((one) => one.replication === replication);
+    return run ? open({ kind, of, replication }, run) : { kind, of, replication };
+  };
+  // The worst outage can be a late one, which must not hide another.
+  const hasRandom = facts.failures?.some(({ isRandom }) => isRandom);
   const remaining = runs.map((run) => {
     const lost = lostClustersIn(run);
     return {
@@ -76,14 +88,19 @@ export function harmsIn(
     ({ failure, site }) => (injected.includes(failure) && site) || [],
   );
   return [
-    ...stores.flatMap(({ store, rpo }) => (rpo?.censored ? outage("data", store, rpo) : [])),
-    ...quorumOutcomes(remaining, facts).flatMap(({ of, lostFor }) =>
-      lostFor.course === "recovers" ? [] : outage("quorum", of, lostFor),
+    ...stores.flatMap(({ store, rpo }): Harm | [] =>
+      rpo?.censored ? { kind: "data", of: store, replication: rpo.replication } : [],
     ),
-    ...rows.flatMap(({ of, rto }) =>
-      rto === null || rto.course === "recovers" ? [] : outage("service", of, rto),
-    ),
+    ...(hasRandom ? remaining.flatMap((run) => [[run], [endedPartOf(run)]]) : [remaining])
+      .flatMap((some) => quorumOutcomes(some, facts))
+      .flatMap(({ of, lostFor }) => outage("quorum", of, lostFor)),
+    ...rows.flatMap(({ of, rto }) => {
+      if (!hasRandom || rto?.course !== "unknown") return rto ? outage("service", of, rto) : [];
+      const parts = runs.flatMap((run) => [run, endedPartOf(run, of)]);
+      return parts.flatMap((part) => outage("service", of, recoveryTimeOf(part, of, facts)));
+    }),
     ...rows.flatMap(({ of, wasDown }): Harm | [] => (wasDown ? { kind: "down", of } : [])),
+    ...runs.flatMap((run) => downIn(run, facts)),
     ...remaining
       .flatMap(({ lost, atRepair, ...run }) => {
         const isIdle = (cluster: string) => lost.length === 0 && !lastFitOf(run)?.clusters?.includes(cluster);
@@ -96,7 +113,7 @@ export function harmsIn(
           ...pendingIn({ ...run, conditions: [...run.conditions, ...atRepair] }, facts, isIdle),
           // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
           ...(lost.length > 0 ? [] : [...unreplacedIn(run, facts), ...unreplacedAtRepair(run, facts)]),
-        ].map((harm): Harm => (isOpen && !harm.atRepair ? { ...harm, isOpen } : harm));
+        ].map((harm): Harm => (isOpen && !harm.atRepair ? open(harm, run) : harm));
       })
       .sort((a, b) => fractionOf(a) - fractionOf(b)),
     ...runs.flatMap(growthIn),
@@ -118,6 +135,20 @@ export function abandonedClustersIn(run: OutageRun): string[] {
   if (carriers.length === 0) return [];
   const leaderless = new Set(run.conditions?.filter(staysLeaderless).flatMap(({ cluster }) => cluster ?? []));
   return [...leaderless].filter((name) => !carriers.includes(name) && !downClustersIn(run).includes(name));
+}
+
+function endedPartOf(run: OutageRun, service = ""): OutageRun {
+  const failures = run.failures.filter((row) => service === "" || !recoveryIn(row, service).censored);
+  return { ...run, failures, conditions: run.conditions?.filter(({ untilUs }) => untilUs !== null) ?? [] };
+}
+
+/** Finds the Services that went down and still fail at the end, although no failure is to blame. */
+function downIn(run: OutageRun, facts: TrialFacts): Harm[] {
+  return (run.conditions ?? []).flatMap(({ condition, of, amount }): Harm | [] => {
+    if (condition !== "unanswered" || recoveryTimeOf(run, of, facts).censored) return [];
+    const { minShare = 1 - amount } = run.outages?.find((one) => one.of === of && one.ongoing) ?? {};
+    return isDown(minShare) ? { kind: "down", of } : [];
+  });
 }
 
 function downClustersIn({ failures, unfelt = [] }: OutageRun): string[] {

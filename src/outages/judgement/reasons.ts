@@ -38,6 +38,7 @@ const TABLE = {
   noSuchFailure: { result: "untested", always: true },
   untriedRecovery: { result: "untested" },
   untriedCapacity: { result: "untested" },
+  lateHarm: { result: "untested" },
   earlyRepair: { result: "untested" },
   unappliedObjectives: { result: "untested", always: true },
   unmeasured: { result: "untested", always: true },
@@ -73,6 +74,7 @@ interface Details {
   untriedRecovery: { readonly failures: readonly FailureSelector[] };
   untriedCapacity: Details["untriedRecovery"];
   openRequirement: Details["requirement"];
+  lateHarm: Details["requirement"];
   earlyRepair: Details["requirement"];
   simplification: Reliance;
   /** `secondsAnyway` is its length, if no failure caused it. */

@@ -22,6 +22,7 @@ export function unmetRequirements(outcome: Outcome, { recovery }: Requirements):
     .filter(({ kind }) => needsRecovery || kind === "capacity" || kind === "growth")
     .flatMap((harm) => (isExcused(harm) ? [] : (excessOf(harm, outcome, recovery) ?? [])))
     .map((harm) => {
+      if (harm.isLate) return { kind: "lateHarm", of: harm.of, harm };
       const kind = !harm.isOpen ? "requirement" : harm.atRepair ? "earlyRepair" : "openRequirement";
       return { kind, of: harm.of, harm };
     });

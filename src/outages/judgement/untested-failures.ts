@@ -46,6 +46,22 @@ export function lateFailures(runs: readonly OutageRun[], facts: TrialFacts): Rea
     .map((of) => ({ kind: "lateFailure", of }));
 }
 
+/** Whether all that is wrong with the subject at the end began after a random failure that had no time to settle. */
+export function followsLateRandomFailure(of: string, run: OutageRun, facts: TrialFacts): boolean {
+  const losses = of === "cluster" ? run.facts?.remainingCapacity : undefined;
+  const sinceUs = Math.min(
+    ...(run.conditions ?? []).flatMap((row) => (row.of === of && row.untilUs === null ? row.fromUs : [])),
+    ...run.failures.flatMap((row) => (row.workload === of && row.capacity?.missingPods ? row.atUs : [])),
+    ...(losses ?? []).flatMap(({ atUs, repairedUs }) => (repairedUs === undefined ? atUs : [])),
+  );
+  const earlier = failuresOf(run).filter(({ atUs }) => atUs <= sinceUs);
+  const unsettled = earlier.flatMap(({ failure, atUs }) => {
+    const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
+    return own && atUs + own.settlingUs > (run.endUs ?? facts.horizonUs) ? own : [];
+  });
+  return unsettled.length > 0 && unsettled.every(({ isRandom }) => isRandom);
+}
+
 /** Runs with random failures are a sample, which need not contain each of them. One without any harm shows nothing. */
 function isSampleOfHarm(runs: readonly OutageRun[]): boolean {
   return runs.some(({ failures }) => failures.some((row) => failedRequests(row) || row.capacity?.lostPods));

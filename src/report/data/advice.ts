@@ -4,8 +4,9 @@ import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
-import { harmsToRemedy } from "../../remedies/harms.js";
+import { harmText } from "../../outages/judgement/harm-text.js";
+import { fails, REQUEST_METRICS } from "../../outages/judgement/judge.js";
+import { capacityRemedy, harmsToRemedy } from "../../remedies/harms.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import {
   effectText,
@@ -37,7 +38,7 @@ export interface TriedChange {
 const ITEMS_MAX = 4;
 
 export function adviceOf(
-  { improvements, recovery, objectives }: Summary,
+  { improvements, recovery, objectives, judgement }: Summary,
   all: readonly FailureResults[],
 ): Advice {
   const missing = (recovery?.failures ?? []).flatMap(({ failure, missed }) =>
@@ -47,7 +48,8 @@ export function adviceOf(
     ({ failure }) => failure === undefined || missing.length === 0 || missing.includes(failure),
   );
   if (improvements === undefined) {
-    const areMet = objectives.length > 0 && objectives.every(({ status }) => status === "pass");
+    const areMet =
+      !fails(judgement) && objectives.length > 0 && objectives.every(({ status }) => status === "pass");
     const note = `${areMet ? "No objective requires a change. " : ""}These remedies were not simulated. "seatrial run --try-fixes" tries them.`;
     return { note, isTried: false, items: remedies(byFailure) };
   }
@@ -118,7 +120,7 @@ function remedies(byFailure: readonly FailureResults[], improvements?: Improveme
  * Returns why requests failed, why writes were lost, and why bad states lasted. If objectives were missed, only their
  * causes count.
  */
-function causesToRemedy({ failure, summary: { causes, facts, recovery } }: FailureResults) {
+function causesToRemedy({ failure, summary: { causes, facts, recovery, judgement } }: FailureResults) {
   const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
   const { requests, data } = harmsToRemedy(outcome ? [outcome] : []);
   const loss =
@@ -130,7 +132,10 @@ function causesToRemedy({ failure, summary: { causes, facts, recovery } }: Failu
   // A state that failed requests is among the causes, except for a replica that was missing before the failure.
   const isRelated = ({ of, alsoWithoutFailures }: ExplainedState): boolean =>
     !isExplained || (alsoWithoutFailures === true && failed.some(({ objects }) => objects.includes(of)));
+  const shortage = capacityRemedy(judgement);
+  const sentence = shortage ? `${capitalised(harmText(shortage.harm))}.` : "";
   return [
+    ...(shortage ? [{ remedy: shortage.remedy, sentence, failure, harm: "A requirement is missed" }] : []),
     ...failed.map((one) => ({
       ...one,
       sentence: `${capitalised(one.clause)}. ${one.note}`.trim(),

@@ -86,6 +86,8 @@ function clauseOf(reason: Reason): string {
       return `A requirement is missed${when}: ${harmText(reason.harm)}`;
     case "openRequirement":
       return `The run is too short to decide a requirement${when} (${harmText(reason.harm)}); raise the horizon`;
+    case "lateHarm":
+      return `A random failure came too late in its run to be judged (${harmText(reason.harm)})`;
     case "earlyRepair":
       return `The repair came too soon to show whether the pods of ${name} are replaced${when}`;
     case "untriedCapacity":

@@ -7,7 +7,7 @@ import { SECOND } from "../../base/units/time.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
-import { harmsToRemedy } from "../../remedies/harms.js";
+import { capacityRemedy, harmsToRemedy } from "../../remedies/harms.js";
 import type { RankedCause } from "../causes.js";
 import { withCourses } from "../course-text.js";
 import { disasterCaveats } from "../disaster-text.js";
@@ -149,6 +149,7 @@ export function summaryParagraphs(
   const noted = showAll
     ? []
     : growing(areNotesLast ? [2] : RANKS.notes, notes.length, false, (count) => prose(notes.slice(0, count)));
+  const shortage = improvements?.unfixed.length === 0 ? undefined : capacityRemedy(summary.judgement);
   return [
     [whole(0, verdictLines(verdict, width))],
     [whole(0, showAll ? [] : prose(reasons))],
@@ -157,6 +158,7 @@ export function summaryParagraphs(
     [objectives],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
+    [whole(RANKS.bareFix, shortage ? prose([`Fix: ${shortage.remedy}`]) : [])],
     remarks,
     [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],
     [showAll && summary.worseRecovery ? recoverySection(summary.recovery, summary, width, true) : []],

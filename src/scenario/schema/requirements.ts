@@ -26,7 +26,7 @@ const exception = z.strictObject({
     ),
   harms: optional(
     z.array(z.enum(EXCUSABLE_HARMS)).min(1),
-    "`service`: its requests fail until the repair. `quorum`: it has no quorum or primary until then. `data`: no copy is left. `down`: it was down before the failure. `pending`: its pods have no node. `unreplaced`: its lost pods get no replacement. `leaderless`: a part of the control plane has no leader at the end. Default: all.",
+    "`service`: its requests fail until the repair. `quorum`: it has no quorum or primary until then. `data`: no copy is left. `down`: it was down before the failure, or stays down without one. `pending`: its pods have no node. `unreplaced`: its lost pods get no replacement. `leaderless`: a part of the control plane has no leader at the end. Default: all.",
   ),
   under: optional(selectors, "The failures under which that is allowed. Default: all, and none as well."),
 });
