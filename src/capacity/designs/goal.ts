@@ -35,7 +35,7 @@ export interface Goal {
   readonly places: readonly PlaceLoss[];
   /** The fraction of the load that must fit on the remaining nodes when the home site is lost. */
   readonly capacity: number;
-  /** With today's capacity as the default: the pods outside that measure that stay Pending today. */
+  /** What today's design has too: Pending pods outside the default capacity, and Services that a rollout breaks. */
   readonly waiting: readonly ExceptionInput[];
 }
 

@@ -135,8 +135,10 @@ async function planFor(
   const forFullLoad = searchFor(goalOf(basis, objectives, 1));
   const stated = statedCapacity(basis);
   const today = await capacityToday(basis, forFullLoad);
-  const { fraction, waiting } =
+  const { fraction, waiting: pending } =
     stated === undefined && today?.isDefault ? today : { fraction: stated ?? 1, waiting: [] };
+  const down = await downToday(basis, forFullLoad);
+  const waiting = [...pending, ...down];
   const goal = { ...goalOf(basis, objectives, fraction), waiting };
   const search = fraction === 1 && waiting.length === 0 ? forFullLoad : searchFor(goal);
   const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
@@ -158,7 +160,7 @@ async function planFor(
     best && otherFraction !== goal.capacity && recoversHome(basis, goal)
       ? {
           fraction: otherFraction,
-          best: await resized(best, search, searchFor({ ...goal, capacity: otherFraction, waiting: [] })),
+          best: await resized(best, search, searchFor({ ...goal, capacity: otherFraction, waiting: down })),
         }
       : undefined;
   const tradeOffs = best ? await tradeOffsOf(search, best, searchWithout) : [];
@@ -261,6 +263,16 @@ async function capacityToday(
       .map(({ of }): ExceptionInput => ({ of, harms: ["pending"], under: site ? [{ site }] : [...classes] })),
   );
   return first[0]?.carried ? { fraction: Math.min(...fractions), isDefault, waiting } : undefined;
+}
+
+/** No design helps a Service that goes down by itself. One that is down before the failure leaves the design untested. */
+async function downToday({ model }: Basis, search: DesignSearch): Promise<ExceptionInput[]> {
+  if (model.requirements || model.rollouts.length === 0) return [];
+  const outcomes = (await search.trialsOfToday("sites")).map(({ judged }) => judged);
+  const all = outcomes.flatMap(({ harms = [], doubts = [] }) => [...harms, ...doubts]);
+  return all
+    .filter(({ kind, of }) => kind === "down" && !all.some((one) => one.kind === "wasDown" && one.of === of))
+    .map(({ of }) => ({ of, harms: ["down"] }));
 }
 
 /** Of designs that fail: the one that misses the fewest objectives, and got furthest. */
