@@ -59,6 +59,7 @@ export function tablesOf(
     ...(dataPods.length > 0 && { dataPods }),
     ...(usedStandby && { usedStandby }),
     ...(workloadPods.length > 0 && { workloadPods }),
+    ...(simulated instanceof ClusterSet && { serviceUses: simulated.serviceUses }),
     ...(commits.length > 0 && { commits }),
     ...(writeStops.length > 0 && { writeStops }),
     ...(redirected.length > 0 && { redirected }),

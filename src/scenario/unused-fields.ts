@@ -146,7 +146,7 @@ const RULES: readonly Rule[] = [
   needsWorkload("workload.calls", ["blocking"], "load"),
   onlyWith("data.copies", ["lag"], "mode", "async"),
   onlyWith("data.copies", ["timeout"], "mode", "semiSync"),
-  needs("data", ["writeSize", "copyRate", "rewind"], "size"),
+  needs("data", ["copyRate", "rewind"], "size"),
   needs("data", ["writeSize"], "writes"),
   needsClusters("data", ["acrossClusters"]),
   needsClusters("network", ["globalServices"]),

@@ -506,6 +506,47 @@ describe("the table of simplifications", () => {
     ).toEqual(expected);
   });
 
+  it("uses the size of a write without the size of the data", () => {
+    expect(names({ ...CASES.laggingReplica.fires, ...data({ writeSize: "20KB" }) })).toContain(
+      "laggingReplica",
+    );
+  });
+
+  const withStandby = (replicas: string, main = {}) => ({
+    web: web(10, 0.1),
+    db: [],
+    workload: { calls: [] },
+    clusters: [
+      { name: "main", centres: ["city"], ...main },
+      { name: "dr", centres: ["far"], replicas },
+    ],
+    network: {
+      entryPoints: [{ name: "g", kind: "dns", prefer: ["main"], check: { service: "default/web" } }],
+    },
+  });
+  const WEB_LOAD = { workload: { calls: [], load: [{ of: WEB, cpu: "1ms" }] } };
+
+  it("counts the hop to a standby only if it had users, in any order of the clusters", () => {
+    const setup = { ...withStandby("10%"), ...WEB_LOAD, ...bound("responseTime", "40ms") };
+    for (const clusters of [setup.clusters, setup.clusters.toReversed()]) {
+      expect(names({ ...setup, clusters, ...loseCity() })).toEqual(["clientHop"]);
+      expect(names({ ...setup, clusters, ...lose("far") })).toEqual([]);
+    }
+  });
+
+  it.each([
+    ["an operator", {}, steps({ shiftTrafficFrom: "city" })],
+    [
+      "a broken rollout",
+      { workload: { rollouts: [{ at: "4m", deployment: "default/web", change: { ready: false } }] } },
+      {},
+    ],
+  ])("doubts a smaller standby to which %s moves the users", (_, main, change) => {
+    expect(names({ ...withStandby("10%", main), ...change })).toEqual(["unlimitedPods"]);
+    expect(names({ ...withStandby("100%", main), ...change })).toEqual([]);
+    expect(names({ ...withStandby("10%", main), ...change, ...WEB_LOAD })).toEqual([]);
+  });
+
   it("works without the facts that older versions did not store", () => {
     const older = ({ simplifications, ...facts }: TrialFacts) => facts;
     expect(reliances(CASES.unlimitedPods.fires, older)).toMatchObject([{ name: "unlimitedPods" }]);

@@ -240,6 +240,14 @@ export interface CentreLoss extends Pick<InjectedFailure, "atUs" | "endedUs"> {
   readonly down: readonly number[];
 }
 
+export interface ServiceUse {
+  /** The centres of the clusters that its users entered after the warm-up. A global Service can also use the others. */
+  readonly centres: readonly number[];
+  readonly isGlobal: boolean;
+  /** The workloads that served its users with fewer replicas than in the manifests of a cluster that they had left. */
+  readonly short: readonly string[];
+}
+
 export interface WorkloadPods {
   readonly of: string;
   /** The centres in which it had a Ready pod at any time. */
@@ -391,6 +399,7 @@ export interface Replication {
     readonly usedStandby?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */
     readonly workloadPods?: readonly WorkloadPods[];
+    readonly serviceUses?: Readonly<Record<string, ServiceUse>>;
     readonly centreLosses?: readonly CentreLoss[];
     /** When etcd and the stores with `copies` accepted no writes. */
     readonly writeStops?: readonly Pick<OutageRow, "of" | "fromUs" | "untilUs">[];

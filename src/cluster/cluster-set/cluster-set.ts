@@ -30,6 +30,7 @@ import type { Model } from "../model/model.js";
 import { Reroutings } from "../network/reroutings.js";
 import type { PairedRuns } from "../paired-runs.js";
 import { PlaybackRecorder } from "../playback/playback-recorder.js";
+import { followClusterUse } from "../results/cluster-use.js";
 import { createRecorder } from "../results/create-recorder.js";
 import { DataItems } from "../results/data-items.js";
 import { Latency } from "../traffic/latency.js";
@@ -80,6 +81,7 @@ export class ClusterSet extends ClusterBase<SetStore> {
       new SetLosses(this.core, this.members),
     ),
   );
+  readonly serviceUses = followClusterUse(this.core, this.traffic);
   readonly latency = this.add(this.model.metrics.latency && new Latency(this.core, this.traffic));
   readonly load = this.add(
     this.model.load &&

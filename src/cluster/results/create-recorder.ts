@@ -44,10 +44,15 @@ export function createRecorder(
   return recorder;
 }
 
-/** Returns the fraction of all users' requests that enter the cluster now. */
-function fractionOf({ topology }: Model, traffic: Traffic, cluster: number): number {
+/** Returns the fraction of the users' requests to these Services that enter the cluster now. */
+export function fractionOf(
+  { topology }: Model,
+  traffic: Traffic,
+  cluster: number,
+  services = traffic.services,
+): number {
   let [own, total] = [0, 0];
-  for (const service of traffic.services) {
+  for (const service of services) {
     traffic.ratesOf(service).forEach((rate, home) => {
       if (rate === 0) return;
       total += rate;

@@ -39,7 +39,14 @@ export function workloadPodsOf(
     readyUs >= 0 &&
     (owner.kind === "ReplicaSet" || owner.kind === "StatefulSet" || owner.kind === "DaemonSet") &&
     (losses.has(workload) || model.metrics.latencyBounds !== undefined);
-  const pods = clusters.flatMap(({ store }) => store.pods.filter(isListed));
+  const pods = clusters.flatMap(({ store, core }) =>
+    store.pods.filter(isListed).map(({ workload, readyUs, endedUs, node }) => ({
+      workload,
+      readyUs,
+      endedUs,
+      node: core.model.topology.nodes[node],
+    })),
+  );
   return Array.from(
     groupedBy(pods, ({ workload }) => workload),
     ([of, own]) => {
@@ -47,7 +54,7 @@ export function workloadPodsOf(
       const before = own.filter(
         ({ readyUs, endedUs }) => readyUs <= atUs && (endedUs < 0 || endedUs >= atUs),
       );
-      const centres = new Set(own.flatMap(({ node }) => model.topology.nodes[node]?.centre ?? []));
+      const centres = new Set(own.flatMap(({ node }) => node?.centre ?? []));
       return { of, centres: [...centres], countBefore: before.length };
     },
   );

@@ -49,7 +49,7 @@ interface Loss extends RemainingCapacity {
 }
 
 /** Users have left a cluster that gets less than this fraction of their requests. */
-const IN_USE_FRACTION_MIN = 0.05;
+export const IN_USE_FRACTION_MIN = 0.05;
 
 export class RemainingCapacities {
   readonly #model: Model;

@@ -20,13 +20,13 @@ import {
 
 export const unlimitedPods: Simplification = {
   limit: "Without a load model, one pod serves any load.",
-  when: "Requests recovered on nodes that cannot hold all the pods that they need, or most pods of a workload could not be replaced before a repair.",
+  when: "Requests recovered on nodes that cannot hold all the pods that they need, users moved to clusters with fewer replicas, or most pods of a workload could not be replaced before a repair.",
   remedy: { field: "workload.load", text: "give the [cost of a request](concepts/load.md)" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: (run, facts, measured) => {
     // The measured capacity is that after one failure, and says nothing about those at other times.
     const isMeasured = measured?.carriedLoad && new Set(run.failures.map(({ atUs }) => atUs)).size === 1;
-    const unreplaced = unreplacedPods(run, facts, isMeasured === true);
+    const unreplaced = [...unreplacedPods(run, facts, isMeasured === true), ...smallerClusters(run, facts)];
     if (measured?.carriedLoad?.isAssumed !== true) return unreplaced;
     const { bottleneck, fraction } = measured.carriedLoad;
     const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((one) => one.unlimited));
@@ -125,6 +125,13 @@ function newNodeUsedUs({ conditions = [] }: OutageRun, afterUs: Micros): Micros 
   return conditions
     .flatMap(({ facts }) => facts?.firstPodsUs ?? [])
     .reduce((first, us) => (us > afterUs ? Math.min(first, us) : first), Infinity);
+}
+
+function smallerClusters(run: OutageRun, { withLoad, stores }: SimplificationFacts): Use[] {
+  return Object.values(run.facts?.serviceUses ?? {})
+    .flatMap(({ short }) => short)
+    .filter((of) => !withLoad.includes(of) && !stores.some(({ workloads }) => workloads.includes(of)))
+    .map((of) => ({ of, text: `the remaining pods of ${nameText(of)} can carry its whole load` }));
 }
 
 /** `isMeasured` says that the capacity of the remaining nodes is known, as after the loss of a centre. */

@@ -145,8 +145,10 @@ function linksAmong(
 function hopUs(service: string, run: OutageRun, facts: SimplificationFacts): Micros {
   const homes = facts.users.flatMap(({ of, centres }) => (of === service ? centres : []));
   const pods = run.facts?.workloadPods?.filter(({ of }) => run.backends?.[service]?.includes(of));
+  const use = run.facts?.serviceUses?.[service];
+  const hadUsers = (centre: number) => use === undefined || use.isGlobal || use.centres.includes(centre);
   const leads = (from: number, to: number) =>
-    homes.includes(from) && pods?.some(({ centres }) => centres.includes(to));
+    homes.includes(from) && hadUsers(to) && pods?.some(({ centres }) => centres.includes(to));
   const used = [...facts.links, ...slowLinks(run, facts)].filter(
     ({ from, to }) => leads(from, to) || leads(to, from),
   );

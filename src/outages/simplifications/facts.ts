@@ -111,7 +111,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
 }
 
 function applicationStore(application: ApplicationModel): Store {
-  const { name, profile, serves, election, replication, recovery, writesPerSecond = 0 } = application;
+  const { name, profile, serves, election, replication, writeBytes, writesPerSecond = 0 } = application;
   const members = instancesOf(application).flatMap((one) => one.members);
   return {
     of: name,
@@ -127,7 +127,7 @@ function applicationStore(application: ApplicationModel): Store {
     election,
     partitions: application.partitions,
     hasLeader: serves !== "quorum",
-    lagBytes: (replication.lagUs / SECOND) * writesPerSecond * (recovery?.writeBytes || WRITE_BYTES_MIN),
+    lagBytes: (replication.lagUs / SECOND) * writesPerSecond * (writeBytes || WRITE_BYTES_MIN),
   };
 }
 

@@ -32,6 +32,7 @@ export function compileData(
   const place = placeBelow(context.place, "data");
   const recoveries = new Map<ApplicationModel, RecoveryModel>();
   const rates = new Map<ApplicationModel, number>();
+  const writeSizes = new Map<ApplicationModel, { writeBytes: number }>();
   const listed = new Set<ApplicationModel>();
   const caches = new Set<ApplicationModel>();
   for (const [index, item] of (input ?? []).entries()) {
@@ -39,6 +40,7 @@ export function compileData(
     const owner = of === "etcd" ? undefined : ownerOf(of, applications);
     const recovery = recoveryOf(item, owner, placeBelow(place, index), context);
     if (owner !== undefined && recovery !== undefined) recoveries.set(owner, recovery);
+    if (owner && item.writeSize !== undefined) writeSizes.set(owner, { writeBytes: bytesOf(item.writeSize) });
     const isIndependent = acrossClusters?.mode === "independent" && writes === undefined;
     if (owner === undefined && isIndependent) {
       const known = loaded.objects.map(subjectOf);
@@ -77,6 +79,7 @@ export function compileData(
     return {
       ...application,
       reportsData,
+      ...writeSizes.get(application),
       ...(recovery && { recovery }),
       ...(writesPerSecond === undefined ? {} : { writesPerSecond }),
       ...(caches.has(application) && { isCache: true as const }),

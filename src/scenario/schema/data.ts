@@ -69,7 +69,7 @@ export const dataItem = z
     ),
     writeSize: optional(
       byteSize,
-      "With `size`: the bytes that one write adds to the replication stream. Default: writes take no bandwidth.",
+      "The bytes that one write adds to the replication stream. They take bandwidth only with `size`. Default: writes take no bandwidth.",
     ),
     copyRate: optional(
       bandwidth,

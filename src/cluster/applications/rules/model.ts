@@ -85,6 +85,8 @@ export interface ApplicationModel {
   readonly rewindsAfterFailover?: true;
   /** The rate of writes from `spec.data`, if it has an item for the application. */
   readonly writesPerSecond?: number;
+  /** Its `writeSize`, even without a `recovery`. The simulation does not read it. */
+  readonly writeBytes?: number;
   /** Set if `spec.data` gives its size or its backup, or if a step of a runbook acts on it. */
   readonly recovery?: RecoveryModel;
   readonly services: readonly ApplicationService[];

@@ -1,0 +1,42 @@
+/** Follows which clusters the users of each Service enter, whether a failure, a rollout or an operator moves them. */
+import type { ServiceUse } from "../../base/metrics/replication.js";
+import type { ClusterCore } from "../core.js";
+import { clustersOf } from "../model/clusters.js";
+import { scalableWorkloads, workloadsBehind } from "../requests/workload-replicas.js";
+import type { Traffic } from "../traffic/traffic.js";
+import { fractionOf } from "./create-recorder.js";
+import { withCallees } from "./dependencies.js";
+import { IN_USE_FRACTION_MIN } from "./remaining-capacity.js";
+
+/** Returns a record by Service, which is updated as the run advances. */
+export function followClusterUse({ model, store, sim }: ClusterCore, traffic: Traffic) {
+  const clusters = clustersOf(model);
+  const uses: Record<string, ServiceUse> = {};
+  const update = (service: number): void => {
+    const { namespace, name } = store.service(service);
+    const of = `service/${namespace}/${name}`;
+    const before = sim.now < model.warmUpUs ? undefined : uses[of];
+    const [centres, short] = [new Set(before?.centres), new Set(before?.short)];
+    const inUse = clusters.map((cluster, index) => {
+      const fraction = fractionOf(model, traffic, index, [service]);
+      if (fraction > 0) for (const centre of cluster.centres) centres.add(centre);
+      return fraction >= IN_USE_FRACTION_MIN;
+    });
+    const left = clusters.filter((one, index) => !inUse[index] && one.centres.some((id) => centres.has(id)));
+    if (left.length > 0 && traffic.successRate(service) >= 1 - IN_USE_FRACTION_MIN) {
+      const needed = withCallees(model, store, workloadsBehind(store, service));
+      for (const { workload, replicasByCluster = [] } of scalableWorkloads(store)) {
+        const kept = replicasByCluster.reduce((sum, count, index) => (inUse[index] ? sum + count : sum), 0);
+        const isShort = kept > 0 && left.some(({ sizes }) => kept < (sizes?.get(workload)?.full ?? 0));
+        if (isShort && needed.has(workload)) short.add(workload);
+      }
+    }
+    const isGlobal = model.network.globalServices?.includes(`${namespace}/${name}`) === true;
+    uses[of] = { centres: [...centres], short: [...short], isGlobal };
+  };
+  traffic.onSuccessRate(update);
+  traffic.onPathsChanged((changed) => {
+    for (const service of traffic.services) if ((changed ?? service) === service) update(service);
+  });
+  return uses;
+}
