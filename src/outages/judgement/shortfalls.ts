@@ -106,7 +106,7 @@ function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Har
 /** A percentage and the same ratio of two requests can differ in their last bit. */
 const ROUNDING = 1e-9;
 
-/** Returns the step from which the capacity is there for good, or else as much of it as there will be. */
+/** Returns the step from which the required capacity stays available, or the final capacity if that is less. */
 function stepTo(capacity: number, { steps }: Harm<"growth">) {
   const needed = Math.min(capacity, steps.at(-1)?.fraction ?? 0) - ROUNDING;
   return steps[steps.findLastIndex(({ fraction }) => fraction < needed) + 1];
