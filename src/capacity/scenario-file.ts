@@ -9,6 +9,7 @@ import { Problems } from "../kube/read/problems.js";
 import { writeYaml } from "../kube/read/yaml.js";
 import { generatedDocument } from "../kube/read/yaml-document.js";
 import { withTopologyTerms } from "../scenario/aliases.js";
+import { withExplicitLoad } from "../scenario/compile/compile.js";
 import { DEFAULT_POLICY } from "../scenario/compile/policies.js";
 import { objectivesWithoutReplacedNames } from "../scenario/failure-classes.js";
 import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
@@ -23,12 +24,13 @@ export function scenarioText(
   folder: string,
   terms: TopologyTerms | undefined,
 ): string {
-  const { file, scenario } = opened.parsed;
+  const { file } = opened.parsed;
+  const scenario = withExplicitLoad(opened.parsed, opened.from);
   const { plan, ...spec } = {
     ...scenario.spec,
     ...objectivesWithoutReplacedNames(opened.parsed),
     ...fieldsOfOptions(opened),
-    ...withoutCredentials(opened),
+    ...withoutCredentials({ ...opened, parsed: { ...opened.parsed, scenario } }),
   };
   const rebased = (path: string): string =>
     isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";

@@ -61,7 +61,7 @@ export function warnOfUnreachedCosts(
     }
   }
   for (const [index, { of, cpu }] of load.entries()) {
-    if (cpu === undefined) continue;
+    if (cpu === undefined || of === undefined) continue;
     const at = placeBelow(place, "workload", "load", index);
     if (workloadsNamed(of, loaded, at, new Problems()).some((one) => reached.has(subjectOf(one)))) continue;
     const message = "no traffic and no call reaches this workload, so its pods stay idle";

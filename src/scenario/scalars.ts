@@ -93,6 +93,19 @@ export const fraction = z
   )
   .meta({ title: "fraction" });
 
+const UTILISATION_EXPECTED = 'expected a percentage such as "60%", or a number from 0 to 1';
+
+/** A fraction that can exceed 100 %, but only as a percentage, so that `60` is not taken for 6,000 %. */
+export const utilisation = z
+  .union(
+    [
+      z.number().min(0, { error: UTILISATION_EXPECTED }).max(1, { error: UTILISATION_EXPECTED }),
+      text(/^[0-9]{1,5}(\.[0-9]+)?%$/, UTILISATION_EXPECTED),
+    ],
+    { error: UTILISATION_EXPECTED },
+  )
+  .meta({ title: "fraction" });
+
 /** A Kubernetes quantity of at least 0. */
 export const quantity = z
   .union(

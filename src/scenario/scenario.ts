@@ -16,6 +16,8 @@ export interface ScenarioFile {
   readonly file: string;
   readonly document: YamlDocument;
   readonly scenario: Scenario;
+  /** The scenario before any command or study changed it. `busy` refers to its replicas, requests and traffic. */
+  readonly written?: Scenario | undefined;
   /** The failures of the file, if a command or a study may have replaced them. Objectives can still name them. */
   readonly replacedFailures?: Scenario["spec"]["failures"];
 }
@@ -49,7 +51,7 @@ export function parseScenario(file: string, from: FileSource): ParsedScenario {
 export function validateScenario(data: unknown, document: YamlDocument, problems: Problems): ParsedScenario {
   const scenario = checkShape(scenarioSchema, data, { document, at: [] }, problems);
   if (scenario === undefined) return { problems, document };
-  const parsed = { file: document.file, document, scenario };
+  const parsed = { file: document.file, document, scenario, written: scenario };
   checkScenario(parsed, problems);
   return problems.hasErrors ? { problems, document } : { scenario: parsed, problems, document };
 }

@@ -89,7 +89,10 @@ export class EditedFiles {
     const { document } = this.with(inlineEdits).#scenario();
     const { scenario, problems } = validateScenario(document.data, document, new Problems());
     stopOnErrors(problems);
-    const parsed = present(scenario, "a scenario without errors is valid");
+    const parsed = {
+      ...present(scenario, "a scenario without errors is valid"),
+      written: opened.parsed.written,
+    };
     const editManifests = (documents: readonly YamlDocument[]) => applyEdits(documents, this.#edits);
     return compileWithFailures({ ...opened, parsed, editManifests }, opened.options.nodes);
   }

@@ -6,7 +6,7 @@
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import type { Micros } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
-import type { RunOptions, ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -16,12 +16,14 @@ import { releaseNamespaceWarning } from "../../kube/read/release-namespace.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { addDeclaredAssumptions } from "../assumptions.js";
+import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
 import type { Objective } from "../objectives.js";
 import { pathFrom } from "../paths.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
 import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
+import type { Scenario } from "../schema/scenario.js";
 import { type Place, placeBelow } from "../shape.js";
 import { withTypicalPods } from "../typical-pods.js";
 import type { PolicyLookup } from "./actors.js";
@@ -100,11 +102,62 @@ export function compile(
   from: FileSource,
   overrides: CompileOverrides = {},
 ): CompiledScenario {
-  const result = compileOnce(parsed, from, overrides);
+  const { model: _, calibration: __, ...result } = compileCalibrated(parsed, from, overrides);
+  return result;
+}
+
+/**
+ * Returns the scenario with `cpu` in the place of `busy`. A derived scenario needs this before it is written to a file
+ * or validated again, because `busy` would then refer to its own replicas and traffic.
+ */
+export function withExplicitLoad(
+  parsed: ScenarioFile,
+  from: FileSource,
+  overrides: CompileOverrides = {},
+): Scenario {
+  const { scenario } = parsed;
+  if (!hasBusy(scenario.spec)) return scenario;
+  const { model, calibration } = compileCalibrated(parsed, from, overrides);
+  if (model === undefined) return scenario;
+  const { workload } = scenario.spec;
+  const load = explicitEntries(workload?.load ?? [], model.objects, calibration).map(({ entry }) => entry);
+  return { ...scenario, spec: { ...scenario.spec, workload: { ...workload, load } } };
+}
+
+interface Compilation extends CompiledScenario {
+  /** It may be set despite errors. */
+  readonly model: Model | undefined;
+  readonly calibration: Calibration;
+}
+
+const CALIBRATIONS = new WeakMap<Scenario, Calibration>();
+
+function compileCalibrated(parsed: ScenarioFile, from: FileSource, overrides: CompileOverrides): Compilation {
+  if (!hasBusy(parsed.scenario.spec)) return compileInAnyNamespace(parsed, from, overrides, new Map());
+  const { written = parsed.scenario } = parsed;
+  const { editManifests, nodePoolCount, nodePoolCounts, warmUpUs, horizonUs, ...sources } = overrides;
+  const measured = ({ model }: Compilation): Calibration => (model ? calibrationOf(model) : new Map());
+  const known =
+    CALIBRATIONS.get(written) ??
+    measured(compileInAnyNamespace({ ...parsed, scenario: written }, from, sources, new Map()));
+  CALIBRATIONS.set(written, known);
+  const result = compileInAnyNamespace(parsed, from, overrides, known);
+  // A variant can add a workload, or send the first requests to one.
+  const all = new Map([...measured(result), ...known]);
+  return all.size > known.size ? compileInAnyNamespace(parsed, from, overrides, all) : result;
+}
+
+function compileInAnyNamespace(
+  parsed: ScenarioFile,
+  from: FileSource,
+  overrides: CompileOverrides,
+  calibration: Calibration,
+): Compilation {
+  const result = compileOnce(parsed, from, overrides, calibration);
   const moved = result.problems.hasErrors ? releaseNamespaceWarning(result.problems) : undefined;
   if (moved === undefined) return result;
   // Version 0.1.0 read these objects as being in `default`, and a scenario of that time names them so.
-  const former = compileOnce(parsed, { ...from, keepsDefaultNamespace: true }, overrides);
+  const former = compileOnce(parsed, { ...from, keepsDefaultNamespace: true }, overrides, calibration);
   if (former.problems.hasErrors) return result;
   const message =
     "no namespace is set; using default, as the scenario does, although Helm would use that of the release";
@@ -112,7 +165,12 @@ export function compile(
   return former;
 }
 
-function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileOverrides): CompiledScenario {
+function compileOnce(
+  parsed: ScenarioFile,
+  from: FileSource,
+  overrides: CompileOverrides,
+  calibration: Calibration,
+): Compilation {
   const { file, document, scenario } = parsed;
   const { spec } = scenario;
   const problems = new Problems();
@@ -132,7 +190,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   const policyOf: PolicyLookup = (name, at) =>
     policyNamed(name, policies, clusterScheduler, at, policyContext);
   const settingLines = storeLines(spec, place, pathFrom(file, file));
-  const context = { file, from, place, problems, settingLines };
+  const context = { file, from, place, problems, settingLines, calibration };
   const input = { parsed, clusterScheduler, overrides, policyOf };
   const sized = withMachineTypes(spec, context);
   const model =
@@ -152,7 +210,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
   if (pool !== undefined) checkPool(parsed, pool, placeBelow(place, "plan", "pool"), problems);
   const plan =
     pool === undefined || min === undefined || max === undefined ? {} : { plan: { pool, min, max } };
-  if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems };
+  if (problems.hasErrors || model === undefined) return { objectives, ...plan, problems, model, calibration };
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = problems.unmodelled();
@@ -172,7 +230,7 @@ function compileOnce(parsed: ScenarioFile, from: FileSource, overrides: CompileO
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),
   };
-  return { compiled, objectives, ...plan, settingLines, problems };
+  return { compiled, objectives, ...plan, settingLines, problems, model, calibration };
 }
 
 /**

@@ -13,8 +13,9 @@ import type { Job } from "../../kube/api/workloads.js";
 import { readCsv } from "../../kube/read/csv.js";
 import { readRateSeries } from "../../kube/read/rate-series.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { explicitEntries } from "../busy/calibration.js";
 import { pathBeside } from "../paths.js";
-import { durationUs, growthPerSecondOf, quantityOf } from "../scalars.js";
+import { durationUs, fractionOf, growthPerSecondOf, quantityOf } from "../scalars.js";
 import type { RequestCostInput, ShapeInput } from "../schema/load.js";
 import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, type Place, placeBelow } from "../shape.js";
@@ -48,11 +49,25 @@ export function compileLoad(
   const place = placeBelow(context.place, "workload");
   const costs = new Map<string, RequestCost>();
   const memory = new Map<string, MemoryUse>();
-  for (const [index, one] of load.entries()) {
+  const background = new Map<string, number>();
+  for (const [index, { of, busy, cpu }] of load.entries()) {
     const at = placeBelow(place, "load", index);
-    const cost = costOf(one, at, context);
-    for (const found of workloadsNamed(one.of, loaded, at, context.problems)) {
+    const isBusy = busy !== undefined && cpu === undefined;
+    if (of !== undefined && isBusy) workloadsNamed(of, loaded, at, context.problems);
+    const message = "expected `of`, which only an entry with `busy` and without `cpu` may leave out";
+    if (of === undefined && !isBusy) addProblem(at, [], { message }, context.problems);
+  }
+  for (const { entry: one, index } of explicitEntries(
+    load,
+    loaded.objects,
+    context.calibration ?? new Map(),
+  )) {
+    const at = placeBelow(place, "load", index);
+    const cost = one.busy === undefined ? costOf(one, at, context) : undefined;
+    for (const found of workloadsNamed(one.of ?? "*", loaded, at, context.problems)) {
       const of = subjectOf(found);
+      if (one.busy !== undefined) background.set(of, fractionOf(one.busy));
+      if ((cost ?? one.memory ?? one.memoryGrowth) === undefined) continue;
       // A second entry with `cpu` replaces the first as a whole. Other entries add to each other.
       const isReplaced = cost !== undefined && costs.has(of);
       const use = memoryUseOf(of, one, isReplaced ? undefined : memory.get(of));
@@ -67,6 +82,7 @@ export function compileLoad(
     const at = placeBelow(place, "traffic", index, "shape");
     models.set(name, {
       demand: demandOf(entry.shape ?? {}, rate, at, context),
+      ...(entry.shape?.series !== undefined && { isSeries: true }),
       ...(entry.shape?.bursts === undefined
         ? {}
         : {
@@ -80,7 +96,7 @@ export function compileLoad(
       retries: entry.retries ?? 0,
     });
   }
-  return { stepUs: STEP_US, costs, memory, users: models };
+  return { stepUs: STEP_US, costs, memory, users: models, ...(background.size > 0 && { background }) };
 }
 
 /** The fields that the entry lacks are taken from `earlier`. */
@@ -107,7 +123,7 @@ function costOf(input: RequestCostInput, place: Place, { problems }: ObjectConte
         problems,
       );
     else if ((input.memory ?? input.memoryGrowth) === undefined)
-      addProblem(place, [], { message: "expected cpu, memory or memoryGrowth" }, problems);
+      addProblem(place, [], { message: "expected busy, cpu, memory or memoryGrowth" }, problems);
     return undefined;
   }
   const cpuUs = durationUs(input.cpu);

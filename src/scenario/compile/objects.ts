@@ -41,6 +41,7 @@ import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
 import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
+import type { Calibration } from "../busy/calibration.js";
 import { pathBeside, pathFrom } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
@@ -79,6 +80,7 @@ export interface ObjectContext {
   readonly editManifests?: ((documents: readonly YamlDocument[]) => YamlDocument[]) | undefined;
   /** If set, it is filled with the lines of the objects in the manifests. */
   readonly settingLines?: ObjectLines;
+  readonly calibration?: Calibration;
 }
 
 function admissionOptions({

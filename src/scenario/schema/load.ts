@@ -10,6 +10,7 @@ import {
   positiveDuration,
   positiveNumber,
   quantity,
+  utilisation,
   wholeNumber,
 } from "../scalars.js";
 
@@ -127,10 +128,17 @@ export const timings = z
   .meta({ not: { required: ["ready", "listen"] } });
 
 export const requestCost = z.strictObject({
-  of: workloadPattern,
+  of: optional(
+    workloadPattern,
+    "The workload, as `kind/namespace/name`, such as `deployment/shop/web`. `*` matches any characters. An entry with `busy` may leave it out, and then applies to every workload without an entry of its own.",
+  ),
+  busy: optional(
+    utilisation,
+    "The fraction of the pods' CPU requests that is in use at this file's replicas and traffic, such as `60%`. It may exceed `100%`. `cpu` is calculated from it, and stays the same in plans and variants.",
+  ),
   cpu: optional(
     duration,
-    "The CPU time that one request uses. Without it, the entry gives only `memory` and `memoryGrowth`, and requests cost nothing.",
+    "The CPU time that one request uses. Without it or `busy`, the entry gives only `memory` and `memoryGrowth`, and requests cost nothing.",
   ),
   serviceTime: optional(
     positiveDuration,

@@ -12,6 +12,8 @@ export interface LoadModel {
   readonly costs: ReadonlyMap<string, RequestCost>;
   /** The memory use of each workload in `workload.load`, and of the Jobs of such a CronJob. */
   readonly memory: ReadonlyMap<string, MemoryUse>;
+  /** The `busy` of the workloads that get no requests. Their pods use that fraction of their CPU requests. */
+  readonly background?: ReadonlyMap<string, number>;
   /** Keyed by the Service's `namespace/name`. */
   readonly users: ReadonlyMap<string, UsersModel>;
 }
@@ -28,6 +30,8 @@ export interface MemoryUse {
 /** The demand pattern, timeout and retries of one Service's clients. */
 export interface UsersModel {
   readonly demand: RatePattern;
+  /** Set if the steps of `demand` are a recorded series. The simulation does not read it. */
+  readonly isSeries?: true;
   /** Random bursts in addition to the fixed ones in `demand`. */
   readonly bursts?: BurstsModel;
   /** A request that takes longer than this fails. Infinity means no timeout. */
