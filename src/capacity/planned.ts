@@ -8,8 +8,7 @@ import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
-import type { NodePoolInput } from "../scenario/schema/topology.js";
+import { withPoolCount, withPools } from "../scenario/pool-counts.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { separateSets } from "./node-sets.js";
 import { overridesBetween } from "./overrides.js";
@@ -124,17 +123,7 @@ export function plannedPool(
   nodes: NodePoolCount,
   folder: string,
 ): Promise<PlannedFile> {
-  const { count } = nodes;
-  const { spec, ...head } = withPools(opened.parsed.scenario, (name, pool) => {
-    if (name !== nodes.pool) return pool;
-    const { min, max = 0 } = pool;
-    return {
-      ...pool,
-      count,
-      min: min && Math.min(min, count),
-      max: max > pool.count ? Math.max(max, count) : undefined,
-    };
-  });
+  const { spec, ...head } = withPoolCount(opened.parsed.scenario, nodes);
   const { horizon } = opened.options;
   const length = horizon !== undefined && { horizon: formatDuration(horizon), endWithTraces: undefined };
   return plannedFile(withScenario(opened, { ...head, spec: { ...spec, ...length } }), folder);
@@ -154,21 +143,6 @@ export async function unlessInvalid(
     );
     return undefined;
   }
-}
-
-function withPools(
-  scenario: Scenario,
-  change: (name: string, pool: NodePoolInput) => NodePoolInput | [],
-): Scenario {
-  const { spec } = scenario;
-  const sites = spec.topology?.sites?.map((site) => ({
-    ...site,
-    centres: site.centres.map((centre) => ({
-      ...centre,
-      nodePools: centre.nodePools?.flatMap((pool) => change(`${centre.name}/${pool.name}`, pool)),
-    })),
-  }));
-  return { ...scenario, spec: { ...spec, topology: { ...spec.topology, sites } } };
 }
 
 /** The scenario of `opened` has the planned nodes. `resize` changes its workloads to those that the plan is for. */

@@ -16,7 +16,7 @@ import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
 import { clusterFacts } from "../scenario/init/facts.js";
 import { reducedManifests } from "../scenario/init/piped.js";
 import { mapPaths } from "../scenario/paths.js";
-import { type ScenarioFields, scenarioSchema } from "../scenario/schema/scenario.js";
+import { type Scenario, type ScenarioFields, scenarioSchema } from "../scenario/schema/scenario.js";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
 export function scenarioText(
@@ -24,7 +24,17 @@ export function scenarioText(
   folder: string,
   terms: TopologyTerms | undefined,
 ): string {
-  const { file } = opened.parsed;
+  return portableText(portableScenario(opened, terms), folder);
+}
+
+/** It is plain data. The paths in `scenario` are relative to `file`. */
+export interface PortableScenario {
+  readonly file: string;
+  readonly scenario: Scenario;
+  readonly terms: TopologyTerms | undefined;
+}
+
+export function portableScenario(opened: OpenedScenario, terms: TopologyTerms | undefined): PortableScenario {
   const scenario = withExplicitLoad(opened.parsed, opened.from);
   const { plan, ...spec } = {
     ...scenario.spec,
@@ -32,9 +42,13 @@ export function scenarioText(
     ...fieldsOfOptions(opened),
     ...withoutCredentials({ ...opened, parsed: { ...opened.parsed, scenario } }),
   };
+  return { file: opened.parsed.file, scenario: { ...scenario, spec }, terms };
+}
+
+export function portableText({ file, scenario, terms }: PortableScenario, folder: string): string {
   const rebased = (path: string): string =>
     isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";
-  const moved = mapPaths(scenarioSchema, { ...scenario, spec }, rebased);
+  const moved = mapPaths(scenarioSchema, scenario, rebased);
   return writeYaml(withTopologyTerms(scenarioSchema, moved, terms));
 }
 

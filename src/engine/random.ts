@@ -133,3 +133,9 @@ export class CounterBasedStream {
     return avalanche((h + this.#secondKey + Math.imul(Math.floor(b / 0x1_0000_0000) + 1, 0x7f4a7c15)) | 0);
   }
 }
+
+/** Returns the items in a random order. */
+export function shuffled<Item>(items: readonly Item[], random: RandomStream): Item[] {
+  const keyed = items.map((item) => ({ item, key: random.uniform() }));
+  return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item);
+}

@@ -7,6 +7,7 @@ import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { isActive } from "../cluster/controllers/pods.js";
 import { clusterOfNode, clustersOf } from "../cluster/model/clusters.js";
+import type { Model } from "../cluster/model/model.js";
 import type { NetworkState } from "../cluster/network/network.js";
 import { clustersIn, type Simulated } from "../cluster/simulate.js";
 import type { PodRecord } from "../cluster/store/records.js";
@@ -33,10 +34,7 @@ export function lossScreening(simulated: Simulated): (nodes: readonly number[]) 
   const sizeOf = sizesAmong([...store.livePods]);
   const usualRates = new Map(traffic.services.map((service) => [service, traffic.successRate(service)]));
   // Requests that stay in a centre can overload the pods that are left there, which the request paths do not show.
-  const isLocal =
-    (model.mesh ?? model.clusters) !== undefined ||
-    model.network.entryPoints?.some(({ kind }) => kind !== "dns") === true ||
-    store.services.some(({ routing }) => routing !== undefined);
+  const isLocal = hasLocalRouting(model);
   return (nodes) => {
     const [first = 0] = nodes;
     const { name, offsets } = clusterOfNode(model, first);
@@ -108,4 +106,13 @@ function sizesAmong(pods: readonly PodRecord[]): (pod: PodRecord) => number {
   const totals = new Map<string, number>();
   for (const { name, amount } of pods.flatMap(requestsOf)) totals.set(name, (totals.get(name) ?? 0) + amount);
   return (pod) => sum(requestsOf(pod), ({ name, amount }) => amount / (totals.get(name) || 1));
+}
+
+/** Whether requests can prefer the pods of their own centre. */
+export function hasLocalRouting({ mesh, clusters, network, objects }: Model): boolean {
+  return (
+    (mesh ?? clusters) !== undefined ||
+    network.entryPoints?.some(({ kind }) => kind !== "dns") === true ||
+    objects.some((one) => one.kind === "Service" && one.routing !== undefined)
+  );
 }

@@ -24,6 +24,7 @@ export const RECOVERY_COLUMNS = [
   "missed",
   "downtimePerYearSeconds",
   "downtimeCertainty",
+  "atRisk",
 ] as const;
 
 /** Returns no table if nothing failed. */
@@ -35,7 +36,19 @@ export function recoveryCsv(tables: readonly RecoveryTable[]): Table[] {
 export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[][] {
   return failures.flatMap(({ failure, runs, noQuorum, rows }) =>
     rows.map(
-      ({ of, rto, store, rpo, lostWrites, manualAction, wasDown, result, missed, downtimePerYear }) => [
+      ({
+        of,
+        rto,
+        store,
+        rpo,
+        lostWrites,
+        manualAction,
+        wasDown,
+        result,
+        missed,
+        downtimePerYear,
+        atRisk,
+      }) => [
         policy,
         failure,
         of,
@@ -54,6 +67,7 @@ export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[
         missed.join(" "),
         derived(downtimePerYear?.seconds ?? null),
         downtimePerYear?.certainty ?? null,
+        atRisk === true,
       ],
     ),
   );

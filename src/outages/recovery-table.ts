@@ -26,6 +26,7 @@ import {
   slowerFirst,
   wasDownBefore,
 } from "./recovery-time.js";
+import { openMisses, type PlacementFindings } from "./risks.js";
 import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
@@ -45,6 +46,7 @@ import { downtimePerYear, yearlyAvailability } from "./yearly.js";
 export interface RecoverySources extends TrialFacts {
   readonly runs: readonly OutageRun[];
   readonly verdicts: readonly Measurement[];
+  readonly placements?: PlacementFindings | undefined;
 }
 
 /** Returns null if none of the policy's runs had a failure. */
@@ -82,7 +84,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   );
   return {
     policy,
-    failures: failures.sort(worseOutcomeFirst),
+    failures: failures.map((one) => withRisks(one, sources, policy)).sort(worseOutcomeFirst),
     ...(shared.length > 0 && { sharedFailures: shared }),
     // A stopped experiment has not tried them all.
     ...(sources.selection && failures.length >= separateFailures.length && { selection: sources.selection }),
@@ -173,6 +175,29 @@ function outcomeOf(
     rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
   };
   return sources.recovery && didOccur ? withRequirements(outcome, sources) : outcome;
+}
+
+/** A risk that belongs to no row counts against all of them. */
+function withRisks(
+  outcome: FailureOutcome,
+  { placements, verdicts, runs }: RecoverySources,
+  policy: string,
+): FailureOutcome {
+  const misses = (placements?.risks ?? [])
+    .flatMap((risk) => (risk.policy === policy ? openMisses(risk, outcome.failure, verdicts) : []))
+    .filter(({ objective }) => objective !== undefined || !outcome.missed.includes(REQUIREMENTS));
+  if (misses.length === 0) return outcome;
+  const concerned = misses.flatMap(({ of }) => {
+    const own = outcome.rows.filter(
+      (row) => row.of === of || runs.some(({ backends }) => backends?.[row.of]?.includes(of)),
+    );
+    return own.length > 0 ? own : outcome.rows;
+  });
+  return {
+    ...outcome,
+    atRisk: true,
+    rows: outcome.rows.map((row) => (concerned.includes(row) ? { ...row, atRisk: true } : row)),
+  };
 }
 
 /** A harm that belongs to no row, such as a Pending pod, counts against all of them. */
@@ -358,6 +383,7 @@ function worseRowFirst(a: RecoveryRow, b: RecoveryRow): number {
   return (
     RESULT_RANKS[b.result] - RESULT_RANKS[a.result] ||
     b.missed.length - a.missed.length ||
+    Number(b.atRisk === true) - Number(a.atRisk === true) ||
     endRank(b) - endRank(a) ||
     Number(hasLostData(b)) - Number(hasLostData(a)) ||
     slowerRowFirst(a, b) ||

@@ -17,13 +17,24 @@ import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/s
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
 import { recoveryTable, worstTable } from "./recovery-table.js";
+import type { PlacementFindings } from "./risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "./trial-facts.js";
 import type { RecoveryTable } from "./types.js";
 
 /** One metric of one policy over its replications, as in summary.csv. */
 export type MetricSummary = Pick<
   SummaryRow,
-  "policy" | "metric" | "of" | "unit" | "n" | "censored" | "mean" | "ci95Low" | "ci95High" | "runs"
+  | "policy"
+  | "metric"
+  | "of"
+  | "unit"
+  | "n"
+  | "censored"
+  | "mean"
+  | "ci95Low"
+  | "ci95High"
+  | "runs"
+  | "chosenRuns"
 >;
 
 /** An objective with its result under one policy. */
@@ -106,6 +117,8 @@ export interface ScenarioResults {
   readonly rankedUnder?: string;
   /** A table for each policy whose runs had a failure. */
   readonly recovery?: readonly RecoveryTable[];
+  /** Set if the placements were challenged. */
+  readonly placements?: PlacementFindings | undefined;
 }
 
 export interface SyncStore {
@@ -134,6 +147,7 @@ export function scenarioResultsOf(
   verdicts: readonly Verdict[],
   question: string,
   { model, policies, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  placements?: PlacementFindings,
 ): ScenarioResults {
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
@@ -142,7 +156,7 @@ export function scenarioResultsOf(
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
   const trialFacts = trialFactsOf(model);
-  const sources = { ...trialFacts, runs: replications, verdicts };
+  const sources = { ...trialFacts, runs: replications, verdicts, placements };
   const input = {
     ...header,
     question,
@@ -167,6 +181,7 @@ export function scenarioResultsOf(
     assumptions,
     outageDefaults,
     ...(unmodelled && { unmodelled }),
+    ...(placements && { placements }),
     separateFailures,
     hasFailures: model.failures.length > 0,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),

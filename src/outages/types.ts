@@ -162,6 +162,8 @@ export interface RecoveryRow {
   readonly result: RecoveryResult;
   /** Set if the result is `missed` only because the run ended before the time that an RTO objective allows. */
   readonly isUndecided?: true;
+  /** Set if an objective that is met here is missed on another placement. */
+  readonly atRisk?: true;
   /** Set if the RTO rests on too few pods, whose overload is not simulated. See `carriedLoad`. */
   readonly assumesCapacity?: true;
   /** The metrics whose objectives were missed. */

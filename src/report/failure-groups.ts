@@ -33,7 +33,9 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
   const isPrimary = (one: FailureOutcome): boolean => isGrouped && isNodeOfPrimary(one, mainStore?.store);
   const kindOf = (one: FailureOutcome): string =>
     isPrimary(one) ? "primary" : (one.class ?? one.kind ?? "");
-  const groups = groupedBy(shown, (one) => (isGrouped ? kindOf(one) + endingOf(one) : one.failure));
+  const groups = groupedBy(shown, (one) =>
+    isGrouped ? `${kindOf(one)}${endingOf(one)}${one.result !== "missed" && one.atRisk}` : one.failure,
+  );
   const kinds = new Set<string>();
   return Array.from(groups.values(), (members): FailureGroup => {
     const slowest = present(members.toSorted(slowerRowFirst)[0], "a group has a member");

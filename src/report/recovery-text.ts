@@ -114,7 +114,9 @@ export function resultCell({
   isCache,
   isUndecided,
   assumesCapacity,
+  atRisk,
 }: RecoveryRow): string {
+  if (atRisk && result !== "missed") return "at risk";
   if (isUndecided) return "not decided";
   if (result === "none") return "no objective";
   if (result === "warn") return "warning";

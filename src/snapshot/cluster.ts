@@ -176,14 +176,16 @@ export class PlacementCluster {
   /**
    * Returns a copy on which changes can be tried out. Changes to the copy's nodes and pods do not affect this
    * cluster. The two share their volume table, unless a pod has an ephemeral volume, whose claim goes with the pod.
-   * `attempts` is about how many pods will be scheduled on the copy. It affects only the speed.
+   * `attempts` is about how many pods will be scheduled on the copy. It affects only the speed. A copy with a
+   * `seed` has its own random numbers, and always its own volumes.
    */
-  copy(attempts = Number.POSITIVE_INFINITY): PlacementCluster {
+  copy(attempts = Number.POSITIVE_INFINITY, seed?: string): PlacementCluster {
     const { resources } = this.cache;
     const isEphemeral = ({ info }: PlacedPod) => info.shape.volumes.some(({ kind }) => kind === "ephemeral");
-    const hasOwnVolumes = this.#volumes !== undefined && [...this.pods].some(isEphemeral);
+    const hasOwnVolumes =
+      this.#volumes !== undefined && (seed !== undefined || [...this.pods].some(isEphemeral));
     const copy = new PlacementCluster(
-      this.#options,
+      seed === undefined ? this.#options : { ...this.#options, seed },
       this.#shapes,
       resources,
       this.#budgets,

@@ -36,7 +36,7 @@ const FOLDER_LOCK = "experiments/results/folder-lock.ts";
 const PROGRAMS = "policies/programs";
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
 /** The way from a run to a recommendation. Each folder may import only those before it, so they form no cycle. */
-const ANALYSES = ["experiments", "outages", "remedies", "snapshot", "capacity", "check"];
+const ANALYSES = ["experiments", "outages", "remedies", "snapshot", "challenges", "capacity", "check"];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
@@ -87,7 +87,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   // The questions about a snapshot need no simulation and no files. Only these sub-folders read a scenario.
   snapshot: [...OBJECTS, ...RANDOM, "kube", "policies", "outages/diagnosis", "remedies/constraints.ts"],
   ...Object.fromEntries(
-    ["snapshot/isolation", "snapshot/pools", "snapshot/queries"].map((folder) => [
+    ["snapshot/isolation", "snapshot/pools", "snapshot/queries", "snapshot/sampling"].map((folder) => [
       folder,
       [...MODEL, "scenario", "experiments", "outages", "remedies", "snapshot"],
     ]),
@@ -105,6 +105,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
+    "challenges",
+    "snapshot/sampling",
     "cluster/applications/commit.ts",
     "cluster/applications/partitions.ts",
     "cluster/applications/rules/partition-writes.ts",

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
 import type { Experiment } from "../../experiments/execution/kind.js";
 import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
-import { fails } from "../../outages/judgement/judge.js";
+import { fails, isAtRisk } from "../../outages/judgement/judge.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import { EXIT } from "./exit.js";
@@ -71,7 +71,9 @@ export async function show(
   await openReport(options, files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined, terminal);
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
-  const isMissed = details !== undefined && fails(details.answer.judgement);
+  const isMissed =
+    details !== undefined &&
+    (fails(details.answer.judgement) || (options.failOnRisk === true && isAtRisk(details.answer.judgement)));
   // An objective without a finished run is not missed, but neither is it met.
   return !isMissed && verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;
 }

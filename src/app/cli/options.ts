@@ -28,6 +28,7 @@ export interface OutputOptions {
   /** Prints every table instead of the summary alone. */
   readonly details?: boolean;
   readonly open?: boolean;
+  readonly failOnRisk?: boolean;
 }
 
 /** The options that the commands for simulating a scenario share. */
@@ -125,6 +126,7 @@ export function addRunOptions(command: Command): Command {
       "--each-failure",
       "in place of the file's failures, lose each node, rack, centre, site and link, and isolate each centre; --replications counts the runs of each",
     )
+    .addOption(failOnRiskOption())
     .option(
       "--published-rates",
       "with --each-failure: use the published failure rates where the file has none",
@@ -132,7 +134,9 @@ export function addRunOptions(command: Command): Command {
     .option("--nodes <centre/pool=n>", "override the node count of a pool (repeatable)", nodePoolCounts)
     .addOption(wholeNumber("--replication <n>", "run only this replication, counted from 0", 0))
     .hook("preAction", (self) => {
-      const { replication, replications, eachFailure } = self.opts<RunOptions>();
+      const { replication, replications, eachFailure, failOnRisk } = self.opts<RunOptions>();
+      if (failOnRisk === true && (eachFailure !== true || replication !== undefined))
+        self.error("error: option '--fail-on-risk' needs '--each-failure', and all replications");
       // With --each-failure, the number of runs decides which run has this number.
       if (replication !== undefined && replications !== undefined && eachFailure !== true)
         self.error("error: option '--replication <n>' cannot be used with option '--replications <n>'");
@@ -211,5 +215,12 @@ export function strictOption(): Option {
   return new Option(
     "--strict",
     "fail instead of warning if the manifests have an object or field that is invalid or not simulated",
+  );
+}
+
+export function failOnRiskOption(): Option {
+  return new Option(
+    "--fail-on-risk",
+    "exit with 1 if an objective is met, but missed on a placement that the cluster can get",
   );
 }

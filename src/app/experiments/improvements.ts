@@ -3,20 +3,15 @@
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
-import { resultOf, scenarioOutcome, scenarioPlan } from "../../experiments/runner/experiment.js";
+import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import { judgePolicy } from "../../outages/judgement/results.js";
-import { failsRequirement } from "../../outages/judgement/shortfalls.js";
-import { scenarioResultsOf } from "../../outages/scenario-results.js";
-import type { VersionResults } from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
 import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
+import { versionResults } from "../../remedies/improvements/version-results.js";
 
 type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;
 
@@ -29,27 +24,6 @@ export function tryFixes(
   screens = true,
 ): Promise<Improvements> {
   const isEachFailure = opened.options.eachFailure === true;
-  const trialOf = (
-    { compiled, objectives }: Scenario,
-    ended: readonly RunOutcome<CompactRun>[],
-  ): VersionResults => {
-    const { model } = compiled;
-    const result = resultOf(compiled, ended.map(scenarioOutcome));
-    const { policies } = result.header;
-    const verdicts = evaluateObjectives(
-      objectives,
-      policies,
-      result.summary,
-      objectiveContext(model, result.replications),
-    );
-    const results = scenarioResultsOf(result, verdicts, "", compiled);
-    // A random failure may occur in no run.
-    const [table = { policy: policies[0] ?? "", failures: [] }] = results.recovery ?? [];
-    const unmet = model.requirements
-      ? judgePolicy(results, table.policy).reasons.filter(failsRequirement)
-      : [];
-    return { model, runs: result.replications, verdicts, table, isEachFailure, unmet };
-  };
   const simulate: Simulate = (scenario, count) => {
     const { compiled } = scenario;
     const ended: RunOutcome<CompactRun>[] = [];
@@ -65,11 +39,18 @@ export function tryFixes(
       ended.sort(compareTableOrder);
       if (ended.some(({ status }) => status === "skipped")) return undefined;
       const failed = ended.find((run) => run.status === "failed");
-      return failed === undefined ? trialOf(scenario, ended) : { error: failed.error.split("\n", 1).join() };
+      return failed === undefined
+        ? versionResults(scenario, ended, isEachFailure)
+        : { error: failed.error.split("\n", 1).join() };
     };
   };
   return keepingWorkers(() =>
-    findImprovements(new EditedFiles(opened), trialOf(original, outcomes), simulate, screens),
+    findImprovements(
+      new EditedFiles(opened),
+      versionResults(original, outcomes, isEachFailure),
+      simulate,
+      screens,
+    ),
   );
 }
 

@@ -37,10 +37,12 @@ import { objectiveContext } from "../../experiments/runner/objective-context.js"
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns } from "../../experiments/runner/runs.js";
-import { constantWarnings } from "../../experiments/statistics/summary.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import { constantWarnings, withChosenRuns } from "../../experiments/statistics/summary.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
+import { numberedRuns } from "../../outages/risks.js";
 import { type ScenarioResults, scenarioResultsOf } from "../../outages/scenario-results.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
@@ -54,8 +56,10 @@ import type { Summary } from "../../report/summary/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
+import type { ChallengedScenario } from "./challenge.js";
 import { reportFile } from "./report-page.js";
 import { writeResult } from "./scenario-files.js";
+import { witnessFiles } from "./witness-files.js";
 
 export interface ScenarioDetails {
   readonly kind: "Scenario";
@@ -85,6 +89,7 @@ interface Setup {
   readonly settingLines?: ObjectLines | undefined;
   readonly improvements?: Improvements;
   readonly until?: number;
+  readonly challenged?: ChallengedScenario;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
@@ -101,6 +106,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       skippedPolicies = 0,
       settingLines,
       improvements,
+      challenged,
     },
     outcomes,
   ) {
@@ -110,15 +116,30 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
       repeatCommand(repeat, run, nodes),
     );
+    const chosen = numberedRuns(
+      challenged?.chosenRuns ?? [],
+      separateFailuresOf(scenario.model),
+      replications,
+    );
+    const counted = {
+      ...result,
+      replications: [...result.replications, ...chosen],
+      summary: withChosenRuns(result.summary, chosen),
+    };
     const verdicts = evaluateObjectives(
       objectives,
       result.header.policies,
-      result.summary,
+      counted.summary,
       objectiveContext(scenario.model, result.replications),
     );
-    const report = { ...scenarioResultsOf(result, verdicts, question, scenario), settingLines };
+    const report = {
+      ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings),
+      settingLines,
+    };
     const summary = summaryOf(report, (run) =>
-      replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
+      chosen.some((one) => one.replication === run.replication)
+        ? null
+        : replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
     const answer = improvements === undefined ? summary : { ...summary, improvements };
     const { model, eventsOf } = scenario;
@@ -156,7 +177,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             settingLines,
             improvements,
           },
-          [reportFile(scenarioReport(details))],
+          [
+            reportFile(scenarioReport(details)),
+            ...witnessFiles(challenged?.findings.risks ?? [], challenged?.bases ?? {}, folder),
+          ],
         ),
     };
   },
@@ -258,14 +282,21 @@ export async function openScenarioExperiment(
     warnings,
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
-  if (options.tryFixes !== true) return experiment;
+  const challenges = options.eachFailure === true && replication === undefined;
+  if (options.tryFixes !== true && !challenges) return experiment;
   return {
     ...experiment,
-    followUpFiles: [IMPROVEMENTS_FILE],
+    followUpFiles: options.tryFixes ? [IMPROVEMENTS_FILE] : [],
+    followsUpInShard: !options.tryFixes,
     followUp: async (outcomes, runner) => {
-      const { tryFixes } = await import("./improvements.js");
-      const improvements = await tryFixes(opened, { compiled, objectives }, outcomes, runner);
-      return { ...experiment.setup, improvements };
+      const given = [opened, { compiled, objectives }, outcomes, runner] as const;
+      const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));
+      const improvements = options.tryFixes && (await (await import("./improvements.js")).tryFixes(...given));
+      return {
+        ...experiment.setup,
+        ...(challenged && { challenged }),
+        ...(improvements && { improvements }),
+      };
     },
   };
 }

@@ -398,6 +398,8 @@ export interface Replication {
     readonly dataPods?: readonly DataPod[];
     /** Set if the users of another centre moved to one of `network.standby`. */
     readonly usedStandby?: true;
+    /** Set if the placement was chosen as a bad one. The run then counts for the worst case, and for no mean. */
+    readonly hasChosenPlacement?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */
     readonly workloadPods?: readonly WorkloadPods[];
     readonly serviceUses?: Readonly<Record<string, ServiceUse>>;

@@ -40,6 +40,10 @@ export function objectsAt(
     clustersIn(simulatedUntil(model, policy, replication, atUs, registry))[index],
     "the model has this cluster",
   );
+  return objectsOf(cluster);
+}
+
+export function objectsOf(cluster: Cluster): KubernetesObject[] {
   const effectiveModel = cluster.core.model;
   const { store, scheduler } = cluster;
   const { nodes } = effectiveModel.topology;

@@ -142,8 +142,10 @@ async function executeIn<Details, Setup, Result>(
     file?.close();
   }
 
-  const { onProgress: _, ...followUpOptions } = options;
-  const isComplete = head.shard === undefined && outcomes.every(({ status }) => status === "done");
+  const { onProgress: _, shard: _shard, ...followUpOptions } = options;
+  const isComplete =
+    (head.shard === undefined || (options.shard?.index === 0 && experiment.followsUpInShard === true)) &&
+    outcomes.every(({ status }) => status === "done");
   const setup =
     (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
   const isFollowUpStopped =
@@ -191,7 +193,7 @@ export function finishExperiment<Details, Setup, Result>(
   // The results of a study or a shard are read back by `merge` and `--resume`, so they are written only if no
   // run was skipped.
   const isReadBack = kind.tables !== undefined || head.shard !== undefined;
-  if (isReadBack && runs.skipped > 0) return unwritten;
+  if ((isReadBack && runs.skipped > 0) || (head.shard !== undefined && isFollowUpStopped)) return unwritten;
   if (kind.tables === undefined && head.shard !== undefined) {
     return {
       ...unwritten,

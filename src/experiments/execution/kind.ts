@@ -50,7 +50,9 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly sideFolder?: string;
   /** The files that the follow-up adds to the results. */
   readonly followUpFiles?: readonly string[];
-  /** Further simulations that depend on the results. It is called if all runs completed, except in a shard, and returns the setup to evaluate. */
+  /** Set if the follow-up can do without the runs of other shards. The first shard then has it. */
+  readonly followsUpInShard?: boolean;
+  /** Further simulations that depend on the results. It is called if all runs completed, and returns the setup to evaluate. */
   followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions): Promise<Setup>;
 }
 

@@ -36,6 +36,10 @@ export class FileRecord {
       this.#add(name, UNKNOWN_HASH);
   }
 
+  get names(): string[] {
+    return [...this.#hashes.keys()];
+  }
+
   /** Unlike `stateOf`, it does not read the file. */
   isForeign(name: string): boolean {
     const stats = unlessSystemError(() => lstatSync(join(this.#folder, name)));

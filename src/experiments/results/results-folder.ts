@@ -143,6 +143,11 @@ export class ResultsFolder {
     this.#removeEmptyFolders(file);
   }
 
+  /** The files of earlier results in a sub-folder. */
+  recordedIn(folder: string): string[] {
+    return this.#record.names.filter((name) => name.startsWith(`${folder}/`));
+  }
+
   /** The new path of a file that this command has set aside. */
   keptAs(file: string): string | undefined {
     return this.#setAside.keptAs.get(file);

@@ -182,13 +182,17 @@ function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number):
   const { atLeast, atMost, runsFraction } = objective;
   assert((atLeast === undefined) !== (atMost === undefined), "an objective has exactly one bound");
   const { policy, metric, of, unit, mean, n, censored } = row;
-  if (n + censored === 0) return { ...unaffected(objective, policy, of, NEVER_AFFECTED), unit };
+  const chosen = runsFraction === 1 ? (row.chosenRuns ?? []) : [];
+  const values = row.runs && [...row.runs, ...chosen];
+  if (n + censored + chosen.length === 0)
+    return { ...unaffected(objective, policy, of, NEVER_AFFECTED), unit };
   assert(row.runs !== undefined || runsFraction === undefined, "an objective over runs needs their values");
   const isWithin = (value: number): boolean => value >= (atLeast ?? value) && value <= (atMost ?? value);
   // A run in which no failure affected the subject has no value, and is within the bound.
-  const runs = METRICS.Scenario.find(metric)?.onlyAfterFailure === true ? finishedRuns : n + censored;
-  const missedRuns = row.runs?.filter((run) => run.censored || !isWithin(run.value)).length ?? censored;
-  const worstFirst = [...(row.runs ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
+  const runs =
+    chosen.length + (METRICS.Scenario.find(metric)?.onlyAfterFailure === true ? finishedRuns : n + censored);
+  const missedRuns = values?.filter((run) => run.censored || !isWithin(run.value)).length ?? censored;
+  const worstFirst = [...(values ?? [])].sort(worseFirst(atLeast === undefined ? "lower" : "higher"));
   const [first] = worstFirst;
   const worst = first === undefined ? null : { value: first.value, censored: first.censored };
   const counts = { mean, worst, runs, missedRuns };

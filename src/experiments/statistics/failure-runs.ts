@@ -59,7 +59,13 @@ export function rowsByFailure(row: SummaryRow, separateFailures: readonly string
   return new Map(
     separateFailures.flatMap((failure) => {
       const values = groups.get(failure)?.map(({ replication, ...value }) => [replication, value] as const);
-      return values === undefined ? [] : [[failure, summaryRow(row.policy, row, new Map(values))]];
+      const chosenRuns = row.chosenRuns?.filter(
+        ({ replication }) => failureOfRun(replication, separateFailures) === failure,
+      );
+      if (values === undefined && !chosenRuns?.length) return [];
+      return [
+        [failure, { ...summaryRow(row.policy, row, new Map(values)), ...(chosenRuns && { chosenRuns }) }],
+      ];
     }),
   );
 }

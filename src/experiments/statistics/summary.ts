@@ -29,6 +29,8 @@ export interface SummaryRow extends SampleStatistics {
    * that it names.
    */
   readonly runs?: readonly RunValue[];
+  /** The values of the runs on chosen placements, which are in none of the statistics. */
+  readonly chosenRuns?: readonly RunValue[];
 }
 
 /** One metric of one policy against the first policy. */
@@ -60,7 +62,7 @@ export type MeasuredRun = Pick<Replication, "policy" | "replication" | "metrics"
 
 /** The first of `policies` is the baseline. */
 export function summarise(policies: readonly string[], replications: readonly MeasuredRun[]): Summary {
-  const columns = collect(replications);
+  const columns = collect(replications.filter(({ facts }) => !facts?.hasChosenPlacement));
   const rows: SummaryRow[] = [];
   for (const policy of policies) {
     for (const column of columns) {
@@ -72,7 +74,24 @@ export function summarise(policies: readonly string[], replications: readonly Me
   const compared = columns.flatMap((column) =>
     baseline === undefined ? [] : others.flatMap((policy) => comparisonRow(column, baseline, policy)),
   );
-  return { rows, comparison: corrected(compared) };
+  return { rows: withChosenRuns(rows, replications), comparison: corrected(compared) };
+}
+
+/** Adds the values of those runs that had a chosen placement. */
+export function withChosenRuns(rows: readonly SummaryRow[], runs: readonly MeasuredRun[]): SummaryRow[] {
+  const all = [...rows];
+  for (const column of collect(runs.filter(({ facts }) => facts?.hasChosenPlacement)))
+    for (const [policy, values] of column.byPolicy) {
+      const index = all.findIndex(
+        (row) => row.policy === policy && row.metric === column.metric && row.of === column.of,
+      );
+      const chosenRuns = Array.from(values, ([replication, value]) => ({ replication, ...value }));
+      all[index < 0 ? all.length : index] = {
+        ...(all[index] ?? summaryRow(policy, column, new Map())),
+        chosenRuns,
+      };
+    }
+  return all;
 }
 
 type UncorrectedRow = Omit<ComparisonRow, "pCorrected" | "significantCorrected">;

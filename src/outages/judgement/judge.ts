@@ -5,6 +5,7 @@
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Course } from "../types.js";
@@ -101,6 +102,10 @@ export function fails(judgement: Pick<Judgement, "result">): boolean {
   return statusOf(judgement) === "fail";
 }
 
+export function isAtRisk({ reasons }: Judgement): boolean {
+  return reasons.some(({ kind }) => kind === "atRisk");
+}
+
 export function reliesOn({ reasons }: Judgement, name: SimplificationName): boolean {
   return reasons.some((one) => one.kind === "simplification" && one.name === name);
 }
@@ -148,6 +153,10 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
           isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]) &&
           (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),
       );
+    case "atRisk":
+      return doubt.objective
+        ? objectives.some((one) => isDeepEqual(one, doubt.objective))
+        : recovery !== undefined;
     case "simplification":
       if (needsRecovery && doubt.metrics.some((metric) => RECOVERY_METRICS.includes(metric))) return true;
       return applying.some(

@@ -3,6 +3,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
+import { placementDoubts } from "../risks.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
 import { doubtsIn, lossesWithoutFailure, UNANIMOUS_KINDS } from "./doubts.js";
 import { harmsIn } from "./harms.js";
@@ -45,7 +46,12 @@ export function outcomesOf(
       course: measured.course,
       capacityCourse: measured.capacity.course,
       // The row of a failure that missed its turn says so itself.
-      doubts: ranked(doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure")),
+      doubts: ranked([
+        ...doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
+        ...(sources.placements
+          ? placementDoubts(sources.placements, policy, measured.failure, verdicts)
+          : []),
+      ]),
       harms: harmsIn(runs, measured, sources),
     };
   });

@@ -2,6 +2,8 @@
 
 import type { FailureSelector } from "../../base/failures/failure-selectors.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
+import type { Objective } from "../../scenario/objectives.js";
+import type { RiskPlacement } from "../risks.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { Harm } from "./harms.js";
 
@@ -43,8 +45,10 @@ const TABLE = {
   unappliedObjectives: { result: "untested", always: true },
   unmeasured: { result: "untested", always: true },
   openOutage: { result: "untested" },
+  atRisk: { result: "warn" },
   simplification: { result: "warn" },
   missedRuns: { result: "warn", always: true },
+  untriedPlacement: { result: "warn" },
   pendingRunbook: { result: "warn" },
   overload: { result: "warn", always: true },
   lastingOutage: { result: "warn" },
@@ -77,6 +81,8 @@ interface Details {
   lateHarm: Details["requirement"];
   earlyRepair: Details["requirement"];
   simplification: Reliance;
+  /** Without `objective`, `spec.requirements` is at risk. */
+  atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
   overload: { readonly seconds: number };

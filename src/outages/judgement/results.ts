@@ -51,7 +51,8 @@ export function judgeObjective(results: ScenarioResults, verdicts: readonly Meas
       const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
         ...outcome,
         doubts: doubts.filter(
-          ({ kind }) => kind === "simplification" || (!hasValue && NO_TEST.includes(kind)),
+          ({ kind }) =>
+            kind === "simplification" || kind === "atRisk" || (!hasValue && NO_TEST.includes(kind)),
         ),
       }));
       return judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
@@ -81,10 +82,10 @@ export function outcomesIn(results: ScenarioResults, policy: string): Outcome[] 
 }
 
 function findOutcomes(results: ScenarioResults, policy: string): Outcome[] {
-  const { runs, objectives: verdicts, recovery, separateFailures } = results;
+  const { runs, objectives: verdicts, recovery, separateFailures, placements } = results;
   const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
   const own = failures.filter(({ failure }) => failure === (results.failure ?? failure));
-  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts }, policy, own);
+  return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts, placements }, policy, own);
 }
 
 function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {

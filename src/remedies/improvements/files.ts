@@ -83,6 +83,11 @@ export class EditedFiles {
 
   /** Compiles the edited files with the command's options. Throws `BadInput` if they are invalid. */
   async compile(): Promise<ValidatedScenario> {
+    return compileWithFailures(this.edited(), this.opened.options.nodes);
+  }
+
+  /** Returns the files with the edits. Throws `BadInput` if the scenario is invalid. */
+  edited(): Opened {
     const { opened } = this;
     const inline = applyEdits(inlineOf(opened), this.#edits).map(({ data }) => data);
     const inlineEdits = inline.length > 0 ? this.set(["workload"], { objects: inline }) : [];
@@ -94,7 +99,7 @@ export class EditedFiles {
       written: opened.parsed.written,
     };
     const editManifests = (documents: readonly YamlDocument[]) => applyEdits(documents, this.#edits);
-    return compileWithFailures({ ...opened, parsed, editManifests }, opened.options.nodes);
+    return { ...opened, parsed, editManifests };
   }
 
   /** Lists each edited field once, with its value in the user's file and its value after all edits. */

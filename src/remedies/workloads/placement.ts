@@ -1,31 +1,21 @@
 /** Remedies that change where pods may run. */
 
 import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import type { PodAffinityTerm, TopologySpreadConstraint } from "../../kube/api/affinity.js";
-import type { Labels } from "../../kube/api/metadata.js";
-import { compileLabelSelector, compileMatchLabels } from "../../kube/api/selectors.js";
-import {
-  LABEL_HOSTNAME,
-  LABEL_POD_TEMPLATE_HASH,
-  LABEL_ZONE,
-  LABEL_ZONE_BETA,
-} from "../../kube/api/well-known.js";
+import type { TopologySpreadConstraint } from "../../kube/api/affinity.js";
+import { LABEL_HOSTNAME, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well-known.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { signOfSelfHosting } from "../manifests/cluster-signs.js";
-import { applicationOf, hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
+import { hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
+import { type ClusterTraits, ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "./remedy.js";
 import {
-  type ClusterTraits,
-  ifChanged,
-  itemsAt,
-  orNothing,
-  type Remedy,
-  selectorOf,
-  setMembers,
-} from "./remedy.js";
+  questionAboutSpread,
+  type Strength,
+  selectsItself,
+  withAllMembers,
+  withConstraint,
+} from "./spread-constraints.js";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -33,8 +23,6 @@ const PINS: readonly unknown[] = [LABEL_ZONE, LABEL_ZONE_BETA, LABEL_HOSTNAME];
 
 const VOLUMES_STAY =
   "Existing volumes stay in their zones, so a member moves only when its claim is deleted and it copies the data again.";
-
-type Strength = "ScheduleAnyway" | "DoNotSchedule";
 
 /** A preference never leaves a pod Pending. Some operators add such constraints themselves, and reject a second one. */
 export const preferSpread: Remedy = (target, cluster) =>
@@ -48,24 +36,8 @@ export const requireSpreadOverNodes: Remedy = (target, cluster) =>
 
 /** Spreads the voting members of an application that consists of several workloads, by the labels that they share. */
 export const spreadAllMembers: Remedy = (target, cluster) => {
-  const application = applicationOf(target);
-  if (application === undefined || application.own.serves === "any") return undefined;
-  const members = application.members.flatMap(({ workload, role }) => (ROLES[role].votes ? workload : []));
-  const shared = Object.entries(selectorOf(target).matchLabels ?? {}).filter(([key, value]) =>
-    members.every(({ labels }) => labels[key] === value),
-  );
-  const matchLabels: Labels = Object.fromEntries(shared);
-  const selected = target.neighbours.filter(
-    (one) =>
-      isScalable(one) &&
-      controllerOf(one.metadata) === undefined &&
-      compileMatchLabels(matchLabels)(one.template.labels),
-  );
-  if (members.length < 2 || shared.length === 0 || selected.length !== members.length) return undefined;
-  const { workload } = target;
-  if (!isScalable(workload) || workload.template.spec.topologySpreadConstraints.length > 0) return undefined;
-  const selector = { matchLabels, matchExpressions: [] };
-  const step = requireSpread({ ...target, workload: { ...workload, selector } }, cluster);
+  const all = withAllMembers(target);
+  const step = all && requireSpread(all, cluster);
   return step && "edits" in step ? { ...step, summary: `${step.summary}, counting all members` } : step;
 };
 
@@ -114,22 +86,6 @@ function spread(
   });
 }
 
-/** `required` are the new or changed constraints with DoNotSchedule. Unlike a preference, they can keep a pod Pending. */
-function questionAboutSpread(
-  target: FixTarget,
-  { knowsNodes }: ClusterTraits,
-  required: readonly Mapping[],
-): string | undefined {
-  if (required.length === 0) return undefined;
-  if (hasClaimTemplate(target))
-    return `Are the existing volumes of ${target.name} spread in the same way? If not, a pod that must follow its volume stays Pending.`;
-  if (knowsNodes) return undefined;
-  const needed = required.some(({ topologyKey }) => topologyKey === LABEL_ZONE)
-    ? `Do the nodes have the label ${LABEL_ZONE}, and free capacity in every zone?`
-    : "Does every node have free capacity for a pod?";
-  return `${needed} If not, pods of ${target.name} stay Pending. If so, describe the nodes in spec.topology of seatrial.yaml.`;
-}
-
 /**
  * A node that lacks the key of one preference gets no score for any of them. See `requireAllTopologies` in
  * kube-scheduler's plugins/podtopologyspread/scoring.go.
@@ -151,33 +107,6 @@ function questionAboutZones({ manifests }: FixTarget): string | undefined {
     sign &&
     `Do the nodes have the label ${LABEL_ZONE}? The manifests use ${sign}, which suggests that no cloud provider sets it. Describe the nodes in spec.topology of seatrial.yaml.`
   );
-}
-
-/** Adds a constraint, or tightens the existing one. The API allows only one for each key and strength. */
-function withConstraint(
-  target: FixTarget,
-  constraints: Mapping[],
-  topologyKey: string,
-  strength: Strength,
-): Mapping[] {
-  const sameKey = constraints.filter((one) => one.topologyKey === topologyKey);
-  const old = sameKey.find((one) => one.whenUnsatisfiable === "DoNotSchedule") ?? sameKey[0];
-  const index = old === undefined ? constraints.length : constraints.indexOf(old);
-  const read = old && target.workload.template.spec.topologySpreadConstraints[index];
-  const isStrict = strength === "DoNotSchedule" || old?.whenUnsatisfiable === "DoNotSchedule";
-  const hasRevisions = target.workload.kind === "Deployment" && target.manager === undefined;
-  const constraint = {
-    ...old,
-    maxSkew: 1,
-    topologyKey,
-    whenUnsatisfiable: isStrict ? "DoNotSchedule" : "ScheduleAnyway",
-    // Otherwise a zone that is down or cordoned counts as empty, and blocks the pods that would replace its own.
-    ...(strength === "DoNotSchedule" && { nodeTaintsPolicy: "Honor" }),
-    ...(!(read && selectsItself(target, read)) && { labelSelector: selectorOf(target) }),
-    // Otherwise the old pods count during a rollout, and the new ones can end up in one zone.
-    ...(hasRevisions && old === undefined && { matchLabelKeys: [LABEL_POD_TEMPLATE_HASH] }),
-  };
-  return constraints.toSpliced(index, 1, constraint);
 }
 
 export const honorTaints: Remedy = ({ source, paths, name }) => {
@@ -294,11 +223,4 @@ function withoutOwnTerms(
     const kept = itemsAt(source.manifest, [...path, list]).filter((_, index) => !isOwn[index]);
     return isOwn.includes(true) ? setMembers(source, path, { [list]: orNothing(kept) }) : [];
   });
-}
-
-function selectsItself(
-  { workload }: FixTarget,
-  { labelSelector }: Pick<PodAffinityTerm, "labelSelector">,
-): boolean {
-  return labelSelector !== undefined && compileLabelSelector(labelSelector)(workload.template.labels);
 }

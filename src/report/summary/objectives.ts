@@ -125,6 +125,7 @@ function resultOf(
       ...(worst.untested && { untested: "all" }),
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
       ...(judgement.reasons[0]?.kind === "simplification" && { isSimplified: true }),
+      ...(!isFailed && judgement.reasons.some(({ kind }) => kind === "atRisk") && { atRisk: true }),
       title,
       ...objectiveCells(words),
       measured,

@@ -3,11 +3,12 @@ import { unreachable } from "../../base/assert.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { nameText, subjectText } from "../../base/words.js";
+import { capitalised, nameText, subjectText } from "../../base/words.js";
 import { harmText } from "../../outages/judgement/harm-text.js";
 import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
 import { REASONS, type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
 import { METRIC_NAMES } from "../recovery-text.js";
+import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
 import { whenText } from "./objective-text.js";
 import { withPolicy } from "./prose.js";
@@ -22,6 +23,8 @@ export function reservationOf({ failure: _, ...reason }: Reason): string | undef
 const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
   openOutage: "a run ended before the recovery",
   simplification: "that rests on a simplification",
+  atRisk: "that is at risk",
+  untriedPlacement: "not every suspect placement was simulated",
   missedRuns: "not in every run",
   pendingRunbook: "a runbook had not finished",
   overload: "a Service is overloaded",
@@ -118,6 +121,10 @@ function clauseOf(reason: Reason): string {
       return `The run ended before ${name} had recovered${when}`;
     case "simplification":
       return `The result${when} assumes that ${reason.text} (${reason.field})`;
+    case "atRisk":
+      return capitalised(riskClause(reason.placement));
+    case "untriedPlacement":
+      return `${name} can have a worse placement than was simulated${when}; require its spread`;
     case "missedRuns":
       return `${objective} is missed in some runs${when}`;
     case "pendingRunbook":

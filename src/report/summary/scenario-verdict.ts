@@ -150,6 +150,11 @@ function metSentence(
     if (covered === total) return `${met} under ${total === 2 ? "both" : `all ${total}`} failures.`;
     return `${met} under ${covered} of ${total} failures; the rest have none.`;
   }
+  const atRisk = objectives.filter((one) => one.atRisk).length;
+  if (reason.kind === "atRisk")
+    return atRisk > 0 && atRisk < objectives.length
+      ? `${met}, but ${atRisk === 1 ? "one is" : `${atRisk} are`} at risk.`
+      : `${met}, but at risk.`;
   const reservation = reservationOf(reason);
   if (reservation !== undefined) return `${met}, but ${reservation}.`;
   const passed = objectives.filter(({ status }) => status === "pass").length;

@@ -79,7 +79,8 @@ export class PolicyResults {
   }
 
   values(name: MetricRef): readonly RunValue[] {
-    return this.row(name)?.runs ?? [];
+    const { runs = [], chosenRuns } = this.row(name) ?? {};
+    return chosenRuns ? [...runs, ...chosenRuns] : runs;
   }
 
   /** For a metric that only describes a run, the highest value counts as the worst. */

@@ -27,7 +27,7 @@ import { withoutUntested } from "./untested.js";
 import { mostHarmfulRun, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
-export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string;
+export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string | null;
 
 const KEY_NUMBERS_MAX = 4;
 
@@ -66,6 +66,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const summary = {
     ...verdict,
     judgement,
+    ...(input.placements && { placements: input.placements }),
     question,
     rankings,
     ...(answer.choice && { choice: answer.choice }),

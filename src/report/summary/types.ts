@@ -11,6 +11,7 @@ import type { Unmodelled } from "../../base/unmodelled.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { Judgement, Status } from "../../outages/judgement/judge.js";
+import type { PlacementFindings } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import type { RankedCause } from "../causes.js";
@@ -88,6 +89,8 @@ export interface Summary extends Answer {
   readonly assumptions: readonly Assumption[];
   /** Present with `--try-fixes`. */
   readonly improvements?: Improvements;
+  /** Set if the placements were challenged. */
+  readonly placements?: PlacementFindings;
 }
 
 export interface Opening {
@@ -176,6 +179,8 @@ export interface ObjectiveResult extends MetricRef {
   readonly untested?: "all" | "some";
   /** Set if it is met by way of a simplification. */
   readonly isSimplified?: true;
+  /** Set if it is met, but missed on another placement. */
+  readonly atRisk?: true;
   /** Set if `sentence` opens the verdict. */
   readonly isStated?: true;
   /** The objective and its result, as a sentence. */

@@ -47,7 +47,7 @@ export function reportLines({
   program,
 }: ReportParts): Line[] {
   const hasRuns = result.replications.length > 0;
-  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program);
+  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program, folder);
   const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
   const failure = answer.rankedUnder ?? answer.recovery?.failures[0]?.failure;
   const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);

@@ -38,6 +38,7 @@ import { improvementLines } from "./improvements.js";
 import { objectiveSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
+import { riskLines } from "./risks.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, labelledLines, STATUS_STYLES, styledLines } from "./styles.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
@@ -66,6 +67,7 @@ export function summaryParagraphs(
   width: number,
   showAll: boolean,
   program?: string,
+  folder = ".",
 ): Paragraph[] {
   const { incident } = unstated(summary);
   const { rankings, baseline, policy, keyNumbers, runs, improvements } = summary;
@@ -101,6 +103,15 @@ export function summaryParagraphs(
     line,
     showAll,
   );
+  const risks = whole(
+    0,
+    riskLines(summary.placements?.risks ?? [], summary.verdict.headline + summary.verdict.detail, {
+      folder,
+      program,
+      width: line,
+      showAll,
+    }),
+  );
   // The tables and causes of the baseline would distract from the choice.
   if (summary.choice !== undefined && !showAll) {
     const outcome = statedSentences(summary.facts).slice(0, 1);
@@ -108,6 +119,7 @@ export function summaryParagraphs(
       [whole(0, verdictLines(openingOf(summary).verdict, width))],
       ...caveats,
       [ranking],
+      [risks],
       [whole(0, prose(summary.opening.notes))],
       outcome.map((text) => whole(4, prose([withPolicy(policy, text)]))),
       worstRunSections(summary, width, program),
@@ -158,6 +170,7 @@ export function summaryParagraphs(
     [objectives],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
+    [risks],
     [whole(RANKS.bareFix, shortage ? prose([`Fix: ${shortage.remedy}`]) : [])],
     remarks,
     [growing(RANKS.yearly, yearly.length, showAll, (count) => prose(yearly.slice(0, count)))],

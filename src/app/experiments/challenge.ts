@@ -1,0 +1,54 @@
+/** Challenges the placements of `--each-failure` after the scenario's own runs. */
+
+import type { CompactRun } from "../../base/metrics/replication.js";
+import { challengePlacements } from "../../challenges/challenge.js";
+import type { Version } from "../../challenges/trials.js";
+import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { RunOutcome } from "../../experiments/runner/runs.js";
+import type { ChosenRun, PlacementFindings } from "../../outages/risks.js";
+import { type WitnessBases, witnessBases } from "./witness-files.js";
+
+/** It is plain data, which a shard stores. */
+export interface ChallengedScenario {
+  readonly findings: PlacementFindings;
+  readonly chosenRuns: readonly ChosenRun[];
+  readonly bases: WitnessBases;
+}
+
+/** `outcomes` are those of the scenario's runs that this process has. */
+export async function challengeScenario(
+  opened: OpenedScenario,
+  version: Version,
+  outcomes: readonly RunOutcome<CompactRun>[],
+  { progressOf, ...runner }: FollowUpOptions,
+): Promise<ChallengedScenario> {
+  const { model, policies } = version.compiled;
+  const ended = new Map(
+    outcomes.map((one) => [`${policies[one.policyIndex]?.name}/${one.replication}`, one]),
+  );
+  const known = (policy: string, replication: number): CompactRun | undefined => {
+    const outcome = ended.get(`${policy}/${replication}`);
+    return outcome?.status === "done" ? outcome.read() : undefined;
+  };
+  const onProgress = progressOf?.("other placements");
+  const challenge = await challengePlacements(opened, version, {
+    ...runner,
+    known,
+    ...(onProgress && { onProgress }),
+  });
+  // A search that was interrupted must not look like one that found nothing.
+  const untried = policies.map(({ name }) => ({
+    policy: name,
+    of: "cluster",
+    failure: model.failures[0]?.name ?? "",
+  }));
+  const { chosenRuns, ...findings } = challenge ?? {
+    samples: 0,
+    simulations: 0,
+    risks: [],
+    untried,
+    chosenRuns: [],
+  };
+  return { findings, chosenRuns, bases: findings.risks.length > 0 ? witnessBases(opened, model.terms) : {} };
+}

@@ -1,0 +1,171 @@
+/**
+ * Tries to refute the result of `--each-failure`, which rests on a few placements in a new cluster.
+ *
+ * It samples many placements with the scheduler alone, as built and after the events that move pods (snapshot/sampling).
+ * It then simulates those that differ in what a failure takes (search.ts). A miss is reported only with a scenario that
+ * repeats it (witness.ts), and with the change that removes it (fixes.ts). The result depends only on the files.
+ */
+
+import { groupedBy } from "../base/units/lists.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { keepingWorkers } from "../experiments/runner/idle-workers.js";
+import type { Challenge, ChosenRun, Risk } from "../outages/risks.js";
+import { effectsBetween } from "../remedies/improvements/effects.js";
+import { failureFamilies } from "./failure-families.js";
+import { findFixes } from "./fixes.js";
+import { screenedSamples } from "./screened-samples.js";
+import { FamilySearch, type Finding, runPass } from "./search.js";
+import {
+  ChallengeStopped,
+  isOnEveryRun,
+  placementFields,
+  type TrialOptions,
+  Trials,
+  type Version,
+} from "./trials.js";
+import { failureFields, witnessFile } from "./witness.js";
+
+export interface ChallengeOptions extends TrialOptions {
+  /** Without it, every failure is challenged. */
+  readonly isWanted?: (failure: FailureModel) => boolean;
+  readonly skipsFixes?: boolean;
+}
+
+/** `version` is `opened`, compiled with `--each-failure`. Returns undefined if the search was interrupted. */
+export async function challengePlacements(
+  opened: OpenedScenario,
+  { compiled, objectives }: Version,
+  options: ChallengeOptions,
+): Promise<Challenge | undefined> {
+  const parts: Challenge[] = [];
+  const witnessFiles = new Set<string>();
+  try {
+    for (const policy of compiled.model.failures.length > 0 ? compiled.policies : []) {
+      const files = { ...opened, policies: opened.policies.filter(({ name }) => name === policy.name) };
+      const trials = new Trials({ compiled: { ...compiled, policies: [policy] }, objectives }, options);
+      parts.push(
+        await keepingWorkers(() => challengePolicy(files, trials, policy.name, witnessFiles, options)),
+      );
+    }
+  } catch (error) {
+    if (error instanceof ChallengeStopped) return undefined;
+    throw error;
+  }
+  return {
+    samples: parts.reduce((sum, { samples }) => sum + samples, 0),
+    simulations: parts.reduce((sum, { simulations }) => sum + simulations, 0),
+    risks: parts.flatMap(({ risks }) => risks),
+    untried: parts.flatMap(({ untried }) => untried),
+    chosenRuns: parts.flatMap(({ chosenRuns }) => chosenRuns),
+  };
+}
+
+async function challengePolicy(
+  files: OpenedScenario,
+  trials: Trials,
+  policy: string,
+  witnessFiles: Set<string>,
+  { isWanted = () => true, skipsFixes }: ChallengeOptions,
+): Promise<Challenge> {
+  const {
+    compiled: { model },
+    objectives,
+  } = trials.original;
+  const { own, samples, screening } = await screenedSamples(trials.original, trials.atUs, trials.rounds);
+  const searches = failureFamilies({ ...model, failures: model.failures.filter(isWanted) }).map(
+    (family) => new FamilySearch(family, screening),
+  );
+  // Under an objective on the mean, a placement that only some runs had can still be a risk.
+  for (const search of searches) search.clear(own, !objectives.every(isOnEveryRun));
+
+  const findings: Finding[] = [];
+  const untried = [];
+  for (const needsHistory of [false, true]) {
+    const offered = samples.filter(({ history }) => (history !== "new") === needsHistory);
+    for (const search of searches) search.offer(offered, () => true);
+    findings.push(...(await runPass(searches, trials, files, needsHistory)));
+    untried.push(...searches.flatMap((search) => search.untried()));
+  }
+
+  const fieldsOf = (finding: Finding, wanted: Parameters<typeof failureFields>[3]) => ({
+    ...placementFields(files, finding.placement),
+    ...failureFields(finding, files, objectives, wanted, trials.atUs),
+  });
+  const blamed = findings.flatMap((finding) => finding.culprits.map((culprit) => ({ finding, culprit })));
+  const risks: Omit<Risk, "fix">[] = [];
+  for (const [of, same] of groupedBy(blamed, ({ culprit }) => culprit.of))
+    for (const {
+      finding,
+      culprit: { kind, count, size },
+    } of same) {
+      const fields = fieldsOf(finding, finding.misses);
+      if (!(await trials.fails(files, fields))) continue;
+      const {
+        place,
+        placement: { history },
+      } = finding;
+      const misses = new Map(
+        [finding, ...same.map((one) => one.finding)]
+          .flatMap((one) => one.misses)
+          .map((one) => [JSON.stringify(one), one]),
+      );
+      risks.push({
+        policy,
+        of,
+        history,
+        kind,
+        count,
+        size,
+        place,
+        misses: [...misses.values()],
+        witness: { file: witnessFile(of, place, witnessFiles), fields },
+      });
+      break;
+    }
+  const fixes = await findFixes(
+    skipsFixes ? [] : risks.map(({ of }) => of),
+    findings,
+    searches,
+    trials,
+    files,
+  );
+
+  const chosenRuns: ChosenRun[] = [];
+  for (const finding of findings) {
+    if (finding.placement.history !== "new" || !(await isWorse(finding, trials))) continue;
+    const { failure, run, results } = finding;
+    chosenRuns.push({
+      failure: failure.own.name,
+      run,
+      fields: fieldsOf(
+        finding,
+        results.verdicts.filter(({ untested }) => !untested),
+      ),
+    });
+  }
+  const unexplained = untried.filter(({ of }) => !risks.some((risk) => risk.of === of));
+  return {
+    samples: samples.length,
+    simulations: trials.simulations,
+    risks: risks.map((risk) => ({ ...risk, fix: fixes.get(risk.of) ?? null })),
+    untried: [...groupedBy(unexplained, ({ of }) => of).values()].flatMap(([first]) =>
+      first ? { ...first, policy } : [],
+    ),
+    chosenRuns,
+  };
+}
+
+/** Whether the run misses an objective, or is clearly worse in some respect than all of the scenario's own. */
+async function isWorse({ misses, results, failure }: Finding, trials: Trials): Promise<boolean> {
+  const { results: own } = await trials.baseline(failure.own);
+  const worse = own
+    .flatMap((one) => effectsBetween(one, results).worse)
+    .filter(({ failure: name }) => name !== null);
+  return (
+    misses.length > 0 ||
+    [...groupedBy(worse, ({ measure, of }) => `${measure} ${of}`).values()].some(
+      ({ length }) => length >= own.length,
+    )
+  );
+}

@@ -1,0 +1,211 @@
+/**
+ * Screens a placement without simulating it: says what each place holds of each workload and store. Placements that
+ * agree in this are equivalent for the loss of that place, and more of it is never better.
+ */
+
+import { namePattern } from "../base/name-pattern.js";
+import { groupedBy } from "../base/units/lists.js";
+import { clustersOf } from "../cluster/model/clusters.js";
+import type { Model } from "../cluster/model/model.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
+import { hasLocalRouting } from "../outages/loss-screening.js";
+import type { ExposureKind } from "../outages/risks.js";
+import type { Objective } from "../scenario/objectives.js";
+import type { Layout } from "../snapshot/pools/gathering.js";
+import { replicaRules } from "../snapshot/pools/replica-rules.js";
+import type { ClusterPlacement, SampledPlacement } from "../snapshot/sampling/samples.js";
+import type { StartedCluster } from "../snapshot/sampling/started-cluster.js";
+
+export interface Exposure {
+  /** It is the same for the same subject and kind in every placement. */
+  readonly key: string;
+  readonly of: string;
+  /** The workloads that a diagnosis can blame for it. */
+  readonly workloads: readonly string[];
+  readonly kind: ExposureKind;
+  readonly count: number;
+  readonly size: number;
+  /** Higher is worse. It is above 0. */
+  readonly amount: number;
+  /** How likely it is to cause an outage. */
+  readonly weight: number;
+}
+
+export const WEIGHTS = { fatal: 1000, role: 100, partial: 1 } as const;
+
+/** Pods that must not be lost together. */
+interface Group extends Pick<Exposure, "of" | "workloads" | "kind"> {
+  readonly pods?: readonly string[] | undefined;
+  /** How many must survive. */
+  readonly needed: number;
+  /** False if no Service or objective is about them. */
+  readonly isUsed: boolean;
+}
+
+/** Divides the nodes into places. The others are not affected. */
+export interface Division {
+  placeOf(node: string): string | undefined;
+  /** The places that stay up, but are cut off from others. */
+  readonly cutOff: readonly string[];
+  /** Set if the one place is this centre. */
+  readonly centre?: { readonly id: number; readonly place: string };
+}
+
+type Placed = readonly [place: string, exposure: Omit<Exposure, "key"> & { readonly part?: number }];
+
+export class Screening {
+  /** Whether it matters how many pods are left, and not only whether any are. */
+  readonly countsPods: boolean;
+  readonly #model: Model;
+  /** For each cluster. */
+  readonly #groups: readonly (readonly Group[])[];
+  readonly #isLocal: boolean;
+
+  constructor(model: Model, objectives: readonly Objective[], started: readonly StartedCluster[]) {
+    this.#model = model;
+    this.#isLocal = hasLocalRouting(model);
+    this.countsPods =
+      (model.load ?? model.requirements) !== undefined ||
+      objectives.some(({ metric }) => !["rto", ...DATA_METRICS].includes(metric));
+    const patterns = objectives.map(({ of }) => namePattern(of));
+    this.#groups = clustersOf(model).map((cluster, index) => [
+      ...storeGroups(cluster.model),
+      ...(started[index]?.workloads ?? []).map(({ name, hasService }): Group => {
+        const isUsed = hasService || patterns.some((one) => one.test(name));
+        return { of: name, workloads: [name], kind: "pods", needed: 1, isUsed };
+      }),
+    ]);
+  }
+
+  /** Returns the exposures of each place. */
+  of({ clusters }: SampledPlacement, division: Division): Map<string, Exposure[]> {
+    const all = clusters.flatMap((placement, index) => {
+      const byWorkload = groupedBy(placement.layout, ({ workload }) => workload);
+      const podsOf = (workloads: readonly string[]): Layout =>
+        workloads.flatMap((one) => byWorkload.get(one) ?? []);
+      return [
+        ...(this.#groups[index] ?? []).flatMap((group, part) =>
+          this.#ofGroup(group, part, podsOf(group.workloads), division),
+        ),
+        ...this.#ofRoles(placement, podsOf, division),
+        ...ofUnplaced(placement, division),
+      ].map(([place, { part = "", ...one }]) => ({
+        place,
+        exposure: { ...one, key: `${index} ${one.of} ${one.kind} ${part}` },
+      }));
+    });
+    return new Map(
+      Array.from(
+        groupedBy(all, ({ place }) => place),
+        ([place, own]) => [place, own.map(({ exposure }) => exposure)],
+      ),
+    );
+  }
+
+  #ofGroup(
+    { pods, needed, isUsed, ...group }: Group,
+    part: number,
+    all: Layout,
+    { placeOf, cutOff }: Division,
+  ): Placed[] {
+    const own = pods === undefined ? all : all.filter(({ pod }) => pods.includes(pod));
+    const size = own.length;
+    const places = groupedBy(own, ({ node }) => placeOf(node));
+    const held = [...places].flatMap(([place, { length: count }]): Placed[] => {
+      const isFatal = size - count < needed;
+      if (place === undefined || !(isFatal || isUsed)) return [];
+      const amount = isFatal || this.countsPods || group.kind === "members" ? count / size : Number.EPSILON;
+      const weight = isFatal && isUsed ? WEIGHTS.fatal : WEIGHTS.partial;
+      return [[place, { ...group, part, count, size, amount, weight }]];
+    });
+    // Requests that would stay in their centre must leave one that has no pod.
+    const empty =
+      this.#isLocal && isUsed && group.kind === "pods" ? cutOff.filter((place) => !places.has(place)) : [];
+    const absent = { ...group, kind: "absent", count: 0, size, amount: 1, weight: WEIGHTS.role } as const;
+    return [...held, ...empty.map((place): Placed => [place, absent])];
+  }
+
+  #ofRoles(
+    { roles }: ClusterPlacement,
+    podsOf: (workloads: readonly string[]) => Layout,
+    { placeOf }: Division,
+  ): Placed[] {
+    return (this.#model.applications ?? []).flatMap(({ name: of, members, operators, shards }) => {
+      const own = roles.filter((one) => one.of === of);
+      const workloads = members.map(({ workload }) => workload);
+      const places = new Set(
+        own
+          .flatMap(({ primary, synchronous }) => [primary, ...synchronous])
+          .flatMap((node) => placeOf(node) ?? []),
+      );
+      return [...places].flatMap((place): Placed[] => {
+        const isInside = (node: string): boolean => placeOf(node) === place;
+        const inside = (pods: Layout): number => pods.filter(({ node }) => isInside(node)).length;
+        const primaries = own.filter(({ primary }) => isInside(primary)).length;
+        const placed = (kind: ExposureKind, weight: number, amount = 1): Placed => [
+          place,
+          {
+            of,
+            workloads: kind === "operator" ? [...operators, ...workloads] : workloads,
+            kind,
+            count: primaries,
+            size: own.length,
+            amount,
+            weight,
+          },
+        ];
+        if (primaries === 0) return [placed("standby", WEIGHTS.role)];
+        const [standbys, operator] = [own.flatMap(({ synchronous }) => synchronous), podsOf(operators)];
+        return [
+          // The members beside a primary are the nearest, and so the first to confirm its writes.
+          placed("primary", WEIGHTS.role, shards ? primaries : inside(podsOf(workloads))),
+          ...(standbys.length > 0 && standbys.every(isInside) ? [placed("syncCopies", WEIGHTS.fatal)] : []),
+          ...(operator.length > 0 && inside(operator) === operator.length
+            ? [placed("operator", WEIGHTS.fatal)]
+            : []),
+        ];
+      });
+    });
+  }
+}
+
+function ofUnplaced({ unplaced, layout }: ClusterPlacement, { centre }: Division): Placed[] {
+  const count = (centre && unplaced?.get(centre.id)) ?? 0;
+  if (centre === undefined || count === 0) return [];
+  return [
+    [
+      centre.place,
+      {
+        of: "cluster",
+        workloads: ["cluster"],
+        kind: "unplaced",
+        count,
+        size: layout.length,
+        amount: count,
+        weight: WEIGHTS.role,
+      },
+    ],
+  ];
+}
+
+/** The rules about the same pods form one group. Those that depend on the roles are left to the roles' own exposures. */
+function storeGroups(model: Model): Group[] {
+  const rules = replicaRules(model).filter(
+    ({ keeps, pods }) => keeps !== "spread" && keeps !== "syncCopy" && !(keeps === "quorum" && pods),
+  );
+  return [...groupedBy(rules, ({ workloads, pods }) => `${workloads} ${pods}`).values()].flatMap((alike) =>
+    alike
+      .toSorted((a, b) => b.needed - a.needed)
+      .slice(0, 1)
+      .map(
+        ({ of, workloads, pods, needed }): Group => ({
+          of,
+          workloads,
+          pods,
+          needed,
+          kind: "members",
+          isUsed: true,
+        }),
+      ),
+  );
+}

@@ -1,0 +1,199 @@
+/**
+ * Finds the change that removes each risk. A change counts only if the same search finds no miss for that subject on the
+ * changed files, and if no failure of a place then misses an objective that it met before.
+ *
+ * Sampling is the expensive part, so each attempt tries the next change of every subject at once.
+ */
+
+import { groupedBy } from "../base/units/lists.js";
+import { BadInput } from "../experiments/input/bad-input.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { RiskFix } from "../outages/risks.js";
+import { EditedFiles } from "../remedies/improvements/files.js";
+import type { Change } from "../remedies/improvements/remedies/remedy.js";
+import { type Proposed, proposalsFor } from "./proposals.js";
+import { screenedSamples } from "./screened-samples.js";
+import { type FamilySearch, type Finding, runPass } from "./search.js";
+import { compileWith, type Trials } from "./trials.js";
+
+const ATTEMPTS_MAX = 5;
+
+interface Case {
+  readonly of: string;
+  /** The changes that have helped, and the findings that are left with them. */
+  kept: readonly Change[];
+  left: readonly Finding[];
+  readonly tried: Set<string>;
+}
+
+export async function findFixes(
+  subjects: readonly string[],
+  findings: readonly Finding[],
+  searches: readonly FamilySearch[],
+  trials: Trials,
+  opened: OpenedScenario,
+): Promise<Map<string, RiskFix>> {
+  const fixes = new Map<string, RiskFix>();
+  if (subjects.length === 0) return fixes;
+  const original = new EditedFiles(opened);
+  const withChanges = (changes: readonly Change[]): EditedFiles =>
+    original.with(changes.flatMap(({ edits }) => edits));
+  const cases = subjects.map(
+    (of): Case => ({ of, kept: [], left: blamedOn(of, findings), tried: new Set() }),
+  );
+  const allKept = (): Change[] => cases.flatMap(({ kept }) => kept);
+
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const proposed = new Map<Case, Proposed>();
+    const files = withChanges(allKept());
+    for (const one of cases) {
+      const next = await nextProposal(one, files, trials);
+      if (next !== undefined) proposed.set(one, next);
+    }
+    if (proposed.size === 0) break;
+    const changed = withChanges([...allKept(), ...proposed.values()]);
+    const found = await unlessInvalid(() =>
+      searchAgain(changed.edited(), [...proposed.keys()], searches, trials),
+    );
+    if (found === undefined) continue;
+    const helped = [...proposed].filter(
+      ([{ of, left }, { mustSuffice }]) =>
+        missCount(blamedOn(of, found)) < (mustSuffice ? 1 : missCount(left)),
+    );
+    if (helped.length === 0) continue;
+    if (
+      await isHarmful(
+        withChanges([...allKept(), ...helped.map(([, change]) => change)]).edited(),
+        searches,
+        findings,
+        cases.filter((one) => !helped.some(([own]) => own === one) || blamedOn(one.of, found).length > 0),
+        trials,
+      )
+    )
+      continue;
+    for (const [one, change] of helped) {
+      one.kept = [...one.kept, change];
+      one.left = blamedOn(one.of, found);
+    }
+  }
+
+  for (const { of, kept, left } of cases) {
+    if (left.length > 0 && !(await helpsToSwitchBack(of, left, withChanges(allKept()).edited(), trials)))
+      continue;
+    fixes.set(of, {
+      changes: [...kept.map(({ summary }) => summary), ...(left.length > 0 ? [SWITCH_BACK] : [])],
+      edits: withChanges(kept).fieldEdits(),
+      caveats: [...new Set(kept.flatMap(({ caveats }) => caveats))],
+    });
+  }
+  return fixes;
+}
+
+const SWITCH_BACK = "move the primary and its standbys back after each failover or upgrade";
+
+function blamedOn(of: string, findings: readonly Finding[]): Finding[] {
+  return findings.filter(({ culprits }) => culprits.some((one) => one.of === of));
+}
+
+/** Which node misses depends on the sample, so the misses are counted by family. */
+function missCount(findings: readonly Finding[]): number {
+  const families = [...groupedBy(findings, ({ family }) => family).values()];
+  return families.reduce(
+    (sum, own) => sum + new Set(own.flatMap(({ misses }) => misses.map(({ objective }) => objective))).size,
+    0,
+  );
+}
+
+/** A change that leaves the placement as it is must first help on the placement that has failed. */
+async function nextProposal(
+  { of, left, tried }: Case,
+  files: EditedFiles,
+  trials: Trials,
+): Promise<Proposed | undefined> {
+  const [first] = left;
+  if (first === undefined) return undefined;
+  for (const proposal of proposalsFor(of, left, files)) {
+    const key = JSON.stringify(proposal.edits);
+    if (tried.has(key)) continue;
+    tried.add(key);
+    if (proposal.movesPods) return proposal;
+    const [result] =
+      (await unlessInvalid(() => trials.run(files.with(proposal.edits).edited(), [first]))) ?? [];
+    if (result !== undefined && result.misses.length < first.misses.length) return proposal;
+  }
+  return undefined;
+}
+
+async function searchAgain(
+  files: OpenedScenario,
+  cases: readonly Case[],
+  searches: readonly FamilySearch[],
+  trials: Trials,
+): Promise<Finding[] | undefined> {
+  const { compiled } = compileWith(files, {}, trials.original.compiled.model.horizonUs);
+  const { own, samples, screening } = await screenedSamples({ ...trials.original, compiled }, trials.atUs, 1);
+  const again = searches.map((one) => one.restarted(screening));
+  for (const search of again)
+    search.offer([...own, ...samples], (suspect) => cases.some(({ of }) => of === suspect.of));
+  const found = await runPass(again, trials, files, true);
+  return again.some((search) => search.untried().length > 0) ? undefined : found;
+}
+
+/**
+ * Whether pods stay Pending without a failure, or a failure misses an objective in a new cluster. The misses of the
+ * `unsolved` risks do not count, because a new cluster can have their placements.
+ */
+async function isHarmful(
+  files: OpenedScenario,
+  searches: readonly FamilySearch[],
+  findings: readonly Finding[],
+  unsolved: readonly Case[],
+  trials: Trials,
+): Promise<boolean> {
+  const failures = [];
+  for (const { family } of searches) {
+    const failure = family.isInterchangeable
+      ? findings.find((one) => one.family === family)?.failure
+      : family.aimedAt("");
+    if (failure !== undefined && (await trials.baseline(failure.own)).isOpen) failures.push({ failure });
+  }
+  const excused = new Set(
+    unsolved
+      .flatMap(({ left }) => left)
+      .flatMap(({ placement, misses }) =>
+        placement.history === "new" ? misses.map((one) => JSON.stringify(one)) : [],
+      ),
+  );
+  const podsMin = Math.min(...findings.map(({ pods }) => pods.length));
+  const results = await trials.run(files, failures);
+  return results.some(
+    ({ misses, pods }) => pods.length < podsMin || misses.some((one) => !excused.has(JSON.stringify(one))),
+  );
+}
+
+/** Simulates the same pods with the roles that a new cluster gives them. */
+async function helpsToSwitchBack(
+  of: string,
+  left: readonly Finding[],
+  files: OpenedScenario,
+  trials: Trials,
+): Promise<boolean> {
+  const isAboutRoles = ({ placement, culprits }: Finding): boolean =>
+    placement.history !== "new" &&
+    culprits.some((one) => one.of === of && ["primary", "standby", "syncCopies"].includes(one.kind));
+  if (!left.every(isAboutRoles)) return false;
+  const restored = left.map(({ failure, placement }) => ({
+    failure,
+    placement: { ...placement, clusters: placement.clusters.map((one) => ({ ...one, roles: [] })) },
+  }));
+  return (await trials.run(files, restored)).every(({ misses }) => misses.length === 0);
+}
+
+async function unlessInvalid<Result>(work: () => Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof BadInput) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,43 @@
+/** Samples the placements of one version of the files, as far as its objectives can depend on them. */
+import { range } from "d3-array";
+import { present } from "../base/assert.js";
+import type { Micros } from "../base/units/time.js";
+import { registryFor } from "../experiments/runner/simulate-cluster.js";
+import {
+  actualPlacement,
+  type SampledPlacement,
+  samplePlacements,
+  startedIn,
+} from "../snapshot/sampling/samples.js";
+import { Screening } from "./exposures.js";
+import type { Version } from "./trials.js";
+
+interface ScreenedSamples {
+  /** The placements of the scenario's own runs. */
+  readonly own: readonly SampledPlacement[];
+  readonly samples: readonly SampledPlacement[];
+  readonly screening: Screening;
+}
+
+export async function screenedSamples(
+  { compiled: { model, policies }, objectives }: Version,
+  atUs: Micros,
+  rounds: number,
+): Promise<ScreenedSamples> {
+  const policy = present(policies[0], "a version has a policy");
+  const registry = await registryFor(policy);
+  try {
+    // History changes no figure, and can only put at risk what is required.
+    const hasHistory = objectives.length > 0 || model.requirements !== undefined;
+    const options = { model, policy, registry, atUs, hasHistory, countsUnplaced: false };
+    const started = startedIn(options, 0);
+    const screening = new Screening(model, objectives, started);
+    return {
+      own: range(rounds).map((round) => actualPlacement(round === 0 ? started : startedIn(options, round))),
+      samples: samplePlacements(started, { ...options, countsUnplaced: screening.countsPods }),
+      screening,
+    };
+  } finally {
+    for (const factory of registry.values()) factory.close?.();
+  }
+}

@@ -1,0 +1,239 @@
+/**
+ * Chooses the few sampled placements that need a simulation, and runs them.
+ *
+ * An exposure is suspect if it exceeds what has been simulated under the same failure. Each step takes the placement that
+ * has the worst value of the most suspects, so that one harmless run clears them all. A run that misses an objective is
+ * put down to the suspects that its own causes name.
+ */
+import { greatest, sum } from "d3-array";
+import { present } from "../base/assert.js";
+import { type Micros, SECOND } from "../base/units/time.js";
+import { clustersOf } from "../cluster/model/clusters.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { REQUEST_METRICS } from "../outages/judgement/judge.js";
+import type { SampledPlacement } from "../snapshot/sampling/samples.js";
+import { type Exposure, type Screening, WEIGHTS } from "./exposures.js";
+import type { AimedFailure, FailureFamily } from "./failure-families.js";
+import type { TrialResult, Trials } from "./trials.js";
+
+export interface Candidate {
+  readonly placement: SampledPlacement;
+  readonly place: string;
+  readonly failure: AimedFailure;
+  readonly suspects: readonly Exposure[];
+}
+
+export interface Finding extends Candidate, TrialResult {
+  readonly family: FailureFamily;
+  /** At most one for each subject. It is empty if nothing was missed. */
+  readonly culprits: readonly Exposure[];
+}
+
+/** For each family and each of two passes: that over new clusters, and that over their histories. */
+const RUNS_MAX = 12;
+
+/** The worst value of each exposure that needs no further run. */
+type Amounts = Map<string, number>;
+
+export class FamilySearch {
+  readonly family: FailureFamily;
+  readonly #screening: Screening;
+  readonly #harmless: Amounts;
+  readonly #blamed: Amounts = new Map();
+  /** How often a run has left a suspect open, because it missed for another reason or had another placement. */
+  readonly #attempts = new Map<string, number>();
+  /** The suspects of runs that missed an objective for another reason. */
+  readonly #masked: Amounts = new Map();
+  #isWanted: (suspect: Exposure) => boolean = () => true;
+  readonly #tried = new WeakSet<Candidate>();
+  #candidates: Candidate[] = [];
+
+  constructor(family: FailureFamily, screening: Screening, harmless: Amounts = new Map()) {
+    this.family = family;
+    this.#screening = screening;
+    this.#harmless = harmless;
+  }
+
+  /** Returns a search for files with a fix, which knows what was harmless without it. */
+  restarted(screening: Screening): FamilySearch {
+    return new FamilySearch(this.family, screening, new Map(this.#harmless));
+  }
+
+  /** Clears what the scenario's own runs have covered: in any of them, or with `inAll` in each. */
+  clear(placements: readonly SampledPlacement[], inAll: boolean): void {
+    const seen = placements.map((one) => raised(new Map(), [...this.#exposures(one).values()].flat()));
+    for (const key of new Set(seen.flatMap((one) => [...one.keys()])))
+      this.#harmless.set(key, (inAll ? Math.min : Math.max)(...seen.map((one) => one.get(key) ?? 0)));
+  }
+
+  /** Starts a pass over these placements. */
+  offer(placements: readonly SampledPlacement[], isWanted: (suspect: Exposure) => boolean): void {
+    this.#attempts.clear();
+    this.#candidates = placements.flatMap((placement) =>
+      [...this.#exposures(placement)].flatMap(([place, all]) => {
+        const suspects = all.filter((one) => exceeds(one, this.#harmless));
+        return suspects.some(isWanted)
+          ? { placement, place, suspects, failure: this.family.aimedAt(place) }
+          : [];
+      }),
+    );
+    this.#isWanted = isWanted;
+  }
+
+  next(): Candidate | undefined {
+    const open = (one: Candidate): Exposure[] =>
+      this.#open(one).filter(({ key }) => (this.#attempts.get(key) ?? 0) < ATTEMPTS_MAX);
+    const worst = raised(new Map(), this.#candidates.flatMap(open));
+    const score = (one: Candidate): number =>
+      sum(open(one), ({ key, amount, weight }) => (amount === worst.get(key) ? weight : 0)) /
+      (this.#known(one).length > 0 ? MASKED_PENALTY : 1);
+    const best = greatest(
+      this.#candidates.filter((one) => !this.#tried.has(one)),
+      score,
+    );
+    return best && score(best) > 0 ? best : undefined;
+  }
+
+  /** Leaves out a failure under which nothing can change. */
+  drop({ own }: AimedFailure): void {
+    this.#candidates = this.#candidates.filter(({ failure }) => failure.own !== own);
+  }
+
+  record(candidate: Candidate, result: TrialResult, actual: SampledPlacement, atUs: Micros): Finding {
+    this.#tried.add(candidate);
+    for (const { key } of this.#open(candidate)) this.#attempts.set(key, (this.#attempts.get(key) ?? 0) + 1);
+    const suspects = (this.#exposures(actual).get(candidate.place) ?? []).filter((one) =>
+      exceeds(one, this.#harmless),
+    );
+    const culprits = result.misses.length === 0 ? [] : culpritsOf(suspects, result, atUs);
+    raised(result.misses.length === 0 ? this.#harmless : this.#masked, suspects);
+    raised(this.#blamed, culprits);
+    return { ...candidate, ...result, family: this.family, culprits };
+  }
+
+  /** The candidates' suspects that could cause an outage, and that no run has had. */
+  untried(): { of: string; failure: string }[] {
+    return this.#candidates.flatMap((one) =>
+      this.#open(one).flatMap((suspect) =>
+        suspect.weight >= WEIGHTS.role && exceeds(suspect, this.#masked)
+          ? { of: suspect.of, failure: one.failure.own.name }
+          : [],
+      ),
+    );
+  }
+
+  /** The suspects that are known to cause a miss. */
+  #known({ suspects }: Candidate): Exposure[] {
+    return suspects.filter(({ key, amount }) => amount >= (this.#blamed.get(key) ?? Infinity));
+  }
+
+  #open(candidate: Candidate): Exposure[] {
+    const known = this.#known(candidate);
+    return candidate.suspects.filter(
+      (one) =>
+        this.#isWanted(one) &&
+        exceeds(one, this.#harmless) &&
+        exceeds(one, this.#blamed) &&
+        (one.weight > WEIGHTS.partial || exceeds(one, this.#masked)) &&
+        !known.some((other) => other !== one && other.of === one.of),
+    );
+  }
+
+  #exposures(placement: SampledPlacement): Map<string, Exposure[]> {
+    const all = this.#screening.of(placement, this.family);
+    if (this.family.isInterchangeable) return all;
+    return new Map(
+      Array.from(all, ([place, own]) => [place, own.map((one) => ({ ...one, key: `${one.key} ${place}` }))]),
+    );
+  }
+}
+
+const ATTEMPTS_MAX = 2;
+
+/** A placement with a known culprit misses anyway, which can hide what the other suspects do. */
+const MASKED_PENALTY = 1000;
+
+/** Runs the offered candidates of all searches, and returns every run. With `needsBound`, a failure must have an objective. */
+export async function runPass(
+  searches: readonly FamilySearch[],
+  trials: Trials,
+  files: OpenedScenario,
+  needsBound: boolean,
+): Promise<Finding[]> {
+  const nextOf = async (search: FamilySearch): Promise<Candidate | undefined> => {
+    for (let next = search.next(); next !== undefined; next = search.next()) {
+      const { isOpen, isBounded } = await trials.baseline(next.failure.own);
+      if (isOpen || !(isBounded || needsBound)) return next;
+      search.drop(next.failure);
+    }
+    return undefined;
+  };
+  const findings: Finding[] = [];
+  for (let step = 0, active = searches; step < RUNS_MAX && active.length > 0; step++) {
+    const chosen = [];
+    for (const search of active) {
+      const candidate = await nextOf(search);
+      if (candidate !== undefined) chosen.push({ search, candidate });
+    }
+    const results = await trials.run(
+      files,
+      chosen.map(({ candidate }) => candidate),
+    );
+    for (const [index, { search, candidate }] of chosen.entries()) {
+      const result = present(results[index], "every trial has a result");
+      findings.push(search.record(candidate, result, actualOf(candidate.placement, result), trials.atUs));
+    }
+    active = chosen.map(({ search }) => search);
+  }
+  return findings;
+}
+
+/** A manual action or a descheduler can move pods before the failure. A run clears only what it really had. */
+function actualOf(placement: SampledPlacement, { pods, results: { model } }: TrialResult): SampledPlacement {
+  const clusters = placement.clusters.map((one, index) => {
+    const name = clustersOf(model)[index]?.name;
+    const own = pods.filter(({ cluster = name }) => cluster === name);
+    return {
+      ...one,
+      layout: own.map(({ pod, workload, node }) => ({
+        pod: pod.slice(pod.lastIndexOf("/") + 1),
+        workload,
+        node,
+      })),
+    };
+  });
+  return { ...placement, clusters };
+}
+
+function culpritsOf(suspects: readonly Exposure[], { run, misses }: TrialResult, atUs: Micros): Exposure[] {
+  const named = new Set(
+    misses.flatMap(({ of, objective }) => {
+      if (objective !== undefined && !REQUEST_METRICS.includes(objective.metric)) return [of];
+      const causes = (run.causes ?? []).filter(
+        (one) => !objective || of === "cluster" || one.of === of || run.backends?.[one.of]?.includes(of),
+      );
+      const expiresUs = atUs + (objective?.metric === "rto" ? (objective.atMost ?? 0) * SECOND : 0);
+      const late = causes.filter(({ untilUs, ongoing }) => ongoing || (objective && untilUs > expiresUs));
+      return late.length > 0
+        ? late.flatMap(({ object }) => [object, ...(run.backends?.[object] ?? [])])
+        : [of];
+    }),
+  );
+  const heaviestFirst = suspects.toSorted((a, b) => b.weight - a.weight);
+  const blamed = heaviestFirst.filter(({ workloads }) => workloads.some((one) => named.has(one)));
+  // The workloads of one store are one subject.
+  const distinct = blamed.filter(
+    (one, index) => !blamed.slice(0, index).some(({ workloads }) => workloads.includes(one.of)),
+  );
+  const serious = distinct.filter(({ weight }) => weight > WEIGHTS.partial);
+  return [serious, distinct].find(({ length }) => length > 0) ?? heaviestFirst.slice(0, 1);
+}
+
+function exceeds({ key, amount }: Exposure, amounts: Amounts): boolean {
+  return amount > (amounts.get(key) ?? 0);
+}
+
+function raised(amounts: Amounts, exposures: readonly Exposure[]): Amounts {
+  for (const one of exposures) if (exceeds(one, amounts)) amounts.set(one.key, one.amount);
+  return amounts;
+}

@@ -1,0 +1,281 @@
+/** Simulates one failure on one placement, and says which objectives it misses that the scenario's own runs meet. */
+import { range } from "d3-array";
+import { present } from "../base/assert.js";
+import type { CompactRun, PodRow } from "../base/metrics/replication.js";
+import { groupedBy } from "../base/units/lists.js";
+import type { Micros } from "../base/units/time.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
+import { stopOnErrors } from "../experiments/input/bad-input.js";
+import {
+  compileOpened,
+  type OpenedScenario,
+  type ValidatedScenario,
+} from "../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../experiments/input/options.js";
+import { type RunnerOptions, runPlan } from "../experiments/runner/runner.js";
+import { heldRun } from "../experiments/runner/runs.js";
+import { Problems } from "../kube/read/problems.js";
+import type { Miss } from "../outages/risks.js";
+import { REQUIREMENTS } from "../outages/types.js";
+import type { VersionResults } from "../remedies/improvements/effects.js";
+import { versionResults } from "../remedies/improvements/version-results.js";
+import type { Objective } from "../scenario/objectives.js";
+import { fullReference } from "../scenario/scalars.js";
+import { withDerivedScenario } from "../scenario/scenario.js";
+import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { SampledPlacement } from "../snapshot/sampling/samples.js";
+import type { AimedFailure } from "./failure-families.js";
+import { withFields } from "./witness.js";
+
+export type Version = Pick<ValidatedScenario, "compiled" | "objectives">;
+
+export interface TrialOptions extends RunnerOptions {
+  /** Returns a run of the scenario itself, if it has been simulated. That saves time, and changes no result. */
+  readonly known?: (policy: string, replication: number) => CompactRun | undefined;
+}
+
+export interface TrialResult {
+  readonly run: CompactRun;
+  readonly results: VersionResults;
+  /** The misses that the scenario's own runs do not have. */
+  readonly misses: readonly Miss[];
+  /** The pods that had a node when the failure began. */
+  readonly pods: readonly PodRow[];
+}
+
+/** The scenario's own runs of one failure. */
+export interface Baseline {
+  readonly results: readonly VersionResults[];
+  readonly missed: ReadonlySet<string>;
+  /** Whether something is required under the failure, and whether some of that is met. */
+  readonly isBounded: boolean;
+  readonly isOpen: boolean;
+}
+
+/** The runs that the search takes into account. A shard has to repeat them. */
+const ROUNDS_MAX = 3;
+
+export class ChallengeStopped extends Error {}
+
+export class Trials {
+  simulations = 0;
+  readonly original: Version;
+  readonly atUs: Micros;
+  readonly rounds: number;
+  readonly #options: TrialOptions;
+  readonly #baselines = new Map<FailureModel, Baseline>();
+
+  /** `original` has one policy, and failures that take turns and begin at the same time. */
+  constructor(original: Version, options: TrialOptions) {
+    const { model, replications } = original.compiled;
+    const { occurrence } = present(model.failures[0], "there is a failure to challenge");
+    this.original = original;
+    this.atUs = present(
+      occurrence.kind === "at" ? occurrence.timesUs[0] : undefined,
+      "the failure has a time",
+    );
+    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / model.failures.length));
+    this.#options = options;
+  }
+
+  async baseline(failure: FailureModel): Promise<Baseline> {
+    const cached = this.#baselines.get(failure);
+    if (cached !== undefined) return cached;
+    const {
+      compiled: {
+        model,
+        policies: [policy],
+      },
+      objectives,
+    } = this.original;
+    const version = withFailure(this.original, failure);
+    const runs: CompactRun[] = [];
+    for (const round of range(this.rounds)) {
+      const known = this.#options.known?.(
+        policy?.name ?? "",
+        round * model.failures.length + model.failures.indexOf(failure),
+      );
+      runs.push(
+        ...(known ? [known] : (await this.#simulate([version.compiled], round)).map(({ run }) => run)),
+      );
+    }
+    const results = runs.map((run) => resultsOf(version, run));
+    const misses = groupedBy(
+      results.flatMap((one) => missesIn(one, failure.name)),
+      (one) => keyOf(one, objectives),
+    );
+    // A single run does not decide an objective on the mean, or on a fraction of the runs.
+    const missed = new Set(
+      [...misses].flatMap(([key, own]) =>
+        isOnEveryRun(own[0]?.objective) || own.length === runs.length ? key : [],
+      ),
+    );
+    const bounds = [
+      ...results.flatMap(({ verdicts }) => verdicts.filter(({ untested }) => !untested)),
+      ...(results.some(({ table }) => table.failures[0]?.bounded.includes(REQUIREMENTS))
+        ? [{ of: "cluster" }]
+        : []),
+    ];
+    const baseline = {
+      results,
+      missed,
+      isBounded: bounds.length > 0,
+      isOpen: bounds.some((one) => !missed.has(keyOf(one, objectives))),
+    };
+    this.#baselines.set(failure, baseline);
+    return baseline;
+  }
+
+  /** `files` can differ from the original by a fix. Without a placement, the scheduler chooses it. */
+  async run(
+    files: OpenedScenario,
+    trials: readonly { readonly failure: AimedFailure; readonly placement?: SampledPlacement }[],
+  ): Promise<TrialResult[]> {
+    const { horizonUs, earlyEnd } = this.original.compiled.model;
+    const versions = trials.map(({ failure: { own, targets }, placement }) => {
+      const { compiled } = compileWith(files, placement ? placementFields(files, placement) : {}, horizonUs);
+      const { targetByRound: _, ...failure } = own;
+      return withFailure(
+        { ...this.original, compiled: { ...compiled, model: { ...compiled.model, earlyEnd } } },
+        { ...failure, targets },
+      );
+    });
+    this.simulations += versions.length;
+    const found: TrialResult[] = [];
+    for (const [index, { run, pods }] of (
+      await this.#simulate(versions.map(({ compiled }) => compiled))
+    ).entries()) {
+      const { own } = present(trials[index], "a run has a trial").failure;
+      const { missed } = await this.baseline(own);
+      const results = resultsOf(present(versions[index], "a run has a version"), run);
+      found.push({
+        run,
+        pods,
+        results,
+        misses: missesIn(results, own.name).filter(
+          (one) => !missed.has(keyOf(one, this.original.objectives)),
+        ),
+      });
+    }
+    return found;
+  }
+
+  /** Whether `seatrial run` misses an objective with these fields. */
+  async fails(files: OpenedScenario, fields: ScenarioFields): Promise<boolean> {
+    const version = compileWith(files, fields);
+    this.simulations++;
+    const ended = await this.#simulate([version.compiled]);
+    return ended.some(({ run }) => missesIn(resultsOf(version, run), "").length > 0);
+  }
+
+  async #simulate(scenarios: readonly ScenarioModel[], replication = 0) {
+    const { known: _, ...runner } = this.#options;
+    const isRunning = ({ scheduledUs, endedUs }: PodRow): boolean =>
+      (scheduledUs ?? Infinity) < this.atUs && (endedUs ?? Infinity) >= this.atUs;
+    const outcomes = await runPlan<"cluster", Pick<TrialResult, "run" | "pods">>(
+      {
+        variantCount: scenarios.length,
+        simulation: (variant) => {
+          const scenario = present(scenarios[variant], "a variant has a scenario");
+          // The rates are left out, because a chosen placement says nothing about a year.
+          const failures = scenario.model.failures.map(({ expected: _rates, ...failure }) => failure);
+          return {
+            kind: "cluster",
+            ...scenario,
+            model: { ...scenario.model, failures },
+            options: { ...scenario.options, controlRun: true },
+          };
+        },
+        runs: () => [{ policyIndex: 0, replication }],
+        keep: ({ pods, nodes: _nodes, events: _events, ...run }) => ({ run, pods: pods.filter(isRunning) }),
+        endsWorkers: this.original.compiled.policies.some(({ file }) => file !== undefined),
+      },
+      runner,
+    );
+    return outcomes.map((outcome) => {
+      if (outcome.status === "done") return outcome.read();
+      throw outcome.status === "failed"
+        ? new Error(`a run on a sampled placement failed: ${outcome.error}`)
+        : new ChallengeStopped();
+    });
+  }
+}
+
+/** Returns the fields with which a scenario has the placement when its failure begins. */
+export function placementFields(
+  { parsed }: OpenedScenario,
+  { clusters, seed }: SampledPlacement,
+): ScenarioFields {
+  if (seed !== undefined) return { seed };
+  const { workload } = parsed.scenario.spec;
+  const pods = groupedBy(
+    clusters.flatMap(({ layout }) => layout),
+    (pod) => pod.workload,
+  );
+  const placement = Array.from(pods, ([of, own]) => {
+    const roles = clusters.flatMap((cluster) => cluster.roles).filter((one) => one.of === of);
+    const [primaryOn, synchronousOn] = [
+      roles.map(({ primary }) => primary),
+      roles.flatMap(({ synchronous }) => synchronous),
+    ];
+    return {
+      of,
+      nodes: own.map(({ node }) => node),
+      exact: true,
+      ...(primaryOn.length > 0 && { primaryOn }),
+      ...(synchronousOn.length > 0 && { synchronousOn }),
+    };
+  });
+  const others = workload?.placement?.filter(({ of }) => !pods.has(fullReference(of))) ?? [];
+  return { workload: { placement: [...others, ...placement] } };
+}
+
+export function compileWith(
+  files: OpenedScenario<ExperimentInputOptions>,
+  fields: ScenarioFields,
+  horizon?: Micros,
+): Version {
+  const { horizon: _, ...own } = files.options;
+  const options = {
+    ...own,
+    replications: 1,
+    ...(horizon !== undefined && { horizon }),
+    ...(fields.seed !== undefined && { seed: String(fields.seed) }),
+  };
+  const parsed = withDerivedScenario(files.parsed, withFields(files.parsed.scenario, fields));
+  const problems = new Problems();
+  const version = compileOpened({ ...files, parsed, options }, options.nodes ?? [], problems);
+  stopOnErrors(problems);
+  return present(version, "a scenario without errors compiles");
+}
+
+export function isOnEveryRun(objective: Objective | undefined): boolean {
+  return objective === undefined || objective.runsFraction === 1;
+}
+
+function withFailure({ compiled, objectives }: Version, failure: FailureModel): Version {
+  return {
+    objectives,
+    compiled: { ...compiled, replications: 1, model: { ...compiled.model, failures: [failure] } },
+  };
+}
+
+function resultsOf(version: Version, run: CompactRun): VersionResults {
+  return versionResults(
+    version,
+    [heldRun({ variant: 0, policyIndex: 0, replication: 0 }, { ...run, replication: 0 })],
+    false,
+  );
+}
+
+function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): Miss[] {
+  return [
+    ...verdicts.flatMap(({ met, of, objective }) => (met ? [] : { failure, of, objective })),
+    ...unmet.slice(0, 1).map(() => ({ failure, of: "cluster" })),
+  ];
+}
+
+function keyOf({ of, objective }: Omit<Miss, "failure">, objectives: readonly Objective[]): string {
+  return `${objective ? objectives.indexOf(objective) : -1} ${of}`;
+}

@@ -1,0 +1,147 @@
+/** What the search for bad placements has found (challenges/challenge.ts), as plain data. */
+
+import type { CompactRun } from "../base/metrics/replication.js";
+import { groupedBy } from "../base/units/lists.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
+import type { YamlPath } from "../kube/read/yaml-document.js";
+import type { Objective } from "../scenario/objectives.js";
+import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { Measurement } from "./judgement/judge.js";
+import type { Reason } from "./judgement/reasons.js";
+
+/** How a cluster gets a placement. `several` is a series of the other events. */
+export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
+
+/**
+ * What a place holds:
+ * - `pods`: pods of a workload, and `absent`: none of them
+ * - `members`: members of a store, or of one of its shards
+ * - `primary`: the primary of a store, or those of its shards
+ * - `standby`: a synchronous standby, and `syncCopies`: the primary with all of them
+ * - `operator`: the primary, and every pod of the operator that would replace it
+ * - `unplaced`: pods for which the other nodes have no free capacity
+ */
+export type ExposureKind =
+  | "pods"
+  | "absent"
+  | "members"
+  | "primary"
+  | "standby"
+  | "syncCopies"
+  | "operator"
+  | "unplaced";
+
+/** An objective that a run has missed for one subject. Without `objective`, it is `spec.requirements`. */
+export interface Miss {
+  readonly failure: string;
+  readonly of: string;
+  readonly objective?: Objective;
+}
+
+/** A placement of one workload or store on which a simulated failure has missed an objective. */
+export interface Risk {
+  readonly policy: string;
+  readonly of: string;
+  readonly history: History;
+  /** The witness has `count` of `size` in `place`, such as `centre a`. */
+  readonly kind: ExposureKind;
+  readonly count: number;
+  readonly size: number;
+  readonly place: string;
+  /** The first is that of the witness. */
+  readonly misses: readonly Miss[];
+  /** The file in the results folder, and the fields in which it differs from the user's scenario. */
+  readonly witness: { readonly file: string; readonly fields: ScenarioFields };
+  /** It is null if no change that was simulated removes all misses. */
+  readonly fix: RiskFix | null;
+}
+
+export interface RiskFix {
+  /** A phrase for each change. One that edits the subject's own pods does not name it, so that risks can share it. */
+  readonly changes: readonly string[];
+  readonly edits: readonly {
+    readonly file: string;
+    readonly line: number;
+    readonly object: string | null;
+    readonly path: YamlPath;
+    readonly to: unknown;
+  }[];
+  /** What the simulation cannot tell, in full sentences. */
+  readonly caveats: readonly string[];
+}
+
+export interface PlacementFindings {
+  readonly samples: number;
+  readonly simulations: number;
+  readonly risks: readonly Risk[];
+  /** The subjects with a suspect placement that could not be simulated. */
+  readonly untried: readonly { readonly policy: string; readonly of: string; readonly failure: string }[];
+}
+
+export interface Challenge extends PlacementFindings {
+  /** The runs on placements of a new cluster that went worse than the scenario's own. */
+  readonly chosenRuns: readonly ChosenRun[];
+}
+
+export interface ChosenRun {
+  readonly failure: string;
+  readonly run: CompactRun;
+  /** The fields with which the scenario repeats the run. */
+  readonly fields: ScenarioFields;
+}
+
+/** Returns the misses that put something at risk under a failure: those that its `verdicts` do not have already. */
+export function openMisses(
+  { misses, policy }: Risk,
+  failure: string,
+  verdicts: readonly Measurement[],
+): Miss[] {
+  return misses.filter(
+    (miss) =>
+      miss.failure === failure &&
+      !verdicts.some(
+        (one) =>
+          !one.met &&
+          one.policy === policy &&
+          one.of === miss.of &&
+          (one.failure ?? failure) === failure &&
+          isDeepEqual(one.objective, miss.objective),
+      ),
+  );
+}
+
+/** Returns what the findings hold against the result of one policy under one failure. */
+export function placementDoubts(
+  { risks, untried }: PlacementFindings,
+  policy: string,
+  failure: string,
+  verdicts: readonly Measurement[],
+): Reason[] {
+  const atRisk = risks.flatMap((risk) => {
+    const { of, history, kind, count, size, place } = risk;
+    const placement = { of, history, kind, count, size, place };
+    return (risk.policy === policy ? openMisses(risk, failure, verdicts) : []).map(
+      ({ objective }): Reason => ({ kind: "atRisk", of, placement, ...(objective && { objective }) }),
+    );
+  });
+  const own = untried.filter((one) => one.policy === policy && one.failure === failure);
+  return [...atRisk, ...own.map(({ of }): Reason => ({ kind: "untriedPlacement", of }))];
+}
+
+export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place">;
+
+/** Numbers the chosen runs as further rounds of their failures, after the `planned` runs of each policy. */
+export function numberedRuns(
+  chosen: readonly ChosenRun[],
+  failures: readonly string[],
+  planned: number,
+): CompactRun[] {
+  return [...groupedBy(chosen, ({ failure, run }) => `${run.policy} ${failure}`).values()].flatMap((own) =>
+    own.map(({ failure, run }, index) => ({
+      ...run,
+      replication:
+        (Math.ceil(planned / failures.length) + index) * failures.length + failures.indexOf(failure),
+      facts: { ...run.facts, hasChosenPlacement: true },
+    })),
+  );
+}

@@ -1,0 +1,94 @@
+/** Puts the risks of placements into words. */
+
+import { unreachable } from "../base/assert.js";
+import { counted } from "../base/text-table.js";
+import { groupedBy } from "../base/units/lists.js";
+import { capitalised, listText, nameText } from "../base/words.js";
+import type { History, Risk, RiskPlacement } from "../outages/risks.js";
+
+const HISTORIES: Readonly<Record<History, string>> = {
+  new: "in a new cluster",
+  upgrade: "after a node upgrade",
+  rollout: "after a rollout",
+  nodeLoss: "after an earlier node failure",
+  centreLoss: "after an earlier outage",
+  several: "after upgrades, rollouts and outages",
+};
+
+const NAMED_MAX = 3;
+
+/** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
+export function riskClause(risk: RiskPlacement): string {
+  return `${HISTORIES[risk.history]}, ${placementClause(risk)}`;
+}
+
+function placementClause({ of, kind, count, size, place }: RiskPlacement): string {
+  const name = nameText(of);
+  const where = `can be ${place.startsWith("node") ? "on" : "in"} ${place}`;
+  const part = (noun: string, plural: string): string =>
+    size === 1
+      ? `the ${noun}`
+      : `${count < size ? `${count} of ${size}` : size === 2 ? "both" : `all ${size}`} ${plural}`;
+  switch (kind) {
+    case "pods":
+      return `${part("only pod", "pods")} of ${name} ${where}`;
+    case "members":
+      return `${part("only member", "members")} of ${name} ${where}`;
+    case "primary":
+      return `${part("primary", "primaries")} of ${name} ${where}`;
+    case "standby":
+      return `the synchronous standby of ${name} ${where}`;
+    case "syncCopies":
+      return `the primary of ${name} and its synchronous standby ${where}`;
+    case "operator":
+      return `the primary of ${name} and its operator ${where}`;
+    case "absent":
+      return `${place} can have no pod of ${name}`;
+    case "unplaced":
+      return `${counted(count, "pod")} of ${place} can find no other node`;
+    default:
+      return unreachable(kind);
+  }
+}
+
+export interface RiskGroup {
+  /** The first is described, and its witness is shown. */
+  readonly risks: readonly [Risk, ...Risk[]];
+  readonly sentence: string;
+  readonly fix: string;
+}
+
+/** Risks with one remedy form one group. */
+export function riskGroups(all: readonly Risk[]): RiskGroup[] {
+  const groups = groupedBy(all, ({ policy, of, fix }) => `${policy} ${fix?.changes ?? of}`);
+  return [...groups.values()].flatMap(([first, ...others]): RiskGroup | [] => {
+    if (first === undefined) return [];
+    const alike =
+      others.length === 0 ? "" : `; ${namesOf(others)} ${others.length === 1 ? "is" : "are"} at risk too`;
+    return {
+      risks: [first, ...others],
+      sentence: `${capitalised(riskClause(first))}${alike}.`,
+      fix: fixSentence(first, others),
+    };
+  });
+}
+
+function fixSentence(first: Risk, others: readonly Risk[]): string {
+  const names = namesOf([first, ...others]);
+  if (first.fix === null) return `No change that was simulated removes the risk of ${names}.`;
+  const lines = [
+    ...new Set(
+      [first, ...others]
+        .flatMap(({ fix }) => fix?.edits.slice(0, 1) ?? [])
+        .map(({ file, line }) => `${file}:${line}`),
+    ),
+  ];
+  return `Fix for ${names}: ${first.fix.changes.join("; ")}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}.`;
+}
+
+function namesOf(risks: readonly Risk[]): string {
+  return listText(
+    risks.map(({ of }) => nameText(of)),
+    NAMED_MAX,
+  );
+}

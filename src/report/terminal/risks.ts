@@ -1,0 +1,47 @@
+/** Shows the risks of placements, each with its fix and the command that repeats it. */
+
+import { commandLine, withProgram } from "../../base/command-line.js";
+import { counted } from "../../base/text-table.js";
+import type { Risk } from "../../outages/risks.js";
+import { riskClause, riskGroups } from "../risk-text.js";
+import { withPolicy } from "../summary/prose.js";
+import type { Line } from "./styles.js";
+import { commandLines, wrapped } from "./wrap.js";
+
+const GROUPS_MAX = 2;
+
+interface RiskLayout {
+  /** The results folder, which holds the witnesses. */
+  readonly folder: string;
+  readonly program: string | undefined;
+  readonly width: number;
+  readonly showAll: boolean;
+}
+
+/** `stated` is the verdict, which can describe a risk already. */
+export function riskLines(
+  risks: readonly Risk[],
+  stated: string,
+  { folder, program, width, showAll }: RiskLayout,
+): Line[] {
+  const groups = riskGroups(risks);
+  const shown = showAll ? groups : groups.slice(0, GROUPS_MAX);
+  const hidden = groups.slice(shown.length).flatMap((group) => group.risks).length;
+  const hasPolicies = new Set(risks.map(({ policy }) => policy)).size > 1;
+  const prose = (text: string): Line[] => wrapped(text, width, "  ");
+  return [
+    ...shown.flatMap(({ risks: own, sentence, fix }) => [
+      ...(stated.includes(riskClause(own[0]).slice(1)) && groups.length === 1
+        ? []
+        : prose(hasPolicies ? withPolicy(own[0].policy, sentence) : sentence)),
+      ...prose(fix),
+      ...(showAll ? [...new Set(own.flatMap((one) => one.fix?.caveats ?? []))].flatMap(prose) : []),
+      ...own.slice(0, showAll ? undefined : 1).flatMap(({ witness }) => {
+        const command = withProgram(commandLine(["run", `${folder}/${witness.file}`]), program);
+        const line = `See it fail: ${command}`;
+        return line.length <= width ? [line] : ["See it fail:", ...commandLines(command, width)];
+      }),
+    ]),
+    ...(hidden > 0 ? [`--details has ${counted(hidden, "more risk")}.`] : []),
+  ];
+}

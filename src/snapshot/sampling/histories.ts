@@ -1,0 +1,147 @@
+/**
+ * What decides where pods run: the start of a cluster, and the events that move pods later. Kubernetes checks
+ * constraints only when it schedules a pod, and never moves one back.
+ */
+
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { majorityOf } from "../../cluster/applications/rules/quorum.js";
+import { locationsOf } from "../../cluster/failures/failure-targets.js";
+import type { Model } from "../../cluster/model/model.js";
+import { shuffled } from "../../engine/random.js";
+import type { Pod } from "../../kube/api/pods.js";
+import type { History } from "../../outages/risks.js";
+import { podKey } from "../cluster.js";
+import { Displacement, fateOnFailedNode } from "../displacement.js";
+import type { Rehearsal } from "./rehearsal.js";
+import type { MovableWorkload } from "./started-cluster.js";
+
+/** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. */
+export const HISTORIES: Readonly<Record<History, (rehearsal: Rehearsal) => void>> = {
+  new: build,
+  upgrade,
+  rollout: (rehearsal) => {
+    for (const workload of shuffled(rehearsal.started.workloads, rehearsal.random))
+      rollOut(rehearsal, workload);
+  },
+  nodeLoss: (rehearsal) =>
+    loseOneOf(
+      rehearsal,
+      rehearsal.cluster.nodes.map(({ metadata }) => [metadata.name]),
+    ),
+  centreLoss: (rehearsal) => loseOneOf(rehearsal, centresThatEvict(rehearsal)),
+  several: (rehearsal) => {
+    for (const event of shuffled(YEAR_OF_EVENTS, rehearsal.random))
+      if (rehearsal.isComplete) HISTORIES[event](rehearsal);
+  },
+};
+
+const YEAR_OF_EVENTS: readonly History[] = ["upgrade", "rollout", "nodeLoss", "nodeLoss", "centreLoss"];
+
+/**
+ * The workloads are applied in any order. Their pods are either created one workload after the other, or all at once, in
+ * which case the controllers interleave them, and the later pods of a StatefulSet come last.
+ */
+function build(rehearsal: Rehearsal): void {
+  const { started, random } = rehearsal;
+  const overlap = [0, 1, started.workloads.length][random.below(3)] ?? 0;
+  const creations = shuffled(started.workloads, random).flatMap(
+    ({ replicas, isPinned, startsInTurn }, position) =>
+      replicas.map((replica, ordinal) => {
+        // A ReplicaSet creates its pods in batches that double in size.
+        const delay = startsInTurn
+          ? ordinal * started.replicas.size
+          : 31 - Math.clz32(ordinal + 1) + random.uniform();
+        return { replica, isPinned, time: position + overlap * delay };
+      }),
+  );
+  for (const { replica, isPinned } of creations.sort((a, b) => a.time - b.time))
+    rehearsal.create(replica, undefined, isPinned ? replica.node : undefined);
+  rehearsal.schedule();
+  rehearsal.elect();
+}
+
+/** Drains one node after the other. In a surge upgrade, the node stands for its own empty successor. */
+function upgrade(rehearsal: Rehearsal): void {
+  const { cluster, random } = rehearsal;
+  const hasSurge = random.below(4) === 0;
+  const orders = [cluster.nodes, cluster.nodes, cluster.nodes.toReversed(), shuffled(cluster.nodes, random)];
+  for (const node of orders[random.below(orders.length)] ?? []) {
+    const evicted = rehearsal.replicasOn([node.metadata.name]).filter(({ isEvictable }) => isEvictable);
+    if (evicted.length === 0) continue;
+    if (!hasSurge) new Displacement(cluster).drain(node, []);
+    for (const replica of evicted) rehearsal.failOver([replica]);
+    rehearsal.replace(shuffled(evicted, random));
+    if (!hasSurge) cluster.replaceNode(node);
+    rehearsal.schedule();
+  }
+}
+
+function rollOut(rehearsal: Rehearsal, { replicas, rollout }: MovableWorkload): void {
+  if (rollout === undefined) {
+    for (const replica of replicas.toReversed()) {
+      rehearsal.failOver([replica]);
+      rehearsal.replace([replica]);
+    }
+    return;
+  }
+  for (const replica of replicas) rehearsal.failOver([replica]);
+  const old = deletionOrder(
+    rehearsal,
+    replicas.map((one) => rehearsal.podOf(one)),
+  );
+  const deleteOld = (count: number): void => {
+    for (const pod of old.splice(0, count)) rehearsal.delete(pod);
+  };
+  deleteOld(rollout.unavailable);
+  const batch = Math.max(1, rollout.surge + rollout.unavailable);
+  for (let first = 0; first < replicas.length; first += batch) {
+    for (const replica of replicas.slice(first, first + batch))
+      rehearsal.create(
+        replica,
+        replica.revisions.find((pod) => pod !== rehearsal.podOf(replica)),
+      );
+    rehearsal.schedule();
+    deleteOld(batch);
+  }
+  rehearsal.schedule();
+}
+
+/** A ReplicaSet first deletes the pods that share their node with the most others. */
+function deletionOrder({ cluster, random }: Rehearsal, pods: readonly Pod[]): Pod[] {
+  const byNode = groupedBy(shuffled(pods, random), (pod) => cluster.pod(podKey(pod)).node);
+  const ranked = [...byNode.values()].flatMap((own) => own.map((pod, rank) => ({ pod, rank })));
+  return ranked.sort((a, b) => b.rank - a.rank).map(({ pod }) => pod);
+}
+
+/** One set of nodes is down until its pods are evicted, and then returns. A StatefulSet's pods wait for the return. */
+function loseOneOf(rehearsal: Rehearsal, places: readonly (readonly string[])[]): void {
+  const { cluster, random } = rehearsal;
+  const [names = []] = shuffled(places, random);
+  const nodes = names.map((name) => present(cluster.node(name), "a lost node exists"));
+  const lost = shuffled(rehearsal.replicasOn(names), random);
+  const byFate = groupedBy(lost, (one) => fateOnFailedNode(rehearsal.podOf(one), () => undefined));
+  rehearsal.failOver(lost);
+  for (const node of nodes) new Displacement(cluster).markUnreachable(node);
+  rehearsal.replace(byFate.get("replaced") ?? []);
+  for (const node of nodes) cluster.replaceNode(node);
+  rehearsal.replace(byFate.get("statefulSet") ?? []);
+}
+
+/** Returns the nodes of each centre whose loss leaves a control plane that evicts its pods. */
+function centresThatEvict({ started: { model }, cluster }: Rehearsal): string[][] {
+  const nodes = model.topology.nodes.filter(({ name }) => cluster.node(name));
+  const centres = [...groupedBy(nodes, ({ centre }) => centre)];
+  return centres.flatMap(([centre, own]) =>
+    centres.length > 1 && keepsQuorum(model, centre) ? [own.map(({ name }) => name)] : [],
+  );
+}
+
+function keepsQuorum(model: Model, centre: number): boolean {
+  const { members } = model.controlPlane.etcd;
+  const lost = locationsOf(model, { kind: "centre", centre });
+  return (
+    members.length === 0 ||
+    members.filter((one) => !lost.includes(one.centre)).length >= majorityOf(members.length)
+  );
+}

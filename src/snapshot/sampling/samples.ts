@@ -1,0 +1,191 @@
+/** Samples the placements that a scenario's clusters can have when a failure begins. */
+import { range } from "d3-array";
+import { present } from "../../base/assert.js";
+import { groupedBy } from "../../base/units/lists.js";
+import type { Micros } from "../../base/units/time.js";
+import type { Model, PolicyModel } from "../../cluster/model/model.js";
+import { simulatedUntil } from "../../cluster/simulate.js";
+import type { History } from "../../outages/risks.js";
+import type { PluginFactory } from "../../policies/framework/plugin.js";
+import { pendingPods } from "../explain.js";
+import type { Layout } from "../pools/gathering.js";
+import { afterLoss } from "../pools/node-losses.js";
+import { settleDescheduler } from "./descheduling.js";
+import { HISTORIES } from "./histories.js";
+import { Rehearsal } from "./rehearsal.js";
+import type { Roles } from "./roles.js";
+import { type Replica, type StartedCluster, startedClusters } from "./started-cluster.js";
+
+export interface ClusterPlacement {
+  readonly layout: Layout;
+  /** The nodes of the roles in each store or shard. */
+  readonly roles: readonly {
+    readonly of: string;
+    readonly primary: string;
+    readonly synchronous: readonly string[];
+  }[];
+  /** If it was asked for: how many replacements find no node after the loss of each centre, by its id. */
+  readonly unplaced?: ReadonlyMap<number, number>;
+}
+
+export interface SampledPlacement {
+  readonly history: History;
+  readonly clusters: readonly ClusterPlacement[];
+  /** Set if the placement is that of the scenario's first run with this seed. */
+  readonly seed?: string;
+}
+
+export interface SampleOptions {
+  readonly model: Model;
+  readonly policy: PolicyModel;
+  readonly registry: ReadonlyMap<string, PluginFactory>;
+  readonly atUs: Micros;
+  readonly hasHistory: boolean;
+  readonly countsUnplaced: boolean;
+}
+
+/**
+ * With 100 samples, a placement with a probability of 5 % is overlooked once in 170 times. The events gather replicas far
+ * more often than a start does.
+ */
+const SAMPLE_COUNTS: ReadonlyMap<History, number> = new Map([
+  ["new", 100],
+  ["upgrade", 60],
+  ["rollout", 20],
+  ["nodeLoss", 20],
+  ["centreLoss", 30],
+  ["several", 10],
+]);
+
+/** With more replicas than these, the numbers of samples shrink in proportion. */
+const [REPLICAS_MAX, REPLICAS_WITH_HISTORY_MAX] = [1000, 100];
+const SAMPLES_MIN = 3;
+
+/** A simulated start costs about this many times as much as the scheduler alone. */
+const START_COST = 10;
+
+export function startedIn(
+  { model, policy, atUs, registry }: SampleOptions,
+  round: number,
+  seed = model.seed,
+): StartedCluster[] {
+  return startedClusters(simulatedUntil({ ...model, seed, failures: [] }, policy, round, atUs, registry));
+}
+
+/** Returns the placement that the simulation itself has produced. */
+export function actualPlacement(started: readonly StartedCluster[]): SampledPlacement {
+  const clusters = started.map((one) =>
+    placementOf(one, one.roles, ({ key }) => one.replicas.get(key)?.node),
+  );
+  return { history: "new", clusters };
+}
+
+/**
+ * Returns the samples in which every replica has a node, those with the simplest history first. Their random numbers do
+ * not depend on the scenario's seed, so that the seed does not decide a verdict.
+ */
+export function samplePlacements(
+  started: readonly StartedCluster[],
+  options: SampleOptions,
+): SampledPlacement[] {
+  const { model, policy, registry, hasHistory, countsUnplaced } = options;
+  const workloads = started.flatMap((one) => one.workloads);
+  const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
+  if (size === 0) return [];
+  const countOf = (history: History, cost = 1): number => {
+    const fraction = Math.min(
+      1,
+      (history === "new" ? REPLICAS_MAX : REPLICAS_WITH_HISTORY_MAX) / (size * cost),
+    );
+    return Math.max(SAMPLES_MIN, Math.ceil(fraction * (SAMPLE_COUNTS.get(history) ?? 0)));
+  };
+  const samples: SampledPlacement[] = [];
+  const after = (history: History, index: number, before: readonly Rehearsal[]): Rehearsal[] | undefined => {
+    const rehearsals = before.map((one) => one.fork(`${history}/${index}`));
+    for (const one of rehearsals) {
+      HISTORIES[history](one);
+      settleDescheduler(one);
+    }
+    if (!rehearsals.every(({ isComplete }) => isComplete)) return undefined;
+    samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsUnplaced)) });
+    return rehearsals;
+  };
+
+  const isFixed = workloads.every(({ isPinned }) => isPinned);
+  const isRehearsed = !isFixed && started.every((one) => isUpToScheduler(one, model, options.atUs));
+  for (const index of range(isFixed || isRehearsed ? 0 : countOf("new", START_COST))) {
+    const seed = `placement-${index}`;
+    samples.push({ ...actualPlacement(startedIn(options, 0, seed)), seed });
+  }
+  const empty = started.map((one) => Rehearsal.of(one, { profiles: policy.profiles, registry }));
+  const actual = empty.map(asSimulated);
+  const histories = [...SAMPLE_COUNTS.keys()];
+  for (const index of range(countOf("new"))) {
+    const built = (isRehearsed ? after("new", index, empty) : undefined) ?? actual;
+    for (const history of hasHistory ? histories.slice(1) : [])
+      if (index < countOf(history)) after(history, index, built);
+  }
+  return samples.sort((a, b) => histories.indexOf(a.history) - histories.indexOf(b.history));
+}
+
+/** Nodes that join late and manual actions decide a placement too, and only a simulation has them. */
+function isUpToScheduler(
+  { model: { topology }, objects }: StartedCluster,
+  { actors }: Model,
+  atUs: Micros,
+): boolean {
+  const late = new Set(
+    topology.nodes.flatMap(({ name, joinsAtUs }) => (joinsAtUs === undefined ? [] : name)),
+  );
+  return (
+    !objects.some(({ kind, metadata }) => kind === "Node" && late.has(metadata.name)) &&
+    !actors.some(({ trigger }) => trigger.kind === "at" && trigger.timesUs.some((us) => us < atUs))
+  );
+}
+
+function asSimulated(empty: Rehearsal): Rehearsal {
+  const rehearsal = empty.fork("actual");
+  for (const { replicas } of empty.started.workloads)
+    for (const replica of replicas) rehearsal.create(replica, undefined, replica.node);
+  return rehearsal;
+}
+
+function rehearsedPlacement(rehearsal: Rehearsal, countsUnplaced: boolean): ClusterPlacement {
+  const { started, roles, cluster } = rehearsal;
+  const placement = placementOf(started, roles, (replica) => rehearsal.nodeOf(replica));
+  if (!countsUnplaced) return placement;
+  const nodes = started.model.topology.nodes.filter(({ name }) => cluster.node(name));
+  const counts = Array.from(
+    groupedBy(nodes, ({ centre }) => centre),
+    ([centre, own]) => {
+      const left = afterLoss(
+        cluster,
+        () => undefined,
+        own.map(({ name }) => name),
+        [],
+        pendingPods,
+      );
+      return [centre, pendingPods(left).length] as const;
+    },
+  );
+  return { ...placement, unplaced: new Map(counts) };
+}
+
+function placementOf(
+  { workloads }: StartedCluster,
+  roles: readonly Roles[],
+  find: (replica: Pick<Replica, "key">) => string | undefined,
+): ClusterPlacement {
+  const nodeOf = (replica: Pick<Replica, "key">): string =>
+    present(find(replica), "every replica has a node");
+  return {
+    layout: workloads.flatMap(({ name, replicas }) =>
+      replicas.map((one) => ({ pod: one.revisions[0].metadata.name, workload: name, node: nodeOf(one) })),
+    ),
+    roles: roles.map(({ group, primary, synchronous }) => ({
+      of: group.application.name,
+      primary: nodeOf(primary),
+      synchronous: synchronous.map(nodeOf),
+    })),
+  };
+}

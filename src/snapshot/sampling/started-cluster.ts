@@ -1,0 +1,191 @@
+/** Reads from a simulated cluster what is needed to place its pods again without time. */
+
+import { present } from "../../base/assert.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import type { Application } from "../../cluster/applications/application.js";
+import { ROLES } from "../../cluster/applications/rules/model.js";
+import { majorityOf } from "../../cluster/applications/rules/quorum.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import { rollingLimits } from "../../cluster/controllers/deployment-sizes.js";
+import { isActive } from "../../cluster/controllers/pods.js";
+import type { Model } from "../../cluster/model/model.js";
+import { clustersIn, type Simulated } from "../../cluster/simulate.js";
+import { objectsOf } from "../../cluster/store/objects-at.js";
+import type { PodRecord } from "../../cluster/store/records.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import { beforeKubeletAdmission, type Pod } from "../../kube/api/pods.js";
+import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
+import type { ReplicaSet } from "../../kube/api/workloads.js";
+import { Budgets } from "../budgets.js";
+import { podKey } from "../cluster.js";
+import { recreated } from "../displacement.js";
+import type { Roles } from "./roles.js";
+
+/** A pod that its controller replaces. The replacement keeps its key. */
+export interface Replica {
+  /** `namespace/name` */
+  readonly key: string;
+  /** The Pending pod of two revisions, between which rollouts alternate. They are the same unless it is a Deployment's. */
+  readonly revisions: readonly [Pod, Pod];
+  /** Where it runs in the simulated cluster. */
+  readonly node: string;
+  /** False if a PodDisruptionBudget never lets it go. */
+  readonly isEvictable: boolean;
+}
+
+export interface MovableWorkload {
+  readonly name: string;
+  /** In the order of their ordinals. */
+  readonly replicas: readonly Replica[];
+  /** Set if a snapshot or `workload.placement` says where the pods start. */
+  readonly isPinned: boolean;
+  /** Set if each pod is created only when the previous one is Ready. */
+  readonly startsInTurn: boolean;
+  readonly hasService: boolean;
+  /** The limits of a Deployment's rollout, in pods. */
+  readonly rollout: { readonly surge: number; readonly unavailable: number } | undefined;
+}
+
+export interface StartedCluster {
+  readonly model: Model;
+  /** Everything but the replicas. The volumes are those of the manifests, so that new pods bind them anew. */
+  readonly objects: readonly KubernetesObject[];
+  /** By name, so that the order of the manifests changes no sample. */
+  readonly workloads: readonly MovableWorkload[];
+  /** By the key of the pod of either revision. */
+  readonly replicas: ReadonlyMap<string, Replica>;
+  readonly roles: readonly Roles[];
+}
+
+const BOUND_KINDS: readonly string[] = ["PersistentVolumeClaim", "PersistentVolume"];
+
+export function startedClusters(simulated: Simulated): StartedCluster[] {
+  return clustersIn(simulated).map((cluster) => {
+    const { model } = cluster.core;
+    const all = objectsOf(cluster);
+    const records = [...cluster.store.livePods].filter(isMovable);
+    const keys = new Set(records.map(keyOfRecord));
+    const staying = all.filter((one) =>
+      one.kind === "Pod"
+        ? one.spec.nodeName !== undefined && !one.metadata.deletionTimestamp && !keys.has(podKey(one))
+        : !BOUND_KINDS.includes(one.kind),
+    );
+    const workloads = workloadsOf(cluster, records, all);
+    const replicas = workloads.flatMap((one) => one.replicas);
+    return {
+      model,
+      objects: [
+        ...staying,
+        ...all.flatMap((one) => (one.kind === "ReplicaSet" ? nextReplicaSet(one) : [])),
+        ...model.objects.filter(({ kind }) => BOUND_KINDS.includes(kind)),
+      ],
+      workloads,
+      replicas: new Map(replicas.flatMap((one) => one.revisions.map((pod) => [podKey(pod), one]))),
+      roles: (simulated.applications?.all ?? []).flatMap((one) => rolesOf(one, records, model.cluster ?? 0)),
+    };
+  });
+}
+
+function isMovable(pod: PodRecord): boolean {
+  return pod.node >= 0 && isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind);
+}
+
+function keyOfRecord({ namespace, name }: PodRecord): string {
+  return `${namespace}/${name}`;
+}
+
+function workloadsOf(
+  { store, core: { model } }: Cluster,
+  records: readonly PodRecord[],
+  objects: readonly KubernetesObject[],
+): MovableWorkload[] {
+  const pods = new Map(objects.flatMap((one) => (one.kind === "Pod" ? [[podKey(one), one]] : [])));
+  const given = new Set(
+    model.objects.flatMap((one) => (one.kind === "Pod" && one.spec.nodeName ? podKey(one) : [])),
+  );
+  const budgets = new Budgets(objects);
+  const byWorkload = groupedBy(records, ({ workload }) => workload);
+  return sortTexts([...byWorkload.keys()]).map((name) => {
+    const own = (byWorkload.get(name) ?? []).toSorted((a, b) => a.ordinal - b.ordinal);
+    const { owner, services, readyUs } = present(own[0], "a group is not empty");
+    const deployment =
+      owner.kind === "ReplicaSet" ? store.deployments[store.replicaSet(owner.id).deployment] : undefined;
+    const replicas = own.map((record): Replica => {
+      const key = keyOfRecord(record);
+      const pod = present(pods.get(key), "a live pod has an object");
+      const pending = beforeKubeletAdmission({
+        ...present(recreated(pod), "a replica has a controller"),
+        spec: record.template.spec,
+      });
+      return {
+        key,
+        revisions: [pending, deployment ? nextPod(pending) : pending],
+        node: present(pod.spec.nodeName, "a replica is bound"),
+        isEvictable: budgets.refusal(pod) === undefined,
+      };
+    });
+    return {
+      name,
+      replicas,
+      isPinned: model.placement?.has(name) === true || replicas.some(({ key }) => given.has(key)),
+      startsInTurn: owner.kind === "StatefulSet" && own.some(({ createdUs }) => createdUs >= readyUs),
+      hasService: services.length > 0,
+      rollout: deployment?.recreate
+        ? { surge: 0, unavailable: own.length }
+        : deployment && rollingLimits(deployment),
+    };
+  });
+}
+
+const NEXT = "next";
+
+function nextPod({ metadata, ...pod }: Pod): Pod {
+  return {
+    ...pod,
+    metadata: {
+      ...metadata,
+      name: `${metadata.name}.${NEXT}`,
+      labels: { ...metadata.labels, [LABEL_POD_TEMPLATE_HASH]: NEXT },
+      ownerReferences: metadata.ownerReferences.map((one) => ({ ...one, name: `${one.name}.${NEXT}` })),
+    },
+  };
+}
+
+/** The scheduler's default constraints count only the pods of the same ReplicaSet. */
+function nextReplicaSet({ metadata, selector, ...set }: ReplicaSet): ReplicaSet {
+  return {
+    ...set,
+    metadata: { ...metadata, name: `${metadata.name}.${NEXT}` },
+    selector: { ...selector, matchLabels: { ...selector.matchLabels, [LABEL_POD_TEMPLATE_HASH]: NEXT } },
+  };
+}
+
+/** Returns nothing for a store without a primary in this cluster. */
+function rolesOf(
+  { model: application, officeHolders, members: running }: Application,
+  records: readonly PodRecord[],
+  cluster: number,
+): Roles[] {
+  const { shards, partitions, election, firstPrimary } = application;
+  if (running.primary.instance.cluster !== cluster) return [];
+  const all = application.members.flatMap(({ workload, role }) =>
+    records.flatMap((pod) => (pod.workload === workload ? { pod, traits: ROLES[role] } : [])),
+  );
+  const holders = officeHolders.map(keyOfRecord);
+  const groups = shards?.pods.map((names) => all.filter(({ pod }) => names.includes(pod.name))) ?? [all];
+  return groups.flatMap((own): Roles | [] => {
+    const readyUs = own.flatMap(({ pod, traits }) => (traits.votes ? pod.readyUs : [])).sort((a, b) => a - b);
+    const electedUs = readyUs[election === "members" ? majorityOf(readyUs.length) - 1 : 0] ?? 0;
+    const members = own.map(({ pod, traits }) => {
+      const key = keyOfRecord(pod);
+      const startsFirst = shards
+        ? holders.includes(key)
+        : firstPrimary
+          ? pod.name === firstPrimary
+          : pod.createdUs < electedUs;
+      return { key, traits, startsFirst };
+    });
+    const [primary, ...named] = holders.flatMap((key) => members.find((one) => one.key === key) ?? []);
+    return primary ? { group: { application, members }, primary, synchronous: partitions ? [] : named } : [];
+  });
+}
