@@ -29,6 +29,7 @@ const IS_CARRIED_OVER: Readonly<Record<Feature, boolean>> = {
   providerOutage: true,
   nodeUpgrades: true,
   placement: true,
+  exactPlacement: true,
   discovery: true,
   applications: true,
   placedStores: true,

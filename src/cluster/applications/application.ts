@@ -170,6 +170,20 @@ export class Application {
   failureBegan(): void {
     this.members.hasFailureBegun = true;
     this.#replication.failureBegan();
+    for (const leadership of this.#leaderships) leadership.failureBegan();
+  }
+
+  get warnings(): string[] {
+    return this.#leaderships
+      .flatMap(({ awaitedNode }) => awaitedNode ?? [])
+      .map(
+        (node) =>
+          `workload.placement: ${this.model.name} has no member on ${node} that can start as its primary`,
+      );
+  }
+
+  get #leaderships(): Leadership[] {
+    return this.#shards?.leaderships ?? [this.#leadership];
   }
 
   /** Returns why a running pod does not serve. If other pods do, it is cut off from them. */
@@ -413,7 +427,9 @@ export class Application {
     const { sim } = this.#core;
     if (sim.now >= this.#labelRetryUs) this.#labelRetryUs = Infinity;
     if (this.#client === undefined || primary === undefined || primary === this.labelled) return;
-    if (this.labelled === undefined && primary.name === this.model.firstPrimary) {
+    const { firstPrimary, primaryOn = [] } = this.model;
+    const isMovedInSnapshot = sim.now === 0 && primaryOn.length > 0;
+    if (isMovedInSnapshot || (this.labelled === undefined && primary.name === firstPrimary)) {
       this.labelled = primary;
       return;
     }

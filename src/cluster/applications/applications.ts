@@ -195,6 +195,10 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
     this.networkChanged();
   }
 
+  get warnings(): string[] {
+    return this.all.flatMap(({ warnings }) => warnings);
+  }
+
   failureBegan(): void {
     for (const store of [...this.withPlaced, ...this.copies.all]) store.failureBegan();
   }

@@ -3,7 +3,7 @@ import { everyPair } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Replica, Replicas } from "./replicas.js";
-import type { ReplicationModel, StoreModel } from "./rules/model.js";
+import { namesReplicas, type ReplicationModel, type StoreModel } from "./rules/model.js";
 import type { Wait } from "./rules/write-plan.js";
 
 interface Situation<One> {
@@ -55,9 +55,8 @@ export class Confirmations<One extends Replica> {
     return this.#resumesUs > this.#core.sim.now ? this.#resumesUs : Infinity;
   }
 
-  /** Whether the primary chooses the replicas that confirm, instead of taking the fastest. */
   get namesReplicas(): boolean {
-    return this.#rule.replacementUs !== undefined || this.#store.commit?.awaits === "first";
+    return namesReplicas(this.#store, this.#rule);
   }
 
   canBeMetBy(replicas: readonly One[]): boolean {
@@ -98,7 +97,9 @@ export class Confirmations<One extends Replica> {
     const isWaived =
       (isRelaxed && this.#store.serves === "primary") || centre === this.#members.homeOf(leader);
     const needed = isWaived ? 0 : this.#needed;
-    const offered = isStarting ? replicas : this.#offered(leader, replicas, congested);
+    const offered = isStarting
+      ? (this.#members.synchronousFirst?.(replicas) ?? replicas)
+      : this.#offered(leader, replicas, congested);
     const candidates = this.#eligible(isNewLeader || isStarting ? offered : this.#chosenFirst(offered));
     this.#expired =
       needed === 0 ? [] : candidates.filter((one) => this.#hasExpired(one, leader, congested.includes(one)));

@@ -24,6 +24,8 @@ export class Leadership {
   successor: Member | undefined;
   /** Whether a deleted primary has handed over at once, where the real one waits for its sessions. */
   skippedSmartShutdown = false;
+  /** The node of `primaryOn`, until its member has taken office. */
+  awaitedNode: string | undefined;
   readonly #core: ClusterCore;
   readonly #model: ApplicationModel;
   readonly #members: Members;
@@ -39,6 +41,7 @@ export class Leadership {
   /** The quantile that the timers of the current loss share. */
   #timerQuantile: number | undefined;
   #installedUs: Micros = 0;
+  #hasFailureBegun = false;
 
   constructor(
     core: ClusterCore,
@@ -54,6 +57,11 @@ export class Leadership {
     this.#election = election;
     this.#replication = replication;
     this.#rivals = rivals;
+    this.awaitedNode = model.primaryOn?.[0];
+  }
+
+  failureBegan(): void {
+    this.#hasFailureBegun = true;
   }
 
   takeOver(warm: Leadership): boolean {
@@ -142,6 +150,7 @@ export class Leadership {
     if (this.successor !== undefined) this.#carryOutOrder(this.successor);
     if (this.successor !== undefined) return;
     this.#placeFirstLeader();
+    if (this.awaitedNode !== undefined && !this.#hasFailureBegun) this.#handOverTo(this.awaitedNode);
     const { leader } = this;
     if (leader === undefined) return;
     const { now } = this.#core.sim;
@@ -248,12 +257,13 @@ export class Leadership {
    * a preferred centre, as an administrator would have arranged.
    */
   #placeFirstLeader(): void {
-    const { firstPrimary, primaryIn } = this.#model;
+    const { firstPrimary, primaryIn, primaryOn = [] } = this.#model;
+    const followsPreference = primaryIn.length > 0 && primaryOn.length === 0;
     if (this.leader === undefined) {
       const labelled = this.#members.primary.running.find(({ pod }) => pod.name === firstPrimary);
       const first = labelled ?? this.#bestCandidate();
       if (first !== undefined) this.#install(first);
-    } else if (primaryIn.length > 0 && this.isInOffice && this.#core.sim.now < this.#core.model.warmUpUs) {
+    } else if (followsPreference && this.isInOffice && this.#core.sim.now < this.#core.model.warmUpUs) {
       const current = this.preferenceOf(this.leader);
       // The leader brings its successor up to date first, so the successor needs no election.
       const { leader } = this;
@@ -263,6 +273,22 @@ export class Leadership {
       const [best] = better.sort((a, b) => this.preferenceOf(a) - this.preferenceOf(b));
       if (best !== undefined && (this.#model.election !== "operator" || best.pod.ready)) this.#install(best);
     }
+  }
+
+  /** Installs the member on the node as soon as it can stay in office. The members of a snapshot can at once. */
+  #handOverTo(node: string): void {
+    const { leader } = this;
+    const members = this.#members;
+    if (leader === undefined) return;
+    const named = [leader, ...members.primary.running].find(
+      (one) => one.canLead && members.canResume(one) && members.isOn(one, node),
+    );
+    if (named === undefined || (this.#model.election === "operator" && !named.pod.ready)) return;
+    if (this.#core.sim.now > 0 && !this.#election.isConfirmed(named)) return;
+    this.awaitedNode = undefined;
+    // The former leader joins like a replica that has just started, so the standbys are chosen as at the start.
+    if (named !== leader) leader.syncedUs = -1;
+    this.#install(named);
   }
 
   #install(leader: Member): void {

@@ -292,6 +292,19 @@ export class Members implements Replicas<Member> {
     return this.heartbeats.hosts.centreOf(node < 0 ? pod.node : node);
   }
 
+  isOn({ pod }: Member, node: string): boolean {
+    return this.#core.model.topology.nodes[pod.node]?.name === node;
+  }
+
+  synchronousFirst(replicas: readonly Member[]): readonly Member[] {
+    const named: Member[] = [];
+    for (const node of this.#model.synchronousOn ?? []) {
+      const member = replicas.find((one) => this.isOn(one, node) && !named.includes(one));
+      if (member !== undefined) named.push(member);
+    }
+    return named.length === 0 ? replicas : [...new Set([...named, ...replicas])];
+  }
+
   runs(member: Member): boolean {
     return this.running.includes(member);
   }

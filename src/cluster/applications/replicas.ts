@@ -41,6 +41,8 @@ export interface Replicas<One extends Replica> {
   isOnNetwork(member: One): boolean;
   /** Whether a member that counts as down only lacks access, and has not lost its data. */
   keepsData?(member: One): boolean;
+  /** Moves the replicas that `synchronousOn` names to the front. */
+  synchronousFirst?(replicas: readonly One[]): readonly One[];
   /** Whether it is being shut down gracefully. */
   isLeaving?(member: One): boolean;
   /** Whether it can write to the store that keeps the lock of a primary. */

@@ -51,7 +51,7 @@ export class Shards {
     this.#accountedToUs = core.model.warmUpUs;
     this.#shards = layout.pods.map((pods, index) => {
       const [firstPrimary = ""] = pods;
-      const own = { ...model, firstPrimary };
+      const own = { ...model, firstPrimary, primaryOn: model.primaryOn?.slice(index, index + 1) ?? [] };
       const members = new Members(core, own, isRunning);
       const replication = new Replication<Member>(core, own, members, shares);
       const leadership = new Leadership(core, own, members, this.#electionIn(index), replication);
@@ -83,6 +83,10 @@ export class Shards {
   /** The pods to which clients send their requests. A lost master stays among them until it is replaced. */
   get masters(): PodRecord[] {
     return this.#shards.flatMap(({ advertised }) => advertised ?? []);
+  }
+
+  get leaderships(): Leadership[] {
+    return this.#shards.map(({ leadership }) => leadership);
   }
 
   add(pod: PodRecord, role: Role): void {

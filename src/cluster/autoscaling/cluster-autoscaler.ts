@@ -261,7 +261,8 @@ export class ClusterAutoscaler {
         .map((node): GroupNode => {
           const facts = this.#simulations.factsOf(node);
           const machine = { facts, capacity: facts.allocatable };
-          return { node, group, machine, ready: store.node(node).ready === "True", disabled: false };
+          const disabled = store.exact?.needsNode(node) === true;
+          return { node, group, machine, ready: store.node(node).ready === "True", disabled };
         }),
     );
     return {

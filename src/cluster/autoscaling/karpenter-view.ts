@@ -160,7 +160,10 @@ export class KarpenterView {
     return {
       name: machine.name,
       labels: machine.labels,
-      annotations: this.#model.protectedNodes.includes(machine.name) ? { [DO_NOT_DISRUPT]: "true" } : {},
+      annotations:
+        this.#model.protectedNodes.includes(machine.name) || store.exact?.needsNode(id)
+          ? { [DO_NOT_DISRUPT]: "true" }
+          : {},
       taints: isInitialized ? record.taints : machine.taints,
       capacity: member?.type.capacity ?? allocatable,
       allocatable,

@@ -101,6 +101,7 @@ export class SetFailures {
       (member) => ownTargets(model, member.index, targets).length > 0,
     );
     const repairDueUs = this.#times.repairDueUs(index, occurrence);
+    for (const { cluster } of this.#members.all) cluster.scheduler.failureBegan();
     this.#listener.failureBegan(index, targets);
     this.#active.set(`${index}/${occurrence}`, { index, occurrence, targets, affected });
     observer.failure("begin", index, occurrence, targets, repairDueUs);

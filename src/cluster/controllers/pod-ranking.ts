@@ -38,11 +38,17 @@ export function replicaSetSurplus(
     if (pod.node >= 0) onNode.set(pod.node, (onNode.get(pod.node) ?? 0) + 1);
   }
   const sharing = (pod: PodRecord): number => onNode.get(pod.node) ?? 0;
+  const kept = ({ pod }: Ranked): number => (core.store.exact?.keeps(pod) ? 1 : 0);
   return first(
     core,
     pods,
     count,
-    (a, b) => byState(a, b) || costOf(a) - costOf(b) || sharing(b.pod) - sharing(a.pod) || byAge(a, b, now),
+    (a, b) =>
+      kept(a) - kept(b) ||
+      byState(a, b) ||
+      costOf(a) - costOf(b) ||
+      sharing(b.pod) - sharing(a.pod) ||
+      byAge(a, b, now),
   );
 }
 

@@ -78,6 +78,8 @@ export interface Model {
   readonly objects: readonly KubernetesObject[];
   /** The node ids on which the scheduler first tries the first pods of a workload, by the workload's name. */
   readonly placement?: ReadonlyMap<string, readonly number[]>;
+  /** The same for the entries with `exact`, which take precedence. */
+  readonly exactPlacement?: ReadonlyMap<string, readonly number[]>;
   /** Set if the run begins with the pods that another run has started (warm-up.ts). */
   readonly started?: StartedObjects;
   readonly arrivals: readonly ArrivalModel[];

@@ -1,7 +1,7 @@
 /** Compiles the scheduling-relevant part of a pod (its shape) once for all pods that share it. */
 
 import { present } from "../../base/assert.js";
-import type { PodSpec } from "../../kube/api/pods.js";
+import type { PodSpec, PodTemplate } from "../../kube/api/pods.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
 import { pinnedToNode } from "../../kube/rules/daemon-pods.js";
 import type { LabelPredicate, PodShape } from "../../policies/framework/pod-info.js";
@@ -19,6 +19,7 @@ export class ShapesByTemplate {
    * list has one shape per namespace.
    */
   readonly #shapes = new Map<object, Map<number, PodShape[]>>();
+  readonly #placeholders = new Map<PodTemplate, PodShape>();
 
   constructor(store: ClusterStore, topology: Topology, compiler: PodShapes) {
     this.#store = store;
@@ -33,6 +34,16 @@ export class ShapesByTemplate {
     const shape = this.#compile(pod);
     shapes.push(shape);
     this.#shapes.set(pod.template, byNode.set(pod.onlyNode, shapes));
+    return shape;
+  }
+
+  /** The shape of a pod that is yet to be created. It has no claims, and every pod respects its nomination. */
+  placeholder(namespace: string, template: PodTemplate): PodShape {
+    const known = this.#placeholders.get(template);
+    if (known !== undefined) return known;
+    const spec = { ...template.spec, volumes: [], resourceClaims: [], priority: Number.MAX_SAFE_INTEGER };
+    const shape = this.#compiler.compile(namespace, {}, spec, []);
+    this.#placeholders.set(template, shape);
     return shape;
   }
 

@@ -17,7 +17,7 @@ import { provisionerNodes, SchedulerView } from "./scheduler-view.js";
 export function isStartUpToScheduler({ model, store }: ClusterCore, rows: readonly PodRow[]): boolean {
   const { autoscaling, descheduler, downNodes = [], kubelet, network, placement, topology } = model;
   // These change the nodes, move pods, or can keep a pod from starting on the node that it was given.
-  if (autoscaling?.nodes || descheduler || placement) return false;
+  if (autoscaling?.nodes || descheduler || placement || store.exact) return false;
   if (kubelet.cores || network.container || network.podAddresses) return false;
   if (downNodes.length > 0 || topology.nodes.some(({ joinsAtUs }) => joinsAtUs !== undefined)) return false;
   // A pod that tolerates such a taint for a limited time is evicted again.

@@ -12,6 +12,7 @@ import { isTerminal } from "../../kube/api/pods.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import { userOf } from "../../kube/api/workloads.js";
 import { SchedulerCache } from "../../policies/framework/cache.js";
+import type { Decision } from "../../policies/framework/decision.js";
 import { SchedulingFramework } from "../../policies/framework/framework.js";
 import { Gangs } from "../../policies/framework/gangs.js";
 import { JobTable } from "../../policies/framework/job-table.js";
@@ -171,6 +172,28 @@ export class SchedulerView {
     return framework;
   }
 
+  /** Runs one attempt. Other pods leave the capacity that those of an exact placement will need. */
+  schedule({ pod, record }: WaitingPod): Decision {
+    const { store, sim } = this.#core;
+    const { exact } = store;
+    const framework = this.framework(pod);
+    if (exact === undefined || record.onlyNode >= 0) return framework.schedule(pod);
+    const given = exact.nodeOf(record);
+    if (given !== undefined) return framework.scheduleOn(pod, given);
+    const expected: PodInfo[] = [];
+    for (const { workload, replicas, namespace, template } of [...store.deployments, ...store.statefulSets]) {
+      for (const node of exact.untakenNodes(workload, replicas, sim.now)) {
+        const shape = this.#shapes.placeholder(namespace, template);
+        const placeholder = { ...pod, id: store.pods.length + expected.length, shape, nominatedNode: -1 };
+        this.nominator.nominate(placeholder, node);
+        expected.push(placeholder);
+      }
+    }
+    const decision = framework.schedule(pod);
+    for (const placeholder of expected) this.nominator.denominate(placeholder);
+    return decision;
+  }
+
   /** Returns the pod if the cache has it on its node, and one of the profiles would schedule it. */
   placedPod({ id, node }: PodRecord): PodInfo | undefined {
     const info = this.#infos.get(id);
@@ -241,7 +264,10 @@ export class SchedulerView {
       );
       return;
     }
-    const nominatedNode = pod.nominatedNode >= 0 ? pod.nominatedNode : this.#setup.placement?.takeNode(pod);
+    const nominatedNode =
+      pod.nominatedNode >= 0
+        ? pod.nominatedNode
+        : (this.#core.store.exact?.takeNode(pod) ?? this.#setup.placement?.takeNode(pod));
     if (nominatedNode !== undefined) this.nominator.nominate(info, nominatedNode);
     const { podGroup } = info.shape;
     if (this.queue instanceof JobQueue && podGroup !== undefined && podGroup.gang === undefined) {

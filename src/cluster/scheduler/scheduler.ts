@@ -82,6 +82,8 @@ export class Scheduler {
    * `unschedulableFlushUs` after this time.
    */
   #startedUs: Micros = 0;
+  /** The warning for each pod that is not on its node of an exact placement, by pod id. */
+  readonly #refusals = new Map<number, string>();
   /** The decisions of the current cycle: one, or one for each Pending member of a gang. */
   #inFlight: { readonly waiting: WaitingPod; readonly decision: Decision }[] = [];
 
@@ -115,7 +117,13 @@ export class Scheduler {
 
   takeOver(warm: Scheduler): boolean {
     if (warm.#setup.placement) this.#setup.placement?.takeOver(warm.#setup.placement);
+    if (warm.#core.store.exact) this.#core.store.exact?.takeOver(warm.#core.store.exact);
+    if (warm.#refusals.size > 0) return false;
     return warm.#view !== undefined && this.#view?.takeOver(warm.#view) === true;
+  }
+
+  failureBegan(): void {
+    this.#core.store.exact?.end(this.#core.sim.now);
   }
 
   #onChange(change: ApiChange): void {
@@ -171,7 +179,40 @@ export class Scheduler {
       },
     );
     ClusterDevices.of(this.#core).latest = this.#view.cache;
+    for (const pod of this.#core.store.exact?.moved.splice(0) ?? []) this.#checkMoved(pod);
     this.#wake();
+  }
+
+  /** Deletes a pod of a snapshot that cannot run on its given node, so that its replacement is scheduled as usual. */
+  #checkMoved(record: PodRecord): void {
+    const view = this.#leaderView;
+    const pod = view.placedPod(record);
+    if (pod === undefined) return;
+    view.unplace(pod, () => true);
+    if (view.framework(pod).canRunOn(pod, record.node)) view.place(pod, record.node);
+    else {
+      this.#warnIfRefused(record, pod, -1);
+      this.#client.submit({ type: "deletePod", pod: record.id, gracePeriodUs: 0 });
+    }
+  }
+
+  /** `chosen` is the node that the pod has got, or -1. A later attempt replaces the warning of an earlier one. */
+  #warnIfRefused(record: PodRecord, pod: PodInfo, chosen: number): void {
+    const { store, model } = this.#core;
+    const node = store.exact?.nodeOf(record);
+    if (node === undefined) return;
+    this.warnings.delete(this.#refusals.get(pod.id) ?? "");
+    this.#refusals.delete(pod.id);
+    if (node === chosen) return;
+    const view = this.#leaderView;
+    const reason =
+      view.cache.nodePosition(node) < 0
+        ? "the node has not joined"
+        : (view.framework(pod).checkRunning(pod, node)?.reasons.join(", ") ??
+          "its gang is scheduled as a whole");
+    const warning = `workload.placement: a pod of ${record.workload} (${pod.name}) cannot start on ${model.topology.nodes[node]?.name}, and is scheduled as usual: ${reason}`;
+    this.#refusals.set(pod.id, warning);
+    this.warnings.add(warning);
   }
 
   onStoppedLeading(centre: number): void {
@@ -274,7 +315,7 @@ export class Scheduler {
     this.#inFlight = [];
     this.onAttempt?.(waiting.record, () => framework.diagnose(waiting.pod));
     let costUs = 0;
-    if (!isGangMember(waiting.pod)) costUs = this.#assume(waiting, framework.schedule(waiting.pod));
+    if (!isGangMember(waiting.pod)) costUs = this.#assume(waiting, view.schedule(waiting));
     else {
       for (const [pod, decision] of view.gangs.schedule(waiting.pod, framework)) {
         const member = view.queue.popMember(pod.id);
@@ -290,6 +331,7 @@ export class Scheduler {
     const { noise, model, observer } = this.#core;
     const view = this.#leaderView;
     observer.attempt(waiting.record);
+    this.#warnIfRefused(waiting.record, waiting.pod, decision.kind === "scheduled" ? decision.node : -1);
     if (decision.kind === "scheduled") {
       this.onPlaced?.(waiting.record, decision.node);
       bindPodVolumes(this.#setup.volumes, waiting.pod, view.cache, decision.node);

@@ -10,7 +10,7 @@ import { type Micros, parseDuration, SECOND } from "../../base/units/time.js";
 import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
 import type { ObjectMeta } from "../../kube/api/metadata.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { countedSpec, gracePeriodUs, type Pod, type PodTemplate } from "../../kube/api/pods.js";
+import { countedSpec, gracePeriodUs, isTerminal, type Pod, type PodTemplate } from "../../kube/api/pods.js";
 import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { Service } from "../../kube/api/services.js";
 import { ANNOTATION_REVISION, DURATION_ANNOTATION, TAINT_UNSCHEDULABLE } from "../../kube/api/well-known.js";
@@ -32,8 +32,15 @@ import { startsAsEndpoint } from "../applications/rules/labels.js";
 import { isActive } from "../controllers/pods.js";
 import type { Model } from "../model/model.js";
 import { hasTaint, MEMORY_PRESSURE_NO_SCHEDULE } from "../nodes/node-taints.js";
+import { ExactPlacement } from "./exact-placement.js";
 import { jobRecord } from "./job-record.js";
-import { EMPTY_REPLICA_SET_STATUS, type JobRecord, type ReplicaSetRecord, type Writable } from "./records.js";
+import {
+  EMPTY_REPLICA_SET_STATUS,
+  type JobRecord,
+  type PodRecord,
+  type ReplicaSetRecord,
+  type Writable,
+} from "./records.js";
 import type { ClusterStore } from "./store.js";
 import type { StoreTables } from "./tables.js";
 
@@ -46,6 +53,7 @@ const UNSCHEDULABLE_TAINT = {
 /** Fills an empty store with the topology's nodes and then the model's objects, owners first. */
 export function applyInitialObjects(store: ClusterStore, model: Model): void {
   assert(store.nodes.length === 0 && store.pods.length === 0, "initial objects go into an empty store");
+  store.exact = model.exactPlacement && new ExactPlacement(model, (id) => store.pod(id));
   new InitialObjects(store, model).apply();
 }
 
@@ -290,7 +298,12 @@ class InitialObjects {
     if (status.ready || status.fault)
       store.faults.adopt(record, status.fault && { ...status.fault, phase: status.phase });
     // A pod with `spec.nodeName` is bound from the start and bypasses the scheduler.
-    if (node >= 0) store.apply({ type: "bindPod", pod: record.id, node }, 0);
+    if (node >= 0) {
+      const isLive = metadata.deletionTimestamp === undefined && !isTerminal(status);
+      const given = (isLive ? store.exact?.takeNode(record) : undefined) ?? node;
+      if (given !== node) this.#move(record, given);
+      store.apply({ type: "bindPod", pod: record.id, node: given }, 0);
+    }
     if (status.phase !== "Pending" && (node >= 0 || status.phase !== "Running")) {
       const { phase, ready } = status;
       store.apply({ type: "podStatus", pod: record.id, phase, ready: ready && phase === "Running" }, 0);
@@ -408,10 +421,21 @@ class InitialObjects {
       const pods = ready
         .get(service)
         ?.filter((id) =>
-          startsAsEndpoint(this.#model.applications, { namespace, name }, this.#store.pod(id).name),
+          startsAsEndpoint(this.#model, { namespace, name }, this.#named(this.#store.pod(id))),
         );
       if (pods !== undefined) this.#store.apply({ type: "endpoints", service, pods }, 0);
     }
+  }
+
+  #move({ id, template }: PodRecord, node: number): void {
+    const pod = present(this.#tables.pods[id], "the pod is in the store");
+    const { name: nodeName } = present(this.#model.topology.nodes[node], "the node is in the topology");
+    pod.template = { ...template, spec: { ...template.spec, nodeName } };
+    this.#store.exact?.moved.push(pod);
+  }
+
+  #named({ name, node }: PodRecord) {
+    return { name, node: this.#model.topology.nodes[node]?.name ?? "" };
   }
 
   #controllerOf({

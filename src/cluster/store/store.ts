@@ -13,6 +13,7 @@ import { BudgetCounts } from "../controllers/budget-counts.js";
 import { mayEvict } from "../controllers/pod-disruption-budget.js";
 import type { RevisionDefect } from "../model/workload.js";
 import { ChangeLog } from "./changes.js";
+import type { ExactPlacement } from "./exact-placement.js";
 import { NodeStorage } from "./nodes.js";
 import { PodFaults } from "./pod-faults.js";
 import { PodStorage } from "./pods.js";
@@ -50,6 +51,8 @@ export class ClusterStore {
   #isRestoring = false;
   #writes: TimedWrite[] | undefined;
 
+  /** Set with the initial objects, if the model has an exact placement. */
+  exact: ExactPlacement | undefined;
   readonly faults = new PodFaults();
   readonly pods: readonly PodRecord[] = this.#tables.pods;
   readonly nodes: readonly NodeRecord[] = this.#tables.nodes;

@@ -20,7 +20,7 @@ import { FilterRunner, type ScanResult } from "./filter-runner.js";
 import { gpuFit } from "./gpu-fit.js";
 import type { JobTable } from "./job-table.js";
 import { combinedRules, controlsQueue, type JobRules } from "./jobs.js";
-import type { Nominator } from "./nominator.js";
+import { Nominator } from "./nominator.js";
 import { OpportunisticBatch } from "./opportunistic-batch.js";
 import { Permits } from "./permits.js";
 import type { Plugin, PluginFactory, QueuedPod } from "./plugin.js";
@@ -58,6 +58,9 @@ export interface FrameworkContext {
   podDisruptionBudgets(): readonly DisruptionBudget[];
 }
 
+/** A cluster can come to violate the rules of these plugins, because they depend on where other pods were at the time. */
+const INTER_POD_FILTERS: readonly string[] = ["PodTopologySpread", "InterPodAffinity"];
+
 export class SchedulingFramework {
   readonly profile: ProfileSpec;
   readonly permits: Permits;
@@ -67,6 +70,7 @@ export class SchedulingFramework {
   readonly #percentageOfNodesToScore: number;
   /** The filters of the plugins that do not follow jobs. */
   readonly #clusterFilters: FilterRunner;
+  readonly #runningFilters: FilterRunner;
   readonly #context: FrameworkContext;
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #postFilters: PostFilterRunner;
@@ -135,6 +139,8 @@ export class SchedulingFramework {
     this.#filters = new FilterRunner(filters, context.nominator, isReferenceScan ? undefined : cache);
     const clusterFilters = filters.filter(({ jobRules }) => jobRules === undefined);
     this.#clusterFilters = new FilterRunner(clusterFilters, context.nominator);
+    const runningFilters = filters.filter(({ name }) => !INTER_POD_FILTERS.includes(name));
+    this.#runningFilters = new FilterRunner(runningFilters, new Nominator());
     this.#referenceScan = new ReferenceScan(cache, this.#filters, this.#buffers);
     const postFilters = enabled
       .filter(({ entry, plugin }) => entry.postFilter && plugin.postFilter !== undefined)
@@ -264,13 +270,35 @@ export class SchedulingFramework {
    * changes nothing.
    */
   check(pod: PodInfo, node: number): Rejection | undefined {
+    return this.#check(this.#filters, pod, node);
+  }
+
+  /** Whether the pod could be running on the node, whatever the order in which the pods were scheduled. */
+  canRunOn(pod: PodInfo, node: number): boolean {
+    return this.#context.cache.nodePosition(node) >= 0 && this.checkRunning(pod, node) === undefined;
+  }
+
+  /** Like {@link check}, but without the rules between pods and without nominated pods. */
+  checkRunning(pod: PodInfo, node: number): Rejection | undefined {
+    return this.#check(this.#runningFilters, pod, node);
+  }
+
+  /** Selects the node if the pod {@link canRunOn} it, and otherwise schedules the pod as usual. */
+  scheduleOn(pod: PodInfo, node: number): Decision {
+    this.#context.jobs?.settle();
+    if (!this.canRunOn(pod, node)) return this.schedule(pod);
+    this.#context.cache.attempts++;
+    return this.#scheduled(pod, node, 1, 1);
+  }
+
+  #check(filters: FilterRunner, pod: PodInfo, node: number): Rejection | undefined {
     const { cache } = this.#context;
-    const preFilter = this.#filters.preFilter(cache, pod);
+    const preFilter = filters.preFilter(cache, pod);
     if (preFilter.kind === "rejected") return preFilter.rejection;
     const { nodeNames, limitedBy } = preFilter;
     if (nodeNames !== undefined && !nodeNames.includes(cache.node(node).name))
       return excludedByPreFilter(limitedBy);
-    return this.#filters.filter(cache, preFilter.cycle, pod, node);
+    return filters.filter(cache, preFilter.cycle, pod, node);
   }
 
   /** Yields each node with the rejections of all filters, or nothing if PreFilter rejects the pod. It changes nothing. */

@@ -37,6 +37,7 @@ import {
 } from "./checks.js";
 import { compileCluster, namedMetrics } from "./cluster.js";
 import { compileClusterSet } from "./cluster-set.js";
+import { withExactPlacement } from "./exact-placement.js";
 import { replicationsFor } from "./failures.js";
 import { withMachineTypes } from "./machines.js";
 import { resolveObjectives } from "./objective-failures.js";
@@ -193,10 +194,11 @@ function compileOnce(
   const context = { file, from, place, problems, settingLines, calibration };
   const input = { parsed, clusterScheduler, overrides, policyOf };
   const sized = withMachineTypes(spec, context);
-  const model =
+  const unplaced =
     spec.clusters === undefined
       ? compileCluster(sized, input, context)?.model
       : compileClusterSet(sized, input, context);
+  const model = unplaced && withExactPlacement(unplaced, sized, context);
   checkSchedulerNames(model, policies, place, problems);
   checkQueues(model, policies, place, problems);
   const objectives = resolveObjectives(parsed, model, place, problems);

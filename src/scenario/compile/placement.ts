@@ -17,8 +17,12 @@ export function compilePlacement(
   const workloads = new Set(objects.filter((object) => podSpecOf(object) !== undefined).map(subjectOf));
   const nodeIds = new Map(topology.nodes.map(({ name, id }) => [name, id]));
   const placement = new Map<string, number[]>();
-  for (const [index, { of, nodes }] of input.entries()) {
+  for (const [index, { of, nodes, exact, primaryOn, synchronousOn }] of input.entries()) {
     const at = placeBelow(place, "workload", "placement", index);
+    if (nodes === undefined && (exact || !(primaryOn || synchronousOn)))
+      addProblem(at, [], { message: "expected nodes, a list with the node of each pod" }, problems);
+    // See exact-placement.ts.
+    if (nodes === undefined || exact) continue;
     const workload = fullReference(of);
     if (!workloads.has(workload) && complete)
       addUnknown(
@@ -38,5 +42,5 @@ export function compilePlacement(
       nodes.flatMap((name) => nodeIds.get(name) ?? []),
     );
   }
-  return { placement };
+  return placement.size === 0 ? {} : { placement };
 }

@@ -231,9 +231,27 @@ const defaultTraffic = z.strictObject({
   ),
 });
 
+const nodeNames = z.array(z.string().min(1)).min(1);
+
 const placement = z.strictObject({
   of: z.string().min(1).describe("The workload, as `kind/namespace/name`, such as `deployment/shop/web`."),
-  nodes: z.array(z.string().min(1)).min(1).describe("The node of each pod, in the order of their creation."),
+  nodes: optional(
+    nodeNames,
+    "The node of each pod, in the order of their creation. Only an entry with `primaryOn` or `synchronousOn` can omit it.",
+  ),
+  exact: optional(
+    flag,
+    "Starts the pods on `nodes` even against topology spread constraints and pod affinity or anti-affinity, which are not enforced on running pods. If another filter rejects a node, the run warns. The order is by ordinal for a StatefulSet, and each cluster takes its own nodes. The pods of a snapshot move, the named nodes of an autoscaler exist from the start and stay, and a scale-down first deletes the pods beyond the list. It ends with the first failure.",
+    false,
+  ),
+  primaryOn: optional(
+    nodeNames,
+    "For the workload that an application is named after: the node whose member starts as the primary, regardless of `primaryIn` and of the labels in a snapshot. Give one node for each shard, in their order, and for each cluster that has a primary of its own.",
+  ),
+  synchronousOn: optional(
+    nodeNames,
+    "The nodes whose members start as that application's synchronous standbys, instead of the nearest. Its primary must be one that chooses them.",
+  ),
 });
 
 const resources = z.strictObject({

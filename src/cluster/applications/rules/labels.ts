@@ -10,14 +10,22 @@ export function isSelected(
 
 /** Whether a Ready pod of a snapshot is an endpoint of one of its Services when the run starts. */
 export function startsAsEndpoint(
-  applications: readonly ApplicationModel[] | undefined,
+  {
+    applications,
+    cluster,
+  }: { readonly applications?: readonly ApplicationModel[]; readonly cluster?: number },
   service: Pick<ApplicationService, "namespace" | "name">,
-  pod: string,
+  pod: { readonly name: string; readonly node: string },
 ): boolean {
-  return (applications ?? []).every(({ services, firstPrimary }) => {
+  return (applications ?? []).every((application) => {
+    const { services, firstPrimary, instances } = application;
+    const { primaryOn = [] } = instances?.find((one) => one.cluster === cluster) ?? application;
     const own = services.find(
       ({ namespace, name }) => name === service.name && namespace === service.namespace,
     );
-    return isSelected(own?.endpoints, pod === firstPrimary);
+    return isSelected(
+      own?.endpoints,
+      primaryOn.length > 0 ? primaryOn.includes(pod.node) : pod.name === firstPrimary,
+    );
   });
 }

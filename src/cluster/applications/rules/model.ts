@@ -88,6 +88,9 @@ export interface ApplicationModel {
   readonly primaryIn: readonly number[];
   /** The pod that is labelled as the primary in a snapshot. */
   readonly firstPrimary?: string;
+  /** The names of the nodes whose members start as the primary, one for each shard, and as its synchronous standbys. */
+  readonly primaryOn?: readonly string[];
+  readonly synchronousOn?: readonly string[];
   readonly replication: ReplicationModel;
   /** Whether the results include the data that failovers lose. */
   readonly reportsData: boolean;
@@ -142,7 +145,10 @@ export interface CentreStoreModel extends StoreModel {
 }
 
 export interface Instance
-  extends Pick<ApplicationModel, "members" | "quorum" | "operators" | "firstPrimary" | "shards"> {
+  extends Pick<
+    ApplicationModel,
+    "members" | "quorum" | "operators" | "firstPrimary" | "primaryOn" | "shards"
+  > {
   readonly cluster: number;
 }
 
@@ -161,6 +167,11 @@ export interface AcrossClusters {
 
 export function instancesOf(model: ApplicationModel): readonly Instance[] {
   return model.instances ?? [{ ...model, cluster: 0 }];
+}
+
+/** Whether the primary chooses the replicas that confirm, instead of taking the fastest. */
+export function namesReplicas({ commit }: StoreModel, { replacementUs }: ReplicationModel): boolean {
+  return replacementUs !== undefined || commit?.awaits === "first";
 }
 
 export function neverStepsDown({ stepDownUs }: ApplicationModel): boolean {
