@@ -35,6 +35,7 @@ export const WEIGHTS = { fatal: 1000, role: 100, partial: 1 } as const;
 
 /** Pods that must not be lost together. */
 interface Group extends Pick<Exposure, "of" | "workloads" | "kind"> {
+  readonly id: string;
   readonly pods?: readonly string[] | undefined;
   /** How many must survive. */
   readonly needed: number;
@@ -45,13 +46,17 @@ interface Group extends Pick<Exposure, "of" | "workloads" | "kind"> {
 /** Divides the nodes into places. The others are not affected. */
 export interface Division {
   placeOf(node: string): string | undefined;
+  /** Set if a result for one of its places holds for all. */
+  readonly isInterchangeable: boolean;
   /** The places that stay up, but are cut off from others. */
   readonly cutOff: readonly string[];
   /** Set if the one place is this centre. */
   readonly centre?: { readonly id: number; readonly place: string };
 }
 
-type Placed = readonly [place: string, exposure: Omit<Exposure, "key"> & { readonly part?: number }];
+type KeyOf = (what: string, place: string) => string;
+
+type Placed = readonly [place: string, exposure: Exposure];
 
 export class Screening {
   /** Whether it matters how many pods are left, and not only whether any are. */
@@ -72,63 +77,75 @@ export class Screening {
       ...storeGroups(cluster.model),
       ...(started[index]?.workloads ?? []).map(({ name, hasService }): Group => {
         const isUsed = hasService || patterns.some((one) => one.test(name));
-        return { of: name, workloads: [name], kind: "pods", needed: 1, isUsed };
+        return { id: name, of: name, workloads: [name], kind: "pods", needed: 1, isUsed };
       }),
     ]);
   }
 
   /** Returns the exposures of each place. */
   of({ clusters }: SampledPlacement, division: Division): Map<string, Exposure[]> {
-    const all = clusters.flatMap((placement, index) => {
+    const all = clusters.flatMap((placement, cluster) => {
       const byWorkload = groupedBy(placement.layout, ({ workload }) => workload);
       const podsOf = (workloads: readonly string[]): Layout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
+      const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
       return [
-        ...(this.#groups[index] ?? []).flatMap((group, part) =>
-          this.#ofGroup(group, part, podsOf(group.workloads), division),
+        ...(this.#groups[cluster] ?? []).flatMap((group) =>
+          this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
         ),
-        ...this.#ofRoles(placement, podsOf, division),
+        ...this.#ofRoles(placement, podsOf, division, keyOf),
         ...ofUnplaced(placement, division),
-      ].map(([place, { part = "", ...one }]) => ({
-        place,
-        exposure: { ...one, key: `${index} ${one.of} ${one.kind} ${part}` },
-      }));
+      ];
     });
     return new Map(
       Array.from(
-        groupedBy(all, ({ place }) => place),
-        ([place, own]) => [place, own.map(({ exposure }) => exposure)],
+        groupedBy(all, ([place]) => place),
+        ([place, own]) => [place, own.map(([, one]) => one)],
       ),
     );
   }
 
   #ofGroup(
-    { pods, needed, isUsed, ...group }: Group,
-    part: number,
+    { id, of, workloads, kind, pods, needed, isUsed }: Group,
     all: Layout,
     { placeOf, cutOff }: Division,
+    keyOf: KeyOf,
   ): Placed[] {
     const own = pods === undefined ? all : all.filter(({ pod }) => pods.includes(pod));
     const size = own.length;
     const places = groupedBy(own, ({ node }) => placeOf(node));
-    const held = [...places].flatMap(([place, { length: count }]): Placed[] => {
+    const found: Placed[] = [];
+    for (const [place, { length: count }] of places) {
       const isFatal = size - count < needed;
-      if (place === undefined || !(isFatal || isUsed)) return [];
-      const amount = isFatal || this.countsPods || group.kind === "members" ? count / size : Number.EPSILON;
+      if (place === undefined || !(isFatal || isUsed)) continue;
+      const amount = isFatal || this.countsPods || kind === "members" ? count / size : Number.EPSILON;
       const weight = isFatal && isUsed ? WEIGHTS.fatal : WEIGHTS.partial;
-      return [[place, { ...group, part, count, size, amount, weight }]];
-    });
+      found.push([place, { key: keyOf(id, place), of, workloads, kind, count, size, amount, weight }]);
+    }
     // Requests that would stay in their centre must leave one that has no pod.
-    const empty =
-      this.#isLocal && isUsed && group.kind === "pods" ? cutOff.filter((place) => !places.has(place)) : [];
-    const absent = { ...group, kind: "absent", count: 0, size, amount: 1, weight: WEIGHTS.role } as const;
-    return [...held, ...empty.map((place): Placed => [place, absent])];
+    for (const place of this.#isLocal && isUsed && kind === "pods" ? cutOff : [])
+      if (!places.has(place))
+        found.push([
+          place,
+          {
+            key: keyOf(`${id} absent`, place),
+            of,
+            workloads,
+            kind: "absent",
+            count: 0,
+            size,
+            amount: 1,
+            weight: WEIGHTS.role,
+          },
+        ]);
+    return found;
   }
 
   #ofRoles(
     { roles }: ClusterPlacement,
     podsOf: (workloads: readonly string[]) => Layout,
     { placeOf }: Division,
+    keyOf: KeyOf,
   ): Placed[] {
     return (this.#model.applications ?? []).flatMap(({ name: of, members, operators, shards }) => {
       const own = roles.filter((one) => one.of === of);
@@ -145,6 +162,7 @@ export class Screening {
         const placed = (kind: ExposureKind, weight: number, amount = 1): Placed => [
           place,
           {
+            key: keyOf(`${of} ${kind}`, place),
             of,
             workloads: kind === "operator" ? [...operators, ...workloads] : workloads,
             kind,
@@ -176,6 +194,7 @@ function ofUnplaced({ unplaced, layout }: ClusterPlacement, { centre }: Division
     [
       centre.place,
       {
+        key: "unplaced",
         of: "cluster",
         workloads: ["cluster"],
         kind: "unplaced",
@@ -199,6 +218,7 @@ function storeGroups(model: Model): Group[] {
       .slice(0, 1)
       .map(
         ({ of, workloads, pods, needed }): Group => ({
+          id: `members ${workloads} ${pods}`,
           of,
           workloads,
           pods,

@@ -24,8 +24,6 @@ export interface AimedFailure {
 export interface FailureFamily extends Division {
   /** The label over whose values pods must be spread to survive it. */
   readonly topologyKey: string;
-  /** Set if a result for one of its places holds for all. */
-  readonly isInterchangeable: boolean;
   aimedAt(place: string): AimedFailure;
 }
 

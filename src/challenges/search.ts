@@ -140,11 +140,7 @@ export class FamilySearch {
   }
 
   #exposures(placement: SampledPlacement): Map<string, Exposure[]> {
-    const all = this.#screening.of(placement, this.family);
-    if (this.family.isInterchangeable) return all;
-    return new Map(
-      Array.from(all, ([place, own]) => [place, own.map((one) => ({ ...one, key: `${one.key} ${place}` }))]),
-    );
+    return this.#screening.of(placement, this.family);
   }
 }
 
@@ -189,12 +185,17 @@ export async function runPass(
 }
 
 /** A manual action or a descheduler can move pods before the failure. A run clears only what it really had. */
-function actualOf(placement: SampledPlacement, { pods, results: { model } }: TrialResult): SampledPlacement {
+function actualOf(
+  placement: SampledPlacement,
+  { run, pods, results: { model } }: TrialResult,
+): SampledPlacement {
+  const isRefused = run.warnings.some((one) => one.startsWith("workload.placement:"));
   const clusters = placement.clusters.map((one, index) => {
     const name = clustersOf(model)[index]?.name;
     const own = pods.filter(({ cluster = name }) => cluster === name);
     return {
       ...one,
+      roles: isRefused ? [] : one.roles,
       layout: own.map(({ pod, workload, node }) => ({
         pod: pod.slice(pod.lastIndexOf("/") + 1),
         workload,

@@ -60,6 +60,11 @@ export function nightlySteps(seed) {
       "laws/same-judgement.slow",
       "laws/same-judgement-plans.slow",
     ),
+    placements: tests(
+      { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
+      "laws/same-verdict.slow",
+      "challenges/plain-runs.slow",
+    ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(
       { SEATRIAL_FUZZ_RUNS: "500" },

@@ -1,0 +1,132 @@
+import { describe, expect, it } from "vitest";
+import { withVolumes } from "../cluster/applications/harness.js";
+import { app } from "../outages/company.js";
+import { challengeOf, HOST, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+
+const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
+const LUCKY = app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") });
+const SOFT = spread("db", ZONE, "ScheduleAnyway");
+const STRICT = spread("db", ZONE, "DoNotSchedule");
+const SMALL_CENTRE = { a: 2, b: 2, c: 1 };
+
+function store(
+  pod: object,
+  rule: object = { profile: "zookeeper" },
+  more: object = {},
+  edit = (set: { spec: object }): object[] => [set],
+) {
+  const [set, ...others] = app("db", 3, { kind: "StatefulSet", pod });
+  const spec = { applications: { rules: [{ of: DB, ...rule }] }, objectives: [rto(DB)], ...more };
+  return specOf([...edit(set as { spec: object }), ...others], spec, {}, SMALL_CENTRE);
+}
+
+describe("a placement that a new cluster can get", () => {
+  it("fails an objective on the worst run, puts one on the mean at risk, and changes no mean", async () => {
+    const objectives = [rto(WEB), rto(WEB, { over: undefined, atMost: "4m" })];
+    const { report, answer } = await resultOf(specOf(LUCKY, { objectives }), {
+      eachFailure: true,
+      replications: 1,
+    });
+    const [worst, mean] = report.objectives.filter(({ failure }) => failure === "centre a lost");
+    expect(worst).toMatchObject({ met: false, runs: 2, missedRuns: 1 });
+    expect(mean).toMatchObject({ met: true, missedRuns: 0 });
+    expect(mean?.value ?? 0).toBeLessThan(120);
+    expect(answer.objectives.map(({ status, atRisk }) => [status, atRisk])).toEqual([
+      ["fail", undefined],
+      ["warn", true],
+    ]);
+    expect(report.placements?.risks).toMatchObject([
+      { of: WEB, history: "new", count: 2, fix: { changes: [expect.stringMatching(/zones.*Honor/)] } },
+    ]);
+  });
+
+  it("counts without an objective too", async () => {
+    expect(await challengeOf(specOf(LUCKY))).toMatchObject({
+      risks: [],
+      chosenRuns: [{ failure: "centre a lost" }],
+    });
+  });
+
+  it("leaves pods where the file puts them, until history moves them", async () => {
+    const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }];
+    const { risks, chosenRuns } = await challengeOf(specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }));
+    expect(chosenRuns).toEqual([]);
+    expect(risks).toMatchObject([{ history: "upgrade" }]);
+  });
+});
+
+describe("a placement that needs history", () => {
+  it("gathers a quorum in an upgrade, and a required spread prevents that", async () => {
+    const { risks, chosenRuns } = await challengeOf(store(SOFT), { skipsFixes: false });
+    expect(
+      chosenRuns
+        .flatMap(({ run }) => run.metrics)
+        .filter(({ metric, censored }) => metric === "rto" && censored),
+    ).toEqual([]);
+    expect(risks).toMatchObject([
+      { of: DB, history: "upgrade", kind: "members", count: 2, size: 3, place: "centre a" },
+    ]);
+    expect(risks[0]?.fix?.changes).toEqual(["spread over zones with DoNotSchedule"]);
+  });
+
+  it("gets past a required spread that honours taints", async () => {
+    const { risks } = await challengeOf(
+      store(spread("db", ZONE, "DoNotSchedule", { nodeTaintsPolicy: "Honor" })),
+      { skipsFixes: false },
+    );
+    expect(risks[0]?.fix?.changes).toEqual([expect.stringContaining("nodeTaintsPolicy: Ignore")]);
+  });
+
+  it.each([
+    ["a required spread", store(STRICT)],
+    ["zonal volumes", store(SOFT, undefined, {}, withVolumes)],
+    [
+      "a descheduler",
+      store(spread("db", ZONE, "DoNotSchedule", { nodeTaintsPolicy: "Honor" }), undefined, {
+        descheduler: { every: "1h" },
+      }),
+    ],
+  ])("respects %s", async (_, spec) => {
+    expect(await challengeOf(spec)).toMatchObject({ risks: [], untried: [] });
+  });
+
+  it.each([
+    ["rollout", {}],
+    ["centreLoss", { nodeTaintsPolicy: "Honor", matchLabelKeys: ["pod-template-hash"] }],
+  ])("includes a %s", async (history, more) => {
+    const spec = specOf(
+      app("web", 2, { pod: spread("web", ZONE, "DoNotSchedule", more) }),
+      { objectives: [rto(WEB)] },
+      {},
+      { a: 2, b: 2 },
+    );
+    expect((await challengeOf(spec)).risks).toMatchObject([{ history }]);
+  });
+
+  it("is found for the loss of a node", async () => {
+    const spec = specOf(app("web", 2), { objectives: [rto(WEB, { under: ["anyNode"] })] }, {}, { a: 2 });
+    const { risks } = await challengeOf(spec, {
+      isWanted: ({ targets }) => targets[0]?.kind === "node",
+      skipsFixes: false,
+    });
+    expect(risks).toMatchObject([
+      {
+        count: 2,
+        place: expect.stringMatching(/^node /),
+        fix: { changes: [expect.stringMatching(/over nodes/)] },
+      },
+    ]);
+  });
+
+  it("moves a primary out of its preferred centre", async () => {
+    const more = {
+      objectives: [rto(DB, { metric: "rpo", atMost: "0s" })],
+      data: [{ of: DB, writes: "10/s" }],
+    };
+    const { risks } = await challengeOf(store(STRICT, { profile: "patroni", primaryIn: ["b"] }, more), {
+      skipsFixes: false,
+    });
+    expect(risks).toMatchObject([{ kind: "primary", fix: { changes: [expect.stringMatching(/sync/)] } }]);
+    expect(risks[0]?.history).not.toBe("new");
+  });
+});

@@ -1,0 +1,90 @@
+/** Runs `--each-failure` and its challenge on small scenarios that exist only in memory. */
+import { resolve } from "node:path";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario.js";
+import { present } from "../../src/base/assert.js";
+import { type ChallengeOptions, challengePlacements } from "../../src/challenges/challenge.js";
+import type { FailureModel } from "../../src/cluster/model/failures.js";
+import { withUnwritten } from "../../src/experiments/input/files.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
+import { runPlan } from "../../src/experiments/runner/runner.js";
+import { compileWithFailures } from "../../src/outages/compile-failures.js";
+
+export const ZONE = "topology.kubernetes.io/zone";
+export const HOST = "kubernetes.io/hostname";
+const FILE = resolve("challenged.yaml");
+
+export function spread(name: string, topologyKey: string, whenUnsatisfiable: string, more = {}) {
+  const labelSelector = { matchLabels: { app: name } };
+  return {
+    topologySpreadConstraints: [{ maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector, ...more }],
+  };
+}
+
+export function rto(of: string, more = {}) {
+  return { metric: "rto", of, atMost: "3m", over: "worst", under: ["anyCentre"], ...more };
+}
+
+/** `nodes` has the number of nodes in each centre. */
+export function specOf(
+  objects: readonly object[],
+  more: object = {},
+  workload: object = {},
+  nodes: Readonly<Record<string, number>> = { a: 2, b: 2, c: 2 },
+) {
+  const centres = Object.entries(nodes).map(([name, count]) => ({
+    name,
+    nodePools: [{ name: "w", count, allocatable: { cpu: "8", memory: "32Gi" } }],
+  }));
+  return {
+    warmUp: "2m",
+    horizon: "10m",
+    controlPlane: { managed: true },
+    topology: { sites: [{ name: "city", centres }] },
+    workload: { objects, defaultTraffic: { rate: "10/s" }, ...workload },
+    ...more,
+  };
+}
+
+export function textOf(spec: object): string {
+  return JSON.stringify(
+    { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "shop" }, spec },
+    undefined,
+    1,
+  );
+}
+
+function filesOf(spec: object) {
+  return withUnwritten(new Map([[FILE, textOf(spec)]]));
+}
+
+export function isCentreLoss({ kind, targets }: FailureModel): boolean {
+  return kind === "power" && targets[0]?.kind === "centre";
+}
+
+/** By default, it challenges only the loss of the first centre, and looks for no fix. */
+export async function challengeOf(spec: object, options: Partial<ChallengeOptions> = {}) {
+  const opened = await openScenario(FILE, { eachFailure: true, replications: 1 }, "first", filesOf(spec));
+  const defaults = {
+    workers: 0,
+    skipsFixes: true,
+    isWanted: ({ name }: FailureModel) => name === "centre a lost",
+  };
+  return present(
+    await challengePlacements(opened, await compileWithFailures(opened), { ...defaults, ...options }),
+    "nothing interrupts it",
+  );
+}
+
+/** Does what `seatrial run` does, without writing files. */
+export async function resultOf(spec: object, options: ExperimentInputOptions = {}) {
+  const { kind, plan, setup, head, followUp } = await openScenarioExperiment(
+    FILE,
+    { playback: false, ...options },
+    "first",
+    undefined,
+    filesOf(spec),
+  );
+  const outcomes = await runPlan(plan, { workers: 0 });
+  return kind.evaluate((await followUp?.(outcomes, { workers: 0 })) ?? setup, outcomes, head).details;
+}

@@ -1,0 +1,29 @@
+/** Law 9. The generated objectives are far from any recovery time, so only a placement can decide them. */
+
+import { fails, isAtRisk } from "../../src/outages/judgement/judge.js";
+import { companyOf, plainMisses } from "../challenges/companies.js";
+import { resultOf } from "../challenges/support.js";
+import { testLaw } from "./law.js";
+
+const SEEDS = 60;
+
+testLaw("the seed, the names and the order of the manifests do not change a verdict of --each-failure", {
+  seeds: [2, 3],
+  decidedFractionMin: 0.5,
+  async check(seed) {
+    const verdicts: string[] = [];
+    const specs = [1, 2].map((disguise) => companyOf(seed, disguise).spec);
+    for (const spec of specs) {
+      const { judgement } = (await resultOf(spec, { eachFailure: true, replications: 1 })).answer;
+      verdicts.push(fails(judgement) ? "missed" : isAtRisk(judgement) ? "at risk" : "met");
+    }
+    const violations = [];
+    // The law allows a placement with a probability below 5 % to be overlooked.
+    for (const spec of new Set(verdicts).size > 1 ? specs : []) {
+      const misses = await plainMisses(spec, SEEDS, !verdicts.includes("missed"));
+      if ([...misses.values()].some((count) => count > 0.05 * SEEDS))
+        violations.push({ verdicts, misses: [...misses] });
+    }
+    return { isDecided: verdicts.some((one) => one !== "met"), violations };
+  },
+});
