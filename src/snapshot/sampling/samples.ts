@@ -58,7 +58,7 @@ const SAMPLE_COUNTS: ReadonlyMap<History, number> = new Map([
 ]);
 
 /** With more replicas than these, the numbers of samples shrink in proportion. */
-const [REPLICAS_MAX, REPLICAS_WITH_HISTORY_MAX] = [1000, 100];
+const [REPLICAS_MAX, REPLICAS_WITH_HISTORY_MAX] = [1000, 300];
 const SAMPLES_MIN = 3;
 
 /** A simulated start costs about this many times as much as the scheduler alone. */
