@@ -91,12 +91,14 @@ export async function plainMisses(
     ...spec,
     seed: "plain",
     replications: 3 * seeds,
-    ...(isUpgraded ? { actors: [upgrade], warmUp: "19m", horizon: "25m" } : { horizon: "8m" }),
+    ...(isUpgraded
+      ? { actors: [upgrade], kubelet: { boot: "30s" }, warmUp: "29m", horizon: "35m" }
+      : { horizon: "8m" }),
     failures: ["a", "b", "c"].map((centre) => ({
       name: centre,
       kind: "power",
       scope: { centre },
-      at: isUpgraded ? "20m" : "3m",
+      at: isUpgraded ? "30m" : "3m",
       separateRuns: true,
     })),
   });
