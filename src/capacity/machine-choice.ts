@@ -23,14 +23,24 @@ import { type PlanPool, poolsOf } from "./pools.js";
 /** The integer program and the table of types both grow with this number. */
 const TYPES_MAX = 60;
 
-/** The warnings about the scenario's own price file come from its compilation, so `warn` gets only those of --prices. */
-export function pricesOf(
-  { options, parsed }: OpenedScenario<PlanOptions>,
-  warn: Warn,
-): PriceList | undefined {
+/** The warnings about the scenario's own price file come from its compilation, and are not repeated. */
+export function pricesOf(opened: OpenedScenario<PlanOptions>, warn: Warn): PriceList | undefined {
+  const path = priceFileOf(opened);
+  if (path === undefined) return undefined;
+  const prices = readPriceFile(path, opened.options.prices === undefined ? () => {} : warn);
+  const { scenario } = opened.parsed;
+  const owners = [scenario.spec.topology, ...poolsOf(scenario).map(({ pool }) => pool)];
+  const [unused] = prices.commitmentColumns ?? [];
+  if (unused !== undefined && owners.every((one) => one?.procurement?.commitment?.column === undefined))
+    warn(
+      `warning: the price file's column "${unused}" is not used; for a plan by month, set spec.topology.procurement.commitment: { column: "${unused}" }`,
+    );
+  return prices;
+}
+
+export function priceFileOf({ options, parsed }: OpenedScenario<PlanOptions>): string | undefined {
   const configured = parsed.scenario.spec.topology?.prices;
-  const path = options.prices ?? (configured && pathBeside(parsed.file, configured));
-  return path === undefined ? undefined : readPriceFile(path, options.prices === undefined ? () => {} : warn);
+  return options.prices ?? (configured && pathBeside(parsed.file, configured));
 }
 
 /** Returns "" if neither the options, the scenario nor the price file name a currency. */
@@ -148,7 +158,7 @@ function inheritedProcurement(own: PoolProcurement): PoolProcurement {
     ownership: statedOwnership(own),
     leadTime,
     lifetime,
-    ...(commitment?.discount !== undefined && { commitment }),
+    ...(commitment && commitment.price === undefined && { commitment }),
   };
 }
 

@@ -24,6 +24,7 @@ import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
 import { type Breakdown, breakdownOf } from "./breakdown.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
+import { type DrainSaving, drainSavingOf } from "./drain-saving.js";
 import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type UsageReport, usageReport } from "./measured-use.js";
@@ -36,6 +37,7 @@ import { type CheckedCounts, Planner, type StaticPlan } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
 import type { Excused } from "./plan-requirements.js";
+import { totalsOfSearch } from "./plan-totals.js";
 import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
 import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
@@ -104,6 +106,7 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   readonly byMonth?: MonthlyPlan;
   /** The steps from the sum of the requests to the planned nodes. */
   readonly breakdown?: Breakdown;
+  readonly drainSaving?: DrainSaving;
   readonly assumptions: readonly string[];
   /** The assumptions on which the verdict rests. It is absent if there are none. */
   readonly decidingAssumptions?: readonly string[];
@@ -218,11 +221,16 @@ export async function planMultiPool(
     : search.counts !== null && report.settled;
   const hasFile = isFeasible && !isStopped();
   const breakdown = hasFile ? explained(report, planner, timeline) : undefined;
+  const placed = isMonthly
+    ? report.byMonth?.placed
+    : totalsOfSearch(setup.pools, report.byPlacement ? first : search);
+  const drainSaving =
+    hasFile && (await drainSavingOf({ setup, planner, timeline, supply, breakdown }, placed));
   const plan: MultiPoolPlan = {
     kind: "multiPool",
     isFeasible,
     folder: folder.path,
-    report: breakdown ? { ...report, breakdown } : report,
+    report: { ...report, ...(breakdown && { breakdown }), ...(drainSaving && { drainSaving }) },
     inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
     terms: setup.model.terms,

@@ -64,7 +64,11 @@ export function anyOutageUnder(under: Survival): Excused[] {
 }
 
 export function allowedPending({ plan, requirements }: ScenarioSpec): string[] {
-  return distinct([...(plan?.allowPending ?? []), ...(requirements?.allowPending ?? [])]);
+  return distinct(
+    [plan?.allowPending, plan?.allowPendingIfEvicted, requirements?.allowPending].flatMap(
+      (pods) => pods ?? [],
+    ),
+  );
 }
 
 /** The losses to survive, if the file's requirements name any. Placement cannot size a site for a part of the load. */

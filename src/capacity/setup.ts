@@ -126,6 +126,7 @@ export async function setUpPlan(
       survive,
       exemptLosses,
       allowPending: allowedPending(scenario.spec),
+      allowPendingIfEvicted: scenario.spec.plan?.allowPendingIfEvicted ?? [],
       drained: options.drained ?? 0,
     },
     standbys,
@@ -153,14 +154,7 @@ export async function setUpPlan(
       return cluster.with({ objects: other.applyTo(model).objects });
     },
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
-    warnings: [
-      ...base.warnings,
-      ...priceWarnings,
-      ...(prices?.commitmentColumns ?? []).map(
-        (name) =>
-          `warning: the price file's column "${name}" is not used; state the offer in procurement.commitment`,
-      ),
-    ],
+    warnings: [...base.warnings, ...priceWarnings],
   };
 }
 

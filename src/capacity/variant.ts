@@ -170,7 +170,9 @@ function objectivesOf(
   const own = objectives.filter(
     ({ metric }) => hasFailures || METRICS.Scenario.find(metric)?.onlyAfterFailure !== true,
   );
-  const mayWait = (plan?.allowPending ?? []).length > 0 || requirements !== undefined;
+  const mayWait =
+    [plan?.allowPending, plan?.allowPendingIfEvicted].some((pods) => pods?.length) ||
+    requirements !== undefined;
   return own.length > 0 || mayWait ? own : [{ metric: "podsPendingAtEnd", atMost: 0 }];
 }
 

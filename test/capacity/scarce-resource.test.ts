@@ -20,8 +20,8 @@ async function planOf(pools: readonly object[], objects: readonly object[], opti
   );
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const byMonth = present(plan.report.byMonth, "a plan by month");
-  const chart = planReport(plan).charts.find(({ title }) => title.startsWith("Demand"));
-  return { ...byMonth, today: byMonth.months[0], chart, csv: monthsCsv(plan, byMonth) };
+  const [chart, ...others] = planReport(plan).charts.filter(({ title }) => title.startsWith("Demand"));
+  return { ...byMonth, today: byMonth.months[0], chart, others, csv: monthsCsv(plan, byMonth) };
 }
 
 const requesting = (requests: object) => ({
@@ -73,6 +73,22 @@ describe("the demand and capacity of a month", () => {
     const options = { drained: 1, months: 2, growth: 0.5, growthOf: { "default/db": 0 } };
     const plan = await planOf([nodePool("web", 2), DATA_POOL], [workloadOf("web", 4), db], options);
     expect(plan).toMatchObject({ resource: "cpu", resourcePools: ["a/web", "b/web"] });
+  });
+
+  it("are charted for each pool, and last for one that only gets spare nodes for a drain", async () => {
+    const db = workloadOf("db", 2, { ...ON_DATA, ...requesting({ memory: "130Gi" }) }, "StatefulSet");
+    const options = { drained: 1, months: 3, growth: 0.3, growthOf: { "default/db": 0 }, leadTime: "1mo" };
+    const { chart, others } = await planOf(
+      [nodePool("web", 2), DATA_POOL],
+      [workloadOf("web", 3), db],
+      options,
+    );
+    expect([chart, ...others].map((one) => one?.title.split(": ")[1])).toEqual([
+      "CPU (cores) of web",
+      "memory (GiB) of data",
+    ]);
+    expect(chart?.note).not.toContain("Today");
+    expect(others[0]?.note).toContain("2 nodes are added only for the drain");
   });
 
   it("count the GPUs of nodes without a taint", async () => {

@@ -51,7 +51,7 @@ export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goa
       ...(spec.actors ?? []).flatMap((actor) => keptActor(actor, design, basis)),
       ...actorsOf(design, runbooksOf(design, basis, goal), addNodesSteps(design, nodes, basis), basis),
     ],
-    plan: { allowPending: spec.plan?.allowPending },
+    plan: { allowPending: spec.plan?.allowPending, allowPendingIfEvicted: spec.plan?.allowPendingIfEvicted },
   };
   const counts = poolsOfDesign(design, basis).map(({ name }) => [name, nodes.standing[name] ?? 0]);
   return withCounts(

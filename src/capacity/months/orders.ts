@@ -1,7 +1,10 @@
 /** Lists the nodes that a schedule adds, and when they must be ordered. */
+import { range } from "d3-array";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import { Planner } from "../plan.js";
 import type { Procurement, SupplyPool } from "./procurement.js";
+import { peakMonth } from "./resources.js";
 import type { Months, Step } from "./schedule.js";
 import { countsBy } from "./supply.js";
 
@@ -16,6 +19,8 @@ export interface Order extends Pick<Procurement, "ownership"> {
   readonly purchase?: number;
   /** True if the nodes of this kind only return to a number that they had before some reached their end of life. */
   readonly isReplacement?: boolean;
+  /** True if neither this month nor the later peak would need these nodes without the drain. */
+  readonly isForDrain?: boolean;
   /** Why the month's nodes are not enough without those of this kind. */
   readonly limit?: FitResult;
 }
@@ -52,7 +57,34 @@ export function ordersWithReasons({ timeline, pools }: Months, steps: readonly S
       return (counts[pool.name] ?? 0) + change;
     });
     const answer = timeline.plannerIn(month).answer(without);
+    if (
+      !answer.fits &&
+      isEnoughWithoutDrain(
+        timeline,
+        steps,
+        month,
+        countsBy(kind, ({ name }) => without[name] ?? 0),
+      )
+    )
+      return { ...order, isForDrain: true, limit: answer };
     const own = answer.fits ? limit : answer;
     return own ? { ...order, limit: own } : order;
+  });
+}
+
+/** A node that growth needs later is not only for the drain, although the drain needs it first. */
+function isEnoughWithoutDrain(
+  timeline: Months["timeline"],
+  steps: readonly Step[],
+  first: number,
+  ofKind: Counts,
+): boolean {
+  if (timeline.today.cluster.drained === 0) return false;
+  const peak = peakMonth(timeline, range(first, steps.length + 1)) ?? first;
+  return [...new Set([peak, first])].every((month) => {
+    const { cluster, task } = timeline.plannerIn(month);
+    const { counts = {}, missing = {} } = steps[month - 1] ?? {};
+    const needed = Object.entries(counts).map(([pool, count]) => [pool, count + (missing[pool] ?? 0)]);
+    return new Planner(cluster.with({ drained: 0 }), task).fits({ ...Object.fromEntries(needed), ...ofKind });
   });
 }

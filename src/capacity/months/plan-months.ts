@@ -3,6 +3,7 @@ import type { CalendarMonth } from "../../base/units/calendar.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
+import { type PlanTotals, totalsOfMonths } from "../plan-totals.js";
 import { workersIn } from "../pools.js";
 import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
@@ -12,7 +13,8 @@ import { type ProjectionReport, projectionReport } from "./exceptions.js";
 import { type Order, ordersOf, ordersWithReasons } from "./orders.js";
 import type { Procurement } from "./procurement.js";
 import { withGrowthChanged } from "./projection.js";
-import { peakMonth, type ResourceUse, type ScarceResource, scarcestResource, useOf } from "./resources.js";
+import { peakMonth, type ResourceUse, type ScarceResource, useOf } from "./resources.js";
+import { type ResourceSeries, scarceResources } from "./scarcity.js";
 import { cheapestSchedule, type Months, type Step } from "./schedule.js";
 import { countsBy, isOwned, leftOfToday } from "./supply.js";
 
@@ -56,6 +58,10 @@ export interface MonthlyPlan extends Omit<Confirmation, "steps" | "failure">, Sc
   /** The pools that grow to their maximum size, in the order in which they reach it. */
   readonly atMaximum: readonly { readonly pool: string; readonly max: number; readonly month: number }[];
   readonly months: readonly PlannedMonth[];
+  /** The scarcest resource of each pool besides `resourcePools`. */
+  readonly otherResources?: readonly ResourceSeries[];
+  /** The plan before any simulation added nodes. */
+  readonly placed?: PlanTotals | undefined;
   /** No plan has a lower sum of the months' `cost`, from month 1. */
   readonly bound?: number;
   /** The plans for lower growth and for higher growth. */
@@ -80,10 +86,8 @@ export async function planMonths(
   const { steps: placed, bound } = await cheapestSchedule(asked);
   const { steps, failure, ...confirmation } = await confirmMonths(asked, placed, simulator);
   const costs = costsOf(pools, steps);
-  const scarce = scarcestResource(
-    timeline,
-    steps.map(({ counts }) => counts),
-  );
+  const orders = ordersWithReasons(asked, steps);
+  const scarce = scarceResources(asked, steps, orders);
   const months = [{ counts: now }, ...steps].map((step, month): PlannedMonth => {
     const planner = timeline.plannerIn(month);
     const cost = costs.months[month - 1] ?? costOf({ pools }, pointOf({ pools }, now));
@@ -110,7 +114,8 @@ export async function planMonths(
     atMaximum: atMaximum(asked, steps),
     ...scarce,
     months,
-    orders: ordersWithReasons(asked, steps),
+    orders,
+    placed: totalsOfMonths(asked, placed),
     commitments: costs.commitments,
     ...(short ? { obstacle: failure ?? short.obstacle() ?? short.largestFailure() } : bound && { bound }),
     ...(replacesIn !== undefined && { replacesIn }),

@@ -5,6 +5,7 @@ import { machineType } from "../../kube/machines/catalogue.js";
 import { capacityTypeOf } from "../../kube/machines/prices.js";
 import { providerOfNode } from "../../kube/providers/detect.js";
 import { productOfLabels } from "../../kube/providers/products.js";
+import { termMonthsIn } from "../../kube/read/price-columns.js";
 import { lifetimeMonthsOf, periodMonths, statedOwnership } from "../../scenario/procurement.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import { PROCUREMENT_DEFAULTS } from "../../scenario/schema/procurement.js";
@@ -12,6 +13,7 @@ import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { NodePoolInput } from "../../scenario/schema/topology.js";
 import { type PlanPool, poolsOf } from "../pools.js";
 import type { PlanSetup } from "../setup.js";
+import { type CommittedPrices, committedPrices } from "./committed-prices.js";
 import type { Projection } from "./projection.js";
 
 export type Procurement = Owned | Rented;
@@ -51,7 +53,7 @@ export interface SupplyPool extends PlanPool {
 
 /** Throws {@link BadInput} with all errors. */
 export function supplyPools(
-  { opened, pools, task }: PlanSetup,
+  { opened, pools, task, currency }: PlanSetup,
   projection: Projection,
   warn: Warn,
 ): SupplyPool[] {
@@ -62,6 +64,7 @@ export function supplyPools(
   const decided = pools.map((pool) => ({ pool, ...ownershipOf(pool, inputs.get(pool.name), spec) }));
   const isAnyOwned = decided.some(({ pool, ownership }) => ownership === "owned" && !pool.isControlPlane);
   const errors: string[] = [];
+  const committed = committedPrices({ opened, currency }, warn);
   const supply = decided.map(({ pool, ownership, basis }): SupplyPool => {
     const input = inputs.get(pool.name);
     const own = input?.procurement;
@@ -88,7 +91,7 @@ export function supplyPools(
             ownership,
             basis,
             leadMonths,
-            commitment: commitmentOf(pool, input, spec, (text) => fail("commitment.price", text)),
+            commitment: commitmentOf(pool, input, spec, committed, fail),
             // The machine types of `--types` may replace the pool.
             autoscalerMin: isScaled && opened.options.types === undefined ? input?.min : undefined,
             autoscalerMax: isScaled ? input?.max : undefined,
@@ -154,22 +157,37 @@ function commitmentOf(
   pool: PlanPool,
   input: NodePoolInput | undefined,
   { topology }: ScenarioSpec,
-  fail: (text: string) => void,
+  committed: CommittedPrices,
+  fail: (field: string, text: string) => void,
 ): Rented["commitment"] {
   const own = input?.procurement?.commitment;
   const general = topology?.procurement?.commitment;
-  const termMonths = periodMonths(own?.term ?? general?.term ?? PROCUREMENT_DEFAULTS.term);
+  const isSpot = capacityTypeOf(input?.labels ?? {}) === "spot";
+  const { discount, column } = own ?? (isSpot ? undefined : general) ?? {};
+  const named = termMonthsIn(column ?? "");
+  const term = own?.term ?? (own && named ? undefined : general?.term);
+  const termMonths =
+    term === undefined ? (named ?? periodMonths(PROCUREMENT_DEFAULTS.term)) : periodMonths(term);
+  if (named !== undefined && named !== termMonths)
+    fail("commitment.term", `expected the ${named} months of the column "${column}", got ${term}`);
   const isRegional = (own?.scope ?? general?.scope ?? PROCUREMENT_DEFAULTS.scope) === "regional";
   const site = topology?.sites?.find(({ centres }) =>
     centres.some(({ name }) => pool.name.startsWith(`${name}/`)),
   );
   const terms = { termMonths, ...(isRegional && site && { site: site.name }) };
-  if (own?.price !== undefined) {
-    if (pool.priced !== "hourly") fail("expected an hourly price for the pool too");
-    else if (own.price >= pool.price) fail(`expected less than the price of ${pool.price}, got ${own.price}`);
-    return { discount: 1 - own.price / pool.price, ...terms };
-  }
-  const isSpot = capacityTypeOf(input?.labels ?? {}) === "spot";
-  const discount = own?.discount ?? (isSpot ? undefined : general?.discount);
-  return discount === undefined ? undefined : { discount: fractionOf(discount), ...terms };
+  if (discount !== undefined) return { discount: fractionOf(discount), ...terms };
+  const price = column === undefined ? own?.price : committed(pool, column);
+  if (price === undefined) return undefined;
+  const field = `commitment.${column === undefined ? "price" : "column"}`;
+  if (pool.priced !== "hourly") fail(field, "expected an hourly price for the pool too");
+  else if (price >= pool.price) fail(field, `expected less than the price of ${pool.price}, got ${price}`);
+  else if (column !== undefined && price < pool.price * COMMITTED_FRACTION_MIN)
+    fail(
+      field,
+      `expected a header with the prices' period, because ${price} an hour is too far below ${pool.price}`,
+    );
+  return { discount: 1 - price / pool.price, ...terms };
 }
+
+/** Providers take up to about three quarters off. A far lower price was read for the wrong period. */
+const COMMITTED_FRACTION_MIN = 0.1;

@@ -20,6 +20,7 @@ import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import type { PlanOptions } from "../plan-options.js";
 import { SYSTEM_NAMESPACE } from "../scaling.js";
+import { generalColumn, workloadNamed } from "./forecast-columns.js";
 
 /** Growth is projected at most this many months ahead. */
 export const MONTHS_MAX = 120;
@@ -52,8 +53,8 @@ export function projectionOf(
   scenario?: { readonly file: string; readonly growth: Readonly<Record<string, string>> | undefined },
 ): Projection | undefined {
   const errors: string[] = [];
-  const forecast = options.forecast === undefined ? undefined : loadForecast(options.forecast, warn);
   const known = new Set(objects.filter(isWorkload).filter(canGrow).flatMap(namesOf));
+  const forecast = options.forecast === undefined ? undefined : loadForecast(options.forecast, known, warn);
   const factors = new Map<string, readonly number[]>();
   const add = (source: string, name: string, series: readonly number[], others = ""): void => {
     const expected = `${others}a namespace or the namespace/name of a workload that is not a DaemonSet`;
@@ -133,13 +134,28 @@ function compounded(rate: number): number[] {
   return factors;
 }
 
-function loadForecast(path: string, warn: Warn): Forecast | undefined {
+function loadForecast(path: string, known: ReadonlySet<string>, warn: Warn): Forecast | undefined {
   const text = userFiles().readFile(path);
   if (text === undefined) throw new BadInput([`${path}: expected a forecast as CSV, but it cannot be read`]);
   const problems = new Problems();
   const forecast = readForecast(text, path, problems);
   stopOrWarn(problems, warn);
-  return forecast;
+  if (forecast === undefined) return undefined;
+  const [at, columns] = [`${path}:${forecast.headerLine}`, [...forecast.factors.keys()]];
+  if (columns.includes(ALL)) return forecast;
+  const [only = ""] = columns;
+  const workload = columns.length === 1 && !known.has(only) && workloadNamed(only, known);
+  if (workload)
+    throw new BadInput([
+      `${at}: expected "${ALL}" for all workloads or "${workload}" for that one, because "${only}" could mean either`,
+    ]);
+  const general = generalColumn(columns, known);
+  if (general === undefined) return forecast;
+  warn(`${at}: warning: the column "${general}" is read as the load of all workloads`);
+  const renamed = [...forecast.factors].map(
+    ([name, series]) => [name === general ? ALL : name, series] as const,
+  );
+  return { ...forecast, factors: new Map(renamed) };
 }
 
 function monthErrors(months: number, hasGrowth: boolean, forecast: Forecast | undefined): string[] {

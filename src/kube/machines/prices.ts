@@ -19,7 +19,7 @@ export interface PriceList {
   readonly currency: string;
   /** The periods that are not certain, as phrases for a plan's list of assumptions. */
   readonly doubts?: readonly string[];
-  /** The columns that seem to hold committed prices. They are not read, because their terms are not known. */
+  /** The columns that seem to hold committed prices. They are read only on request, because their terms are not known. */
   readonly commitmentColumns?: readonly string[];
 }
 

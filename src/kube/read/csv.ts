@@ -140,8 +140,8 @@ interface CsvOptions {
   /** Gives the cells of the header the names by which the columns are read. */
   readonly columnNames?: (cells: readonly string[]) => readonly string[];
   /**
-   * If set, totals rows are not errors, and the caller must tell them from data. This gets the line of each one that is
-   * left out because its cells do not match the header.
+   * If set, totals and headings are not errors, and the caller must tell them from data. This gets each totals row that
+   * is left out because its cells do not match the header.
    */
   readonly onTotals?: (line: number, label: string) => void;
 }
@@ -244,7 +244,7 @@ function isDataRow(
     else onTotals(line, label);
     return false;
   }
-  if (fits) return true;
+  if (fits || (onTotals !== undefined && cells.length === 1)) return true;
   add(line, `expected ${width} cells as in the header, got ${Math.max(cells.length, last + 1)}`);
   return false;
 }

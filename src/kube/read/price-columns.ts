@@ -17,6 +17,7 @@ const ON_DEMAND_NAMES = [
   "on demand",
   "on demand price",
   "on demand cost",
+  "linux on demand cost",
   "cost",
   "retail price",
   "list price",
@@ -44,6 +45,21 @@ export function priceColumns(
     onDemand: bestColumn(others, ON_DEMAND_NAMES, units),
     spot: bestColumn(others, SPOT_NAMES, spotUnits.length > 0 ? spotUnits : units),
   };
+}
+
+const TERM = /(?<![\d.])(?:([1-5])[ _-]?y(?:ea)?r?|(12|24|36|48|60)[ _-]?mo(?:nth)?)s?(?![a-z])/i;
+
+/** Returns the term of a commitment that a column's name states, as `Reserved 3yr` does. */
+export function termMonthsIn(name: string): number | undefined {
+  const [, years, months] = TERM.exec(name) ?? [];
+  return 12 * Number(years) || Number(months) || undefined;
+}
+
+/** Committed prices have the period of the on-demand prices, unless their column states its own. */
+export function committedColumn(name: string, onDemand: PriceColumn): PriceColumn {
+  const periods = wordsOf(name.replace(TERM, "")).map((word) => periodHours([word]));
+  const hours = periods.findLast((one) => one !== undefined);
+  return hours === undefined ? { ...onDemand, name } : { name, hours, unitColumns: [] };
 }
 
 /** A list often has hourly and monthly prices side by side. The hourly ones need no conversion, and are preferred. */

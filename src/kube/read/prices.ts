@@ -3,7 +3,7 @@ import { commonCurrency } from "../machines/currencies.js";
 import type { Price, PriceList } from "../machines/prices.js";
 import { type CsvRow, firstColumnOf, HEAD_LENGTH, readCsv } from "./csv.js";
 import { hourlyPrices } from "./price-amounts.js";
-import { type PriceColumn, priceColumns } from "./price-columns.js";
+import { committedColumn, type PriceColumn, priceColumns } from "./price-columns.js";
 import { CURRENCIES, PERIOD_EXPECTED, periodHours, wordsOf } from "./price-periods.js";
 import { Problems } from "./problems.js";
 
@@ -12,14 +12,15 @@ const TYPE_COLUMNS = ["type", "instance_type", "instanceType", "machine_type", "
 
 /**
  * Reads the columns `type` and `price`, and optionally `spot` (the spot price), `unit`, `currency`, and `zone` or
- * `region`. The result has hourly prices.
+ * `region`. The result has hourly prices. With `committed`, it has only those of that column.
  */
-export function readPrices(text: string, file: string, problems: Problems): PriceList {
+export function readPrices(text: string, file: string, problems: Problems, committed?: string): PriceList {
   const typeColumn = firstColumnOf(text, TYPE_COLUMNS);
   const head = text.slice(0, HEAD_LENGTH);
   const { names = [], line = 1 } = readCsv(head, "", [typeColumn], new Problems())[0]?.header ?? {};
   const { onDemand = { name: "price", hours: "unstated", unitColumns: [] }, spot } = priceColumns(names);
   const table = { text, file, typeColumn, line, title: head.split(/\r\n|\n|\r/, line - 1).join("\n") };
+  if (committed !== undefined) return readCommitted(table, committedColumn(committed, onDemand), problems);
   let reading = readColumns(table, onDemand, spot);
   const errors = reading.problems.list().filter(({ severity }) => severity === "error");
   const [error] = errors;
@@ -43,6 +44,18 @@ interface PriceTable {
   /** The line of the header. */
   readonly line: number;
   readonly title: string;
+}
+
+function readCommitted(table: PriceTable, column: PriceColumn, problems: Problems): PriceList {
+  const { name } = column;
+  const rows = readCsv(table.text, table.file, [table.typeColumn, name], problems);
+  rows
+    .find((row) => /%|discount\b/i.test(`${name} ${row.optionalText(name)}`))
+    ?.problem(name, "expected a price; state a percentage in commitment.discount");
+  if (problems.hasErrors) return { prices: [], currency: "" };
+  const reading = readColumns(table, column, undefined);
+  for (const problem of reading.problems.list()) problems.add(problem);
+  return reading.list;
 }
 
 function readColumns(

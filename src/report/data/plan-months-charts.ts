@@ -1,8 +1,10 @@
 /** The charts of a plan over several months. */
 
+import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
+import type { ResourceSeries } from "../../capacity/months/scarcity.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costToday, type Money } from "../plan/money.js";
@@ -15,7 +17,7 @@ import { exactEstimate } from "./estimate.js";
 
 export function chartsOf(found: MultiPoolPlan, plan: MonthlyPlan, money: Money): AnyChart[] {
   const { report, terms } = found;
-  const { months, resource } = plan;
+  const { months, otherResources = [] } = plan;
   if (months.length < 2) return [];
   const line = (name: string, valueIn: (month: PlannedMonth) => number | null): ResponseLine => ({
     name,
@@ -35,24 +37,28 @@ export function chartsOf(found: MultiPoolPlan, plan: MonthlyPlan, money: Money):
     ),
     covers: [0],
   } as const;
-  const { unit, amount } = unitOf(resource);
   const capacity = report.survive.length === 0 ? "capacity" : "capacity after a loss";
-  const pools = listText(limitingPools(found, plan));
   const nodes = line("nodes", ({ counts }) => workersIn(report.pools, counts));
   const cost = line("cost", ({ month, cost }) =>
     isCostKnown(report, month, money) ? money.shown(cost) : null,
   );
-  return [
-    {
+  const demands = [plan, ...otherResources].map((series): AnyChart => {
+    const { resource, resourcePools } = series;
+    const { unit, amount } = unitOf(resource);
+    const pools = listText(limitingPools(found, { ...plan, resourcePools }));
+    return {
       ...common,
       title: `Demand and ${capacity}: ${resourceName(resource)} (${unit})${pools && ` of ${pools}`}`,
-      note: demandNote(found, plan),
+      note: demandNote(found, plan, series),
       unit,
       lines: [
-        line(capacity, (month) => amount(month.capacity)),
-        line("demand", (month) => amount(month.requested)),
+        line(capacity, ({ month }) => amount(series.months[month]?.capacity ?? 0)),
+        line("demand", ({ month }) => amount(series.months[month]?.requested ?? 0)),
       ],
-    },
+    };
+  });
+  return [
+    ...demands,
     {
       ...common,
       title: money.isMonthly ? "Monthly cost" : capitalised(money.isPriced ? cost.name : nodes.name),
@@ -78,13 +84,26 @@ export function limitingPools({ report }: MultiPoolPlan, { months, resourcePools
 }
 
 /** A sum of capacity can look ample while pods stay Pending, so the note says what the sum leaves out. */
-function demandNote({ report, terms }: MultiPoolPlan, { months: [today] }: MonthlyPlan): string {
+function demandNote(
+  { report, terms }: MultiPoolPlan,
+  { orders }: MonthlyPlan,
+  series: ResourceSeries,
+): string {
+  const {
+    months: [today],
+    resourcePools,
+    isShortToday,
+  } = series;
+  const forDrain = sum(orders, (one) => (one.isForDrain && resourcePools.includes(one.pool) ? one.nodes : 0));
   const { survive, drained = 0, plan } = report;
   const loss = survive.length === 0 ? "" : `, after the worst loss of ${lossesText(survive, terms)}`;
   const looksEnough = today !== undefined && today.requested <= today.capacity;
   return [
     `What the pods that need these nodes request, and what the nodes have left beside their DaemonSets${loss}.`,
     `Pods cannot use all of it, because of fragmentation${drained > 0 ? ", the drain" : ""} and placement rules.`,
-    ...(looksEnough && !plan.now.fits ? [`Today, ${shortfallText(plan.now, terms)}.`] : []),
+    ...(looksEnough && !plan.now.fits && isShortToday !== false
+      ? [`Today, ${shortfallText(plan.now, terms)}.`]
+      : []),
+    ...(forDrain > 0 ? [`${counted(forDrain, "node is", "nodes are")} added only for the drain.`] : []),
   ].join(" ");
 }

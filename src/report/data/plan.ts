@@ -46,12 +46,14 @@ export function planReport(plan: CapacityPlan): PlanReport {
     questions,
     usage,
     why,
+    drain,
     ...heading
   } = planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
   const [headline = "", detail = ""] = verdict;
   const top = [
     ...warnings.map((text): Note => ({ text, health: "degraded" })),
+    ...(drain === undefined ? [] : [{ text: drain }]),
     ...(range ? [{ text: range.text, ...(range.health && { health: range.health }) }] : []),
     ...checks,
   ];

@@ -6,6 +6,7 @@ import { planDoubts, planStatus } from "../../capacity/status.js";
 import type { Note, VerdictData } from "../data/report.js";
 import { planDoubtSentences } from "../summary/reason-text.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
+import { drainSavingText } from "./drain-saving.js";
 import { assumptionsOf } from "./growth.js";
 import { monthsAnswer } from "./months-answer.js";
 import { claimText, todayAnswer } from "./multi-pool.js";
@@ -45,6 +46,8 @@ export interface PlanAnswer
   readonly checks: readonly Note[];
   readonly questions: readonly PlanBlock[];
   readonly why: BreakdownAnswer | undefined;
+  /** The nodes that are only for the drain, with the alternative. */
+  readonly drain: string | undefined;
   readonly usage: PlanTable | undefined;
 }
 
@@ -65,6 +68,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
     checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
     why: isOfPools ? breakdownAnswer(plan.report, plan.terms) : undefined,
+    drain: isOfPools ? drainSavingText(plan.report) : undefined,
     usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
     assumptions: isOfPools ? assumptionsOf(plan.report) : (plan.report.assumptions ?? []),

@@ -76,8 +76,9 @@ export function orderTable(
 }
 
 /** For example `cpu, zone a lost`. */
-export function neededFor({ isReplacement, limit }: Order, terms: Terms): string {
+export function neededFor({ isReplacement, isForDrain, limit }: Order, terms: Terms): string {
   if (isReplacement) return "end of life";
+  if (isForDrain) return "only the drain";
   return limit === undefined
     ? "pool limits or simulation"
     : limitText(limit, terms).replace(/^Insufficient /, "");

@@ -22,7 +22,11 @@ const month = z
 
 const amount = z.number({ error: "expected a number of at least 0, without a currency" }).min(0);
 
-const discount = fraction.describe("The part of the price that a commitment saves, such as `35%`.");
+const discount = optional(fraction, "The part of the price that a commitment saves, such as `35%`.");
+const column = optional(
+  z.string().min(1),
+  "The column of the price file that has each machine type's committed price, such as `Linux Reserved cost`, with any upfront payment spread over the term. A term in its name, such as `3yr`, is the default of `term`.",
+);
 const term = optional(positivePeriod, "How long a commitment lasts.", PROCUREMENT_DEFAULTS.term);
 const scope = optional(
   oneOf(["global", "regional"]),
@@ -51,7 +55,9 @@ const common = {
 export const generalProcurement = z.strictObject({
   ...common,
   commitment: optional(
-    z.strictObject({ discount, term, scope }),
+    z
+      .strictObject({ discount, column, term, scope })
+      .refine((one) => hasOne(one.discount, one.column), { error: "expected one of discount and column" }),
     `${COMMITMENT} It does not apply to spot nodes.`,
   ),
 });
@@ -76,16 +82,21 @@ export const poolProcurement = z.strictObject({
     z
       .strictObject({
         price: optional(positiveNumber(), "The hourly price of one committed machine."),
-        discount: discount.optional(),
+        discount,
+        column,
         term,
         scope,
       })
-      .refine(({ price, discount }) => (price === undefined) !== (discount === undefined), {
-        error: "expected one of price and discount",
+      .refine((one) => hasOne(one.price, one.discount, one.column), {
+        error: "expected one of price, discount and column",
       }),
     COMMITMENT,
   ),
 });
+
+function hasOne(...values: unknown[]): boolean {
+  return values.filter((value) => value !== undefined).length === 1;
+}
 
 export type GeneralProcurement = z.infer<typeof generalProcurement>;
 export type PoolProcurement = z.infer<typeof poolProcurement>;

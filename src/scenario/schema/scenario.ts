@@ -253,6 +253,11 @@ const plan = z
       "The pods that may stay Pending, as `namespace/name`, where `*` matches any characters. Pods of Jobs that have a duration may always stay Pending. Those of a Service with traffic may wait only after a loss, if they all run on today's nodes.",
       [],
     ),
+    allowPendingIfEvicted: optional(
+      z.array(z.string().min(1)),
+      "Like `allowPending`, but these pods must run while no node is drained or lost. A replica of a StatefulSet then waits for its drained node, and needs no spare one.",
+      [],
+    ),
     growth: optional(
       z.record(z.string().min(1), monthlyGrowth),
       "The monthly growth for `seatrial plan --months`, by `namespace/name`, namespace, or `load` for all workloads. The most specific rate applies. `--growth`, `--growth-of` and `--forecast` replace these rates for the workloads that they cover.",

@@ -26,6 +26,8 @@ export interface PendingRuleOptions {
    * pods may stay Pending if they have the `seatrial.dev/duration` annotation.
    */
   readonly allowPending?: readonly string[];
+  /** Patterns for the pods that may stay Pending only after a loss or a drain. They overrule `allowPending`. */
+  readonly allowPendingIfEvicted?: readonly string[];
   /** Their pods may stay Pending only after a loss. `keepingServices` sets it. */
   readonly served?: readonly Service[];
 }
@@ -35,10 +37,12 @@ const DURATION = "seatrial.dev/duration";
 
 export class PendingRules {
   readonly #allowPending: readonly RegExp[];
+  readonly #ifEvicted: readonly RegExp[];
   readonly #served: readonly Service[];
 
-  constructor({ allowPending = [], served = [] }: PendingRuleOptions) {
-    this.#allowPending = allowPending.map(namePattern);
+  constructor({ allowPending = [], allowPendingIfEvicted = [], served = [] }: PendingRuleOptions) {
+    this.#ifEvicted = allowPendingIfEvicted.map(namePattern);
+    this.#allowPending = [...allowPending.map(namePattern), ...this.#ifEvicted];
     this.#served = served;
   }
 
@@ -48,13 +52,16 @@ export class PendingRules {
       ({ key, object, info, node }) =>
         node === undefined &&
         !info.terminating &&
-        (!this.mayStayPending(key, object) || (isIntact && this.isServed(object))),
+        (!this.mayStayPending(key, object) || (isIntact && this.mustRunIfIntact(key, object))),
     );
     return pendingPods(cluster, pods);
   }
 
-  isServed(pod: Pod): boolean {
-    return this.#served.some((service) => selects(service, pod));
+  mustRunIfIntact(key: string, pod: Pod): boolean {
+    return (
+      this.#ifEvicted.some((pattern) => pattern.test(key)) ||
+      this.#served.some((service) => selects(service, pod))
+    );
   }
 
   mayStayPending(key: string, { metadata }: Pod): boolean {

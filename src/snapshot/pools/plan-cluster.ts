@@ -288,7 +288,7 @@ export class PlanCluster {
     );
     return demandOf(cluster, nodes, {
       mayStayPending: ({ key, object }) =>
-        this.#pending.mayStayPending(key, object) && !this.#pending.isServed(object),
+        this.#pending.mayStayPending(key, object) && !this.#pending.mustRunIfIntact(key, object),
       isReplaced: ({ key, object }) =>
         !this.#pending.mayStayPending(key, object) && fateOnFailedNode(object, this.#objectAt) === "replaced",
       isReplacedInDrain: ({ key, object }) =>

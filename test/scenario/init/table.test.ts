@@ -75,6 +75,7 @@ describe("A table of services", () => {
     ["CPU (m),Memory GB", "250,2", { millicores: 250, memoryBytes: 2 * 2 ** 30 }],
     ["Cores per pod,memoryMiB", "128,64", { millicores: 128_000, memoryBytes: 64 * 2 ** 20 }],
     ["CPU(s),Mem,Startup(s)", "2,0.1GB,45", { millicores: 2000, startupUs: 45_000_000 }],
+    ["CPU (request/limit),Memory req/lim", "250m / 1,1Gi/2Gi", { millicores: 250, memoryBytes: 2 ** 30 }],
     ["cpu_request,Memory (GiB)", "1,500M", { millicores: 1000, memoryBytes: 500_000_000 }],
     ["cpu,memory,Growth p.a.", "1,1Gi,30%", { growth: { percent: 30, months: 12 } }],
     ["cpu,memory,Growth", "1,1Gi,-5 %/yr", { growth: { percent: -5, months: 12 } }],
@@ -155,6 +156,121 @@ b!,1,1,1Gi,,a:170%,,-100%
   });
 });
 
+describe("a range of replicas", () => {
+  const rowWith = (header: string, cells: string) =>
+    read({ "t.csv": `name,cpu,memory,${header}\na,1,1Gi,${cells}` });
+
+  it.each([
+    ["Replicas", "2-20", 2],
+    ["Pods", "2 – 20 (HPA)", 2],
+    ["Replicas (min/max)", "2/20", 2],
+    ["minReplicas,maxReplicas", "2,20", 2],
+    ["Replicas,HPA max", "2,20", 2],
+    ["Replicas,Min,Max", "5,2,20", 5],
+    ["Replicas,Min,Max", ",2,20", 2],
+    ["Replicas,Autoscaling", "5,2 to 20", 5],
+  ])("is read from %s: %s", (header, cells, replicas) => {
+    const { rows, files, warnings } = rowWith(header, cells);
+    expect([rows, warnings]).toMatchObject([[{ replicas, autoscaler: { min: 2, max: 20 } }], []]);
+    expect(files?.[0]?.text).toMatch(/minReplicas: 2\s+maxReplicas: 20.*averageUtilization: 80/s);
+  });
+
+  it.each([
+    ["Min pods,Max pods", "3,3", 0],
+    ["Min pods,Max pods", "3,-", 0],
+    ["Pods,Min pods", "3,2", 0],
+    ["Pods,HPA", "3,no", 0],
+    ["Pods,HPA", "3,yes", 1],
+    ["Pods,CPU usage", "3,250m", 1],
+  ])("is not read from %s: %s", (header, cells, count) => {
+    const { rows: [row] = [], warnings } = rowWith(header, cells);
+    expect([row?.replicas, row?.autoscaler, warnings.length]).toEqual([3, undefined, count]);
+  });
+
+  it("may have a target and a utilisation, and starts at one replica or more", () => {
+    const { rows, warnings } = rowWith("Pods,Target CPU utilization,CPU utilisation (%)", "0-4,70%,55");
+    expect(rows).toMatchObject([{ replicas: 1, autoscaler: { min: 1, targetPercent: 70 }, busyPercent: 55 }]);
+    expect(warnings).toEqual([expect.stringContaining("a minimum of 0 replicas is read as 1")]);
+  });
+
+  it.each([
+    "20-Feb",
+    "Feb-20",
+    "2/20/2027",
+    "02. Okt",
+    "20.02.2027",
+    "2027-02-20",
+    "46438",
+    "2月20日",
+  ])("is refused if it has become the date %s", (date) =>
+    expect(rowWith("Pods", date).errors).toEqual([expect.stringContaining("a range into a date")]));
+
+  it.each([
+    ["Pods", "20-2", "the minimum first"],
+    ["Pods", "2/3", "a whole number"],
+    ["Pods", "2 (per zone)", "a whole number"],
+    ["Min,Max", ",4", "a whole number"],
+    ["Min,Max", "4,2", "at least 4"],
+    ["Pods,Min,Max", "9,2,4", "at most 4"],
+    ["Pods,Busy", "2,0.6", "a % sign"],
+    ["Pods,Profile", "3-5,kafka", "no profile"],
+  ])("is refused for %s: %s", (header, cells, message) => {
+    expect(rowWith(header, cells).errors).toEqual([expect.stringContaining(`expected ${message}`)]);
+  });
+});
+
+describe("a row with only a name", () => {
+  const table = (rows: string) =>
+    read({ "t.csv": `name,replicas,cpu,memory\n${rows.replaceAll("+", ",1,1,1Gi").replaceAll("|", "\n")}` });
+
+  it.each([
+    "Shop,,,|a+|Back office,,,|b+",
+    "Shop|A+|Data|B+",
+    "shop|a+|data|b+",
+    "A+|**Data**|B+|Source: finance",
+    "a+|Data|name,replicas,cpu,memory|b+",
+  ])("is a heading in %s", (rows) => {
+    expect(table(rows)).toMatchObject({
+      rows: [{ name: "a" }, { name: "b" }],
+      warnings: Array(2).fill(expect.stringContaining("a heading or note is left out")),
+    });
+  });
+
+  it.each([
+    "Shop|a+|mailer,,,|b+",
+    "mailer,,,|a+",
+    "A+|Mailer|B+",
+    "Shop|A+|Mailer",
+    "Shop|A+|Mailer|Data|B+",
+  ])("is an incomplete service in %s", (rows) =>
+    expect(table(rows).errors?.join()).toMatch(/expected replicas, cpu and memory for "mailer"/i));
+});
+
+describe("a name with spaces or brackets", () => {
+  const table = (last: string) =>
+    read({
+      "t.csv": `name;replicas;cpu;memory;calls\nMailer (batch, EU);1;1;1Gi;\nCI/CD Büro;1;1;1Gi;\n${last}`,
+    });
+
+  it.each([
+    "CI/CD Büro, Mailer (batch, EU) (30%)",
+    "CI/CD Büro mailer:30%",
+    "ci-cd-buro default/mailer-batch-eu 30%",
+  ])("is found in the calls %s", (calls) =>
+    expect(table(`web;1;1;1Gi;${calls}`).rows?.[2]?.calls).toEqual([
+      { to: "default/ci-cd-buro" },
+      { to: "default/mailer-batch-eu", fraction: "30%" },
+    ]));
+
+  it.each([
+    ["mailer batch [eu];1;1;1Gi;", "default/mailer-batch-eu is also on line 2"],
+    ["Mailer (US);1;1;1Gi;mailer", "default/mailer-batch-eu or default/mailer-us in place of"],
+    ["#REF!;1;1;1Gi;", "name: expected a name"],
+  ])("is refused in %s", (row, message) => {
+    expect(table(row).errors).toEqual([expect.stringContaining(message)]);
+  });
+});
+
 describe("a subtotal", () => {
   const HEAD = "name,replicas,cpu,Memory (GiB),namespace\na,2,1,1,\nb,3,500m,2,\n";
   const namesIn = (text: string) => read({ "t.csv": text }).rows?.map(({ name }) => name);
@@ -169,6 +285,8 @@ describe("a subtotal", () => {
     ",5,1.5,3,shop Total",
     "Total cores,,4,,",
     "Total,5",
+    "**Totals**,**5-9**,**~3 cores**,**8**,",
+    "Total (max),9,1,1,",
     "TOTAL*,5,1.5,3,",
     "Total production,4,1.5,3,",
     "total,5,9,9,",
@@ -187,8 +305,6 @@ describe("a subtotal", () => {
 
   it.each([
     ["Total Rewards,9,9,9,", '"Total Rewards" could be either: remove the row'],
-    ["Total Rewards & Benefits,3,1,1,", "name: expected"],
-    ["Result Service (EU),8,4,8,", "name: expected"],
     ["Total Rewards,3,,1,", "cpu: expected"],
   ])("is not assumed for %j, which is refused", (row, message) => {
     expect(read({ "t.csv": HEAD + row }).errors?.join()).toContain(message);
@@ -196,6 +312,8 @@ describe("a subtotal", () => {
 
   it.each([
     ["Search Result,5,1.5,3,", 1],
+    ["Total Rewards & Benefits,3,1,1,", 1],
+    ["Result Service (EU),8,4,8,", 0],
     ["Summa,3,1,1,", 1],
     ["Order Total,5,2,1,", 1],
     ["Order Total,3,500m,2,", 1],

@@ -29,10 +29,11 @@ Examples:
 
 A table of services has a row for each service, like this:
   name,replicas,cpu,memory,startup,calls,profile,pool,growth
-  web,6,500m,1Gi,20s,api:70% db,,,4% per month
+  web,6-20,500m,1Gi,20s,api:70% db,,,4% per month
   api,4,2,4Gi,60s,db,,,30% per year
   db,3,4,16Gi,,,patroni,data,
-The first four columns are required. You can also add a column namespace.`;
+The first four columns are required. A range of replicas becomes an autoscaler.
+Other columns: namespace, min replicas, max replicas, CPU target and busy.`;
 
 interface Options {
   readonly out: string;

@@ -1,4 +1,4 @@
-/** What a table of services says that its manifests cannot: start-up times, calls and growth. */
+/** What a table of services says that its manifests cannot: start-up times, calls, load and growth. */
 import { formatDuration } from "../../../base/units/time.js";
 import { listText } from "../../../base/words.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
@@ -7,6 +7,7 @@ import { keyOfAny } from "../../applications/workloads.js";
 import { nameOf, serviceGraph } from "../dependencies/service-graph.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined, type Guess } from "../part.js";
+import { DEFAULT_TARGET_PERCENT } from "../table/replicas.js";
 import type { TableService } from "../table/table.js";
 import { DEFAULT_RATE } from "./traffic.js";
 
@@ -18,8 +19,10 @@ export function tablePart(facts: ClusterFacts): Contribution {
   );
   const unnamed = table.filter((row) => row.isNamespaceAssumed);
   const stateful = table.filter(({ profile }) => profile !== "");
-  const about = (rows: readonly TableService[]): string => listText(rows.map(({ name }) => name));
+  const untargeted = table.filter(({ autoscaler }) => autoscaler && autoscaler.targetPercent === undefined);
   const assumptions = guesses("workload.manifests", [
+    untargeted.length > 0 &&
+      `the HorizontalPodAutoscaler target of ${about(untargeted)} is ${DEFAULT_TARGET_PERCENT}% CPU, the default of Kubernetes (add a column "CPU target")`,
     unnamed.length > 0 && `the namespace of ${about(unnamed)} is ${unnamed[0]?.namespace}`,
     "the table has the requests of one pod, and its GB and MB mean GiB and MiB",
     stateful.length < table.length && "the table's Deployments prefer to spread over the zones",
@@ -28,7 +31,27 @@ export function tablePart(facts: ClusterFacts): Contribution {
       "a taint keeps other pods out of the dedicated pools",
   ]);
   const spec = timings.length === 0 ? {} : { workload: { timings } };
-  return combined([{ spec, assumptions }, callsOf(facts, table), growthOf(table)]);
+  return combined([{ spec, assumptions }, callsOf(facts, table), loadOf(table), growthOf(table)]);
+}
+
+function about(rows: readonly TableService[]): string {
+  return listText(rows.map(({ name }) => name));
+}
+
+function loadOf(table: readonly TableService[]): Contribution {
+  const load = table.flatMap((row) =>
+    row.busyPercent ? { of: workloadOf(row), busy: `${row.busyPercent}%` } : [],
+  );
+  const atMinimum = table.filter(({ autoscaler, replicas }) => autoscaler?.min === replicas);
+  const unloaded = table.filter(({ autoscaler, busyPercent }) => autoscaler && busyPercent === undefined);
+  return {
+    spec: load.length === 0 ? {} : { workload: { load } },
+    assumptions: guesses("workload.load", [
+      atMinimum.length > 0 && `today's replicas of ${about(atMinimum)} are the minimum`,
+      unloaded.length > 0 && `no load scales ${about(unloaded)} (add a column "busy")`,
+      load.length > 0 && "the table's CPU utilisation is a part of the requests, at today's replicas",
+    ]),
+  };
 }
 
 function callsOf(facts: ClusterFacts, table: readonly TableService[]): Contribution {

@@ -13,6 +13,10 @@ export interface Column {
 }
 
 const OF_ONE_POD = /^(?:request(?:s|ed)?|req|per|each|pod|replica|instance|container|in|s)$/;
+const OF_REPLICAS =
+  /^(?:replicas?|pods?|instances?|count|number|no|num|of|hpa|autoscal(?:e|er|ing)|scal(?:e|ing)|s)$/;
+/** As in "CPU (request/limit)", whose cells are like `250m/500m`. */
+export const REQUEST_AND_LIMIT = /req(?:uests?)?\s*\/\s*lim(?:its?)?/i;
 /** GB for memory usually means a power of 1024. G alone is a power of 1000, as in Kubernetes. */
 const BYTES = [..."kmgt"].flatMap((prefix, index) => [
   [new RegExp(`^${prefix}(?:ib?|b)$`), 2 ** (10 * (index + 1))] as const,
@@ -27,6 +31,10 @@ export const COLUMNS = {
     names: /^(?:replicas?|pods?|instances?|count)$/,
     fillers: /^(?:number|no|num|of|desired|current|s)$/,
   },
+  minReplicas: { names: /^min(?:imum|replicas)?$/, fillers: OF_REPLICAS },
+  maxReplicas: { names: /^max(?:imum|replicas)?$/, fillers: OF_REPLICAS },
+  /** Both limits in one cell. */
+  range: { names: /^(?:range|hpa|autoscal(?:e|er|ing)|min|max)$/, fillers: OF_REPLICAS },
   /** In millicores. */
   cpu: {
     names: /^(?:[vm]?cpus?|(?:v|milli)?cores?)$/,
@@ -38,6 +46,16 @@ export const COLUMNS = {
   },
   /** In bytes. */
   memory: { names: /^(?:memory|mem|ram)$/, fillers: OF_ONE_POD, units: [...BYTES, [/^bytes$/, 1]] },
+  /** The CPU utilisation that a HorizontalPodAutoscaler aims at. */
+  target: {
+    names: /^(?:target|threshold)$/,
+    fillers:
+      /^(?:cpu|hpa|autoscal(?:e|er|ing)|scaling|average|(?:cpu)?util(?:i[sz]ation)?|%|percent(?:age)?|pct)$/,
+  },
+  busy: {
+    names: /^(?:busy|util(?:i[sz]ation)?|usage)$/,
+    fillers: /^(?:cpu|average|avg|mean|peak|current|of|requests?|in|%|percent(?:age)?|pct)$/,
+  },
   namespace: { names: /^(?:namespace|ns)$/, fillers: /^(?:kubernetes|k8s)$/ },
   /** In seconds. */
   startup: {
@@ -74,11 +92,18 @@ export function columnNames(cells: readonly string[]): string[] {
       words.some((word) => column.names.test(word)) && words.every((word) => knows(column, word));
     return Object.entries(COLUMNS).find(fits)?.[0] ?? "";
   });
+  // Without a column for today's replicas, a workload starts at its minimum.
+  const start = ["replicas", "minReplicas", "range"].find((name) => names.includes(name));
+  // Of an average and a peak, the peak decides whether the pods carry the load.
+  const peak = names.findIndex((name, index) => name === "busy" && /peak/i.test(cells[index] ?? ""));
+  const busy = peak < 0 ? names.indexOf("busy") : peak;
   // "Application" is the name of the service, unless another column has that.
   const hasTwoNames = names.indexOf("name") !== names.lastIndexOf("name");
-  return names.map((name, index) =>
-    hasTwoNames && /^application$/i.test(cells[index] ?? "") ? "profile" : name,
-  );
+  return names.map((name, index) => {
+    if (name === start) return "replicas";
+    if (name === "busy" && index !== busy) return "";
+    return hasTwoNames && /^application$/i.test(cells[index] ?? "") ? "profile" : name;
+  });
 }
 
 /** Returns the size of the unit that the text names, undefined if it names none, and NaN if it has an unknown word. */
@@ -94,6 +119,9 @@ function knows({ names, fillers, units = [] }: Column, word: string): boolean {
 
 /** Splits "memoryGiB" like "Memory (GiB)", and reads "p.a." as one word. */
 function wordsOf(text: string): string[] {
-  const spaced = text.replace(/([a-z]{2})([A-Z])/g, "$1 $2").replace(/\bp\. ?a\b/i, "pa");
+  const spaced = text
+    .replace(REQUEST_AND_LIMIT, "request")
+    .replace(/([a-z]{2})([A-Z])/g, "$1 $2")
+    .replace(/\bp\. ?a\b/i, "pa");
   return spaced.toLowerCase().match(/[\p{L}\d]+|%/gu) ?? [];
 }

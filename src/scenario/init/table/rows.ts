@@ -5,21 +5,24 @@ import { type Micros, parseDuration, SECOND } from "../../../base/units/time.js"
 import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import { Problems } from "../../../kube/read/problems.js";
-import { SIMULATION_LIMITS } from "../../../kube/read/size-limits.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { COLUMNS, type ColumnName, columnNames, unitIn } from "./columns.js";
+import { given, headerOf, kubernetesName, percentIn, type WarnOfRow } from "./cells.js";
+import { COLUMNS, type ColumnName, columnNames, REQUEST_AND_LIMIT, unitIn } from "./columns.js";
+import { headingsAmong } from "./headings.js";
+import { type Replicas, replicasIn } from "./replicas.js";
 import { totalsAmong } from "./totals.js";
 
 export const REQUIRED_COLUMNS = ["name", "replicas", "cpu", "memory"];
 
 /** An optional text is "" if the row does not have it. */
-export interface ServiceRow {
+export interface ServiceRow extends Replicas {
   readonly cells: CsvRow;
   readonly name: string;
   readonly namespace: string;
-  readonly replicas: number;
   readonly millicores: number;
   readonly memoryBytes: number;
+  /** The part of the CPU request that is in use. */
+  readonly busyPercent: number | undefined;
   readonly startupUs: Micros | undefined;
   readonly calls: string;
   readonly profile: string;
@@ -29,40 +32,64 @@ export interface ServiceRow {
 }
 
 export function readRows(text: string, file: string, problems: Problems): ServiceRow[] {
-  const warn = (line: number, message: string): void =>
-    problems.add({ file, line, path: "", message, severity: "warning" });
-  const onTotals = (line: number, label: string): void =>
-    warn(line, `a row of totals is left out: "${label}"`);
+  const warned = new Set<string>();
+  const report: Report = (line, message, severity = "warning") =>
+    problems.add({ file, line, path: "", message, severity });
+  const onTotals = (line: number, label: string): void => report(line, leftOutText("a row of totals", label));
   const errorsBefore = problems.errorCount;
-  // The cells of a row of totals need not be valid, so the first reading reports nothing.
+  // The cells of a heading or a row of totals need not be valid, so the first reading reports nothing.
   const unchecked = csvRows(text, file, REQUIRED_COLUMNS, new Problems(), {
     columnNames,
     onTotals: () => {},
   });
-  const totals = new Set<number>();
-  for (const { line, label, kind } of totalsAmong(Array.from(unchecked, readRow))) {
-    if (kind === "total") {
-      totals.add(line);
-      onTotals(line, label);
-    } else if (kind === "service")
-      warn(line, `"${label}" is read as a service: remove the row if it is a subtotal`);
-    else {
-      const message = `expected a service or a total, but "${label}" could be either: remove the row if it is a total, or else write a name with hyphens, such as "total-rewards"`;
-      problems.add({ file, line, path: "", message, severity: "error" });
-    }
-  }
+  const leftOut = linesWithoutService([...unchecked], report);
   const rows = [...csvRows(text, file, REQUIRED_COLUMNS, problems, { columnNames, onTotals })].filter(
-    ({ line }) => !totals.has(line),
+    ({ line }) => !leftOut.has(line),
   );
   if (rows.length === 0 && problems.errorCount === errorsBefore)
     problems.addFileError(file, "expected a row for each service below the header, found none");
   checkColumns(rows, file, problems);
-  return rows.map(readRow);
+  return rows.map((row) =>
+    readRow(row, (message) => {
+      if (!warned.has(message)) report(row.line, message);
+      warned.add(message);
+    }),
+  );
+}
+
+type Report = (line: number, message: string, severity?: "warning" | "error") => void;
+
+function linesWithoutService(rows: readonly CsvRow[], report: Report): Set<number> {
+  const lines = new Set<number>();
+  for (const { line, label, isCertain } of headingsAmong(rows)) {
+    lines.add(line);
+    const message = `expected replicas, cpu and memory for "${label}"; if it is a heading, end it with a colon`;
+    if (isCertain) report(line, leftOutText("a heading or note", label));
+    else report(line, message, "error");
+  }
+  const others = rows.filter(({ line }) => !lines.has(line)).map((row) => readRow(row, () => {}));
+  for (const { line, label, kind } of totalsAmong(others)) {
+    if (kind === "total") {
+      lines.add(line);
+      report(line, leftOutText("a row of totals", label));
+    } else if (kind === "service")
+      report(line, `"${label}" is read as a service: remove the row if it is a subtotal`);
+    else {
+      const message = `expected a service or a total, but "${label}" could be either: remove the row if it is a total, or else write a name with hyphens, such as "total-rewards"`;
+      report(line, message, "error");
+    }
+  }
+  return lines;
+}
+
+function leftOutText(what: string, label: string): string {
+  return `${what} is left out: "${label}"`;
 }
 
 function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems): void {
   const { names = [], line = 1 } = rows[0]?.header ?? {};
   const columns = columnNames(names);
+  let hint = `; the known ones are ${Object.keys(COLUMNS).join(", ")}`;
   for (const [index, column] of columns.entries()) {
     const name = names[index];
     const first = columns.indexOf(column);
@@ -71,15 +98,19 @@ function checkColumns(rows: readonly CsvRow[], file: string, problems: Problems)
       problems.add({ file, line, path: "", message, severity: "error" });
     }
     if (column !== "" || (name === "" && rows.every((row) => row.textAt(index) === ""))) continue;
-    const message = `the column ${name ? JSON.stringify(name) : index + 1} is not used; the known ones are ${Object.keys(COLUMNS).join(", ")}`;
+    const message = `the column ${name ? JSON.stringify(name) : index + 1} is not used${hint}`;
+    hint = "";
     problems.add({ file, line, path: "", message, severity: "warning", isTolerated: true });
   }
 }
 
-function readRow(cells: CsvRow): ServiceRow {
-  const replicas = cells.count("replicas");
-  if (replicas > SIMULATION_LIMITS.podsPerWorkload)
-    cells.problem("replicas", `expected at most ${SIMULATION_LIMITS.podsPerWorkload}`);
+function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
+  const replicas = replicasIn(cells, warn);
+  if (replicas.autoscaler !== undefined && profileIn(cells) !== "")
+    cells.problem(
+      "profile",
+      "expected no profile for a range of replicas, because an application has a fixed number of members",
+    );
   const memory = measured(cells, "memory", 'an amount such as "512Mi" or "4 GB"');
   if (memory.unit === undefined && memory.amount > 0)
     cells.problem("memory", 'expected a unit, in the cell ("4Gi") or in the header ("Memory (GiB)")');
@@ -88,25 +119,16 @@ function readRow(cells: CsvRow): ServiceRow {
     cells,
     name: nameIn(cells, "name"),
     namespace: nameIn(cells, "namespace"),
-    replicas,
+    ...replicas,
     millicores: millicoresIn(cells),
     memoryBytes: Math.round(memory.amount * (memory.unit ?? 0)),
+    busyPercent: percentIn(cells, "busy", warn),
     startupUs: startupIn(cells),
     calls: given(cells, "calls"),
     profile: profileIn(cells),
     pool: nameIn(cells, "pool"),
     growth: growthIn(cells),
   };
-}
-
-/** A cell that does not apply often has a dash or the like. */
-function given(cells: CsvRow, column: ColumnName): string {
-  return cells.optionalText(column).replace(/^(?:[-–—]|n\/a|none)$/i, "");
-}
-
-/** "Payment Service" becomes `payment-service`. */
-export function kubernetesName(text: string): string {
-  return text.toLowerCase().replace(/[\s_]+/g, "-");
 }
 
 function nameIn(cells: CsvRow, column: ColumnName): string {
@@ -117,13 +139,15 @@ function nameIn(cells: CsvRow, column: ColumnName): string {
 
 /** Reads a number without its sign. The unit is the cell's own, or else that of the header. */
 function measured(cells: CsvRow, column: ColumnName, expected: string) {
-  const text = cells.optionalText(column);
+  const header = headerOf(cells, column);
+  const hasLimit = REQUEST_AND_LIMIT.test(header);
+  const text = cells.optionalText(column).replace(hasLimit ? /\/.*/ : "", "");
   const suffix = /\D*$/.exec(text)?.[0] ?? "";
   const own = unitIn(suffix, COLUMNS[column]);
   if (suffix === text || text.includes(":") || Number.isNaN(own))
     cells.problem(column, `expected ${expected}`);
-  const header = cells.header.names[columnNames(cells.header.names).indexOf(column)] ?? "";
-  const amount = cells.amount(column, column === "growth" ? /^[-+−]\s*|\D*$/g : /\D*$/);
+  const rest = hasLimit ? /[^\d/]*(?:\/.*)?$/ : /\D*$/;
+  const amount = cells.amount(column, column === "growth" ? /^[-+−]\s*|\D*$/g : rest);
   return { amount, unit: own ?? unitIn(header, COLUMNS[column]), header };
 }
 

@@ -9,8 +9,9 @@ import { refuseWorkbook } from "../../../kube/read/workbooks.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { LABEL_POOL } from "../../../topology/topology.js";
 import { nameOf } from "../dependencies/service-graph.js";
+import { kubernetesName } from "./cells.js";
 import { columnNames } from "./columns.js";
-import { kubernetesName, REQUIRED_COLUMNS, readRows, type ServiceRow } from "./rows.js";
+import { REQUIRED_COLUMNS, readRows, type ServiceRow } from "./rows.js";
 
 export interface TableService extends Omit<ServiceRow, "calls"> {
   /** `namespace/name` */
@@ -61,7 +62,11 @@ export function readTables(
     ...rows.map(({ key }) => key),
     ...deployed.filter(({ kind }) => kind === "Service").map(nameOf),
   ];
-  return rows.map((row) => ({ ...row, calls: callsOf(row, services), poolLabel: poolLabelOf(row, objects) }));
+  return rows.map((row) => ({
+    ...row,
+    calls: callsOf(row, services, rows),
+    poolLabel: poolLabelOf(row, objects),
+  }));
 }
 
 function rowsOf(file: string, text: string, hasManifests: boolean, problems: Problems): ServiceRow[] {
@@ -82,18 +87,28 @@ function rowsOf(file: string, text: string, hasManifests: boolean, problems: Pro
 /** A percentage follows its name as in `portal:70%`, `portal 70 %` or `portal (12,5%)`. */
 const PERCENTAGE = /(?:\s*[:=(]\s*|\s+)(\d+)(?:[.,](\d+))?\s*%\)?/g;
 
-function callsOf({ cells, calls, namespace }: ServiceRow, services: readonly string[]) {
+function callsOf(
+  { cells, calls, namespace }: ServiceRow,
+  services: readonly string[],
+  rows: readonly ServiceRow[],
+) {
   const matching = (item: string): string[] => {
-    const name = kubernetesName(item.replace(/:.*/, ""));
-    const exact = services.filter((key) => key === name || key === `${namespace}/${name}`);
-    return [...new Set(exact.length > 0 ? exact : services.filter((key) => key.endsWith(`/${name}`)))];
+    const written = item.replace(/:.*/, "");
+    const [name, path] = [kubernetesName(written), written.split("/").map(kubernetesName).join("/")];
+    const choices = [
+      services.filter((key) => key === path),
+      services.filter((key) => key === `${namespace}/${name}`),
+      services.filter((key) => key.endsWith(`/${name}`)),
+      rows.filter((row) => shortName(row) === name).map((row) => `${row.namespace}/${row.name}`),
+    ];
+    return [...new Set(choices.find((keys) => keys.length > 0))];
   };
-  // A space separates two calls, unless it is part of a name such as "Payment Service".
   const items = calls
     .replace(PERCENTAGE, (_, whole, decimals = "0") => `:${Number(`${whole}.${decimals}`)}%,`)
-    .split(/\s*[,;|\n]\s*/)
-    .flatMap((item) => (matching(item).length > 0 ? item : item.split(/\s+/)))
-    .filter((item) => item !== "");
+    .split(/[,;|\n](?![^(]*\))/)
+    .flatMap((item) =>
+      namesAmong(item.match(/\S+(?:\s+[([].*?[)\]]\S*)?/g) ?? [], (name) => matching(name).length > 0),
+    );
   const errors: string[] = [];
   const found = new Map<string, number>();
   for (const item of items) {
@@ -108,6 +123,19 @@ function callsOf({ cells, calls, namespace }: ServiceRow, services: readonly str
   }
   if (errors.length > 0) cells.problem("calls", `expected ${errors.join(", and ")}`);
   return [...found].map(([to, percent]) => ({ to, ...(percent < 100 && { fraction: `${percent}%` }) }));
+}
+
+/** A call to "mailer (batch)" may leave out the brackets. */
+function shortName({ cells }: ServiceRow): string {
+  return kubernetesName(cells.optionalText("name").replace(/[([].*/, ""));
+}
+
+/** A space separates two calls, unless it is part of a name such as "Payment Service". */
+function namesAmong(words: readonly string[], isKnown: (name: string) => boolean): readonly string[] {
+  const last = words.findLastIndex((_, index) => isKnown(words.slice(0, index + 1).join(" ")));
+  const length = Math.max(1, last + 1);
+  if (length !== words.length && words.every(isKnown)) return words;
+  return [words.slice(0, length).join(" "), ...namesAmong(words.slice(length), isKnown)];
 }
 
 /** The nodes of a scenario's topology have Seatrial's label, and Node objects have that of their provider. */

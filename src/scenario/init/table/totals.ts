@@ -5,6 +5,7 @@
  * would make a plan too small.
  */
 import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
+import { textsOf } from "./cells.js";
 
 /** An amount is 0 if its cell is empty or invalid. */
 interface Row {
@@ -17,7 +18,10 @@ interface Row {
 const TOTAL =
   "(?:grand |sub[- ]?|sous-|eind)?tota(?:l[est]?|les|al)|(?:grand |del|total)?s[uo]mm?[ae]?|(?:gesamt|teil|zwischen)(?:summe|ergebnis)|(?:ins)?gesamt|razem|celkem|yhteensä|összesen|toplam|итого?|всего|[集合小総總总][計计]|汇总|요약|합계";
 const LABEL = new RegExp(`^(?:${TOTAL})(?![\\p{L}\\d_-])|[\\s(](?:${TOTAL}|ergebnis)[:)*]?$`, "iu");
-const BARE_LABEL = new RegExp(`^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result))?[:*]?$`, "i");
+const BARE_LABEL = new RegExp(
+  `^(?:${TOTAL})(?: (?:g[ée]n[ée]rale?|geral|complessivo|result|min(?:imum)?|max(?:imum)?|\\(.*\\)))?[:*]?$`,
+  "i",
+);
 /** These words are common in the names of services, so they are a label only in a row that lacks a name or replicas. */
 const AGGREGATE = /\s(?:r[ée]sult(?:aa?t|ado)?|risultato|count|average|max|min|anzahl|mittelwert)$/i;
 
@@ -79,7 +83,7 @@ function isSum(row: Row, rows: readonly Row[], totals: ReadonlySet<Row>): boolea
     const hasSubtotals = [...totals].some((one) => !BARE_LABEL.test(labelOf(one)));
     const subject = label.replace(LABEL, "").trim();
     const isNamed =
-      subject === "" ? /total/i.test(label) && step < 0 : group.flatMap(textsOf).includes(subject);
+      subject === "" ? /total/i.test(label) && step < 0 : group.flatMap(plainTextsOf).includes(subject);
     return (hasSubtotals || isNamed) && (beyond === undefined || totals.has(beyond));
   });
 }
@@ -99,22 +103,25 @@ function isLarger(row: Row, other: Row): boolean {
 
 /** Returns "" if there is no label. It is in the column by which the rows are grouped, which need not be that of the names. */
 function labelOf(row: Row): string {
-  const [name, texts] = [nameOf(row), textsOf(row)];
+  const [name, texts] = [nameOf(row), plainTextsOf(row)];
   const isIncomplete = name === "" || lacksReplicas(row);
   const candidates = name === "" ? texts : [name, ...texts.slice(0, 1)];
   return candidates.find((text) => LABEL.test(text) || (isIncomplete && AGGREGATE.test(text))) ?? "";
 }
 
-function lacksReplicas({ cells }: Row): boolean {
-  return !/\d/.test(cells.optionalText("replicas"));
+function lacksReplicas({ cells, replicas }: Row): boolean {
+  return replicas === 0 && !/\d/.test(cells.optionalText("replicas"));
 }
+
+/** A table that comes from Markdown has its totals in bold. */
+const BOLD = "**";
 
 function nameOf({ cells }: Row): string {
-  return cells.optionalText("name");
+  return cells.optionalText("name").replaceAll(BOLD, "");
 }
 
-function textsOf({ cells }: Row): string[] {
-  return cells.header.names.map((_, index) => cells.textAt(index)).filter((text) => text !== "");
+function plainTextsOf({ cells }: Row): string[] {
+  return textsOf(cells).map((text) => text.replaceAll(BOLD, ""));
 }
 
 /** A spreadsheet saves its numbers rounded, as it shows them. */

@@ -1,0 +1,40 @@
+/** The sums by which two plans for the same pools are compared. */
+import { greatest, sum } from "d3-array";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { costsOf } from "./months/costs.js";
+import { ordersOf } from "./months/orders.js";
+import type { Months, Step } from "./months/schedule.js";
+import { type PlanPool, workersIn } from "./pools.js";
+import type { SearchResult } from "./search/search.js";
+
+export interface PlanTotals {
+  /** In a plan by month, `counts` and `nodes` are those of the month with the most nodes. */
+  readonly counts: Counts;
+  readonly nodes: number;
+  /** The sum of the nodes' prices in each month from month 1, or only for today. */
+  readonly costs: readonly number[];
+  /** The sum of the known purchase prices. */
+  readonly purchases: number;
+}
+
+/** Returns undefined if no nodes are enough. */
+export function totalsOfSearch(
+  pools: readonly PlanPool[],
+  { counts, cost }: SearchResult,
+): PlanTotals | undefined {
+  return counts === null
+    ? undefined
+    : { counts, nodes: workersIn(pools, counts), costs: [cost], purchases: 0 };
+}
+
+/** Returns undefined if no nodes are enough for some month. */
+export function totalsOfMonths({ pools, length }: Months, steps: readonly Step[]): PlanTotals | undefined {
+  const counts = greatest(steps, (step) => workersIn(pools, step.counts))?.counts;
+  if (counts === undefined || steps.length < length) return undefined;
+  return {
+    counts,
+    nodes: workersIn(pools, counts),
+    costs: costsOf(pools, steps).months,
+    purchases: sum(ordersOf(pools, steps), ({ purchase }) => purchase),
+  };
+}

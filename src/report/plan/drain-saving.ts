@@ -1,0 +1,42 @@
+/** Says which nodes a plan has only for its drain, and what the alternative saves and risks. */
+import { sum } from "d3-array";
+import { counted } from "../../base/text-table.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { listText } from "../../base/words.js";
+import type { DrainSaving } from "../../capacity/drain-saving.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import { workersIn } from "../../capacity/pools.js";
+import { moneyOf } from "./money.js";
+import { periodText } from "./months.js";
+
+export function drainSavingText(report: MultiPoolReport): string | undefined {
+  const { drainSaving } = report;
+  if (drainSaving === undefined) return undefined;
+  const { planned, alternative, allowPendingIfEvicted } = drainSaving;
+  const groups = [...groupedBy(report.pools, ({ group }) => group)].flatMap(([group, pools]) =>
+    workersIn(pools, alternative.counts) < workersIn(pools, planned.counts) ? group : [],
+  );
+  const nodes = planned.nodes - alternative.nodes;
+  const subject = `${counted(nodes, "node")} of ${listText(groups, 2)} ${nodes === 1 ? "is" : "are"}`;
+  const saving = amountText(report, drainSaving) ?? (nodes === 1 ? "it" : "them");
+  const [change, risk] =
+    allowPendingIfEvicted.length === 0
+      ? [
+          "a plan without --drained",
+          `pods can then stay Pending ${report.survive.length > 0 ? "after a loss " : ""}during a drain`,
+        ]
+      : [
+          `spec.plan.allowPendingIfEvicted: [${allowPendingIfEvicted.join(", ")}]`,
+          `a replica is then down during a drain${report.survive.length > 0 ? ", and a loss can take another" : ""}`,
+        ];
+  return `${subject} only for the drain. By placement, ${change} saves ${saving}, but ${risk}.`;
+}
+
+function amountText(report: MultiPoolReport, { planned, alternative }: DrainSaving): string | undefined {
+  const money = moneyOf(report);
+  const purchases = planned.purchases - alternative.purchases;
+  if (purchases > 0) return `${money.whole(purchases)} of purchases`;
+  if (!money.isMonthly) return undefined;
+  const saved = money.format(sum(planned.costs, money.shown) - sum(alternative.costs, money.shown));
+  return `${saved} ${report.byMonth ? `over ${periodText(report.byMonth)}` : "a month"}`;
+}

@@ -1,0 +1,46 @@
+/** Reads the texts, names and percentages in the cells of a table of services. */
+import type { CsvRow } from "../../../kube/read/csv.js";
+import { type ColumnName, columnNames } from "./columns.js";
+
+/** Receives a warning about the row that is being read. */
+export type WarnOfRow = (message: string) => void;
+
+/** A cell that does not apply often has a dash or the like. */
+export function given(cells: CsvRow, column: ColumnName): string {
+  return cells.optionalText(column).replace(/^(?:[-–—]|n\/a|none)$/i, "");
+}
+
+export function headerOf({ header: { names } }: CsvRow, column: ColumnName): string {
+  return names[columnNames(names).indexOf(column)] ?? "";
+}
+
+/** Returns the cells that are not empty. */
+export function textsOf(cells: CsvRow): string[] {
+  return cells.header.names.map((_, index) => cells.textAt(index)).filter((text) => text !== "");
+}
+
+/** "Payment Service (EU)" becomes `payment-service-eu`. Other symbols stay, so that `#REF!` is no valid name. */
+export function kubernetesName(text: string): string {
+  const plain = text
+    .toLowerCase()
+    .normalize("NFKD")
+    .replace(/[\p{M}'’]/gu, "")
+    .replaceAll("ß", "ss");
+  const words = plain.split(/(?:\s-\s|[\s_()[\]{}.,:/&+*`–—])+/);
+  return words.filter((word) => word !== "").join("-") || text;
+}
+
+/** A column with such a header can also hold cores, or a text such as "production". */
+const VAGUE_HEADER = /usage|^(?:target|threshold)$/i;
+
+/** Reads a percentage of the CPU request. */
+export function percentIn(cells: CsvRow, column: "busy" | "target", warn: WarnOfRow): number | undefined {
+  const [text, header] = [given(cells, column), headerOf(cells, column)];
+  if (text === "") return undefined;
+  // A HorizontalPodAutoscaler has its target as a whole number without the sign.
+  if (/%|percent|pct/i.test(header + text) || (column === "target" && /^\d\d$/.test(text)))
+    return cells.amount(column, /^(?:~|cpu:?)\s*|\s*%(?:\s*cpu)?$/gi);
+  if (VAGUE_HEADER.test(header)) warn(`the cells of "${header}" that have no % sign are not used`);
+  else cells.problem(column, `expected a % sign, in the cell ("60%") or in the header ("${header} (%)")`);
+  return undefined;
+}
