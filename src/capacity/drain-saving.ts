@@ -13,6 +13,7 @@ import { Timeline } from "./months/timeline.js";
 import { poolsOfClass } from "./node-sets.js";
 import { Planner } from "./plan.js";
 import { type PlanTotals, totalsOfMonths, totalsOfSearch } from "./plan-totals.js";
+import { EPSILON } from "./search/space.js";
 import type { PlanSetup } from "./setup.js";
 
 export interface DrainSaving {
@@ -30,7 +31,7 @@ interface Planned {
   readonly breakdown: Breakdown | undefined;
 }
 
-/** Returns undefined if no alternative saves a node, or if the cluster is too large to be planned twice. */
+/** Returns undefined if no alternative is cheaper, or if the cluster is too large to be planned twice. */
 export async function drainSavingOf(
   plan: Planned,
   planned: PlanTotals | undefined,
@@ -45,7 +46,7 @@ export async function drainSavingOf(
     const alternative = await planWith(plan, allowPendingIfEvicted);
     // An interrupted search has not found its cheapest nodes.
     if ((await planner.task.proceed?.()) === false) return undefined;
-    if (alternative !== undefined && isSmaller(alternative, planned))
+    if (alternative !== undefined && isCheaper(alternative, planned))
       return { allowPendingIfEvicted, planned, alternative };
   }
   return undefined;
@@ -63,9 +64,9 @@ function reduciblePools({ setup, supply, breakdown }: Planned, { counts }: PlanT
   return pools.filter((pool) => !kept.some(({ name }) => name === pool));
 }
 
-function isSmaller(one: PlanTotals, other: PlanTotals): boolean {
+function isCheaper(one: PlanTotals, other: PlanTotals): boolean {
   const costOf = ({ costs }: PlanTotals): number => costs.reduce((sum, cost) => sum + cost, 0);
-  return one.nodes < other.nodes && costOf(one) < costOf(other);
+  return costOf(one) < costOf(other) * (1 - EPSILON);
 }
 
 /** Returns patterns for the pods that already wait for a failed node. A single replica would be down meanwhile. */

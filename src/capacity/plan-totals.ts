@@ -1,5 +1,4 @@
 /** The sums by which two plans for the same pools are compared. */
-import { greatest, sum } from "d3-array";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { costsOf } from "./months/costs.js";
 import { ordersOf } from "./months/orders.js";
@@ -29,12 +28,12 @@ export function totalsOfSearch(
 
 /** Returns undefined if no nodes are enough for some month. */
 export function totalsOfMonths({ pools, length }: Months, steps: readonly Step[]): PlanTotals | undefined {
-  const counts = greatest(steps, (step) => workersIn(pools, step.counts))?.counts;
+  const [counts] = steps.map((step) => step.counts).sort((a, b) => workersIn(pools, b) - workersIn(pools, a));
   if (counts === undefined || steps.length < length) return undefined;
   return {
     counts,
     nodes: workersIn(pools, counts),
     costs: costsOf(pools, steps).months,
-    purchases: sum(ordersOf(pools, steps), ({ purchase }) => purchase),
+    purchases: ordersOf(pools, steps).reduce((sum, { purchase = 0 }) => sum + purchase, 0),
   };
 }

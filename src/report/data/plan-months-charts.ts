@@ -1,6 +1,5 @@
 /** The charts of a plan over several months. */
 
-import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
@@ -94,7 +93,9 @@ function demandNote(
     resourcePools,
     isShortToday,
   } = series;
-  const forDrain = sum(orders, (one) => (one.isForDrain && resourcePools.includes(one.pool) ? one.nodes : 0));
+  const forDrain = orders
+    .filter(({ isForDrain, pool }) => isForDrain && resourcePools.includes(pool))
+    .reduce((sum, { nodes }) => sum + nodes, 0);
   const { survive, drained = 0, plan } = report;
   const loss = survive.length === 0 ? "" : `, after the worst loss of ${lossesText(survive, terms)}`;
   const looksEnough = today !== undefined && today.requested <= today.capacity;

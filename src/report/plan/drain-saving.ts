@@ -17,8 +17,13 @@ export function drainSavingText(report: MultiPoolReport): string | undefined {
     workersIn(pools, alternative.counts) < workersIn(pools, planned.counts) ? group : [],
   );
   const nodes = planned.nodes - alternative.nodes;
-  const subject = `${counted(nodes, "node")} of ${listText(groups, 2)} ${nodes === 1 ? "is" : "are"}`;
-  const saving = amountText(report, drainSaving) ?? (nodes === 1 ? "it" : "them");
+  const amount = amountText(report, drainSaving);
+  if (nodes <= 0 && amount === undefined) return undefined;
+  const need =
+    nodes > 0
+      ? `${counted(nodes, "node")} of ${listText(groups, 2)} ${nodes === 1 ? "is" : "are"} only for the drain`
+      : `The drain needs larger ${report.byMonth ? "or earlier " : ""}nodes`;
+  const saving = amount ?? (nodes === 1 ? "it" : "them");
   const [change, risk] =
     allowPendingIfEvicted.length === 0
       ? [
@@ -29,7 +34,7 @@ export function drainSavingText(report: MultiPoolReport): string | undefined {
           `spec.plan.allowPendingIfEvicted: [${allowPendingIfEvicted.join(", ")}]`,
           `a replica is then down during a drain${report.survive.length > 0 ? ", and a loss can take another" : ""}`,
         ];
-  return `${subject} only for the drain. By placement, ${change} saves ${saving}, but ${risk}.`;
+  return `${need}. By placement, ${change} saves ${saving}, but ${risk}.`;
 }
 
 function amountText(report: MultiPoolReport, { planned, alternative }: DrainSaving): string | undefined {
