@@ -207,6 +207,7 @@ describe("a range of replicas", () => {
 
   it.each([
     ["Pods", "20-2", "the minimum first"],
+    ["Pods", "about 2", "a whole number"],
     ["Pods", "2/3", "a whole number"],
     ["Pods", "2 (per zone)", "a whole number"],
     ["Min,Max", ",4", "a whole number"],
@@ -220,6 +221,13 @@ describe("a range of replicas", () => {
 });
 
 describe("a row with only a name", () => {
+  it("may have a remark, but no amount, in a column that is not used", () => {
+    const withCell = (cell: string) =>
+      read({ "t.csv": `name,pods,cpu,memory,other\nShop,,,,${cell}\na,1,1,1Gi,` });
+    expect(withCell("public").rows).toHaveLength(1);
+    expect(withCell("500m").errors?.join()).toContain("t.csv:2: replicas");
+  });
+
   const table = (rows: string) =>
     read({ "t.csv": `name,replicas,cpu,memory\n${rows.replaceAll("+", ",1,1,1Gi").replaceAll("|", "\n")}` });
 

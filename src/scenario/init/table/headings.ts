@@ -6,6 +6,7 @@
 import { groupedBy } from "../../../base/units/lists.js";
 import { type CsvRow, TOTALS } from "../../../kube/read/csv.js";
 import { textsOf } from "./cells.js";
+import { columnNames } from "./columns.js";
 
 interface PossibleHeading {
   readonly line: number;
@@ -27,14 +28,18 @@ export function headingsAmong(rows: readonly CsvRow[]): PossibleHeading[] {
     return style === "lowerCase" ? opensTable && alike.length > 1 : opensTable || style !== usual;
   };
   return rows.flatMap((row) => {
-    const found = { line: row.line, label: textsOf(row)[0] ?? "" };
+    const found = { line: row.line, label: row.optionalText("name") || (textsOf(row)[0] ?? "") };
     if (repeatsHeader(row)) return { ...found, isCertain: true };
     return labels.includes(row) ? { ...found, isCertain: isHeading(row) } : [];
   });
 }
 
+/** A heading may have a remark in a column that is not used, but no amount such as a limit. */
 function isLabel(row: CsvRow): boolean {
-  const [text = "", ...others] = textsOf(row);
+  const cells = columnNames(row.header.names).map((column, index) => ({ column, text: row.textAt(index) }));
+  const values = cells.filter(({ column, text }) => (column === "" ? /^\d/.test(text) : text !== ""));
+  const [text = "", ...others] =
+    row.optionalText("name") === "" ? textsOf(row) : values.map((one) => one.text);
   const hasAmount = ["replicas", "cpu", "memory"].some((column) => row.optionalText(column) !== "");
   return others.length === 0 && !hasAmount && !TOTALS.test(text);
 }

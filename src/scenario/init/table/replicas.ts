@@ -49,7 +49,7 @@ const REMARK = /\s*\((?:hpa|keda|auto[- ]?scal\w+|fixed|statefulset|deployment)\
 const MONTH = "(?:j[aäu]|f[eé]|m[aäer]|a[bgopuv]|se|o[cktu]|no|d[eéi]|en)\\p{L}{1,7}\\.?";
 /** What spreadsheets make of `2-20`: 20-Feb, Feb-20, 2/20/2027, 20.02., 2月20日, or the day's serial number. */
 const DATE = new RegExp(
-  `^(?:\\d\\d?(?:[-/]|\\. ?)${MONTH}|${MONTH}[- ]\\d|\\d{1,4}([-/.])\\d\\d?\\1|\\d+月|4[3-9]\\d{3}$)`,
+  `^(?:\\d\\d?(?:[-/]|\\. ?)${MONTH}|${MONTH}-\\d|(?=... )${MONTH} \\d|\\d{1,4}([-/.])\\d\\d?\\1|\\d+月|4[3-9]\\d{3}$)`,
   "iu",
 );
 
