@@ -49,7 +49,7 @@ export function replicasToday(
 }
 
 /** Pods that replaced each other count once. The percentile leaves out their overlap in a rollout. */
-function podsAtOnce(usage: readonly PodUsage[], percentile: number): number {
+export function podsAtOnce(usage: readonly PodUsage[], percentile: number): number {
   const series = [...groupedBy(usage, ({ file, resource }) => `${resource} ${file}`).values()];
   const counts = series.map((pods) => {
     const byTime = new Map<number, number>();

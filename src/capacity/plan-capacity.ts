@@ -7,6 +7,7 @@ import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import { versionOf } from "../scenario/compile/version.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
+import { withMeasuredLoad } from "./measured-load.js";
 import { type MultiPoolPlan, planMultiPool } from "./multi-pool.js";
 import { type PlanFolder, withPlanFolder } from "./plan-folder.js";
 import { ALL_POOLS_OPTIONS, flagOf, type PlanExecution, type PlanOptions } from "./plan-options.js";
@@ -59,8 +60,9 @@ async function planIn(
 ): Promise<CapacityPlan> {
   const warn = (line: string): void => execution.onWarning?.(line);
   const converted = scenarioOfSnapshot(file, folder, warn);
-  const given = await openScenario(converted ?? file, options, "first", folder.from);
-  refuseOptionsForOneCluster(given);
+  const written = await openScenario(converted ?? file, options, "first", folder.from);
+  refuseOptionsForOneCluster(written);
+  const given = withMeasuredLoad(written, warn);
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
   if (isMultiPool) warnOfUnusedPool(given, warn);
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;

@@ -61,6 +61,8 @@ export interface PlanOptions extends ScenarioOptions {
   readonly usage?: readonly string[];
   /** With `usage`: the percentile of each pod's CPU use, from 50 to 100, that counts instead of its peak. */
   readonly percentile?: number;
+  /** With `usage`: the measured CPU use also gives each workload its `busy`. */
+  readonly busyFromUsage?: boolean;
   /**
    * For each of these workloads, the plan also reports the cost of the nodes that would be needed without its
    * required pod affinity, anti-affinity and topology spread constraints.
@@ -106,6 +108,7 @@ export const ALL_POOLS_OPTIONS = [
   "utilisation",
   "usage",
   "percentile",
+  "busyFromUsage",
 ] as const;
 
 /** The options that decide what a plan for node counts simulates, besides those of any scenario. */

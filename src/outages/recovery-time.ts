@@ -78,6 +78,7 @@ export function wasDownBefore(run: OutageRun, service: string): boolean {
   if (run.outages?.some(({ of, hides }) => of === service && hides !== undefined)) return true;
   const atUs = firstFailureUs(run);
   const rows = rowsOf(run, service).map((row) => ({ row, ...recoveryIn(row, service) }));
+  if (wasOverloadedBefore(run, service, atUs) && rows.every(({ censored }) => !censored)) return true;
   const down = rows.filter(({ preShare }) => isDown(preShare));
   // A failure that takes no pod must not hide the RTO of another.
   if (rows.some(({ preShare, rtoUs }) => rtoUs > 0 && !isDown(preShare)))
@@ -85,6 +86,19 @@ export function wasDownBefore(run: OutageRun, service: string): boolean {
   if (rows.length > 0) return down.length > 0;
   const last = lastOutage(run, service);
   return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
+}
+
+const OVERLOADS: readonly CauseKindName[] = ["overloaded", "retryStorm", "readinessFailed", "livenessKill"];
+
+/** An overload that lasts from before a failure to the end of the run is no level to which a Service can recover. */
+function wasOverloadedBefore(run: OutageRun, service: string, atUs: Micros): boolean {
+  return (
+    (lastOutage(run, service)?.fromUs ?? Infinity) < atUs &&
+    (run.causes ?? []).some(
+      ({ of, ongoing, kind, facts }) =>
+        of === service && ongoing && (facts?.cpuShortage !== undefined || OVERLOADS.includes(kind)),
+    )
+  );
 }
 
 /** Returns the Service's worst recovery in the run. */

@@ -1,7 +1,7 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
 import { present } from "../base/assert.js";
-import type { CauseFacts } from "../base/metrics/cause-facts.js";
+import type { CauseFacts, CpuShortage } from "../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
 import { type CauseRow, EFFECTS, failedIn } from "../base/metrics/causes.js";
 import { amountText } from "../base/metrics/metric-text.js";
@@ -9,7 +9,7 @@ import type { Replication } from "../base/metrics/replication.js";
 import { type ObjectLines, placeOfSetting, storeKey } from "../base/metrics/settings.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
-import { type Micros, SECOND } from "../base/units/time.js";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { capitalised, listText, subjectText } from "../base/words.js";
 import { diagnose } from "../outages/diagnosis/diagnose.js";
 import type { Expiry } from "../outages/diagnosis/expiry.js";
@@ -52,6 +52,8 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   };
   /** Set if it was what failed the requests when the bound of a missed RTO ran out, and has a remedy. */
   readonly atExpiry?: true;
+  /** Set if the run ended with more work than cores, so that no faster recovery would have helped. */
+  readonly isLastingOverload?: true;
   /** Whether the cause explains enough of the harm to deserve a remedy. */
   readonly matters: boolean;
   /** What happened, as a clause without a capital letter or a full stop. */
@@ -123,7 +125,9 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
   const byRun = largestFirst(rows, ({ run }) => run);
   const expired = expiredRow(rows);
   const worstRows = byRun.find(([row]) => row?.run === expired?.run) ?? byRun[0] ?? [];
-  const main = expired ?? mainRow(worstRows);
+  const lasting = mainCause(worstRows.filter((row) => isLastingOverload(row)));
+  const main = lasting ?? expired ?? mainRow(worstRows);
+  const shortage = main.facts?.cpuShortage;
   const diagnosis = diagnose(main.run, main);
   const kind = causeKind(main.kind);
   const differsBetweenRuns = byRun.some((ofRun) => {
@@ -143,15 +147,20 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     isPlaced: isPlacedStore(main.object),
   };
   const share = failedIn(rows) / total;
-  const matters = expired !== undefined || (share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1);
+  const matters =
+    (lasting ?? expired) !== undefined || (share >= MATTERS_MIN_FRACTION && failedIn(worstRows) >= 1);
   const periods = periodsOf(worstRows);
   const others = largestFirst(worstRows, ({ object }) => object)
     .map((group) => mainRow(group).object)
     .filter((object) => object !== main.object && !otherClusters.some((name) => object === `cluster/${name}`))
     .map((object) => subjectText(object));
-  const first = [withCluster(clause(words), main, clause === kind.sentence), EFFECTS[main.effect]]
+  const first = [
+    withCluster(clause(words), main, clause === kind.sentence),
+    EFFECTS[shortage && main.kind === "unschedulable" ? "overload" : main.effect],
+  ]
     .filter((part) => part !== "")
-    .join(", so ");
+    .join(", so ")
+    .concat(shortage ? ` (${shortageText(shortage)})` : "");
   const notes = [main.note ?? "", reasonText(diagnosis)];
   return {
     kind: main.kind,
@@ -165,6 +174,7 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
     ...(expired && { atExpiry: true }),
     ...(main.facts?.safeguards && { safeguards: main.facts.safeguards }),
+    ...(lasting && { isLastingOverload: true }),
     matters,
     clause: first,
     note: sentencesOf(notes),
@@ -180,8 +190,31 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     when: whenText(periods),
     setting: diagnosis.field?.setting ?? "",
     location: locationText(diagnosis.field, lines),
-    remedy: matters ? sentencesOf(remediesFor(main, diagnosis)) : "",
+    remedy: matters ? sentencesOf(withMoreCores(remediesFor(main, diagnosis), diagnosis)) : "",
   };
+}
+
+/** Overloaded pods fail their probes in turns, so a cause can pause just when the run ends. */
+function isLastingOverload({ facts, run, of, untilUs, failedRequests }: RunRow): boolean {
+  return (
+    facts?.cpuShortage !== undefined &&
+    failedRequests >= 1 &&
+    run.conditions?.some((one) => one.of === of && one.condition === "unanswered") === true &&
+    run.causes?.some((one) => one.of === of && one.ongoing && one.untilUs <= untilUs + MINUTE) === true
+  );
+}
+
+function shortageText({ workCores, cores }: CpuShortage): string {
+  const digits = workCores - cores >= 10 ? 0 : workCores - cores >= 0.5 ? 1 : 2;
+  return `${Number(workCores.toFixed(digits))} cores of work on ${Number(cores.toFixed(digits))}`;
+}
+
+/** More replicas or lower requests do not help on nodes that lack the cores. Other roots still have to be removed. */
+function withMoreCores(remedies: readonly string[], { cause, chain }: Diagnosis): readonly string[] {
+  const shortage = cause.facts?.cpuShortage;
+  if (shortage?.limitedBy !== "nodes") return remedies;
+  const more = `add nodes and run pods on them, to end the overload of ${shortageText(shortage)}`;
+  return chain.every(({ kind }) => kind === "rejected") ? [more] : [...remedies, more];
 }
 
 /** Returns the largest row that is like the one at the expiry of a missed RTO, if there is a remedy for it. */

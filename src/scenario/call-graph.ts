@@ -2,17 +2,12 @@
 import { RETURN_RATIO_MAX, returnRatios } from "../cluster/discovery/rules/call-cycles.js";
 import type { CallModel, DiscoveryModel } from "../cluster/discovery/rules/model.js";
 import type { TrafficModel } from "../cluster/model/network.js";
-import { compileMatchLabels } from "../kube/api/selectors.js";
+import { workloadsBehind } from "../cluster/model/request-rates.js";
 import { Problems } from "../kube/read/problems.js";
-import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { type ScenarioObjects, workloadsNamed } from "./compile/objects.js";
 import type { WorkloadInput } from "./schema/workload.js";
 import { addProblem, type Place, placeBelow } from "./shape.js";
-
-interface ServiceName {
-  readonly namespace: string;
-  readonly service: string;
-}
 
 /** Returns whether the calls form a cycle, and reports the first one that too many requests keep going round. */
 export function checkCycles(
@@ -67,21 +62,4 @@ export function warnOfUnreachedCosts(
     const message = "no traffic and no call reaches this workload, so its pods stay idle";
     addProblem(at, ["of"], { message, value: of, severity: "warning" }, problems);
   }
-}
-
-export function workloadsBehind(
-  { namespace, service }: ServiceName,
-  { objects }: Pick<ScenarioObjects, "objects">,
-): string[] {
-  const found = objects.find(
-    (one) => one.kind === "Service" && one.metadata.namespace === namespace && one.metadata.name === service,
-  );
-  if (found?.kind === "Service" && found.externalStore !== undefined) return [found.externalStore];
-  if (found?.kind !== "Service" || found.selector === undefined) return [];
-  const selects = compileMatchLabels(found.selector);
-  return objects.flatMap((one) =>
-    isWorkload(one) && one.metadata.namespace === namespace && selects(one.template.labels)
-      ? [subjectOf(one)]
-      : [],
-  );
 }

@@ -56,6 +56,8 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut-places.slow",
       "laws/figures-agree.slow",
       "laws/one-store.slow",
+      "laws/overload.slow",
+      "cluster/load/steady-load.slow",
       "laws/nothing-crosses-a-cut-etcd.slow",
       "laws/same-judgement.slow",
       "laws/same-judgement-plans.slow",

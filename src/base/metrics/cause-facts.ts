@@ -29,6 +29,7 @@ export interface CauseFacts {
   readonly pending?: PendingReasons;
   readonly eviction?: Eviction;
   readonly shortage?: Shortage;
+  readonly cpuShortage?: CpuShortage;
   /** When the NoExecute taint evicted a pod that kept running behind a network partition. */
   readonly evictedUs?: Micros;
   /** The HorizontalPodAutoscaler that sets the object's replicas, as `horizontalpodautoscaler/NAMESPACE/NAME`. */
@@ -250,4 +251,11 @@ export interface ExceededThreshold {
   readonly target: number;
   readonly nodeRequests: number;
   readonly podRequests: number;
+}
+
+/** More work than CPU: that of all workloads on the nodes which they share, or that of one workload on its pods. */
+export interface CpuShortage {
+  readonly limitedBy: "nodes" | "pods";
+  readonly workCores: number;
+  readonly cores: number;
 }

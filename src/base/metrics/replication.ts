@@ -248,6 +248,8 @@ export interface ServiceUse {
   readonly isGlobal: boolean;
   /** The workloads that served its users with fewer replicas than in the manifests of a cluster that they had left. */
   readonly short: readonly string[];
+  /** The fraction of those replicas that each of them had. */
+  readonly keptFractions?: Readonly<Record<string, number>>;
 }
 
 export interface WorkloadPods {

@@ -1,12 +1,14 @@
 /** Tracks each pod's request queue, and the throughput that the pod's CPU limit and its node allow. */
 
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { milliValue } from "../../base/units/quantity.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
-import { cpuLimitOf, cpuRequestOf, UNLIMITED_CORES } from "./pod-resources.js";
+import { cpuLimitOf, cpuRequestOf, runningRequestCores, UNLIMITED_CORES } from "./pod-resources.js";
 import { capacityOf, coresUsed, type RequestCost } from "./rules/cost.js";
+import { coresPerWeight, weightOf } from "./rules/cpu-shares.js";
 import { QueueCurve, type QueueState } from "./rules/queue.js";
 import type { Responses } from "./rules/responses.js";
 
@@ -49,6 +51,8 @@ export interface PodLoad {
   cores: number;
   queueBytes: number;
   servedPerSecond: number;
+  /** The cores that the pod would have used in the last step if it had had its node to itself. */
+  wantedCores: number;
   /** The CPU time used since the containers started. */
   cpuUs: number;
   /** The time at which the pod's current containers received their first request. */
@@ -86,17 +90,21 @@ export interface Queue {
 }
 
 export class PodLoads {
+  /** The pods whose application runs, of the workloads that use CPU. */
+  readonly running = new Set<PodRecord>();
   readonly #model: Model;
   readonly #pods = new Map<number, PodLoad>();
   readonly #curves = new Map<number, QueueCurve>();
   /** The allocatable cores of each node. */
   readonly #cores: Float64Array;
   /**
-   * For each node, the cores that its pods used and requested in the last load step. Only pods with a request
-   * cost are counted.
+   * For each node, the cores that its pods used and requested in the last load step. Only pods that use
+   * CPU are counted.
    */
   readonly #used: Float64Array;
   readonly #requested: Float64Array;
+  /** For each saturated node, the cores that a pod gets for each unit of its weight. */
+  readonly #levels = new Map<number, number>();
 
   constructor(model: Model) {
     this.#model = model;
@@ -122,6 +130,7 @@ export class PodLoads {
         requestCores: cpuRequestOf(pod.template.spec),
         limitCores: cpuLimitOf(this.#model, pod),
         cores: 0,
+        wantedCores: 0,
         queueBytes: 0,
         servedPerSecond: 0,
         cpuUs: 0,
@@ -182,18 +191,32 @@ export class PodLoads {
    * node leave idle. A request spends `blockedUs` in blocking calls, so the pod's concurrency may run out first.
    */
   queueOf(load: PodLoad, cost: RequestCost, blockedUs: number): Queue {
-    const { pod, cores, requestCores: request, limitCores } = load;
-    const node = this.#cores[pod.node] ?? UNLIMITED_CORES;
-    const limit = Math.min(limitCores, node);
-    const requested = this.#requested[pod.node] ?? 0;
-    const fairCores = requested > 0 ? (node * request) / Math.max(requested, request) : node;
-    const free = node - ((this.#used[pod.node] ?? 0) - cores);
+    const limit = Math.min(load.limitCores, this.coresOf(load.pod.node));
     const full = capacityOf(cost, limit);
-    const now = capacityOf(cost, Math.min(limit, Math.max(fairCores, free)));
-    const whileBlocked = (cost.concurrency * SECOND) / (cost.serviceUs + blockedUs);
+    const now = capacityOf(cost, Math.min(limit, this.availableCoresOf(load.pod)));
+    const whileBlocked = (cost.concurrency * SECOND) / (cost.serviceUs * (cost.tasks ?? 1) + blockedUs);
     return blockedUs > 0 && whileBlocked < now.perSecond
       ? { curve: this.#curveOf(cost.concurrency), perSecond: whileBlocked, blockedUs }
       : { curve: this.#curveOf(full.servers), perSecond: now.perSecond, blockedUs: 0 };
+  }
+
+  coresOf(node: number): number {
+    return this.#cores[node] ?? UNLIMITED_CORES;
+  }
+
+  /** Returns the cores that the other pods of its node leave to a pod. */
+  availableCoresOf({ id, node, template }: PodRecord): number {
+    const [cores, weight] = [this.coresOf(node), weightOf(cpuRequestOf(template.spec))];
+    const level = this.#levels.get(node);
+    if (level !== undefined) return Math.min(cores, level * weight);
+    const free = cores - ((this.#used[node] ?? 0) - (this.#pods.get(id)?.cores ?? 0));
+    return Math.max(free, (cores * weight) / Math.max(this.#requested[node] ?? 0, weight));
+  }
+
+  /** Returns the constant CPU use of a pod that gets no requests. */
+  backgroundCoresOf(pod: PodRecord): number {
+    const busy = this.#model.load?.background?.get(pod.workload);
+    return busy ? Math.min(busy * runningRequestCores(pod.template.spec), cpuLimitOf(this.#model, pod)) : 0;
   }
 
   /** Records the pod's resource usage in a step of the given length. */
@@ -208,10 +231,21 @@ export class PodLoads {
   endStep(): void {
     this.#used.fill(0);
     this.#requested.fill(0);
-    for (const { pod, cost, cores, requestCores } of this.#pods.values()) {
-      if (cost === undefined || pod.node < 0) continue;
-      this.#used[pod.node] = (this.#used[pod.node] ?? 0) + cores;
-      this.#requested[pod.node] = (this.#requested[pod.node] ?? 0) + requestCores;
+    this.#levels.clear();
+    const claims: Pick<PodLoad, "pod" | "cores" | "wantedCores" | "requestCores">[] = [];
+    for (const load of this.#pods.values())
+      if (load.cost !== undefined && load.pod.node >= 0) claims.push(load);
+    for (const pod of this.#model.load?.background ? this.running : []) {
+      const cores = this.backgroundCoresOf(pod);
+      if (cores > 0)
+        claims.push({ pod, cores, wantedCores: cores, requestCores: cpuRequestOf(pod.template.spec) });
+    }
+    for (const [node, own] of groupedBy(claims, ({ pod }) => pod.node)) {
+      this.#used[node] = sumOf(own, ({ cores }) => cores);
+      this.#requested[node] = sumOf(own, ({ requestCores }) => weightOf(requestCores));
+      // If each pod with a backlog took the idle cores, they would be handed out several times.
+      if (sumOf(own, ({ wantedCores }) => wantedCores) > this.coresOf(node))
+        this.#levels.set(node, coresPerWeight(this.coresOf(node), own));
     }
   }
 

@@ -12,12 +12,16 @@ import type { WorstQueue } from "../requests/overload-diagnosis.js";
 import type { PodRecord } from "../store/records.js";
 import type { ServingPods } from "../traffic/endpoints.js";
 import type { SuccessRateListener, Traffic } from "../traffic/traffic.js";
+import { CpuShortages } from "./cpu-shortage.js";
+import { type Growth, isGrowing } from "./growing-queues.js";
 import { CALLERS, type PodLoad, PodLoads, type ServiceRequests } from "./load-pods.js";
+import { demandAt } from "./rules/demand.js";
 import type { LoadModel } from "./rules/model.js";
 import type { QueueState } from "./rules/queue.js";
 import { Responses } from "./rules/responses.js";
 import { newServiceLoad, type ServiceLoad, waitingRequests } from "./service-load.js";
 import { SlowResponses } from "./slow-responses.js";
+import { SteadyLoad } from "./steady-load.js";
 import { UserRequests } from "./user-requests.js";
 import { WholePath } from "./whole-path.js";
 
@@ -37,6 +41,8 @@ export class Load {
   readonly services: readonly ServiceLoad[];
   /** It is undefined unless the scenario has a latency objective. */
   readonly slowResponses: SlowResponses | undefined;
+  /** The number of steps that were not fast-forwarded. */
+  computedSteps = 0;
   readonly #core: ClusterCore;
   readonly #stepUs: Micros;
   readonly #routing: LoadRouting;
@@ -46,6 +52,10 @@ export class Load {
   readonly #isReference: boolean;
   readonly #userRequests: UserRequests;
   readonly #wholePath: WholePath;
+  readonly #shortages: CpuShortages;
+  readonly #steady = new SteadyLoad();
+  /** Each adds responses of the last computed step to the histograms. */
+  #responseRecords: (() => void)[] = [];
 
   /**
    * Must be called after the initial objects are in the store. With `isReference`, response times are
@@ -79,7 +89,13 @@ export class Load {
     this.slowResponses =
       core.model.metrics.latencyBounds && new SlowResponses(core, this.pods, this.#wholePath.callees, names);
     routing.flows.divertSpans((service, span) => this.#byId.get(service)?.outcomes.addPathSpan(span));
+    this.#shortages = new CpuShortages(core, this.pods, this.services);
+    routing.onPathsChanged(() => this.#steady.disturb());
     serving.onServing((pod) => {
+      this.#steady.disturb();
+      const usesCpu = model.costs.has(pod.workload) || model.background?.has(pod.workload);
+      if (usesCpu && serving.isServing(pod)) this.pods.running.add(pod);
+      else this.pods.running.delete(pod);
       // When a pod's containers terminate, all its requests in flight fail.
       if (!serving.isServing(pod)) this.#failInFlight(pod);
     });
@@ -167,7 +183,34 @@ export class Load {
   /** Simulates the interval since the last step. */
   step(): void {
     const { sim, model } = this.#core;
+    const { flows, outcomes } = this.#routing;
+    const inputs = this.services.flatMap(({ service, demand }) => {
+      const { successRate, blame } = flows.of(service);
+      return [demandAt(demand, sim.now - this.#stepUs / 2), successRate, successRate < 1 && blame];
+    });
+    if (this.#isReference || outcomes.isChanging) this.#steady.disturb();
+    if (this.#steady.canRepeat([...inputs, sim.now > model.warmUpUs])) this.#repeatStep();
+    else this.#computeStep();
+    for (const listener of this.#stepListeners) listener(sim.now, this.#stepUs);
+    if (sim.now + this.#stepUs <= model.horizonUs) sim.after(this.#stepUs, sim.kinds["load-step"], 0);
+  }
+
+  #repeatStep(): void {
+    const { now } = this.#core.sim;
+    for (const load of this.pods.all)
+      load.cpuUs += load.servedPerSecond * (this.#stepUs / SECOND) * (load.cost?.cpuUs ?? 0);
+    for (const record of this.#responseRecords) record();
+    for (const { service, outcomes, excess } of this.services) {
+      this.#routing.flows.endSpan(service, now);
+      outcomes.repeatStep(this.#stepUs);
+      excess.repeat(now - this.#stepUs, now);
+    }
+  }
+
+  #computeStep(): void {
     const seconds = this.#stepUs / SECOND;
+    this.computedSteps++;
+    this.#responseRecords = [];
     for (const service of this.services) this.#userRequests.send(service, this.#stepUs);
     this.#wholePath.servePods(seconds);
     for (const load of this.pods.all) {
@@ -177,9 +220,10 @@ export class Load {
       }
     }
     this.pods.endStep();
-    for (const service of this.services) this.#finishStep(service, seconds);
-    for (const listener of this.#stepListeners) listener(sim.now, this.#stepUs);
-    if (sim.now + this.#stepUs <= model.horizonUs) sim.after(this.#stepUs, sim.kinds["load-step"], 0);
+    const hasGrowth = [...this.pods.all].some(isGrowing);
+    for (const one of this.services)
+      this.#finishStep(one, seconds, hasGrowth ? this.#wholePath.growthBehind(one.service) : undefined);
+    if (!hasGrowth) this.#steady.observe(this.pods, this.services);
   }
 
   /** Decides the outcome of the user requests that a pod has served or refused in this step. */
@@ -218,8 +262,13 @@ export class Load {
     target.served += responses;
     target.sumUs += responses * time.spread.meanUs;
     if (this.#core.sim.now <= this.#core.model.warmUpUs) return;
-    target.times.add(responses, time.spread);
-    this.slowResponses?.add(target.name, load.pod, responses, time.spread, commit);
+    const { spread } = time;
+    const record = (): void => {
+      target.times.add(responses, spread);
+      this.slowResponses?.add(target.name, load.pod, responses, spread, commit);
+    };
+    record();
+    this.#responseRecords.push(record);
   }
 
   /**
@@ -236,7 +285,7 @@ export class Load {
     return part.responses;
   }
 
-  #finishStep(target: ServiceLoad, seconds: number): void {
+  #finishStep(target: ServiceLoad, seconds: number, growth: Growth | undefined): void {
     const { sim, model } = this.#core;
     const requests = { arrived: 0, answered: 0, failed: 0 };
     let [succeeded, failed] = [0, 0];
@@ -254,6 +303,13 @@ export class Load {
     }
     target.answered = succeeded / seconds;
     target.responseUs = target.served > 0 ? target.sumUs / target.served : 0;
+    const inProgress = waitingRequests(target);
+    const excess = target.excess.count(requests, inProgress, sim.now - this.#stepUs, sim.now, growth);
+    if (excess > 0 && growth?.at !== undefined) {
+      const { load, callee } = growth.at;
+      if (callee === undefined) target.outcomes.addQueue(this.#wholePath.callees.worstQueueOf(load, excess));
+      else target.outcomes.addElsewhere(this.#wholePath.whyOverloaded(callee), excess);
+    }
     // The success rate counts user requests rather than attempts, and ignores those that are still in
     // progress.
     const { answered } = requests;
@@ -267,8 +323,9 @@ export class Load {
       this.#notify(target.service, successRate);
     }
     const { offered, capacity } = target;
-    const step = { requests, waiting: waitingRequests(target), succeeded, failed, offered, capacity };
-    target.outcomes.finishStep(step, this.#stepUs);
+    const waiting = Math.max(0, inProgress - target.excess.queued);
+    const step = { requests, waiting, succeeded, failed, excess, offered, capacity };
+    target.outcomes.finishStep(step, this.#stepUs, (cause) => this.#shortages.addTo(cause));
     target.sumUs = 0;
     target.served = 0;
   }

@@ -1,8 +1,9 @@
 /** The requests of a pod, the limits of its application and its memory usage, in cores and bytes. */
 
+import { sumOf } from "../../base/units/lists.js";
 import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
-import type { PodSpec } from "../../kube/api/pods.js";
+import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
 import type { Model } from "../model/model.js";
 import type { PodRecord } from "../store/records.js";
@@ -12,7 +13,7 @@ import type { MemoryUse } from "./rules/model.js";
 /** Stands for "no CPU limit": more cores than any machine has. */
 export const UNLIMITED_CORES = 1e6;
 
-export function cpuLimitOf(model: Model, pod: PodRecord): number {
+export function cpuLimitOf(model: Model, pod: Pick<PodRecord, "namespace" | "template">): number {
   const limit = limitOf(model, pod, "cpu");
   return limit === undefined ? UNLIMITED_CORES : milliValue(limit) / 1_000;
 }
@@ -26,7 +27,11 @@ export function memoryLimitOf(model: Model, pod: PodRecord): number {
  * Each container has its own cgroup, so a sidecar neither lifts nor raises the application's limit. A container's
  * limit cannot exceed a pod-level limit. The kubelet treats a limit of 0 as no limit.
  */
-function limitOf(model: Model, pod: PodRecord, resource: "cpu" | "memory"): Quantity | undefined {
+function limitOf(
+  model: Model,
+  pod: Pick<PodRecord, "namespace" | "template">,
+  resource: "cpu" | "memory",
+): Quantity | undefined {
   const own = applicationOf(model, pod).container?.resources.limits[resource];
   const ofPod = pod.template.spec.resources?.limits[resource];
   return [own, ofPod].find((limit) => limit !== undefined && milliValue(limit) > 0);
@@ -42,6 +47,15 @@ export function cpuRequestOf(spec: PodSpec): number {
     cpuRequests.set(spec, cores);
   }
   return cores;
+}
+
+/** As for a HorizontalPodAutoscaler, sidecars count, and init containers that end do not. */
+export function runningRequestCores(spec: PodSpec): number {
+  const ofPod = spec.resources?.requests.cpu;
+  const requests = [...spec.containers, ...sidecarsOf(spec)].map(
+    ({ resources }) => resources.requests.cpu ?? 0n,
+  );
+  return sumOf(ofPod === undefined ? requests : [ofPod], milliValue) / 1_000;
 }
 
 export function memoryRequestOf(spec: PodSpec): number {

@@ -1,8 +1,10 @@
 /** Advances the queue of one pod by one load step, and records what became of the requests of each Service. */
+
 import { SECOND } from "../../base/units/time.js";
 import { meanDurationUs } from "../network/rules/outcome.js";
 import type { PodLoad, PodLoads } from "./load-pods.js";
 import type { CallsResult } from "./response-outcomes.js";
+import { capacityOf, coresUsed } from "./rules/cost.js";
 
 /** A queue that shrinks below this ratio of its length in one step is working off a backlog. */
 const DRAINING_RATIO = 0.9999;
@@ -29,18 +31,23 @@ export function servePod(pods: PodLoads, load: PodLoad, seconds: number, calls?:
   const { commitUs } = load;
   const { curve, perSecond, blockedUs } = pods.queueOf(load, cost, (calls?.blockedUs ?? 0) + commitUs);
   const capacity = perSecond * seconds;
-  const fluid = curve.step(inSystem, arrivals, capacity, curve.servers + cost.queue);
+  // A request that is blocked holds one place, however its work is divided.
+  const tasks = blockedUs > 0 ? 1 : (cost.tasks ?? 1);
+  const fluid = curve.step(inSystem * tasks, arrivals * tasks, capacity * tasks, curve.servers + cost.queue);
   const inBursts =
-    Math.min(fluid.served, arrivals) *
+    Math.min(fluid.served / tasks, arrivals) *
     curve.randomRefusals(arrivals / capacity, cost.concurrency + cost.queue);
   const step = {
-    served: fluid.served - inBursts,
-    refused: fluid.refused + inBursts,
-    inSystem: fluid.inSystem,
+    served: fluid.served / tasks - inBursts,
+    refused: fluid.refused / tasks + inBursts,
+    inSystem: fluid.inSystem / tasks,
   };
   // Requests that wait for a call hold memory although they have left the queue (Little's law).
   const inCalls = (step.served * ((calls?.meanUs ?? 0) + commitUs - blockedUs)) / (seconds * SECOND);
   pods.recordUsage(load, cost, step.served, seconds, step.inSystem + inCalls);
+  const backlog = Math.max(0, fluid.inSystem - curve.servers) / tasks + fluid.refused / tasks;
+  const fullPerSecond = blockedUs > 0 ? perSecond : capacityOf(cost, load.limitCores).perSecond;
+  load.wantedCores = coresUsed(cost, Math.min(fullPerSecond, (step.served + backlog) / seconds));
   load.capacityPerSecond = perSecond;
   load.isDraining = step.inSystem < inSystem * DRAINING_RATIO;
   load.blockedBy = blockedUs > cost.serviceUs ? (calls?.blockedBy ?? -1) : -1;
@@ -51,9 +58,9 @@ export function servePod(pods: PodLoads, load: PodLoad, seconds: number, calls?:
   else {
     load.queue = {
       curve,
-      inSystem: step.inSystem,
+      inSystem: fluid.inSystem,
       load: capacity > 0 ? arrivals / capacity : 2,
-      serviceUs: perSecond > 0 ? (curve.servers * SECOND) / perSecond : cost.serviceUs,
+      serviceUs: perSecond > 0 ? (curve.servers * SECOND) / (perSecond * tasks) : cost.serviceUs,
       blockedUs,
       refusedFraction: arrivals > 0 ? Math.min(1, step.refused / arrivals) : 0,
     };

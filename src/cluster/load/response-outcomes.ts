@@ -3,6 +3,7 @@
  * in turn. The results depend only on the call routes and on the queues as they were last observed, so they are
  * kept until either changes.
  */
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
@@ -30,6 +31,7 @@ import {
 import type { PodRecord } from "../store/records.js";
 import type { Caller, CallRoute, CallRoutes, Connections, Destinations } from "./call-routes.js";
 import type { PodLoad } from "./load-pods.js";
+import { OutcomeCache } from "./outcome-cache.js";
 import type { RequestCost } from "./rules/cost.js";
 import type { QueueState } from "./rules/queue.js";
 import { isSimilarState, queueOutcome } from "./rules/queue-outcome.js";
@@ -67,6 +69,7 @@ export interface CallsResult {
   readonly blockedBy: number;
 }
 
+const SILENCE = failureAfter(SILENCE_US);
 const NO_CALLS: CallsResult = { outcome: INSTANT, sent: [], meanUs: 0, blockedUs: 0, blockedBy: -1 };
 
 export class ResponseOutcomes {
@@ -76,7 +79,7 @@ export class ResponseOutcomes {
   #queues = new Map<PodRecord, QueueState>();
   readonly #ofQueues = new WeakMap<QueueState | RequestCost, Outcome>();
   readonly #ofCallers = new Map<Caller, CallsResult>();
-  readonly #sequences = new Map<Outcome, Map<Outcome, Outcome>>();
+  readonly #cache = new OutcomeCache();
   /** The callers that are being evaluated, and the previous round's results of those in a cycle. */
   readonly #open = new Set<Caller>();
   readonly #estimates = new Map<Caller, CallsResult>();
@@ -90,7 +93,7 @@ export class ResponseOutcomes {
   /** Must be called when the call routes have changed. */
   invalidate(): void {
     this.#ofCallers.clear();
-    this.#sequences.clear();
+    this.#cache.age();
   }
 
   /**
@@ -131,17 +134,7 @@ export class ResponseOutcomes {
 
   /** Returns the outcome of a request that the pod has accepted: its time in the queue, its calls, and its commit. */
   ofAccepted(pod: PodRecord, commit = INSTANT): Outcome {
-    return this.#sequence(this.#sequence(this.ofQueue(pod), this.ofCalls(pod).outcome), commit);
-  }
-
-  /** Like `sequence` in outcome.ts, but the same two parts give the same object, which is computed once. */
-  #sequence(first: Outcome, second: Outcome): Outcome {
-    if (first === INSTANT || second === INSTANT) return sequence(first, second);
-    const known = this.#sequences.get(second) ?? new Map<Outcome, Outcome>();
-    this.#sequences.set(second, known);
-    const outcome = known.get(first) ?? sequence(first, second);
-    known.set(first, outcome);
-    return outcome;
+    return this.#cache.sequence(this.#cache.sequence(this.ofQueue(pod), this.ofCalls(pod).outcome), commit);
   }
 
   ofCalls(pod: PodRecord): CallsResult {
@@ -198,7 +191,13 @@ export class ResponseOutcomes {
       const waitUs = isBlocking === true ? made * meanDurationUs(own) : 0;
       if (waitUs > longestUs) [blockedBy, longestUs] = [callee, waitUs];
       blockedUs += waitUs;
-      outcome = sequence(outcome, sometimes(fraction, own));
+      outcome = this.#cache.sequence(
+        outcome,
+        this.#cache.oneOf([
+          [fraction, own],
+          [1 - fraction, INSTANT],
+        ]),
+      );
     }
     this.#open.delete(caller);
     const result = { outcome, sent, meanUs: meanDurationUs(outcome), blockedUs, blockedBy };
@@ -229,7 +228,7 @@ export class ResponseOutcomes {
   /** Returns the outcome of one read or write with its retries. It is made `made` times, which adds to `sent`. */
   #ofOneCall(route: CallRoute, isWrite: boolean, made: number, sent: Sent[]): Outcome {
     const { retries, fraction, callee, timeoutUs = Infinity } = route.call;
-    const silence = failureAfter(route.call.timeoutUs ?? SILENCE_US);
+    const silence = route.call.timeoutUs === undefined ? SILENCE : failureAfter(timeoutUs);
     // With session affinity, every retry goes to the pod that failed the first attempt.
     const isSticky = this.#core.store.service(callee).routing?.sticky === true;
     const paths = route.connections.map((connections) => ({
@@ -238,7 +237,7 @@ export class ResponseOutcomes {
     }));
     const firstAttempts = paths.flatMap(({ connections, lookup }) => {
       const branches = this.#branches(connections.callee, silence, isSticky, isWrite ? route : undefined);
-      return (isSticky ? branches : [[1, oneOf(branches)] as const]).map(
+      return (isSticky ? branches : [[1, this.#cache.oneOf(branches)] as const]).map(
         ([weight, request]): WeightedOutcome => [
           connections.fraction * weight,
           withTimeout(sequence(lookup.outcome, request), timeoutUs),
@@ -288,22 +287,33 @@ export class ResponseOutcomes {
     writer?: CallRoute,
   ): WeightedOutcome[] {
     if (pods.length === 0 && refused + silent === 0) return [[1, INSTANT]];
-    const groups = new Map<object, { link: Outcome; fraction: number; responses: WeightedOutcome[] }>();
-    for (const { pod, fraction, hop, commit } of pods) {
-      const group = groups.get(byPod ? pod : hop) ?? { link: hop.outcome, fraction: 0, responses: [] };
-      groups.set(byPod ? pod : hop, group);
-      const full = this.refusedFraction(pod);
-      group.fraction += fraction;
-      group.responses.push(
-        [
-          fraction * (1 - full),
-          this.ofAccepted(pod, writer ? commitOutcome(commit, writer) : commit?.ofReads?.outcome()),
-        ],
-        [fraction * full, REFUSED],
-      );
-    }
-    const reached = [...groups.values()].map(
-      ({ link, fraction, responses }): WeightedOutcome => [fraction, this.#sequence(link, oneOf(responses))],
+    const cache = this.#cache;
+    const reached = Array.from(
+      groupedBy(pods, ({ pod, hop }) => (byPod ? pod : hop)).values(),
+      (group): WeightedOutcome => {
+        // The queues of pods that continue in the same way are combined too.
+        const byRest = groupedBy(group, ({ pod, commit }) =>
+          cache.sequence(
+            this.ofCalls(pod).outcome,
+            (writer ? commitOutcome(commit, writer) : commit?.ofReads?.outcome()) ?? INSTANT,
+          ),
+        );
+        const accepted = Array.from(byRest, ([rest, alike]): WeightedOutcome => {
+          const queues = alike.map(
+            ({ pod, fraction }): WeightedOutcome => [
+              fraction * (1 - this.refusedFraction(pod)),
+              this.ofQueue(pod),
+            ],
+          );
+          return [sumOf(queues, ([weight]) => weight), cache.sequence(cache.oneOf(queues), rest)];
+        });
+        const full = sumOf(group, ({ pod, fraction }) => fraction * this.refusedFraction(pod));
+        const response = cache.oneOf([...accepted, [full, REFUSED]]);
+        return [
+          sumOf(group, ({ fraction }) => fraction),
+          cache.sequence(group[0]?.hop.outcome ?? INSTANT, response),
+        ];
+      },
     );
     return [...reached, [refused, REFUSED], [silent, silence]];
   }

@@ -1,14 +1,16 @@
 /** The load state of a Service that has users: its settings, and the results of the last step. */
+
 import type { ClusterCore } from "../core.js";
 import type { TrafficModel } from "../model/network.js";
 import type { Requests } from "../requests/requests.js";
+import { ExcessRequests } from "./growing-queues.js";
 import type { PodLoads } from "./load-pods.js";
 import { Attempts } from "./rules/attempts.js";
 import type { RatePattern } from "./rules/demand.js";
 import { ResponseTimes } from "./rules/histogram.js";
 import { DEFAULT_USERS, type UsersModel } from "./rules/model.js";
 import type { Responses } from "./rules/responses.js";
-import { StepOutcomes } from "./step-outcomes.js";
+import { StepOutcomes, UNTIMED_WAIT_US } from "./step-outcomes.js";
 import { UserDelays } from "./user-delays.js";
 
 export interface ServiceLoad {
@@ -38,6 +40,7 @@ export interface ServiceLoad {
   served: number;
   sumUs: number;
   readonly outcomes: StepOutcomes;
+  readonly excess: ExcessRequests;
 }
 
 /**
@@ -98,6 +101,10 @@ export function newServiceLoad(
     served: 0,
     sumUs: 0,
     outcomes: new StepOutcomes(core, requests, pods, service),
+    excess: new ExcessRequests(
+      core.model.metrics,
+      Math.max(UNTIMED_WAIT_US, Number.isFinite(users.timeoutUs) ? users.timeoutUs : 0),
+    ),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Collects why the attempts of one Service failed in a load step, and reports the step to the request counts. */
+import type { Cause } from "../../base/metrics/causes.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
@@ -31,6 +32,8 @@ export interface StepEnd {
   /** The attempts of this step, which include retries. */
   readonly succeeded: number;
   readonly failed: number;
+  /** The requests that count as failed because a queue grows. They are not among the failed attempts. */
+  readonly excess: number;
   /** In requests per second. */
   readonly offered: number;
   readonly capacity: number;
@@ -59,6 +62,7 @@ export class StepOutcomes {
   #worst: WorstQueue | undefined;
   #overload: Blame | undefined;
   #last: StepEnd | undefined;
+  #lastBlame = new Blame();
   #isCounting = false;
 
   constructor(core: ClusterCore, requests: Requests, pods: PodLoads, service: number) {
@@ -101,26 +105,14 @@ export class StepOutcomes {
     this.#brokenCaller ??= pod;
   }
 
-  /** Counts the step that has just ended, unless it was part of the warm-up. */
-  finishStep(step: StepEnd, stepUs: Micros): void {
-    const { sim, model } = this.#core;
-    const { requests, waiting, succeeded } = step;
+  /** Counts the step that has just ended, unless it was part of the warm-up. `complete` adds facts to a cause. */
+  finishStep(step: StepEnd, stepUs: Micros, complete: (cause: Cause) => Cause): void {
+    const { succeeded } = step;
     const blame = this.#blame(step);
-    if (sim.now > model.warmUpUs) {
-      // The requests that were queued when the warm-up ended get their outcome afterwards, so they count.
-      const carriedOver = this.#isCounting ? 0 : (this.#last?.waiting ?? 0);
-      this.#isCounting = true;
-      this.#requests.countsOf(this.#service).add({
-        fromUs: Math.max(model.warmUpUs, sim.now - stepUs),
-        untilUs: sim.now,
-        sent: requests.arrived + carriedOver,
-        answered: requests.answered,
-        failed: requests.failed,
-        waiting,
-        blame,
-      });
-    }
-    const underLoad = this.#queueFailed + this.#elsewhere.total;
+    this.#lastBlame = new Blame();
+    this.#lastBlame.addAll(blame, blame.total, complete);
+    this.#count(step, stepUs);
+    const underLoad = this.#queueFailed + this.#elsewhere.total - step.excess;
     this.queueSuccessRate = underLoad > 0 ? succeeded / (succeeded + underLoad) : 1;
     this.#last = step;
     this.#pathFailedUs = 0;
@@ -133,6 +125,31 @@ export class StepOutcomes {
     if (this.#interrupted.total > 0) this.#interrupted = new Blame();
   }
 
+  /** Counts a step that is the same as the last one. */
+  repeatStep(stepUs: Micros): void {
+    if (this.#last !== undefined) this.#count(this.#last, stepUs);
+    this.#pathFailedUs = 0;
+    if (this.#path.total > 0) this.#path = new Blame();
+  }
+
+  #count({ requests, waiting }: StepEnd, stepUs: Micros): void {
+    const { sim, model } = this.#core;
+    if (sim.now > model.warmUpUs) {
+      // The requests that were queued when the warm-up ended get their outcome afterwards, so they count.
+      const carriedOver = this.#isCounting ? 0 : (this.#last?.waiting ?? 0);
+      this.#isCounting = true;
+      this.#requests.countsOf(this.#service).add({
+        fromUs: Math.max(model.warmUpUs, sim.now - stepUs),
+        untilUs: sim.now,
+        sent: requests.arrived + carriedOver,
+        answered: requests.answered,
+        failed: requests.failed,
+        waiting,
+        blame: this.#lastBlame,
+      });
+    }
+  }
+
   /** Counts the requests as failed that have waited too long when the run ends. `longest` is the longest queue. */
   finishRun(timeoutUs: Micros, longest: WorstQueue | undefined, untilUs: Micros): void {
     if (this.#last === undefined || !this.#isCounting || longest === undefined) return;
@@ -140,7 +157,7 @@ export class StepOutcomes {
     const clientWaitUs = Number.isFinite(timeoutUs) ? timeoutUs : UNTIMED_WAIT_US;
     const failed = Math.min(longest.failed, waiting - (offered * clientWaitUs) / SECOND);
     if (failed <= 0) return;
-    const blame = this.#overload ?? this.#whyOverloaded(this.#last, longest);
+    const blame = this.#overload ? this.#lastBlame : this.#whyOverloaded(this.#last, longest);
     // Queues are first in, first out, so the oldest waiting request arrived about this long ago.
     const oldestUs = offered > 0 ? Math.round((waiting / offered) * SECOND) : untilUs;
     const fromUs = Math.max(this.#core.model.warmUpUs, untilUs - oldestUs);
@@ -162,7 +179,7 @@ export class StepOutcomes {
       this.#previousUnderLoad.addAll(blame, blame.total);
     }
     blame.addAll(this.#interrupted, this.#interrupted.total);
-    const onPath = failed - this.#queueFailed - this.#interrupted.total - this.#elsewhere.total;
+    const onPath = failed + step.excess - this.#queueFailed - this.#interrupted.total - this.#elsewhere.total;
     blame.addAll(this.#path.total > 0 ? this.#path : this.#whyCallsFail(), Math.max(ATTEMPTS_MIN, onPath));
     // If the path broke as the step ended, the step's attempts got the outcomes of the previous step's queues.
     return blame.total > 0 ? blame : previous;

@@ -149,7 +149,7 @@ export class TimeoutDiagnosis {
       const further = this.#ofCalls(pod, timeoutUs);
       if (further.slowestUs > 0) calls.set(further, (calls.get(further) ?? 0) + fraction);
     }
-    pathParts.add(queues.failures, queues.meanUs, () => this.#ofQueues(service));
+    pathParts.add(queues.failures, queues.meanUs, () => this.ofQueues(service));
     // A write waits for a commit at whichever member it arrives, so the commits count as one part.
     const ofCommits = new PathParts();
     let commitsUs = 0;
@@ -168,7 +168,7 @@ export class TimeoutDiagnosis {
     return pathParts;
   }
 
-  #ofQueues(service: number): Blame {
+  ofQueues(service: number): Blame {
     const { core, requests, pods, callees } = this.#parts;
     let blame = this.overloads.get(service);
     if (blame !== undefined) return blame;

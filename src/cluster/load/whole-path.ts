@@ -2,6 +2,7 @@
  * Applies the timeout rule to the user requests that a pod serves, if they spend time anywhere but in its queue:
  * on the network, at a proxy, in calls or in a commit. It also passes their load on to the callees.
  */
+
 import type { Micros } from "../../base/units/time.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
@@ -12,6 +13,7 @@ import type { PodRecord } from "../store/records.js";
 import type { Traffic } from "../traffic/traffic.js";
 import { CallLoad } from "./call-load.js";
 import { CallRoutes } from "./call-routes.js";
+import { type Growth, growthBehind } from "./growing-queues.js";
 import type { PodLoads } from "./load-pods.js";
 import { servePod } from "./pod-step.js";
 import { ResponseOutcomes } from "./response-outcomes.js";
@@ -117,7 +119,7 @@ export class WholePath {
     const written = commit?.outcome(delays && timeoutUs) ?? INSTANT;
     const response = outcomes.ofAccepted(pod, written);
     const times = { spread: this.#spreadOf(response), responding: 1 - failureProbability(response) };
-    // Without a timeout, the pod's own backlog does not count here, because it is settled at the end of the run.
+    // Without a timeout, the pod's own backlog does not count here, but in growing-queues.ts.
     const counted = delays === undefined ? sequence(outcomes.ofCalls(pod).outcome, written) : response;
     const whole = isDelayed ? delays.followedBy(centre, counted) : counted;
     const exact = failureProbability(whole, timeoutUs);
@@ -139,6 +141,14 @@ export class WholePath {
   attemptFailureProbability(pod: PodRecord, call: Call, timeoutUs: Micros): number {
     this.#refreshRoutes();
     return failureProbability(this.#parts.outcomes.ofAttempt(pod, call), timeoutUs);
+  }
+
+  growthBehind(service: number): Growth {
+    return growthBehind(service, this.#parts.pods, this.#parts.outcomes);
+  }
+
+  whyOverloaded(callee: number): Blame {
+    return this.#diagnose().ofQueues(callee);
   }
 
   #refreshRoutes(): void {

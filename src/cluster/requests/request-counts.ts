@@ -116,7 +116,10 @@ export class RequestCounts {
         latest.untilUs = untilUs;
         latest.failedRequests += failedRequests;
         if (cause.note !== undefined) latest.note = cause.note;
-        if (cause.facts !== undefined) latest.facts = cause.facts;
+        // The backlog of an overload outlasts the shortage that explains it.
+        const cpuShortage = latest.facts?.cpuShortage;
+        if (cause.facts !== undefined)
+          latest.facts = cpuShortage ? { cpuShortage, ...cause.facts } : cause.facts;
       } else {
         // A load step can begin before the failure that it contains.
         const sinceUs = Math.min(untilUs, Math.max(fromUs, this.#failures.beganUs(cause.failure)));

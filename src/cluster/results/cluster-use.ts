@@ -16,7 +16,7 @@ export function followClusterUse({ model, store, sim }: ClusterCore, traffic: Tr
     const { namespace, name } = store.service(service);
     const of = `service/${namespace}/${name}`;
     const before = sim.now < model.warmUpUs ? undefined : uses[of];
-    const [centres, short] = [new Set(before?.centres), new Set(before?.short)];
+    const [centres, keptFractions] = [new Set(before?.centres), { ...before?.keptFractions }];
     const inUse = clusters.map((cluster, index) => {
       const fraction = fractionOf(model, traffic, index, [service]);
       if (fraction > 0) for (const centre of cluster.centres) centres.add(centre);
@@ -27,12 +27,14 @@ export function followClusterUse({ model, store, sim }: ClusterCore, traffic: Tr
       const needed = withCallees(model, store, workloadsBehind(store, service));
       for (const { workload, replicasByCluster = [] } of scalableWorkloads(store)) {
         const kept = replicasByCluster.reduce((sum, count, index) => (inUse[index] ? sum + count : sum), 0);
-        const isShort = kept > 0 && left.some(({ sizes }) => kept < (sizes?.get(workload)?.full ?? 0));
-        if (isShort && needed.has(workload)) short.add(workload);
+        const full = Math.max(...left.map(({ sizes }) => sizes?.get(workload)?.full ?? 0));
+        if (kept > 0 && kept < full && needed.has(workload))
+          keptFractions[workload] = Math.min(keptFractions[workload] ?? 1, kept / full);
       }
     }
     const isGlobal = model.network.globalServices?.includes(`${namespace}/${name}`) === true;
-    uses[of] = { centres: [...centres], short: [...short], isGlobal };
+    const short = Object.keys(keptFractions);
+    uses[of] = { centres: [...centres], short, ...(short.length > 0 && { keptFractions }), isGlobal };
   };
   traffic.onSuccessRate(update);
   traffic.onPathsChanged((changed) => {

@@ -86,8 +86,8 @@ export function lossesWithoutFailure(stores: readonly StoreOutcome[], { caches =
 }
 
 /**
- * Without a timeout, a request succeeds however long it waits, so neither the RTO nor the availability shows an
- * overload. The slowest Service comes first.
+ * Without a timeout, a request succeeds however long it waits, so neither the RTO nor the availability shows a
+ * backlog that has stopped growing. The slowest Service comes first.
  */
 export function overloadsIn(
   runs: readonly Pick<OutageRun, "metrics">[],

@@ -26,7 +26,7 @@ import {
 export const unlimitedPods: Simplification = {
   limit: "Without a load model, one pod serves any load.",
   when: "Requests recovered on nodes that cannot hold all the pods that they need, users moved to clusters with fewer replicas, or most pods of a workload could not be replaced before a repair.",
-  remedy: { field: "workload.load", text: "give the [cost of a request](concepts/load.md)" },
+  remedy: { field: "workload.load", text: "say [how busy the pods are](concepts/load.md)" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: (run, facts, measured) => {
     // The measured capacity is that after one failure, and says nothing about those at other times.
@@ -35,7 +35,7 @@ export const unlimitedPods: Simplification = {
     if (measured?.carriedLoad?.isAssumed !== true) return unreplaced;
     const { bottleneck, fraction } = measured.carriedLoad;
     const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((one) => one.unlimited));
-    const text = `the remaining pods can carry the whole load with ${Math.min(99, Math.round(100 * fraction))} % of the capacity`;
+    const text = busyText("the pods", fraction);
     const short = (bottleneck?.workloads ?? []).filter((of) => unlimited.has(of));
     return [...short.map((of) => ({ of, text })), ...unreplaced.filter(({ of }) => !short.includes(of))];
   },
@@ -143,9 +143,15 @@ function newNodeUsedUs({ conditions = [] }: OutageRun, afterUs: Micros): Micros 
 
 function smallerClusters(run: OutageRun, { withLoad, stores }: SimplificationFacts): Use[] {
   return Object.values(run.facts?.serviceUses ?? {})
-    .flatMap(({ short }) => short)
-    .filter((of) => !withLoad.includes(of) && !stores.some(({ workloads }) => workloads.includes(of)))
-    .map((of) => ({ of, text: `the remaining pods of ${nameText(of)} can carry its whole load` }));
+    .flatMap(({ short, keptFractions }) => short.map((of) => ({ of, kept: keptFractions?.[of] })))
+    .filter(({ of }) => !withLoad.includes(of) && !stores.some(({ workloads }) => workloads.includes(of)))
+    .map(({ of, kept }) => ({ of, text: busyText(`the pods of ${nameText(of)}`, kept) }));
+}
+
+/** `kept` is the fraction of the capacity that remains. A stored result can lack it. */
+function busyText(pods: string, kept: number | undefined): string {
+  if (kept === undefined) return `${pods} that remain can carry the whole load`;
+  return `${pods} are at most ${Math.floor(100 * kept + 1e-9)} % busy, so that those that remain can carry the whole load`;
 }
 
 /** `isMeasured` says that the capacity of the remaining nodes is known, as after the loss of a centre. */
@@ -165,18 +171,21 @@ function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: 
       );
     };
     const late = conditionsOf(run, of, "scheduledLate");
-    const wasShortAtRepair = rows.some(({ atUs, endedUs, stages }) => {
-      if (endedUs === null || atUs + (stages.evicted ?? Infinity) >= endedUs) return false;
+    const shortAtRepairs = rows.map(({ atUs, endedUs, stages }) => {
+      if (endedUs === null || atUs + (stages.evicted ?? Infinity) >= endedUs) return 0;
       const waits = late.filter((row) => holdsAt([row], endedUs));
       // A StatefulSet has no Pending pods, because it creates no replacement until the node is back.
       const isHeld = atUs + (stages.replacementCreated ?? 0) > endedUs;
       const waiting = isHeld ? Infinity : waits.reduce((sum, { amount }) => sum + amount, 0);
-      return waiting > 0 && isShort(Math.min(waiting, lostPodsAt(rows, endedUs)), waits);
+      const missing = waiting > 0 ? Math.min(waiting, lostPodsAt(rows, endedUs)) : 0;
+      return isShort(missing, waits) ? missing : 0;
     });
     const missingAtEnd = rows.reduce((sum, { capacity }) => sum + (capacity?.missingPods ?? 0), 0);
-    if (!wasShortAtRepair && !isShort(missingAtEnd, conditionsOf(run, of, "unscheduled"))) return [];
+    const shortAtEnd = isShort(missingAtEnd, conditionsOf(run, of, "unscheduled")) ? missingAtEnd : 0;
+    const missing = shortAtRepairs.reduce((a, b) => Math.max(a, b), shortAtEnd);
+    if (missing === 0) return [];
     const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
-    return isServing ? { of, text: `the remaining pods of ${nameText(of)} can carry its whole load` } : [];
+    return isServing ? { of, text: busyText(`the pods of ${nameText(of)}`, 1 - missing / countBefore) } : [];
   });
 }
 

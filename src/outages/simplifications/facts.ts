@@ -9,9 +9,9 @@ import { providerOutageAfter } from "../../cluster/failures/provider-api.js";
 import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
+import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { mean } from "../../engine/variates.js";
 import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { workloadsBehind } from "../../scenario/call-graph.js";
 
 export interface SimplificationFacts {
   readonly accepted: readonly string[];

@@ -48,12 +48,12 @@ export function mainCauses(causes: readonly RankedCause[]): RankedCause[] {
   return causes
     .filter(({ failure }) => failure === causes[0]?.failure)
     .filter(({ matters, worst }, index) => matters || (index === 0 && worst.failedRequests >= 1))
-    .filter(({ atExpiry }, index) => atExpiry || index < CAUSES_MAX);
+    .filter(({ atExpiry, isLastingOverload }, index) => atExpiry || isLastingOverload || index < CAUSES_MAX);
 }
 
 /**
  * The causes to remedy: the one that remained when a missed RTO ran out, and then the one that ends the largest outage,
- * if it ends later. Removing another would not shorten the outage.
+ * if it ends later. Removing another would not shorten the outage. An overload that lasts comes before both.
  */
 export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
   const main = mainCauses(causes);
@@ -64,6 +64,8 @@ export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
     .filter(({ worst }) => worst.fromUs <= largest.worst.untilUs + SECOND)
     .reduce((latest, one) => (outlasts(one, latest) ? one : latest), largest);
   const expired = main.find(({ atExpiry }) => atExpiry);
+  const overload = main.find(({ isLastingOverload }) => isLastingOverload);
+  if (overload !== undefined) return expired && !expired.isLastingOverload ? [overload, expired] : [overload];
   if (expired === undefined) return [last];
   return outlasts(last, expired) ? [expired, last] : [expired];
 }

@@ -5,18 +5,17 @@
  * so the conversion always uses the replicas, CPU requests and traffic of that file (`ScenarioFile.written`).
  */
 import { namePattern } from "../../base/name-pattern.js";
-import { sumOf } from "../../base/units/lists.js";
-import { milliValue } from "../../base/units/quantity.js";
-import { SECOND } from "../../base/units/time.js";
+import { MILLISECOND, SECOND } from "../../base/units/time.js";
+import { runningRequestCores } from "../../cluster/load/pod-resources.js";
 import { demandAt } from "../../cluster/load/rules/demand.js";
 import type { Model } from "../../cluster/model/model.js";
+import { type RequestRate, requestRates } from "../../cluster/model/request-rates.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
+import type { PodSpec } from "../../kube/api/pods.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { durationUs, fractionOf } from "../scalars.js";
 import type { RequestCostInput } from "../schema/load.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
-import { type RequestRate, requestRates } from "./request-rates.js";
 
 /** Has each workload that gets requests. `fullUs` is the CPU time of a request at which its pods are 100 % busy. */
 export type Calibration = ReadonlyMap<string, RequestRate & { readonly fullUs: number }>;
@@ -39,14 +38,12 @@ export function calibrationOf(model: Model): Calibration {
   );
 }
 
-/** As for a HorizontalPodAutoscaler, sidecars count, and init containers that end do not. */
-export function runningRequestCores(spec: PodSpec): number {
-  const ofPod = spec.resources?.requests.cpu;
-  const requests = [...spec.containers, ...sidecarsOf(spec)].map(
-    ({ resources }) => resources.requests.cpu ?? 0n,
-  );
-  return sumOf(ofPod === undefined ? requests : [ofPod], milliValue) / 1_000;
-}
+/**
+ * `busy` says nothing about response times. Many cores and few requests would give each a second of CPU time, and healthy
+ * pods would fail their probes and timeouts. Such work is divided into tasks that take at most this long on the CPU that
+ * a pod requests, or on one core. The value is a guess.
+ */
+const TASK_MAX_US = 50 * MILLISECOND;
 
 export interface IndexedEntry {
   readonly entry: RequestCostInput;
@@ -70,19 +67,29 @@ export function explicitEntries(
   const first: IndexedEntry[] = [];
   for (const of of objects.filter(isWorkload).map(subjectOf)) {
     const { busy, cpu } = entriesFor(of, load);
-    const fullUs = calibration.get(of)?.fullUs;
+    const { fullUs, workload } = calibration.get(of) ?? {};
     if (busy === undefined || (cpu && specificity(cpu) >= specificity(busy.entry))) continue;
     if (fullUs === undefined && of.startsWith("job/")) continue;
-    const { busy: _, serviceTime, ...rest } = busy.entry;
-    const cpuUs = Math.max(1, Math.round(busy.fraction * (fullUs ?? 0)));
-    const isLonger = serviceTime !== undefined && durationUs(serviceTime) > cpuUs;
-    const entry = fullUs
-      ? { ...rest, cpu: `${cpuUs / 1_000}ms`, ...(isLonger && { serviceTime }) }
-      : busy.entry;
+    const entry =
+      fullUs && workload ? withCpu(busy.entry, busy.fraction * fullUs, workload.template.spec) : busy.entry;
     // A later entry replaces an earlier one's cost, or adds its memory use to it.
     (cpu ? entries : first).push({ entry: { ...entry, of }, index: busy.index });
   }
   return [...first, ...entries];
+}
+
+function withCpu(
+  { busy, serviceTime, ...rest }: RequestCostInput,
+  exactUs: number,
+  spec: PodSpec,
+): RequestCostInput {
+  const cpuUs = Math.max(1, Math.round(exactUs));
+  const entry = { ...rest, cpu: `${cpuUs / MILLISECOND}ms` };
+  if (serviceTime !== undefined && durationUs(serviceTime) >= cpuUs) return { ...entry, serviceTime };
+  const tasks = Math.ceil(cpuUs / (TASK_MAX_US * Math.min(1, runningRequestCores(spec))));
+  return tasks > 1 && (rest.tasks ?? rest.concurrency ?? rest.queue) === undefined
+    ? { ...entry, tasks }
+    : entry;
 }
 
 /** Returns the most specific entry that gives the workload a `busy`, and the last one that gives it a `cpu`. */

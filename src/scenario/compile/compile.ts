@@ -17,6 +17,7 @@ import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { addDeclaredAssumptions } from "../assumptions.js";
 import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.js";
+import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
 import type { Objective } from "../objectives.js";
@@ -208,6 +209,7 @@ function compileOnce(
   for (const cluster of model ? clustersOf(model) : []) checkFeatureGates(cluster.model, place, problems);
   if (model !== undefined) checkProvider(model, place, problems);
   if (model !== undefined) checkSizeLimits(model, place, problems);
+  if (model !== undefined && hasBusy(spec)) checkBusy(spec, model, calibration, place, problems);
   const { pool, min, max } = spec.plan ?? {};
   if (pool !== undefined) checkPool(parsed, pool, placeBelow(place, "plan", "pool"), problems);
   const plan =

@@ -3,8 +3,8 @@ import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/
 import type { CallModel } from "../../cluster/discovery/rules/model.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { NetworkModel } from "../../cluster/model/network.js";
+import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { workloadsBehind } from "../call-graph.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown } from "../shape.js";
 import type { ObjectContext, ScenarioObjects } from "./objects.js";

@@ -27,7 +27,7 @@ import { type ObjectContext, type ScenarioObjects, workloadsNamed } from "./obje
 const STEP_US = SECOND;
 
 /** The fields that describe requests, and therefore need `cpu`. */
-const REQUEST_FIELDS = ["serviceTime", "concurrency", "queue", "memoryPerRequest"] as const;
+const REQUEST_FIELDS = ["serviceTime", "tasks", "concurrency", "queue", "memoryPerRequest"] as const;
 
 /**
  * Compiles the load model, or returns undefined if the scenario has no load settings. `users` holds the
@@ -112,7 +112,7 @@ function memoryUseOf(of: string, { memory, memoryGrowth }: RequestCostInput, ear
 }
 
 function costOf(input: RequestCostInput, place: Place, { problems }: ObjectContext): RequestCost | undefined {
-  const { concurrency = 64, queue, memoryPerRequest = "0" } = input;
+  const { tasks = 1, concurrency = 64, queue, memoryPerRequest = "0" } = input;
   if (input.cpu === undefined) {
     const field = REQUEST_FIELDS.find((one) => input[one] !== undefined);
     if (field !== undefined)
@@ -137,7 +137,8 @@ function costOf(input: RequestCostInput, place: Place, { problems }: ObjectConte
   }
   return {
     cpuUs,
-    serviceUs,
+    serviceUs: serviceUs / tasks,
+    ...(tasks > 1 && { tasks }),
     concurrency,
     ...(input.concurrency !== undefined && { holdsWrites: true }),
     queue: queue ?? Number.POSITIVE_INFINITY,

@@ -3,11 +3,11 @@ import { isPlacedStore, qualifiedName, withNamespace } from "../../base/metrics/
 import { everyTime } from "../../cluster/discovery/rules/call-mix.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { StandbyGap } from "../../cluster/model/network.js";
+import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dataStoreKind } from "../applications/data-stores.js";
 import { addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
-import { workloadsBehind } from "../call-graph.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem } from "../shape.js";

@@ -144,6 +144,10 @@ export const requestCost = z.strictObject({
     positiveDuration,
     "The time to serve one request on an otherwise idle pod. Default: the value of `cpu`.",
   ),
+  tasks: optional(
+    wholeNumber(1),
+    "The number of equal tasks into which the work of a request is divided. Response times and probes are those of one task, and `concurrency` and `queue` count tasks. Default: 1, or with `busy` as many as keep a task within 50ms.",
+  ),
   concurrency: optional(
     wholeNumber(1, 100_000),
     "The largest number of requests that one pod processes at the same time. If you give it for a store, it also limits the writes that wait for their commits, like `max_connections`.",

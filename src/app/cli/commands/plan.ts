@@ -123,6 +123,10 @@ export function addPlanCommand(program: Command, run: Run): void {
       "with --usage: size CPU by this percentile of the busiest pod, e.g. 95 (default: the peak); memory stays at its peak",
       parsePercentile,
     )
+    .option(
+      "--busy-from-usage",
+      "with --usage: simulate the measured CPU use as the load of the scenario's traffic",
+    )
     .optionsGroup("Months and growth:")
     .option(
       "--growth <percent>",

@@ -4,7 +4,9 @@ import { assert } from "../../../base/assert.js";
 export interface RequestCost {
   /** The CPU time of one request. */
   readonly cpuUs: number;
-  /** The duration of one request on an otherwise idle pod. It is at least the CPU time. */
+  /** The number of tasks as which a request passes the queue. Undefined means 1. */
+  readonly tasks?: number;
+  /** The duration of one task on an otherwise idle pod. It is at least the task's CPU time. */
   readonly serviceUs: number;
   /** The maximum number of requests that a pod processes concurrently. */
   readonly concurrency: number;
@@ -27,7 +29,9 @@ export interface PodCapacity {
  * Returns how many requests a pod can serve. `cores` is the CPU available to its containers, or Infinity if
  * that is unlimited.
  */
-export function capacityOf({ cpuUs, serviceUs, concurrency }: RequestCost, cores: number): PodCapacity {
+export function capacityOf(cost: RequestCost, cores: number): PodCapacity {
+  const { cpuUs, concurrency, tasks } = cost;
+  const serviceUs = tasks === undefined ? cost.serviceUs : Math.round(cost.serviceUs * tasks);
   assert(serviceUs > 0 && serviceUs >= cpuUs, "a request takes at least its CPU time");
   const byCpu = cpuUs > 0 ? (cores * serviceUs) / cpuUs : Number.POSITIVE_INFINITY;
   const servers = Math.min(concurrency, byCpu);

@@ -835,6 +835,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   ...REPLICATED_STORAGE,
   ...COMMIT_FEATURES,
   ...EXTERNAL_FEATURES,
+  busy: { chance: 0.1, apply: (d) => d.add("workload.load", { busy: d.pick(["20%", "60%", "90%"]) }) },
 };
 
 export interface Combination {

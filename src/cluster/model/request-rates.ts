@@ -1,16 +1,17 @@
 /** Calculates the requests that reach each workload while nothing has failed, from users and along calls. */
+
 import { groupedBy, sumOf } from "../../base/units/lists.js";
-import { ROLES } from "../../cluster/applications/rules/model.js";
-import { nearestFirst } from "../../cluster/entry-points/rules/nearest.js";
-import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
-import type { Model } from "../../cluster/model/model.js";
-import type { TrafficModel } from "../../cluster/model/network.js";
 import type { PodTemplate } from "../../kube/api/pods.js";
+import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { daemonEligibility, daemonPodTemplate } from "../../kube/rules/daemon-pods.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
-import { workloadsBehind } from "../call-graph.js";
+import { ROLES } from "../applications/rules/model.js";
+import { nearestFirst } from "../entry-points/rules/nearest.js";
+import { type ClusterModel, clustersOf } from "./clusters.js";
+import type { Model } from "./model.js";
+import type { TrafficModel } from "./network.js";
 
 export interface RequestRate {
   /** The requests per second of the whole workload. */
@@ -157,4 +158,21 @@ function entriesOf({ network, topology }: Model, { ratePerSecond, inCluster }: T
     );
   }
   return entries;
+}
+
+export function workloadsBehind(
+  { namespace, service }: ServiceName,
+  { objects }: Pick<Model, "objects">,
+): string[] {
+  const found = objects.find(
+    (one) => one.kind === "Service" && one.metadata.namespace === namespace && one.metadata.name === service,
+  );
+  if (found?.kind === "Service" && found.externalStore !== undefined) return [found.externalStore];
+  if (found?.kind !== "Service" || found.selector === undefined) return [];
+  const selects = compileMatchLabels(found.selector);
+  return objects.flatMap((one) =>
+    isWorkload(one) && one.metadata.namespace === namespace && selects(one.template.labels)
+      ? [subjectOf(one)]
+      : [],
+  );
 }

@@ -1,0 +1,81 @@
+import { expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { coresPerWeight } from "../../../src/cluster/load/rules/cpu-shares.js";
+import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
+import { wasDownBefore } from "../../../src/outages/recovery-time.js";
+import { rankCauses } from "../../../src/report/causes.js";
+import { decidingCauses } from "../../../src/report/summary/prose.js";
+import { compiledOf } from "../scenarios.js";
+import { busyScenario, USERS, workloadOf } from "./busy-scenarios.js";
+
+const LOSS = { name: "loss", kind: "power", scope: { centre: "b" }, at: "2m" };
+
+function runOf(text: string, reference = false) {
+  const { model, policies } = compiledOf(text);
+  const cluster = runModel(model, present(policies[0], "there is a policy"), 0, { reference });
+  return { ...tablesOf(cluster, model, 0), steps: cluster.load?.computedSteps };
+}
+
+it.each([
+  ["45%", undefined, false],
+  ["50.1%", undefined, true],
+  ["51%", "1m", true],
+])("with half of the pods, %s busy and the timeout %s, the outage lasts: %s", (busy, timeout, lasts) => {
+  const run = runOf(
+    busyScenario({ load: [{ busy }], traffic: [{ ...USERS, timeout }] }, { failures: [LOSS] }),
+  );
+  expect(run.failures[0]?.censored).toBe(lasts);
+});
+
+it("names the cores of work, including those of workloads without requests", () => {
+  const spreads = ["web", "worker"].map((app) => ({
+    maxSkew: 1,
+    topologyKey: "kubernetes.io/hostname",
+    whenUnsatisfiable: "DoNotSchedule",
+    labelSelector: { matchLabels: { app } },
+  }));
+  const objects = ["web", "worker"].flatMap((name, index) =>
+    workloadOf(name, 4, {}, { topologySpreadConstraints: [spreads[index]] }),
+  );
+  const run = runOf(
+    busyScenario(
+      { objects, load: [{ busy: "75%" }] },
+      { failures: [LOSS] },
+      { allocatable: { cpu: "2", memory: "8Gi" } },
+    ),
+  );
+  expect(decidingCauses(rankCauses([run]))[0]?.clause).toContain("6 cores of work on 4");
+});
+
+it("does not take an overload that was there before a failure for a recovery", () => {
+  const failures = [{ ...LOSS, scope: { node: "b-app-0" }, for: "1s" }];
+  const run = runOf(busyScenario({ load: [{ busy: "110%" }] }, { failures }));
+  expect(wasDownBefore(run, "service/default/web") || run.failures[0]?.censored).toBe(true);
+});
+
+it("fails no request of a short burst", () => {
+  const steps = [
+    { at: "2m", times: 2 },
+    { at: "150s", times: 1 },
+  ];
+  expect(runOf(busyScenario({ traffic: [{ ...USERS, shape: { steps } }] })).causes).toEqual([]);
+});
+
+it("has no outage in a healthy cluster with few requests for its cores", () => {
+  const run = runOf(busyScenario({ traffic: [{ ...USERS, from: { a: "1/s" }, timeout: "3s" }] }));
+  expect(run.outages ?? []).toEqual([]);
+});
+
+it("gives the cores that one pod leaves to the others only once", () => {
+  const claims = [0.4, 4, 4, 4].map((wantedCores) => ({ wantedCores, requestCores: 1 }));
+  expect(coresPerWeight(4, claims)).toBeCloseTo(1.2);
+});
+
+it("fast-forwards a steady load, with the results of computing every step", () => {
+  const traffic = [{ ...USERS, timeout: "3s", retries: 1, shape: { steps: [{ at: "9m", times: 1.5 }] } }];
+  const text = busyScenario({ traffic, load: [{ busy: "30%" }] }, { failures: [{ ...LOSS, for: "3m" }] });
+  const [fast, plain] = [runOf(text), runOf(text, true)];
+  expect(plain.steps).toBe(720);
+  expect(fast.steps).toBeLessThan(200);
+  expect(fast.metrics).toEqual(plain.metrics.map((one) => ({ ...one, value: expect.closeTo(one.value, 6) })));
+});
