@@ -3,8 +3,8 @@
 import { percentText } from "../base/metrics/metric-text.js";
 import { groupedBy, sumOf } from "../base/units/lists.js";
 import { listText, nameText } from "../base/words.js";
-import { runningRequestCores } from "../cluster/load/pod-resources.js";
 import type { Model } from "../cluster/model/model.js";
+import { runningRequestCores } from "../cluster/model/pod-resources.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { compileOpened, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { Problems } from "../kube/read/problems.js";

@@ -8,7 +8,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
 import type { LoadUsage } from "../load/load.js";
-import { memoryUsageOf } from "../load/pod-resources.js";
+import { memoryUsageOf } from "../model/pod-resources.js";
 import type { PodRecord } from "../store/records.js";
 import type { PodMetric } from "./rules/horizontal/types.js";
 

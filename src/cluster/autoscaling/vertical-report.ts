@@ -6,7 +6,7 @@
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { MINUTE } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
-import { cpuRequestOf } from "../load/pod-resources.js";
+import { cpuRequestOf } from "../model/pod-resources.js";
 import type { MetricsServer } from "./metrics-server.js";
 import { type Recommendation, UsageHistory } from "./rules/vertical/recommendation.js";
 

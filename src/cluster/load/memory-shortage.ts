@@ -17,9 +17,9 @@ import { isCriticalPod } from "../../kube/api/pods.js";
 import { qosClassOf } from "../../kube/api/qos.js";
 import type { ClusterCore } from "../core.js";
 import type { Kubelets } from "../kubelets/kubelet.js";
+import { memoryLimitOf, memoryRequestOf, memoryUsageOf } from "../model/pod-resources.js";
 import { Evictions, MONITORING_US, type PodUsage } from "./evictions.js";
 import type { LoadUsage } from "./load.js";
-import { memoryLimitOf, memoryRequestOf, memoryUsageOf } from "./pod-resources.js";
 import { holderOf, largestHolder } from "./rules/eviction.js";
 import { EVICTION_HARD_BYTES, type MemoryUser, oomVictim } from "./rules/node-memory.js";
 

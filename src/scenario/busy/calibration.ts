@@ -6,9 +6,9 @@
  */
 import { namePattern } from "../../base/name-pattern.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
-import { runningRequestCores } from "../../cluster/load/pod-resources.js";
 import { demandAt } from "../../cluster/load/rules/demand.js";
 import type { Model } from "../../cluster/model/model.js";
+import { runningRequestCores } from "../../cluster/model/pod-resources.js";
 import { type RequestRate, requestRates } from "../../cluster/model/request-rates.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";

@@ -2,8 +2,8 @@
 import { percentText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { cpuLimitOf, runningRequestCores } from "../../cluster/load/pod-resources.js";
 import type { Model } from "../../cluster/model/model.js";
+import { cpuLimitOf, runningRequestCores } from "../../cluster/model/pod-resources.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { applicationOf } from "../../../src/cluster/load/application.js";
-import { memoryLimitOf } from "../../../src/cluster/load/pod-resources.js";
+import { memoryLimitOf } from "../../../src/cluster/model/pod-resources.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 
 const PROBED = "{ name: web, image: web, readinessProbe: { tcpSocket: { port: 80 } } }";

@@ -5,10 +5,10 @@ import { milliValue, type Quantity, wholeValue } from "../../base/units/quantity
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { type PodSpec, sidecarsOf } from "../../kube/api/pods.js";
 import { podRequestsOf, roundedAmount } from "../../policies/framework/pod-requests.js";
-import type { Model } from "../model/model.js";
+import { applicationOf } from "../load/application.js";
+import type { MemoryUse } from "../load/rules/model.js";
 import type { PodRecord } from "../store/records.js";
-import { applicationOf } from "./application.js";
-import type { MemoryUse } from "./rules/model.js";
+import type { Model } from "./model.js";
 
 /** Stands for "no CPU limit": more cores than any machine has. */
 export const UNLIMITED_CORES = 1e6;
