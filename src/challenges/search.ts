@@ -16,14 +16,14 @@ import { type Exposure, type Screening, WEIGHTS } from "./exposures.js";
 import type { AimedFailure, FailureFamily } from "./failure-families.js";
 import type { TrialResult, Trials } from "./trials.js";
 
-export interface Candidate {
+export interface SuspectPlacement {
   readonly placement: SampledPlacement;
   readonly place: string;
   readonly failure: AimedFailure;
   readonly suspects: readonly Exposure[];
 }
 
-export interface Finding extends Candidate, TrialResult {
+export interface Finding extends SuspectPlacement, TrialResult {
   readonly family: FailureFamily;
   /** At most one for each subject. It is empty if nothing was missed. */
   readonly culprits: readonly Exposure[];
@@ -45,8 +45,8 @@ export class FamilySearch {
   /** The suspects of runs that missed an objective for another reason. */
   readonly #masked: Amounts = new Map();
   #isWanted: (suspect: Exposure) => boolean = () => true;
-  readonly #tried = new WeakSet<Candidate>();
-  #candidates: Candidate[] = [];
+  readonly #tried = new WeakSet<SuspectPlacement>();
+  #candidates: SuspectPlacement[] = [];
 
   constructor(family: FailureFamily, screening: Screening, harmless: Amounts = new Map()) {
     this.family = family;
@@ -80,11 +80,11 @@ export class FamilySearch {
     this.#isWanted = isWanted;
   }
 
-  next(): Candidate | undefined {
-    const open = (one: Candidate): Exposure[] =>
+  next(): SuspectPlacement | undefined {
+    const open = (one: SuspectPlacement): Exposure[] =>
       this.#open(one).filter(({ key }) => (this.#attempts.get(key) ?? 0) < ATTEMPTS_MAX);
     const worst = raised(new Map(), this.#candidates.flatMap(open));
-    const score = (one: Candidate): number =>
+    const score = (one: SuspectPlacement): number =>
       sum(open(one), ({ key, amount, weight }) => (amount === worst.get(key) ? weight : 0)) /
       (this.#known(one).length > 0 ? MASKED_PENALTY : 1);
     const best = greatest(
@@ -99,7 +99,7 @@ export class FamilySearch {
     this.#candidates = this.#candidates.filter(({ failure }) => failure.own !== own);
   }
 
-  record(candidate: Candidate, result: TrialResult, actual: SampledPlacement, atUs: Micros): Finding {
+  record(candidate: SuspectPlacement, result: TrialResult, actual: SampledPlacement, atUs: Micros): Finding {
     this.#tried.add(candidate);
     for (const { key } of this.#open(candidate)) this.#attempts.set(key, (this.#attempts.get(key) ?? 0) + 1);
     const suspects = (this.#exposures(actual).get(candidate.place) ?? []).filter((one) =>
@@ -123,11 +123,11 @@ export class FamilySearch {
   }
 
   /** The suspects that are known to cause a miss. */
-  #known({ suspects }: Candidate): Exposure[] {
+  #known({ suspects }: SuspectPlacement): Exposure[] {
     return suspects.filter(({ key, amount }) => amount >= (this.#blamed.get(key) ?? Infinity));
   }
 
-  #open(candidate: Candidate): Exposure[] {
+  #open(candidate: SuspectPlacement): Exposure[] {
     const known = this.#known(candidate);
     return candidate.suspects.filter(
       (one) =>
@@ -156,7 +156,7 @@ export async function runPass(
   files: OpenedScenario,
   needsBound: boolean,
 ): Promise<Finding[]> {
-  const nextOf = async (search: FamilySearch): Promise<Candidate | undefined> => {
+  const nextOf = async (search: FamilySearch): Promise<SuspectPlacement | undefined> => {
     for (let next = search.next(); next !== undefined; next = search.next()) {
       const { isOpen, isBounded } = await trials.baseline(next.failure.own);
       if (isOpen || !(isBounded || needsBound)) return next;
