@@ -45,12 +45,12 @@ export interface SampleOptions {
 }
 
 /**
- * With 100 samples, a placement with a probability of 5 % is overlooked once in 170 times. The events gather replicas far
- * more often than a start does.
+ * With 100 samples, a placement with a probability of 5 % is overlooked once in 170 times. An outage or a rollout has
+ * fewer different outcomes than a start or an upgrade.
  */
 const SAMPLE_COUNTS: ReadonlyMap<History, number> = new Map([
   ["new", 100],
-  ["upgrade", 60],
+  ["upgrade", 100],
   ["rollout", 20],
   ["nodeLoss", 20],
   ["centreLoss", 30],
