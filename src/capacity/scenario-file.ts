@@ -1,22 +1,19 @@
 /** Turns a scenario that a plan simulated into a file of its results folder, which `seatrial run` accepts. */
 
-import { dirname, isAbsolute, join, relative } from "node:path";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import { formatDuration } from "../base/units/time.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { writtenSnapshot } from "../experiments/input/written-manifests.js";
 import { Problems } from "../kube/read/problems.js";
-import { writeYaml } from "../kube/read/yaml.js";
 import { generatedDocument } from "../kube/read/yaml-document.js";
-import { withTopologyTerms } from "../scenario/aliases.js";
 import { withExplicitLoad } from "../scenario/compile/compile.js";
 import { DEFAULT_POLICY } from "../scenario/compile/policies.js";
 import { objectivesWithoutReplacedNames } from "../scenario/failure-classes.js";
 import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
 import { clusterFacts } from "../scenario/init/facts.js";
 import { reducedManifests } from "../scenario/init/piped.js";
-import { mapPaths } from "../scenario/paths.js";
-import { type Scenario, type ScenarioFields, scenarioSchema } from "../scenario/schema/scenario.js";
+import { type PortableScenario, portableText } from "../scenario/portable.js";
+import type { ScenarioFields } from "../scenario/schema/scenario.js";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
 export function scenarioText(
@@ -25,13 +22,6 @@ export function scenarioText(
   terms: TopologyTerms | undefined,
 ): string {
   return portableText(portableScenario(opened, terms), folder);
-}
-
-/** It is plain data. The paths in `scenario` are relative to `file`. */
-export interface PortableScenario {
-  readonly file: string;
-  readonly scenario: Scenario;
-  readonly terms: TopologyTerms | undefined;
 }
 
 export function portableScenario(opened: OpenedScenario, terms: TopologyTerms | undefined): PortableScenario {
@@ -43,13 +33,6 @@ export function portableScenario(opened: OpenedScenario, terms: TopologyTerms | 
     ...withoutCredentials({ ...opened, parsed: { ...opened.parsed, scenario } }),
   };
   return { file: opened.parsed.file, scenario: { ...scenario, spec }, terms };
-}
-
-export function portableText({ file, scenario, terms }: PortableScenario, folder: string): string {
-  const rebased = (path: string): string =>
-    isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";
-  const moved = mapPaths(scenarioSchema, scenario, rebased);
-  return writeYaml(withTopologyTerms(scenarioSchema, moved, terms));
 }
 
 function fieldsOfOptions({ parsed, options, policies: [chosen] }: OpenedScenario): ScenarioFields {

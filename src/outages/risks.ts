@@ -41,6 +41,8 @@ export interface Miss {
 /** A placement of one workload or store on which a simulated failure has missed an objective. */
 export interface Risk {
   readonly policy: string;
+  /** Set in a comparison of layouts. */
+  readonly layout?: string;
   readonly of: string;
   readonly history: History;
   /** The witness has `count` of `size` in `place`, such as `centre a`. */
@@ -76,6 +78,24 @@ export interface PlacementFindings {
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
   readonly untried: readonly { readonly policy: string; readonly of: string; readonly failure: string }[];
+}
+
+/** An answer names only the file of a witness, whose fields list the node of every pod. */
+export interface ReportedRisk extends Omit<Risk, "witness"> {
+  readonly witness: { readonly file: string };
+}
+
+export interface ReportedFindings extends Omit<PlacementFindings, "risks"> {
+  readonly risks: readonly ReportedRisk[];
+}
+
+export function reportedRisk(risk: Risk): ReportedRisk {
+  return { ...risk, witness: { file: risk.witness.file } };
+}
+
+/** Such a run can be the worst, but is part of no mean or median. It has no recording and no row in the run tables. */
+export function isChosen(run: Partial<Pick<CompactRun, "facts">> | undefined): boolean {
+  return run?.facts?.hasChosenPlacement === true;
 }
 
 export interface Challenge extends PlacementFindings {

@@ -16,6 +16,7 @@ import type { Expiry } from "../outages/diagnosis/expiry.js";
 import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
 import { chainText, withCluster } from "../outages/diagnosis/root-text.js";
 import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
+import { isChosen } from "../outages/risks.js";
 import { adviceFor } from "../remedies/advice.js";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
@@ -33,11 +34,11 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly objects: readonly string[];
   /** The fraction of all failed requests that this cause explains. */
   readonly share: number;
-  /** The mean number of failed requests over all runs, including those without this cause. */
+  /** The mean number of failed requests over the scenario's own runs, including those without this cause. */
   readonly failedRequests: number;
   /** The number of runs in which the cause occurred. */
   readonly runs: number;
-  /** The number of runs that `share` and `failedRequests` cover. */
+  /** The number of runs that `share` covers. */
   readonly ofRuns: number;
   /** If the failures take turns: the one that these runs had. */
   readonly failure?: string;
@@ -70,9 +71,11 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly location: string;
   /** A full sentence. It is "" if the cause does not matter or has no known remedy. */
   readonly remedy: string;
+  /** Set if the fix of a risk takes the place of the remedy. */
+  readonly hasSimulatedFix?: true;
 }
 
-type Run = Pick<Replication, "replication" | "causes" | "conditions">;
+type Run = Pick<Replication, "replication" | "causes" | "conditions"> & Partial<Pick<Replication, "facts">>;
 
 interface RunRow extends CauseRow {
   readonly run: Run;
@@ -96,7 +99,7 @@ export function rankCauses(
       .map((row) => ({ ...row, run, ...(row === expiry?.cause && { expiry }) })),
   );
   const total = failedIn(rows);
-  return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs.length, lines));
+  return largestFirst(rows, ({ kind }) => kind).map((group) => rank(group, total, runs, lines));
 }
 
 /** Says for how long and when the requests to a Service failed in one run, or returns "" if none did. */
@@ -121,7 +124,7 @@ export function failingTimeText(
     : `in ${length}, from ${from} to ${until}`;
 }
 
-function rank(rows: readonly RunRow[], total: number, runCount: number, lines: ObjectLines): RankedCause {
+function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], lines: ObjectLines): RankedCause {
   const byRun = largestFirst(rows, ({ run }) => run);
   const expired = expiredRow(rows);
   const worstRows = byRun.find(([row]) => row?.run === expired?.run) ?? byRun[0] ?? [];
@@ -168,9 +171,10 @@ function rank(rows: readonly RunRow[], total: number, runCount: number, lines: O
     services: largestFirst(rows, ({ of }) => of).map((group) => mainRow(group).of),
     objects: largestFirst(rows, ({ object }) => object).map((group) => mainRow(group).object),
     share,
-    failedRequests: failedIn(rows) / runCount,
+    failedRequests:
+      failedIn(rows.filter(({ run }) => !isChosen(run))) / runs.filter((run) => !isChosen(run)).length,
     runs: byRun.length,
-    ofRuns: runCount,
+    ofRuns: runs.length,
     worst: { replication: main.run.replication, failedRequests: failedIn(worstRows), ...extentOf(periods) },
     ...(expired && { atExpiry: true }),
     ...(main.facts?.safeguards && { safeguards: main.facts.safeguards }),

@@ -58,7 +58,9 @@ export function wasTriedInVain(
 
 export function improvementText(improvement: Improvement, all: Improvements): ImprovementText {
   const { changes, edits, missed, better, worse, cost } = improvement;
-  const objectives = missed === 0 ? "meets every objective" : `missed objectives ${all.missed} -> ${missed}`;
+  const risk = improvement.recovery.failures.some(({ atRisk }) => atRisk) ? " (at risk)" : "";
+  const objectives =
+    missed === 0 ? `meets every objective${risk}` : `missed objectives ${all.missed} -> ${missed}`;
   const broken = worse.filter(({ measure }) => measure === "objective").length;
   const needs = [
     ...(cost.nodes > 0 || cost.pods > 0 ? [costText({ cost })] : []),

@@ -7,7 +7,7 @@ import { amountText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
-import { boundsText, countText } from "../base/words.js";
+import { boundsText, countText, listText } from "../base/words.js";
 import { currencyPrefix } from "../kube/machines/currencies.js";
 import {
   awaitsPromotion,
@@ -213,4 +213,11 @@ export function waterfallsOf(result: ScenarioResults): Waterfall[] {
     ...(users === undefined ? [] : [{ csvName: "users served as before", breakdown: users }]),
     ...(capacity === undefined ? [] : [{ csvName: "all lost replicas back", breakdown: capacity }]),
   ];
+}
+
+/** Says which runs the figures cover, such as `the worst of 3 runs`. */
+export function worstRunsText({ replications, layouts }: LayoutsView): string {
+  const runs = replications === 1 ? "one run" : `the worst of ${replications} runs`;
+  const sampled = layouts.filter(({ cells }) => cells[0]?.result.placements?.samples).map(({ name }) => name);
+  return sampled.length === 0 ? runs : `${runs}, or on a worse sampled placement of ${listText(sampled, 3)}`;
 }

@@ -6,6 +6,7 @@
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
+import { isChosen } from "../outages/risks.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 
 export type BreakdownKind = "users" | "capacity";
@@ -39,7 +40,7 @@ export function meanBreakdowns(
 ): MeanBreakdown[] {
   const byWorkload = new Map<string, Recovery[]>();
   for (const run of runs) {
-    if (run.policy !== policy) continue;
+    if (run.policy !== policy || isChosen(run)) continue;
     const worst = new Map<string, Recovery>();
     for (const row of run.failures) {
       const recovery = recoveryOf(row, kind);

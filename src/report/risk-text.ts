@@ -4,7 +4,8 @@ import { unreachable } from "../base/assert.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
 import { capitalised, listText, nameText } from "../base/words.js";
-import type { History, Risk, RiskPlacement } from "../outages/risks.js";
+import { DATA_METRICS } from "../experiments/runner/objectives.js";
+import type { History, ReportedFindings, ReportedRisk, RiskPlacement } from "../outages/risks.js";
 
 const HISTORIES: Readonly<Record<History, string>> = {
   new: "in a new cluster",
@@ -51,29 +52,50 @@ function placementClause({ of, kind, count, size, place }: RiskPlacement): strin
   }
 }
 
+/** Returns a sentence, or "" if nothing was sampled. */
+export function sampledText(findings: ReportedFindings | undefined): string {
+  return findings?.samples ? `Sampled placements: ${findings.samples}.` : "";
+}
+
+/** Whether a store lost its data by a placement of a new cluster, for which a fix was simulated. */
+export function fixesLoss(
+  findings: ReportedFindings | undefined,
+  store: string | undefined,
+  failure: string | undefined,
+): boolean {
+  return (findings?.risks ?? [])
+    .flatMap(({ fix, history, misses }) => (fix !== null && history === "new" ? misses : []))
+    .some(
+      (miss) =>
+        miss.of === store && miss.failure === failure && DATA_METRICS.includes(miss.objective?.metric ?? ""),
+    );
+}
+
 export interface RiskGroup {
   /** The first is described, and its witness is shown. */
-  readonly risks: readonly [Risk, ...Risk[]];
+  readonly risks: readonly [ReportedRisk, ...ReportedRisk[]];
   readonly sentence: string;
   readonly fix: string;
 }
 
-/** Risks with one remedy form one group. */
-export function riskGroups(all: readonly Risk[]): RiskGroup[] {
-  const groups = groupedBy(all, ({ policy, of, fix }) => `${policy} ${fix?.changes ?? of}`);
+/** Risks with one remedy form one group. `namesPolicy` is set in a comparison of policies. */
+export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): RiskGroup[] {
+  const groups = groupedBy(all, ({ layout, policy, of, fix }) => `${layout ?? policy} ${fix?.changes ?? of}`);
   return [...groups.values()].flatMap(([first, ...others]): RiskGroup | [] => {
     if (first === undefined) return [];
     const alike =
       others.length === 0 ? "" : `; ${namesOf(others)} ${others.length === 1 ? "is" : "are"} at risk too`;
+    const candidate = first.layout ?? (namesPolicy ? first.policy : undefined);
+    const clause = `${candidate === undefined ? "" : `with ${candidate}, `}${riskClause(first)}`;
     return {
       risks: [first, ...others],
-      sentence: `${capitalised(riskClause(first))}${alike}.`,
+      sentence: `${capitalised(clause)}${alike}.`,
       fix: fixSentence(first, others),
     };
   });
 }
 
-function fixSentence(first: Risk, others: readonly Risk[]): string {
+function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[]): string {
   const names = namesOf([first, ...others]);
   if (first.fix === null) return `No change that was simulated removes the risk of ${names}.`;
   const lines = [
@@ -86,7 +108,7 @@ function fixSentence(first: Risk, others: readonly Risk[]): string {
   return `Fix for ${names}: ${first.fix.changes.join("; ")}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}.`;
 }
 
-function namesOf(risks: readonly Risk[]): string {
+function namesOf(risks: readonly ReportedRisk[]): string {
   return listText(
     risks.map(({ of }) => nameText(of)),
     NAMED_MAX,

@@ -14,9 +14,11 @@ import type { Answer } from "../../report/summary/types.js";
 import { etcdTables } from "../../report/terminal/etcd-report.js";
 import { layoutTables } from "../../report/terminal/layouts.js";
 import { reportLines } from "../../report/terminal/report.js";
+import { riskLines } from "../../report/terminal/risks.js";
 import { studyTables } from "../../report/terminal/study.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
+import { proseWidth } from "../../report/terminal/wrap.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import type { Terminal } from "./terminal.js";
 
@@ -27,8 +29,11 @@ export function resultLines(
 ): Line[] {
   const { head, details, verdicts, runs, folder, files } = execution;
   const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
-  const afterVerdict = ({ verdict }: Answer, tables: VariantTables): Line[] =>
-    variantOutputLines({ ...tables, verdict, verdicts, report }, width, showDetails);
+  const afterVerdict = ({ verdict, placements }: Answer, tables: VariantTables): Line[] => {
+    const layout = { folder, program, width: proseWidth(width), showAll: showDetails };
+    const risks = riskLines(placements?.risks ?? [], verdict.detail, layout);
+    return variantOutputLines({ ...tables, verdict, verdicts, risks, report }, width, showDetails);
+  };
   switch (details?.kind) {
     case undefined: {
       const shards = folderOfAllShards(execution.mainFolder);

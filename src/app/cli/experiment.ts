@@ -73,9 +73,14 @@ export async function show(
   if (writeErrors.length > 0) return EXIT.badInput;
   const isMissed =
     details !== undefined &&
-    (fails(details.answer.judgement) || (options.failOnRisk === true && isAtRisk(details.answer.judgement)));
+    (fails(details.answer.judgement) || (options.failOnRisk === true && hasRisk(details)));
   // An objective without a finished run is not missed, but neither is it met.
   return !isMissed && verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;
+}
+
+/** Without `--objectives`, a miss of the best layout does not fail the command, but it is worse than a risk. */
+function hasRisk({ kind, answer }: ExperimentDetails): boolean {
+  return isAtRisk(answer.judgement) || (kind === "Layouts" && answer.choice?.passes === false);
 }
 
 function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {

@@ -1,13 +1,17 @@
 /** Challenges the placements of `--each-failure` after the scenario's own runs. */
 
 import type { CompactRun } from "../../base/metrics/replication.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
+import { portableScenario } from "../../capacity/scenario-file.js";
 import { challengePlacements } from "../../challenges/challenge.js";
 import type { Version } from "../../challenges/trials.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 import type { ChosenRun, PlacementFindings } from "../../outages/risks.js";
-import { type WitnessBases, witnessBases } from "./witness-files.js";
+import { withPoolCount } from "../../scenario/pool-counts.js";
+import type { WitnessBases } from "./witness-files.js";
 
 /** It is plain data, which a shard stores. */
 export interface ChallengedScenario {
@@ -51,4 +55,23 @@ export async function challengeScenario(
     chosenRuns: [],
   };
   return { findings, chosenRuns, bases: findings.risks.length > 0 ? witnessBases(opened, model.terms) : {} };
+}
+
+function witnessBases(
+  opened: OpenedScenario<ExperimentInputOptions>,
+  terms: TopologyTerms | undefined,
+): WitnessBases {
+  const { parsed, options, policies } = opened;
+  const scenario = (options.nodes ?? []).reduce(withPoolCount, parsed.scenario);
+  return Object.fromEntries(
+    policies.map((policy) => {
+      const own = {
+        ...opened,
+        parsed: { ...parsed, scenario },
+        policies: [policy],
+        options: { ...options, ...(policies.length > 1 && { policy: [policy.name] }) },
+      };
+      return [policy.name, portableScenario(own, terms)];
+    }),
+  );
 }

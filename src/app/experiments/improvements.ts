@@ -1,17 +1,25 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs. */
 
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
+import { challengePlacements } from "../../challenges/challenge.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
+import {
+  comparedAs,
+  effectsBetween,
+  missedIn,
+  type VersionResults,
+} from "../../remedies/improvements/effects.js";
 import { EditedFiles } from "../../remedies/improvements/files.js";
 import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { versionResults } from "../../remedies/improvements/version-results.js";
+import type { ChallengedScenario } from "./challenge.js";
 
 type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;
 
@@ -20,11 +28,12 @@ export function tryFixes(
   opened: OpenedScenario,
   original: Scenario,
   outcomes: readonly RunOutcome<CompactRun>[],
-  { progressOf, ...runner }: FollowUpOptions,
+  { progressOf, challenged, ...runner }: FollowUpOptions & { readonly challenged?: ChallengedScenario },
   screens = true,
 ): Promise<Improvements> {
   const isEachFailure = opened.options.eachFailure === true;
-  const simulate: Simulate = (scenario, count) => {
+  const before = versionResults(original, outcomes, isEachFailure, challenged);
+  const simulate: Simulate = (scenario, count, files) => {
     const { compiled } = scenario;
     const ended: RunOutcome<CompactRun>[] = [];
     return async (failures) => {
@@ -39,19 +48,40 @@ export function tryFixes(
       ended.sort(compareTableOrder);
       if (ended.some(({ status }) => status === "skipped")) return undefined;
       const failed = ended.find((run) => run.status === "failed");
-      return failed === undefined
-        ? versionResults(scenario, ended, isEachFailure)
-        : { error: failed.error.split("\n", 1).join() };
+      if (failed !== undefined) return { error: failed.error.split("\n", 1).join() };
+      const after = versionResults(scenario, ended, isEachFailure);
+      // A screening recommends nothing, so it needs no challenge.
+      const doubtful = challenged && !failures ? doubtfulFailures(before, after, challenged) : [];
+      if (doubtful.length === 0) return after;
+      const findings = await challengePlacements(files.edited(), scenario, {
+        ...options,
+        skipsFixes: true,
+        isWanted: ({ name }) => doubtful.includes(comparedAs(name, after)),
+        known: (_, replication) => after.runs.find((run) => run.replication === replication),
+      });
+      return (
+        findings &&
+        versionResults(scenario, ended, isEachFailure, { findings, chosenRuns: findings.chosenRuns })
+      );
     };
   };
-  return keepingWorkers(() =>
-    findImprovements(
-      new EditedFiles(opened),
-      versionResults(original, outcomes, isEachFailure),
-      simulate,
-      screens,
+  return keepingWorkers(() => findImprovements(new EditedFiles(opened), before, simulate, screens));
+}
+
+/** Returns the failures under which a change may only seem to help, because its own runs had lucky placements. */
+function doubtfulFailures(
+  before: VersionResults,
+  after: VersionResults,
+  { chosenRuns }: ChallengedScenario,
+): string[] {
+  if (missedIn(after) === 0 && missedIn(before) > 0)
+    return after.model.failures.map(({ name }) => comparedAs(name, after));
+  return [
+    ...chosenRuns.map(({ failure }) => comparedAs(failure, before)),
+    ...effectsBetween(before, after).better.flatMap(
+      ({ measure, failure }) => (measure === "objective" && failure) || [],
     ),
-  );
+  ];
 }
 
 function compact({ pods: _pods, nodes: _nodes, events: _events, ...run }: Replication): CompactRun {

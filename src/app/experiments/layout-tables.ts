@@ -12,24 +12,25 @@ import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/obje
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import type { LayoutsView } from "../../outages/choices/layouts-view.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
+import { isChosen } from "../../outages/risks.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
 
 /** The tables that every result has. */
 export const LAYOUT_TABLES = ["layouts.csv", RECOVERY_FILE, "waterfalls.csv", "latencies.csv"];
 
-/** Writes the tables, the HTML report and manifest.json. Returns the file names, with the manifest first. */
+/** Writes the tables, the other files and manifest.json. Returns the file names, with the manifest first. */
 export function writeLayoutResults(
   folder: ResultsFolder,
   view: LayoutsView,
   complete: boolean,
   verdicts: readonly VariantVerdict[],
-  report: ResultFile,
+  others: readonly ResultFile[],
 ): string[] {
   return writeTables(
     folder,
     [...tablesOf(view), ...objectiveTables(verdicts)],
     (files) => manifestOf(view, complete, files),
-    [report],
+    others,
     [OBJECTIVES_FILE],
   );
 }
@@ -101,7 +102,9 @@ function manifestOf(view: LayoutsView, complete: boolean, files: readonly string
       write: latencyText(latencies),
       cells: cells.map(({ failure, result }) => ({
         failure,
-        digests: result.runs.map((run) => ("digest" in run ? run.digest : "")),
+        digests: result.runs
+          .filter((run) => !isChosen(run))
+          .map((run) => ("digest" in run ? run.digest : "")),
       })),
     })),
   };

@@ -10,7 +10,12 @@ import { commandLine } from "../../base/command-line.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
-import type { Experiment, ExperimentKind, VariantVerdict } from "../../experiments/execution/kind.js";
+import type {
+  Experiment,
+  ExperimentKind,
+  FollowUpOptions,
+  VariantVerdict,
+} from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
@@ -30,12 +35,13 @@ import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
-import { withWorstLosses } from "../../outages/choices/layout-ranking.js";
+import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { withDoubts } from "../../outages/judgement/judge.js";
+import { combined, withDoubts } from "../../outages/judgement/judge.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
+import { numberedRuns, openMisses } from "../../outages/risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
@@ -45,6 +51,8 @@ import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
+import type { ChallengedScenario } from "./challenge.js";
+import { layoutFindings, layoutWitnesses, nextToChallenge } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
 
@@ -73,40 +81,50 @@ interface LayoutVariant {
 interface Setup {
   readonly layouts: readonly Layout[];
   readonly variants: readonly LayoutVariant[];
+  /** By the index of the layout. A shard cannot know the winner, so it has more of them than are used. */
+  readonly challenged?: Readonly<Record<number, ChallengedScenario>>;
 }
 
 type Kind = "clusterSummary" | "commitLatency";
 type LayoutRun = SimulationOutputs[Kind];
+type LayoutsExperiment = Experiment<LayoutsDetails, Setup, LayoutRun>;
+type Challenger = (runner: FollowUpOptions) => Promise<ChallengedScenario>;
 
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
   evaluate(setup, outcomes, { inputs }) {
-    const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
-    const all: LayoutsView = {
-      replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
-      isEachFailure: "each-failure" in inputs.overrides,
-      isExhaustive: "published-rates" in inputs.overrides,
-      layouts: evaluated.map(({ view: layout }) => layout),
-    };
+    const { all, verdicts, challenges } = evaluateLayouts(setup, outcomes, inputs);
     const view = withWorstLosses(all);
-    const verdicts = evaluated.flatMap((layout) => layout.verdicts);
     const complete = outcomes.every(({ status }) => status === "done");
     // Layouts usually share their manifests.
     const unmodelled = new Map(
       setup.layouts.flatMap((layout) => layout.unmodelled ?? []).map((one) => [JSON.stringify(one), one]),
     );
     const binding = view.layouts.filter((_, index) => !setup.layouts[index]?.isAdvisory);
+    // A risk qualifies the recommendation, even if the objectives only guide the choice.
+    const risks = judgeLayouts({ layouts: rankLayouts(view).chosen }).reasons.filter(
+      ({ kind }) => kind === "atRisk",
+    );
     const judgement = withDoubts(
-      judgeLayouts({ ...view, layouts: binding }),
+      combined([
+        judgeLayouts({ ...view, layouts: binding }),
+        { result: risks.length > 0 ? "warn" : "none", reasons: risks },
+      ]),
       unmodelledDoubts([...unmodelled.values()]),
     );
-    const answer = withUnmodelled(layoutsAnswer(view, judgement), [...unmodelled.values()]);
+    const answer = {
+      ...withUnmodelled(layoutsAnswer(view, judgement), [...unmodelled.values()]),
+      ...(challenges.size > 0 && { placements: layoutFindings(challenges, view) }),
+    };
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
     return {
       details,
       verdicts,
       warnings: [],
       write: (folder) =>
-        writeLayoutResults(folder, all, complete, verdicts, reportFile(layoutsReport(details))),
+        writeLayoutResults(folder, all, complete, verdicts, [
+          reportFile(layoutsReport(details)),
+          ...layoutWitnesses(challenges, folder),
+        ]),
     };
   },
   files: ({ layouts }) => [
@@ -126,12 +144,13 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
 export async function openLayoutsExperiment(
   files: readonly string[],
   options: ExperimentInputOptions,
-): Promise<Experiment<LayoutsDetails, Setup, LayoutRun>> {
+): Promise<LayoutsExperiment> {
   const opened: OpenedScenario[] = [];
   for (const file of files) opened.push(await openScenario(file, options, "first"));
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   const warnings: string[] = [];
+  const challengers: Challenger[] = [];
   const isComparedWithClusters = opened.some(({ parsed }) => hasSeveralClusters(parsed.scenario));
   for (const layout of opened) {
     const {
@@ -145,6 +164,14 @@ export async function openLayoutsExperiment(
     const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
     const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
     scenarios.push(scenario);
+    challengers.push(async (runner) =>
+      (await import("./challenge.js")).challengeScenario(
+        { ...layout, isComparedWithClusters, policies: layout.policies.slice(0, 1) },
+        { compiled: { ...compiled, policies: compiled.policies.slice(0, 1) }, objectives },
+        [],
+        runner,
+      ),
+    );
     layouts.push({
       header: {
         name,
@@ -174,7 +201,7 @@ export async function openLayoutsExperiment(
     inputsOfScenario(layout, present(scenarios[index], "every layout is compiled"), options),
   );
   const identity = { name: "layouts", layouts: layouts.map(({ header }) => header) };
-  return {
+  const experiment: LayoutsExperiment = {
     kind: LAYOUTS,
     head: {
       seatrial: VERSION,
@@ -203,6 +230,32 @@ export async function openLayoutsExperiment(
       files: [...opened.flatMap(({ read }) => [...read]), ...scenarios.flatMap(policyFiles)],
     },
     warnings: [...new Set(warnings)],
+  };
+  return options.eachFailure === true ? withChallenges(experiment, challengers) : experiment;
+}
+
+function withChallenges(
+  experiment: LayoutsExperiment,
+  challengers: readonly Challenger[],
+): LayoutsExperiment {
+  return {
+    ...experiment,
+    followsUpInShard: true,
+    async followUp(outcomes, runner) {
+      const challenged: Record<number, ChallengedScenario> = {};
+      const setup = { ...experiment.setup, challenged };
+      const planned = setup.variants.reduce(
+        (sum, { layout, failure }) => sum + (failure ? (setup.layouts[layout]?.header.replications ?? 0) : 1),
+        0,
+      );
+      const next = (): number =>
+        outcomes.length < planned
+          ? setup.layouts.findIndex((_, index) => !(index in challenged))
+          : evaluateLayouts(setup, outcomes, experiment.head.inputs).unchallenged;
+      for (let index = next(); index >= 0; index = next())
+        challenged[index] = await present(challengers[index], "every layout can be challenged")(runner);
+      return setup;
+    },
   };
 }
 
@@ -250,10 +303,41 @@ function layoutsPlan(
   };
 }
 
+/** Applies the challenge of each winner in turn. `unchallenged` is the index of the first that `setup` lacks, or -1. */
+function evaluateLayouts(
+  setup: Setup,
+  outcomes: readonly RunOutcome<LayoutRun>[],
+  { overrides }: LayoutsExperiment["head"]["inputs"],
+) {
+  const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
+  const challenges = new Map<string, ChallengedScenario>();
+  for (;;) {
+    const all: LayoutsView = {
+      replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
+      isEachFailure: "each-failure" in overrides,
+      isExhaustive: "published-rates" in overrides,
+      layouts: evaluated.map(({ view }) => view),
+    };
+    const name = setup.challenged && nextToChallenge(all, challenges, "objectives" in overrides);
+    const index = all.layouts.findIndex((layout) => layout.name === name);
+    const challenge = setup.challenged?.[index];
+    if (name === undefined || challenge === undefined)
+      return {
+        all,
+        verdicts: evaluated.flatMap(({ verdicts }) => verdicts),
+        challenges,
+        unchallenged: index,
+      };
+    challenges.set(name, challenge);
+    evaluated[index] = evaluateLayout(setup, index, outcomes, challenge);
+  }
+}
+
 function evaluateLayout(
   setup: Setup,
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
+  { findings, chosenRuns = [] }: Partial<ChallengedScenario> = {},
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
   const {
     header,
@@ -276,7 +360,11 @@ function evaluateLayout(
   const verdicts: VariantVerdict[] = [];
   const measured = results.flatMap(({ variant, failure, outputs }) => {
     if (failure === undefined) return [];
-    const runs = outputs.filter((output) => "metrics" in output).map(({ series: _, ...run }) => run);
+    const chosen = chosenRuns.filter((one) => one.failure === failure.name);
+    const runs = [
+      ...outputs.filter((output) => "metrics" in output),
+      ...numberedRuns(chosen, [failure.name], header.replications),
+    ].map(({ series: _, ...run }) => run);
     return { variant, failure, runs, summary: summarise(header.policies, runs).rows };
   });
   // A recovery objective does not apply to a failure that did not affect the workload. If it applies to none, it is
@@ -302,11 +390,17 @@ function evaluateLayout(
       ? factsUnder(facts, failure.name, names)
       : { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
     const { recovery: _, ...advisory }: TrialFacts = known;
+    // The table of an advisory layout has no verdicts by which it could tell a risk from a miss.
+    const placements = findings && {
+      ...findings,
+      risks: findings.risks.map((risk) => ({ ...risk, misses: openMisses(risk, failure.name, evaluated) })),
+    };
     const sources = {
       ...(isAdvisory ? advisory : known),
       separateFailures: [],
       runs,
       verdicts: isAdvisory ? [] : evaluated,
+      placements,
     };
     const recovery = header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []);
     const result = {
@@ -318,6 +412,7 @@ function evaluateLayout(
       objectives: evaluated,
       recovery,
       trialFacts: known,
+      placements,
     };
     return [{ failure: failure.name, result, hasStandby }];
   });

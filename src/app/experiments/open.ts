@@ -65,7 +65,11 @@ export async function openFile(
   }
   if (kind === "Study" && options.variant === undefined) {
     const expected = "applies only to a scenario, or to one variant of a study (--variant)";
-    refuseOptions(options, ["policy", "primary", "until", "nodes", "replication", "events"], expected);
+    refuseOptions(
+      options,
+      ["policy", "primary", "until", "nodes", "replication", "events", "failOnRisk"],
+      expected,
+    );
     return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
   }
   if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);

@@ -137,9 +137,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       settingLines,
     };
     const summary = summaryOf(report, (run) =>
-      chosen.some((one) => one.replication === run.replication)
-        ? null
-        : replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
+      replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
     const answer = improvements === undefined ? summary : { ...summary, improvements };
     const { model, eventsOf } = scenario;
@@ -291,7 +289,14 @@ export async function openScenarioExperiment(
     followUp: async (outcomes, runner) => {
       const given = [opened, { compiled, objectives }, outcomes, runner] as const;
       const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));
-      const improvements = options.tryFixes && (await (await import("./improvements.js")).tryFixes(...given));
+      const improvements =
+        options.tryFixes &&
+        (await (
+          await import("./improvements.js")
+        ).tryFixes(opened, { compiled, objectives }, outcomes, {
+          ...runner,
+          ...(challenged && { challenged }),
+        }));
       return {
         ...experiment.setup,
         ...(challenged && { challenged }),

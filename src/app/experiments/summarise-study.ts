@@ -64,7 +64,9 @@ export function summariseStudy(
       if (!isJudged(plan) || plan.shard !== undefined) continue;
       const judgement = judgeVariant(plan, variant, own, verdictsOf({ variant, policy }));
       const errors = withErrors.has(name) ? [{ kind: "runError", of: "cluster" } as const] : [];
-      judgements.set(name, ofCandidate(withDoubts(judgement, errors), name));
+      const mayBeLucky = plan.eachFailure !== undefined && judgement.result !== "none" && !fails(judgement);
+      const luck = mayBeLucky ? [{ kind: "unchallenged", of: "cluster", variant } as const] : [];
+      judgements.set(name, ofCandidate(withDoubts(judgement, [...errors, ...luck]), name));
     }
     ofVariant = [];
   }

@@ -66,7 +66,8 @@ async function run(
   choice: RunChoice,
   { workers, onProgress }: EngineOptions,
 ): Promise<Evaluated> {
-  const { kind, head, setup, plan, source, warnings } = await openFolder(folder, choice);
+  const experiment = await openFolder(folder, choice);
+  const { kind, head, setup, plan, source, warnings } = experiment;
   const step = choice.eachFailure === true ? "Simulating each failure" : "Simulating";
   onProgress(step, 0);
   const report = ({ finished, total, running = 0 }: RunProgress): void =>
@@ -80,7 +81,10 @@ async function run(
     const { repeat, error } = kind.describeFailure(setup, outcome, head);
     throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
   }
-  const evaluation = kind.evaluate(setup, outcomes, head);
+  const challenges = choice.eachFailure === true && head.kind !== "Study";
+  if (challenges) onProgress("Trying other placements", 1);
+  const challenged = challenges ? await experiment.followUp?.(outcomes, { workers }) : undefined;
+  const evaluation = kind.evaluate(challenged ?? setup, outcomes, head);
   const read = new Set(source.files.map((path) => normalize(path)));
   return {
     details: evaluation.details,

@@ -23,6 +23,8 @@ export interface ScenarioOptions {
    * centre. `replications` then counts the runs of each failure.
    */
   readonly eachFailure?: boolean;
+  /** It affects only the exit code. An experiment that looks for no risks refuses it. */
+  readonly failOnRisk?: boolean;
   /** With `eachFailure`: gives the published rates to the failures for which the scenario has none. */
   readonly publishedRates?: boolean;
   /** Checks every invariant after every event. */

@@ -123,6 +123,7 @@ export function withWorstLosses(view: LayoutsView): LayoutsView {
   const harmsOf = (cell: LayoutCell): number[] => [
     Number(isMissedIn(cell)),
     severityOf(cell),
+    Number(outcomeOf(cell)?.atRisk === true),
     outcomeOf(cell)?.rto?.value ?? 0,
   ];
   const worseFirst = (a: LayoutCell, b: LayoutCell): number =>

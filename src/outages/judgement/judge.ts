@@ -103,7 +103,7 @@ export function fails(judgement: Pick<Judgement, "result">): boolean {
 }
 
 export function isAtRisk({ reasons }: Judgement): boolean {
-  return reasons.some(({ kind }) => kind === "atRisk");
+  return reasons.some(({ kind }) => kind === "atRisk" || kind === "unchallenged");
 }
 
 export function reliesOn({ reasons }: Judgement, name: SimplificationName): boolean {

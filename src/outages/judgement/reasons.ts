@@ -59,6 +59,7 @@ const TABLE = {
   isolation: { result: "warn" },
   badState: { result: "warn", always: true },
   obstacle: { result: "warn" },
+  unchallenged: { result: "warn", always: true },
   doubtfulChoice: { result: "warn", always: true },
   unmodelled: { result: "warn", always: true },
 } as const satisfies Record<string, ReasonRule>;
@@ -85,6 +86,7 @@ interface Details {
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
+  unchallenged: { readonly variant: number };
   overload: { readonly seconds: number };
   badState: { readonly condition: ConditionName };
   obstacle: { readonly condition: ConditionName };

@@ -39,6 +39,7 @@ export type SimulateFailures = (
 export type Simulate = (
   scenario: Pick<ValidatedScenario, "compiled" | "objectives">,
   count: number,
+  files: EditedFiles,
 ) => SimulateFailures;
 
 interface Move {
@@ -254,7 +255,7 @@ class Search {
     moves: readonly Move[],
     edits: readonly FieldEdit[],
   ): Promise<Measured | { readonly error: string } | undefined> {
-    const simulate = this.#simulate(await files.compile(), this.#states.size + 1);
+    const simulate = this.#simulate(await files.compile(), this.#states.size + 1, files);
     // To be helpful, the change must gain over each of its helpful parts. The largest is the hardest to beat.
     const part = this.helpful().findLast((one) => isPartOf(one, moves, edits));
     const base = part?.trial ?? this.#original;

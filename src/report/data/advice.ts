@@ -16,6 +16,7 @@ import {
   unfixedText,
   wasTriedInVain,
 } from "../improvement-text.js";
+import { fixesLoss } from "../risk-text.js";
 import type { ExplainedState } from "../states.js";
 import { decidingCauses } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
@@ -120,12 +121,16 @@ function remedies(byFailure: readonly FailureResults[], improvements?: Improveme
  * Returns why requests failed, why writes were lost, and why bad states lasted. If objectives were missed, only their
  * causes count.
  */
-function causesToRemedy({ failure, summary: { causes, facts, recovery, judgement } }: FailureResults) {
+function causesToRemedy({
+  failure,
+  summary: { causes, facts, recovery, judgement, placements },
+}: FailureResults) {
   const outcome = recovery?.failures.find((one) => one.failure === (failure ?? one.failure));
   const { requests, data } = harmsToRemedy(outcome ? [outcome] : []);
+  const lost = facts.find(({ kind }) => kind === "data");
   const loss =
-    data && outcome?.result !== "met" ? facts.find(({ kind }) => kind === "data")?.cause : undefined;
-  const failed = requests ? decidingCauses(causes) : [];
+    data && outcome?.result !== "met" && !fixesLoss(placements, lost?.of, failure) ? lost?.cause : undefined;
+  const failed = requests ? decidingCauses(causes).filter((one) => !one.hasSimulatedFix) : [];
   const missed = outcome?.missed ?? [];
   const isExplained =
     missed.length > 0 && missed.every((metric) => [...REQUEST_METRICS, ...DATA_METRICS].includes(metric));

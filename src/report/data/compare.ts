@@ -24,6 +24,7 @@ import { limitFor, objectiveMatrix } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, varies } from "./ranking-chart.js";
 import { type RecoveryData, recoveryOf } from "./recovery.js";
 import type { Note, ReportBase, VerdictData } from "./report.js";
+import { riskNotes } from "./risks.js";
 import { type RunReport, type RunReportInput, runReportOf } from "./run.js";
 import { titleUnder } from "./run-failures.js";
 import { userWaitChart } from "./user-waits.js";
@@ -32,6 +33,7 @@ import { verdictOf } from "./verdict.js";
 export interface CompareReport extends ReportBase {
   readonly kind: "compare";
   readonly recovery: RecoveryData | null;
+  readonly risks: readonly Note[];
   /** The tables that follow the verdict, each across the page. */
   readonly leading: readonly AnyChart[];
   /** Without failures, the charts between these tables and the topology. */
@@ -99,6 +101,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     name: input.name,
     verdict: compareVerdict(summary, table),
     recovery,
+    risks: riskNotes(summary),
     text: [
       rest,
       outcome,

@@ -42,6 +42,7 @@ import {
   timeParts,
   timeText,
   valueColumns,
+  worstRunsText,
 } from "../layouts.js";
 import { rpoCell, yearlyCell } from "../recovery-text.js";
 import { openingOf } from "../summary/choice-text.js";
@@ -49,7 +50,8 @@ import { proseOf } from "../summary/prose.js";
 import { summaryOf } from "../summary/summary.js";
 import { NO_VALUE } from "./chart-text.js";
 import type { HeatCell, HeatMapData } from "./chart-types.js";
-import type { Health, LargeNumber, ReportBase } from "./report.js";
+import type { Health, LargeNumber, Note, ReportBase } from "./report.js";
+import { riskNotes } from "./risks.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { verdictOf } from "./verdict.js";
 
@@ -57,6 +59,7 @@ export interface LayoutsReport extends ReportBase {
   readonly kind: "layouts";
   /** The sentences for which the verdict has no room. */
   readonly findings: readonly string[];
+  readonly risks: readonly Note[];
   /** Its first columns are the failures. */
   readonly matrix: HeatMapData;
   /** The matrix's columns with the figures that can decide the choice. */
@@ -82,12 +85,13 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   const { header, rows } = layoutsTable(view);
   const { verdict, rest } = openingOf({ verdict: answer.verdict, unmodelled: answer.unmodelled ?? [] });
   const failures = failuresByInterest(ranking);
-  const matrix = matrixOf(ranking, failures, view.replications);
+  const matrix = matrixOf(ranking, failures, worstRunsText(view));
   return {
     kind: "layouts",
     name: "layouts",
     verdict: verdictOf({ verdict, question: "Which layout should I choose?" }, numbersOf(ranking)),
     findings: rest,
+    risks: riskNotes(answer),
     text: [
       ...rest,
       ...rows.map(
@@ -110,7 +114,7 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   };
 }
 
-function matrixOf(ranking: LayoutRanking, failures: readonly string[], replications: number): HeatMapData {
+function matrixOf(ranking: LayoutRanking, failures: readonly string[], runs: string): HeatMapData {
   const { ranked: layouts, chosen, passes, steps, shared, rated } = ranking;
   const figures = [...applicationLatencies(layouts), ...valueColumns(layouts)];
   const replicated = [
@@ -124,11 +128,11 @@ function matrixOf(ranking: LayoutRanking, failures: readonly string[], replicati
   };
   return {
     title: "Recovery from each failure",
-    note: `The recovery time (RTO) in ${replications === 1 ? "one run" : `the worst of ${replications} runs`}. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member. Request latency is what the network and commits normally add for the slowest Service.`,
+    note: `The recovery time (RTO) in ${runs}. Select a result to see its causes. etcd's write latency is the median from the nearest and the farthest member. Request latency is what the network and commits normally add for the slowest Service.`,
     rowTitle: "layout",
     states: {
       ok: "recovers by itself, and loses nothing",
-      degraded: "loses data, a quorum or capacity, or needs manual action",
+      degraded: `${layouts.some(({ outcomes }) => outcomes.some(({ atRisk }) => atRisk)) ? "is at risk, " : ""}loses data, a quorum or capacity, or needs manual action`,
       down: "does not recover, or misses an objective",
       unknown: "not known",
     },
@@ -189,7 +193,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
   const outcome = outcomeOf(cell);
   const shortfall = shortfallOf(outcome);
   const isMissed = missedIn(cell).length > 0;
-  const health = shortfall === null ? "ok" : HEALTH[shortfall];
+  const health = shortfall !== null ? HEALTH[shortfall] : outcome?.atRisk ? "degraded" : "ok";
   const pending = outcome?.capacity.pendingPods ?? 0;
   // The whole text would not fit into a cell.
   const isUnknown = shortfall === "unknown" && outcome?.rto?.course === "unknown";
@@ -199,6 +203,7 @@ function heatCell(cell: LayoutCell | undefined): HeatCell {
     ...(remark === undefined ? [] : [remark]),
     ...(isUnknown ? [`after ${amountText(outcome.rto.value, "s")}`] : []),
     ...(isMissed && health !== "down" ? ["misses an objective"] : []),
+    ...(outcome?.atRisk ? ["at risk"] : []),
     ...(pending > 0 ? [`${countText(pending, "pod")} Pending`] : []),
     ...(quorumText(outcome) === "" ? [] : [`quorum ${quorumText(outcome)}`]),
     ...(outcome && isScaledDown(outcome) ? [`capacity ${fractionText(carriedFraction(outcome) ?? 0)}`] : []),

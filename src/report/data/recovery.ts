@@ -190,13 +190,14 @@ function etcdCell(outcome: FailureOutcome): RecoveryCell {
 
 /** A failure's line has its slowest Service. A bare "met" beside it would be wrong if only a faster one has an objective. */
 function otherServiceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCell | undefined {
-  const deciding = row === outcome && row.result === "met" ? decidingRow(outcome) : undefined;
+  const deciding = row === outcome && row.result === "met" && !row.atRisk ? decidingRow(outcome) : undefined;
   if (deciding === undefined || rtoCell(deciding) === rtoCell(row)) return undefined;
   return { text: `${resultCell(row)} for ${nameText(deciding.of)}`, health: "unknown" };
 }
 
 /** Meeting objectives that the user did not choose is no pass. */
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
+  if (row.atRisk && row.result !== "missed") return { text: resultCell(row), health: "degraded" };
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
   const text = resultCell(row);
   if (text.endsWith("*")) return { text, health: "degraded" };

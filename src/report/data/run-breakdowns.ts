@@ -9,6 +9,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
+import { isChosen } from "../../outages/risks.js";
 import { stageLabel } from "./timeline-recovery.js";
 import type { StageGroup } from "./timeline-types.js";
 
@@ -25,7 +26,7 @@ export interface RecoveryBar {
   readonly workload: string;
   /** The slowest recovery that was completed. It is null if there was none. */
   readonly slowest: {
-    readonly replication: number;
+    readonly replication: number | "sampled";
     readonly seconds: number;
     readonly stages: readonly Stage[];
   } | null;
@@ -42,7 +43,7 @@ export interface Stage {
   readonly seconds: number;
 }
 
-type Run = Pick<Replication, "replication" | "failures">;
+type Run = Pick<Replication, "replication" | "failures"> & Partial<Pick<Replication, "facts">>;
 
 const BARS_MAX = 8;
 
@@ -53,7 +54,7 @@ export function breakdownsOf(runs: readonly Run[]): Breakdown[] {
     const bars = workloads
       // Only a workload with a number of replicas is expected to replace its pods while a node is down.
       .filter(([workload]) => kind === "users" || workloadKindOfSubject(workload)?.size === "replicas")
-      .map(([workload, own]) => barOf(workload, own, kind, runs.length))
+      .map(([workload, own]) => barOf(workload, own, kind, runs))
       .filter(({ slowest, unrecoveredRuns }) => slowest !== null || unrecoveredRuns > 0)
       .sort(
         (a, b) =>
@@ -68,7 +69,7 @@ function barOf(
   workload: string,
   rows: readonly { readonly replication: number; readonly row: FailureRow }[],
   kind: Breakdown["kind"],
-  runs: number,
+  runs: readonly Run[],
 ): RecoveryBar {
   const recoveries = rows.map(({ replication, row }) => ({ replication, row, ...recoveryOf(row, kind) }));
   const unrecovered = recoveries.filter(({ censored }) => censored).map(({ replication }) => replication);
@@ -76,10 +77,16 @@ function barOf(
   return {
     workload: nameText(workload),
     slowest: slowest
-      ? { replication: slowest.replication, seconds: slowest.value, stages: stagesOf(slowest.row, kind) }
+      ? {
+          replication: runs.some((run) => run.replication === slowest.replication && isChosen(run))
+            ? "sampled"
+            : slowest.replication,
+          seconds: slowest.value,
+          stages: stagesOf(slowest.row, kind),
+        }
       : null,
     unrecoveredRuns: new Set(unrecovered).size,
-    runs,
+    runs: runs.length,
   };
 }
 

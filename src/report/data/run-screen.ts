@@ -67,9 +67,11 @@ export function runScreenOf(
     if (run === undefined) return [];
     const failure = failureOf(run);
     const isAlone = replications <= Math.max(1, separateFailures.length);
+    const hasWorse = byFailure.some((one) => one.failure === failure && one.summary.worstRun?.isChosen);
+    const remark = label === "first" || isAlone ? "" : ` (${label})`;
     return [
       {
-        label: `${runLabel(replication, failure)}${label === "first" || isAlone ? "" : ` (${label})`}`,
+        label: runLabel(replication, failure) + (hasWorse ? " (not the worst placement)" : remark),
         failure,
         playback,
         timeline: runTimelineOf(run, timeline.extent),

@@ -4,6 +4,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
 import { listText } from "../../base/words.js";
+import { isChosen } from "../../outages/risks.js";
 import {
   areObjectivesAssumed,
   type EvaluatedObjective,
@@ -213,7 +214,10 @@ function pendingTable({ runs }: PolicyResults): ResultTable {
   return {
     place: "capacity",
     title: "Pending pods at the end",
-    note: runs.length > 1 ? `In replication ${replication}, which had the most.` : "",
+    note:
+      runs.length > 1
+        ? `${isChosen(runs.find((run) => run.replication === replication)) ? "On a sampled placement" : `In replication ${replication}`}, which had the most.`
+        : "",
     columns: [{ title: "Reason" }, ...numeric("Pods"), { title: "Workloads" }],
     rows: groups.map(({ reason, pods, workloads, message }) => [
       message === "" ? reason : { text: reason, note: `For example: ${message}` },
@@ -231,13 +235,14 @@ function subjectTable(
   subjects: readonly string[],
   names: readonly string[],
 ): ResultTable {
+  const runs = results.runs.filter((run) => !isChosen(run)).length;
   const metrics = names
     .flatMap((name) => METRICS.Scenario.find(name) ?? [])
     .filter(({ name }) => subjects.some((of) => results.spread({ metric: name, of })));
   return {
     place: "capacity",
     title,
-    note: results.runs.length > 1 ? `Medians of ${results.runs.length} runs.` : "",
+    note: runs > 1 ? `Medians of ${runs} runs.` : "",
     columns: [{ title: subjectTitle }, ...numeric(...metrics.map(({ label }) => label))],
     rows: subjects.map((of) => [
       qualifiedName(of),

@@ -14,7 +14,8 @@ import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.
 import type { AnyChart } from "./chart-types.js";
 import { ganttChart } from "./gantt.js";
 import { type RecoveryData, recoveryOf, recoveryTexts } from "./recovery.js";
-import type { ReportBase, VerdictData } from "./report.js";
+import type { Note, ReportBase, VerdictData } from "./report.js";
+import { riskNotes } from "./risks.js";
 import { type Breakdown, breakdownsOf } from "./run-breakdowns.js";
 import { type Brief, briefOf } from "./run-brief.js";
 import { type Cause, causesOf } from "./run-causes.js";
@@ -34,6 +35,7 @@ export interface RunReport extends ReportBase {
   readonly caveats: readonly string[];
   readonly recovery: RecoveryData | null;
   readonly courses: readonly Course[];
+  readonly risks: readonly Note[];
   readonly advice: Advice;
   /** It is null if the scenario has neither objectives nor failures. The report then opens with the map. */
   readonly brief: Brief | null;
@@ -120,6 +122,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     ],
     recovery,
     courses,
+    risks: riskNotes(summary),
     advice: adviceOf(summary, byFailure),
     brief: briefOf(summary, byFailure),
     screen: runScreenOf(parts, byFailure),
@@ -182,13 +185,16 @@ function provenanceOf(
     facts: [
       [policies.length === 1 ? "Policy" : "Policies", policies.join(", ")],
       ["Runs", `${runs.length < planned ? `${runs.length} of ` : ""}${countText(planned, "run")}`],
+      ...(input.placements?.samples
+        ? [["Sampled placements", String(input.placements.samples)] as const]
+        : []),
       ["Measured", `${measuredText(input)}${warmUp}`],
       ["Seed", seed],
       ...(kubernetesVersion === undefined ? [] : [["Kubernetes", kubernetesVersion] as const]),
     ],
     commands: [
       { label: "Repeat all runs", command: command() },
-      ...(worstRun === null || replications === 1
+      ...(worstRun === null || worstRun.isChosen || replications === 1
         ? []
         : [{ label: "Replay the worst run", command: command(worstRun.replication) }]),
     ],

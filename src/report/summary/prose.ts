@@ -19,9 +19,11 @@ export function objectiveResultCell({
   isUndecided,
   isSimplified,
   untested,
+  atRisk,
 }: ObjectiveResult): string {
   if (isUndecided) return "not decided";
   if (untested === "all") return "not tested";
+  if (atRisk) return "at risk";
   if (isSimplified) return "met, in doubt";
   return { pass: "met", warn: "warning", fail: "missed", none: "met (assumed)" }[status];
 }
@@ -34,7 +36,7 @@ export function verdictOf(status: Status, sentences: readonly string[]): Headlin
 
 /** The ordinary words with which the sentences about a policy can start. Any other first word is a name. */
 const FIRST_WORDS =
-  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two) /;
+  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In) /;
 
 /** Says which policy a text is about. Returns "" for "". */
 export function withPolicy(policy: string, text: string): string {

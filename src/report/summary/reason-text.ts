@@ -43,7 +43,10 @@ export const SELF_EXPLAINED: readonly ReasonKind[] = ["runError", "noRun", "doub
 /** For a comparison: why its label is WARN, and on which simplifications the result of the chosen candidate rests. */
 export function doubtSentences(judgement: Judgement, chosen: readonly string[]): string[] {
   const own = judgement.reasons.filter((one) => isOfAny(one, chosen));
-  return [...new Set([...firstDoubt(judgement, chosen), ...simplificationsAmong(own)])].map(reasonSentence);
+  const unchallenged = own.filter(({ kind }) => kind === "unchallenged").slice(0, 1);
+  return [...new Set([...firstDoubt(judgement, chosen), ...unchallenged, ...simplificationsAmong(own)])].map(
+    reasonSentence,
+  );
 }
 
 /** A doubt about the chosen candidate matters most, and matters even if another candidate fails. */
@@ -125,6 +128,8 @@ function clauseOf(reason: Reason): string {
       return capitalised(riskClause(reason.placement));
     case "untriedPlacement":
       return `${name} can have a worse placement than was simulated${when}; require its spread`;
+    case "unchallenged":
+      return `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
     case "missedRuns":
       return `${objective} is missed in some runs${when}`;
     case "pendingRunbook":

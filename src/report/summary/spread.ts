@@ -9,6 +9,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
+import { isChosen } from "../../outages/risks.js";
 import type { MetricSummary, ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { Spread } from "./types.js";
@@ -101,7 +102,9 @@ export class PolicyResults {
     const [worst] = sorted;
     if (worst === undefined) return null;
     const failure = this.failureOf(worst.replication);
-    const alike = sorted.filter(({ replication }) => this.failureOf(replication) === failure);
+    const same = sorted.filter(({ replication }) => this.failureOf(replication) === failure);
+    const own = same.filter(({ replication }) => !isChosen(this.run(replication)));
+    const alike = own.length > 0 ? own : same;
     const middle = (alike.length - 1) / 2;
     const [worse = worst, other = worst] = [alike[Math.floor(middle)], alike[Math.ceil(middle)]];
     const median = { value: (worse.value + other.value) / 2, censored: worse.censored };

@@ -7,8 +7,9 @@ import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
 import { isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
+import { isChosen, reportedRisk } from "../../outages/risks.js";
 import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
-import { rankCauses } from "../causes.js";
+import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
 import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
@@ -27,7 +28,7 @@ import { withoutUntested } from "./untested.js";
 import { mostHarmfulRun, worstRunBy } from "./worst-run.js";
 
 /** Returns the command that replays a run. */
-export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string | null;
+export type ReplayCommand = (run: { readonly policy: string; readonly replication: number }) => string;
 
 const KEY_NUMBERS_MAX = 4;
 
@@ -63,10 +64,13 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     policies,
     objectiveResults(verdicts, input),
   );
+  const risks = (input.placements?.risks ?? [])
+    .filter(({ policy }) => input.policies.includes(policy))
+    .map(reportedRisk);
   const summary = {
     ...verdict,
     judgement,
-    ...(input.placements && { placements: input.placements }),
+    ...(input.placements && { placements: { ...input.placements, risks } }),
     question,
     rankings,
     ...(answer.choice && { choice: answer.choice }),
@@ -107,7 +111,10 @@ function sourcesOf(
   const sources = { input, results, services: serviceRows(results), recovery };
   if (!results.takesTurns || recovery === null) {
     const { failure } = input;
-    const causes = rankCauses(results.runs, undefined, input.settingLines, missedRtoExpiry(sources));
+    const causes = rankCauses(results.runs, undefined, input.settingLines, missedRtoExpiry(sources)).map(
+      (one): RankedCause =>
+        hasSimulatedFix(one, sources) ? { ...one, remedy: "", hasSimulatedFix: true } : one,
+    );
     return {
       ...sources,
       causes: failure === undefined ? causes : causes.map((one) => ({ ...one, failure })),
@@ -117,6 +124,28 @@ function sourcesOf(
     sourcesOf(present(inputs.get(failure), "every failure has runs"), policy, inputs),
   );
   return { ...sources, underFailures, causes: underFailures.flatMap(({ causes }) => causes) };
+}
+
+/** Whether the cause is the placement of a risk that has a fix. The scenario's own runs can have it under a similar failure. */
+function hasSimulatedFix(
+  { worst, objects, roots }: RankedCause,
+  { input, results, recovery }: Omit<FactSources, "causes">,
+): boolean {
+  const classOf = (name: string | undefined) =>
+    recovery?.failures.find(({ failure }) => failure === name)?.class;
+  const isPlacement =
+    isChosen(results.run(worst.replication)) ||
+    roots.some((root) => root === "noRule" || root === "notKeptApart");
+  return (
+    isPlacement &&
+    (input.placements?.risks ?? []).some(
+      ({ policy, of, fix, misses }) =>
+        fix !== null &&
+        policy === results.policy &&
+        objects.includes(of) &&
+        misses.some(({ failure }) => classOf(failure) === classOf(input.failure)),
+    )
+  );
 }
 
 const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };
@@ -160,5 +189,6 @@ function worstRunOf(
   const own = all.some(({ takesTurns }) => takesTurns)
     ? `${incidentSentence(incidentsOf({ runs }), input.terms).slice(0, -1)}; `
     : "";
+  if (runs.some(isChosen)) return { ...choice, text: own + choice.text, isChosen: true, command: null };
   return { ...choice, text: own + choice.text, command: replayCommand?.(choice) ?? null };
 }

@@ -11,7 +11,7 @@ import type { Unmodelled } from "../../base/unmodelled.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { Judgement, Status } from "../../outages/judgement/judge.js";
-import type { PlacementFindings } from "../../outages/risks.js";
+import type { ReportedFindings } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import type { RankedCause } from "../causes.js";
@@ -45,6 +45,8 @@ export interface Answer {
   readonly choice?: Pick<PolicyChoice, "chosen" | "passes">;
   /** Absent if everything that matters was simulated. */
   readonly unmodelled?: readonly Unmodelled[];
+  /** Set if the placements were challenged. */
+  readonly placements?: ReportedFindings;
 }
 
 export interface Summary extends Answer {
@@ -89,8 +91,6 @@ export interface Summary extends Answer {
   readonly assumptions: readonly Assumption[];
   /** Present with `--try-fixes`. */
   readonly improvements?: Improvements;
-  /** Set if the placements were challenged. */
-  readonly placements?: PlacementFindings;
 }
 
 export interface Opening {
@@ -144,6 +144,8 @@ export interface FailureHarm extends ServiceRow {
 export interface WorstRun {
   readonly policy: string;
   readonly replication: number;
+  /** Set if it ran on a sampled placement. `--replication` cannot repeat it. */
+  readonly isChosen?: true;
   /** What makes it the worst, as a clause such as `shop/cart recovered after 6m 27s`. */
   readonly text: string;
   /** The stages of that recovery, in order. */

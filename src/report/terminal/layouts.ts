@@ -28,6 +28,7 @@ import {
   storeName,
   timeText,
   valueColumns,
+  worstRunsText,
 } from "../layouts.js";
 import { quorumCell, rpoCell } from "../recovery-text.js";
 import { NONE } from "./estimates.js";
@@ -62,9 +63,8 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
   ];
   const measured = (figures: readonly Figure[]): Figure[] =>
     figures.filter(({ texts }) => texts.some((text) => text !== NONE));
-  const runs = view.replications === 1 ? "one run" : `the worst of ${view.replications} runs`;
   const legend = hasMisses ? ` ${MISSED} marks a missed objective.` : "";
-  const title = wrapped(`Recovery time (RTO) in ${runs}.${legend}`, width);
+  const title = wrapped(`Recovery time (RTO) in ${worstRunsText(view)}.${legend}`, width);
   const names = ranked.map(({ name }) => name);
   const values = valueColumns(ranked);
   const rowsOf = (first: readonly Figure[], count: number): string[] =>
@@ -198,7 +198,11 @@ function failureFigure(failure: string, layouts: readonly RatedLayout[]): Figure
   ];
   return {
     header: failure,
-    texts: cells.map((cell, index) => (cell ? marked(index, undefined, timeText(outcomes[index])) : NONE)),
+    texts: cells.map((cell, index) =>
+      cell
+        ? marked(index, undefined, timeText(outcomes[index]) + (outcomes[index]?.atRisk ? " (at risk)" : ""))
+        : NONE,
+    ),
     details: details.filter(({ isHarm }) => isHarm.includes(true)),
   };
 }

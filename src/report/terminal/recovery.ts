@@ -1,7 +1,7 @@
 /** Prints the recovery table. */
 
 import { tableBlocks } from "../../base/text-table.js";
-import { inClustersText, listText, nameText } from "../../base/words.js";
+import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
 import { moreLossFirst } from "../../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { type FailureGroup, failureGroups, worstStores } from "../failure-groups.js";
@@ -22,6 +22,7 @@ import {
   storeNames,
   yearlyCell,
 } from "../recovery-text.js";
+import { sampledText } from "../risk-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
@@ -73,7 +74,7 @@ const OWN_RPO: Column = {
  */
 export function recoverySection(
   recovery: RecoveryTable | null,
-  { objectives, rankings, terms }: Summary,
+  { objectives, rankings, terms, placements }: Summary,
   width: number,
   showAll: boolean,
 ): Section {
@@ -83,11 +84,13 @@ export function recoverySection(
   const hasObjectives =
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
   const result = hasObjectives ? [RESULT] : [];
+  const runs = failures.map((one) => one.runs);
   const scope = [
     markText(failures.flatMap((outcome) => (failures.length > 1 && !showAll ? outcome : outcome.rows))),
     horizonText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
-    first.runs > 1 ? `Worst of ${first.runs} runs${failures.length > 1 ? " each" : ""}.` : "",
+    Math.max(...runs) > 1 ? `Worst of ${rangeText(runs, "run")}${failures.length > 1 ? " each" : ""}.` : "",
+    sampledText(placements),
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
   ];
   if (failures.length > 1 && !showAll)

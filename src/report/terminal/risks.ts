@@ -2,9 +2,8 @@
 
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
-import type { Risk } from "../../outages/risks.js";
+import type { ReportedRisk } from "../../outages/risks.js";
 import { riskClause, riskGroups } from "../risk-text.js";
-import { withPolicy } from "../summary/prose.js";
 import type { Line } from "./styles.js";
 import { commandLines, wrapped } from "./wrap.js";
 
@@ -16,24 +15,22 @@ interface RiskLayout {
   readonly program: string | undefined;
   readonly width: number;
   readonly showAll: boolean;
+  readonly namesPolicy?: boolean;
 }
 
 /** `stated` is the verdict, which can describe a risk already. */
 export function riskLines(
-  risks: readonly Risk[],
+  risks: readonly ReportedRisk[],
   stated: string,
-  { folder, program, width, showAll }: RiskLayout,
+  { folder, program, width, showAll, namesPolicy }: RiskLayout,
 ): Line[] {
-  const groups = riskGroups(risks);
+  const groups = riskGroups(risks, namesPolicy);
   const shown = showAll ? groups : groups.slice(0, GROUPS_MAX);
   const hidden = groups.slice(shown.length).flatMap((group) => group.risks).length;
-  const hasPolicies = new Set(risks.map(({ policy }) => policy)).size > 1;
   const prose = (text: string): Line[] => wrapped(text, width, "  ");
   return [
     ...shown.flatMap(({ risks: own, sentence, fix }) => [
-      ...(stated.includes(riskClause(own[0]).slice(1)) && groups.length === 1
-        ? []
-        : prose(hasPolicies ? withPolicy(own[0].policy, sentence) : sentence)),
+      ...(stated.includes(riskClause(own[0]).slice(1)) && groups.length === 1 ? [] : prose(sentence)),
       ...prose(fix),
       ...(showAll ? [...new Set(own.flatMap((one) => one.fix?.caveats ?? []))].flatMap(prose) : []),
       ...own.slice(0, showAll ? undefined : 1).flatMap(({ witness }) => {

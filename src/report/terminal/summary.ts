@@ -14,6 +14,7 @@ import { disasterCaveats } from "../disaster-text.js";
 import { wasTriedInVain } from "../improvement-text.js";
 import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
+import { fixesLoss } from "../risk-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import {
   assumptionsText,
@@ -109,6 +110,7 @@ export function summaryParagraphs(
       folder,
       program,
       width: line,
+      namesPolicy: rankings.length > 0,
       showAll,
     }),
   );
@@ -272,12 +274,12 @@ export function explanationLines([reason = "", ...advice]: readonly string[], wi
 }
 
 function lossSection(
-  { facts, improvements, recovery }: Summary,
+  { facts, improvements, recovery, placements }: Summary,
   prose: (sentences: string[]) => Line[],
   showAll: boolean,
 ): Section {
-  const { highlight, cause, of = "" } = facts.find(({ kind }) => kind === "data") ?? {};
-  if (highlight === undefined || cause === undefined) return [];
+  const { highlight, cause, of = "", failure } = facts.find(({ kind }) => kind === "data") ?? {};
+  if (highlight === undefined || cause === undefined || fixesLoss(placements, of, failure)) return [];
   if (!showAll && !harmsToRemedy(recovery?.failures ?? []).data) return [];
   const fix = `Fix for the RPO of ${nameText(of)}: ${cause.remedy}`;
   const isUrgent = recovery?.failures[0]?.stores.some(({ objective }) => objective === "missed");
@@ -354,7 +356,7 @@ function worstRunSections(
   const { policy, replication, text, stages, command } = worstRun;
   const isOnlyRun = runs === 1 && rankings.length === 0;
   if (isOnlyRun && stages.length === 0) return [];
-  const run = `${rankings.length > 0 ? `${policy}, ` : ""}replication ${replication}`;
+  const run = `${rankings.length > 0 ? `${policy}, ` : ""}${worstRun.isChosen ? "a sampled placement" : `replication ${replication}`}`;
   const shown = shownStages(stages.map(({ stage, seconds }) => ({ stage, durationUs: seconds * SECOND })));
   const lines = [
     ...wrapped(`${isOnlyRun ? "" : `Worst run (${run}): `}${text}.`, proseWidth(width), "  "),

@@ -24,6 +24,7 @@ export interface VariantTables {
 export interface VariantOutput extends VariantTables {
   readonly verdict: Headline;
   readonly verdicts: readonly VariantVerdict[];
+  readonly risks?: readonly Line[];
   /** The path of the report, if it was written. */
   readonly report: string | undefined;
 }
@@ -35,7 +36,7 @@ export function variantOutputLines(output: VariantOutput, width: number, showAll
   const opening = openingOf({ verdict });
   const top = joinedSections([verdictLines(opening.verdict, width), belowVerdict]);
   const notes = proseLines(opening.rest, proseWidth(width));
-  const below = [notes, variantVerdictLines(verdicts, width, showAll)];
+  const below = [output.risks ?? [], notes, variantVerdictLines(verdicts, width, showAll)];
   const closing = [...caveats, ...(report === undefined ? [] : [`Report: ${report}`])];
   const all = joinedSections([top, main, ...below, ...further, closing]);
   if (showAll || all.length <= SCREEN_LINES) return all;

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { mergeShards } from "../../experiments/merge.js";
 import { show } from "../experiment.js";
-import { type OutputOptions, openOption } from "../options.js";
+import { failOnRiskOption, type OutputOptions, openOption } from "../options.js";
 import type { Run } from "../program.js";
 
 const EXAMPLES = `
@@ -22,6 +22,7 @@ export function addMergeCommand(program: Command, run: Run): void {
     )
     .argument("<folder...>", "the results folders of the shards, or the folder that contains them")
     .option("--out <dir>", "folder for the results (default: results/NAME)")
+    .addOption(failOnRiskOption())
     .addOption(openOption())
     .option("--details", "print all tables instead of one screen")
     .option("--json", "print the results as JSON instead of a table")

@@ -43,6 +43,7 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const results = {
     recovery,
     caveats,
+    risks: report.risks,
     course: courses.find(({ failure }) => failure === run.failure) ?? courses[0],
   };
   return (

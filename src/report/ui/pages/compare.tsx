@@ -9,7 +9,7 @@ import { ChartGrid, JobCharts } from "../charts/chart-grid.js";
 import { Button, Select } from "../common/controls.js";
 import { Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
-import { DetailsButton, NotesCard, PrintButton, SectionTitle } from "./notes.js";
+import { DetailsButton, NotesCard, PrintButton, RisksCard, SectionTitle } from "./notes.js";
 import { RecoveryCard } from "./recovery.js";
 import { RunPage } from "./run.js";
 import { RunScreen, type RunScreenProps } from "./run-screen.js";
@@ -102,6 +102,7 @@ function AllPolicies({
             comparison,
             timeline: { showsAllPolicies: true },
           })}
+      <RisksCard risks={data.risks} />
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
       {recovery && <JobCharts charts={jobCharts} />}

@@ -7,7 +7,7 @@ import { type CellIndex, HeatMap } from "../charts/heat-map.js";
 import { Card, Columns, Page } from "../common/page.js";
 import { Verdict } from "../verdict/verdict.js";
 import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
-import { Notes, NotesCard, PrintButton } from "./notes.js";
+import { Notes, NotesCard, PrintButton, RisksCard } from "./notes.js";
 import { BreakdownCard } from "./run-breakdown.js";
 
 export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
@@ -50,6 +50,7 @@ export function LayoutsPage({ data }: { readonly data: LayoutsReport }) {
           )
         }
       />
+      <RisksCard risks={data.risks} />
       <NotesCard title="Findings" notes={findings.map((text) => ({ text }))} />
     </Page>
   );

@@ -23,6 +23,10 @@ export function NotesCard({ title, notes }: { readonly title: string; readonly n
   );
 }
 
+export function RisksCard({ risks }: { readonly risks: readonly Note[] }) {
+  return <NotesCard title="Placements that miss an objective" notes={risks} />;
+}
+
 export function Notes({ notes }: { readonly notes: readonly Note[] }) {
   return (
     <ul class="notes">

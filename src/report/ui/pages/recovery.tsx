@@ -3,7 +3,7 @@ import "./recovery.css";
 import { useState } from "preact/hooks";
 import type { Advice } from "../../data/advice.js";
 import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
-import type { VerdictData } from "../../data/report.js";
+import type { Note, VerdictData } from "../../data/report.js";
 import type { RunReport } from "../../data/run.js";
 import type { Course } from "../../data/run-courses.js";
 import { Badge, HealthIcon } from "../common/badge.js";
@@ -11,6 +11,7 @@ import { Card } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { Verdict } from "../verdict/verdict.js";
 import { CourseCard } from "./course.js";
+import { RisksCard } from "./notes.js";
 
 interface TableProps {
   /** Returns the function that replays a row's failure, or undefined if the page has no such run. */
@@ -22,10 +23,19 @@ interface OpeningProps extends TableProps {
   readonly caveats?: readonly string[];
   readonly recovery: RecoveryData | null;
   readonly course?: Course | undefined;
+  readonly risks?: readonly Note[];
   readonly advice?: Advice;
 }
 
-export function Opening({ verdict, caveats = [], recovery, course, advice, replayOf }: OpeningProps) {
+export function Opening({
+  verdict,
+  caveats = [],
+  recovery,
+  course,
+  risks = [],
+  advice,
+  replayOf,
+}: OpeningProps) {
   // The table of one failure leaves room for the map, whose side panel then has the advice.
   const [first, second = first, third] = recovery?.failures ?? [];
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
@@ -35,6 +45,7 @@ export function Opening({ verdict, caveats = [], recovery, course, advice, repla
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
+          <RisksCard risks={risks} />
           {course && <CourseCard {...course} />}
           {advice && <AdviceCard {...advice} />}
           {verdict.assumptions.length > 0 && (

@@ -9,6 +9,7 @@ import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
 import { Assumptions } from "../verdict/verdict.js";
 import { CourseCard } from "./course.js";
+import { RisksCard } from "./notes.js";
 import { AdviceCard, RecoveryCard, RunVerdict } from "./recovery.js";
 
 interface BriefProps extends Pick<ComponentProps<typeof RecoveryCard>, "replayOf"> {
@@ -48,6 +49,7 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
           {hiddenObjectives && <p class="recovery-notes muted">{hiddenObjectives}</p>}
         </section>
       )}
+      <RisksCard risks={data.risks} />
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
       {course && <CourseCard {...course} />}
       <AdviceCard {...advice} />

@@ -1,0 +1,19 @@
+/** The risks of placements on a page, each with its fix and the command that repeats it. */
+
+import { commandLine } from "../../base/command-line.js";
+import { riskGroups } from "../risk-text.js";
+import type { Answer } from "../summary/types.js";
+import type { Note } from "./report.js";
+
+export function riskNotes({ placements, rankings }: Answer): Note[] {
+  return riskGroups(placements?.risks ?? [], rankings.length > 0).flatMap(
+    ({ risks, sentence, fix }): Note[] => [
+      { text: sentence, health: "degraded" },
+      { text: [fix, ...new Set(risks.flatMap((one) => one.fix?.caveats ?? []))].join(" ") },
+      {
+        text: "See it fail, in the folder of this report:",
+        command: commandLine(["run", risks[0].witness.file]),
+      },
+    ],
+  );
+}

@@ -1,0 +1,22 @@
+/** Writes a scenario for another folder than the one that it was read from. */
+
+import { dirname, isAbsolute, join, relative } from "node:path";
+import type { TopologyTerms } from "../base/topology-terms.js";
+import { writeYaml } from "../kube/read/yaml.js";
+import { withTopologyTerms } from "./aliases.js";
+import { mapPaths } from "./paths.js";
+import { type Scenario, scenarioSchema } from "./schema/scenario.js";
+
+/** It is plain data. The paths in `scenario` are relative to `file`. */
+export interface PortableScenario {
+  readonly file: string;
+  readonly scenario: Scenario;
+  readonly terms: TopologyTerms | undefined;
+}
+
+export function portableText({ file, scenario, terms }: PortableScenario, folder: string): string {
+  const rebased = (path: string): string =>
+    isAbsolute(path) ? path : relative(folder, join(dirname(file), path)).replaceAll("\\", "/") || ".";
+  const moved = mapPaths(scenarioSchema, scenario, rebased);
+  return writeYaml(withTopologyTerms(scenarioSchema, moved, terms));
+}
