@@ -26,6 +26,7 @@ import {
   subjectText,
 } from "../base/words.js";
 import { causeText } from "../outages/diagnosis/root-text.js";
+import { isChosen } from "../outages/risks.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import {
   type ConditionGroup,
@@ -149,7 +150,7 @@ function textOf(group: ConditionGroup): string {
       return `${rangeText(amounts, "healthy node")} ${was} marked NotReady ${period}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${consequence}${suffix}`;
     }
     case "unanswered":
-      return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(amounts))} of the requests to ${nameText(of)} failed`;
+      return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(ofOwnRuns(amounts, group)))} of the requests to ${nameText(of)} failed`;
     case "notReplaced":
       if (untilUs !== null) {
         return `${subjectText(of)} waited ${length} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
@@ -485,6 +486,13 @@ function schedulerMessage(message: string): string {
 /** Formats a simulated time, rounded to the second. */
 export function at(us: number): string {
   return durationText(Math.round(us / SECOND) * SECOND);
+}
+
+/** `values` has one for each row. Those of chosen runs count only if no other run had the condition. */
+function ofOwnRuns(values: readonly number[], { rows, firstOfRuns }: ConditionGroup): readonly number[] {
+  const chosen = new Set<unknown>(firstOfRuns.flatMap(({ run }) => (isChosen(run) && run.conditions) || []));
+  const own = values.filter((_, index) => !chosen.has(rows[index]));
+  return own.length > 0 ? own : values;
 }
 
 function mean(values: readonly number[]): number {

@@ -79,7 +79,11 @@ export function estimateLines(estimate: Estimate, quantity: Quantity): string[] 
     ...(interval
       ? [`95 % interval: ${interval.map((end) => quantityText(end, quantity)).join(" to ")}`]
       : []),
-    ...(runs[0] ? [`Worst run: ${worstText(estimate, quantity)} (replication ${runs[0].replication})`] : []),
+    ...(runs[0]
+      ? [
+          `Worst run: ${worstText(estimate, quantity)} (${estimate.isWorstChosen ? "a sampled placement" : `replication ${runs[0].replication}`})`,
+        ]
+      : []),
   ];
 }
 

@@ -24,6 +24,8 @@ export interface Estimate {
   readonly interval: readonly [low: number, high: number] | null;
   /** The number of runs with a value, including the censored ones. It is 0 for a value that was not simulated. */
   readonly runCount: number;
+  /** Set if the worst run had a sampled placement, and is therefore not part of the mean. */
+  readonly isWorstChosen?: true;
   readonly censored: number;
   /** The worst run comes first. Of many runs, only evenly spaced ranks remain, including the worst and the best. */
   readonly runs: readonly RunValue[];

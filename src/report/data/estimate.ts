@@ -11,8 +11,8 @@ const RUNS_MAX = 40;
 
 export function estimateOf(row: MetricSummary | undefined): Estimate {
   if (row === undefined) return exactEstimate(null);
-  const { metric, unit, mean, ci95Low, ci95High, n, censored, runs = [] } = row;
-  const sorted = runs.toSorted(worseRunFirst(metric));
+  const { metric, unit, mean, ci95Low, ci95High, n, censored, runs = [], chosenRuns = [] } = row;
+  const sorted = [...runs, ...chosenRuns].toSorted(worseRunFirst(metric));
   const kept = Math.min(RUNS_MAX, sorted.length);
   return {
     mean,
@@ -22,6 +22,7 @@ export function estimateOf(row: MetricSummary | undefined): Estimate {
         : [Math.max(0, ci95Low), unit === "share" ? Math.min(Math.max(1, mean ?? 1), ci95High) : ci95High],
     runCount: n + censored,
     censored,
+    ...(chosenRuns.some((run) => run === sorted[0]) && { isWorstChosen: true }),
     runs: Array.from({ length: kept }, (_, rank) =>
       Math.round((rank * (sorted.length - 1)) / (kept - 1 || 1)),
     ).flatMap((index) => sorted[index] ?? []),

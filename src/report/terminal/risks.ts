@@ -29,7 +29,8 @@ export function riskLines(
   const hidden = groups.slice(shown.length).flatMap((group) => group.risks).length;
   const prose = (text: string): Line[] => wrapped(text, width, "  ");
   return [
-    ...shown.flatMap(({ risks: own, sentence, fix }) => [
+    ...shown.flatMap(({ risks: own, sentence, fix }, index) => [
+      ...(index > 0 ? [""] : []),
       ...(stated.includes(riskClause(own[0]).slice(1)) && groups.length === 1 ? [] : prose(sentence)),
       ...prose(fix),
       ...(showAll ? [...new Set(own.flatMap((one) => one.fix?.caveats ?? []))].flatMap(prose) : []),
