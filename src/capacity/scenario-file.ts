@@ -4,6 +4,7 @@ import type { TopologyTerms } from "../base/topology-terms.js";
 import { formatDuration } from "../base/units/time.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { writtenSnapshot } from "../experiments/input/written-manifests.js";
+import { type PortableScenario, portableText } from "../experiments/results/portable-scenario.js";
 import { Problems } from "../kube/read/problems.js";
 import { generatedDocument } from "../kube/read/yaml-document.js";
 import { withExplicitLoad } from "../scenario/compile/compile.js";
@@ -12,7 +13,6 @@ import { objectivesWithoutReplacedNames } from "../scenario/failure-classes.js";
 import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
 import { clusterFacts } from "../scenario/init/facts.js";
 import { reducedManifests } from "../scenario/init/piped.js";
-import { type PortableScenario, portableText } from "../scenario/portable.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */

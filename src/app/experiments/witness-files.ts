@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { WITNESS_FOLDER, withFields } from "../../challenges/witness.js";
+import { type PortableScenario, portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import type { Risk } from "../../outages/risks.js";
 import { riskClause } from "../../report/risk-text.js";
-import { type PortableScenario, portableText } from "../../scenario/portable.js";
 
 /** The paths in the files are relative to their folder. The witnesses of an earlier result are removed. */
 export function witnessFiles(

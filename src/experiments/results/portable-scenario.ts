@@ -1,11 +1,11 @@
 /** Writes a scenario for another folder than the one that it was read from. */
 
 import { dirname, isAbsolute, join, relative } from "node:path";
-import type { TopologyTerms } from "../base/topology-terms.js";
-import { writeYaml } from "../kube/read/yaml.js";
-import { withTopologyTerms } from "./aliases.js";
-import { mapPaths } from "./paths.js";
-import { type Scenario, scenarioSchema } from "./schema/scenario.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
+import { writeYaml } from "../../kube/read/yaml.js";
+import { withTopologyTerms } from "../../scenario/aliases.js";
+import { mapPaths } from "../../scenario/paths.js";
+import { type Scenario, scenarioSchema } from "../../scenario/schema/scenario.js";
 
 /** It is plain data. The paths in `scenario` are relative to `file`. */
 export interface PortableScenario {
