@@ -71,7 +71,7 @@ export function runScreenOf(
     const remark = label === "first" || isAlone ? "" : ` (${label})`;
     return [
       {
-        label: runLabel(replication, failure) + (hasWorse ? " (not the worst placement)" : remark),
+        label: runLabel(replication, failure) + (hasWorse ? " (not the worst)" : remark),
         failure,
         playback,
         timeline: runTimelineOf(run, timeline.extent),
