@@ -33,6 +33,7 @@ export const PLAN_FILES = {
   usage: "usage.csv",
   orders: "orders.csv",
   planned: "planned.yaml",
+  improved: "improved.yaml",
   designs: "designs.csv",
   replay: "replay.html",
 } as const;
@@ -104,7 +105,7 @@ export class PlanFolder {
         PLAN_FILES.json,
         PLAN_FILES.report,
         PLAN_FILES.planned,
-        ...(isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay] : []),
+        ...(isOfDesigns ? [PLAN_FILES.designs, PLAN_FILES.replay, PLAN_FILES.improved] : []),
         ...(months === undefined && forecast === undefined ? [] : [PLAN_FILES.months, PLAN_FILES.orders]),
         ...(usage.length === 0 ? [] : [PLAN_FILES.usage]),
         // Which counter-examples the search writes is not known yet, so it claims every existing one.

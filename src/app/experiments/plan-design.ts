@@ -1,9 +1,11 @@
 /** Finds the cheapest design, and writes `planned.yaml`, `designs.csv`, `plan.json`, the report and the replay of a failure. */
+
 import { join, resolve } from "node:path";
 import { selects } from "../../base/failures/failure-selectors.js";
 import { VERSION } from "../../base/version.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
+import { worstValue } from "../../capacity/designs/trade-offs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
 import { withUnwritten } from "../../experiments/input/files.js";
@@ -12,8 +14,9 @@ import { runPlan } from "../../experiments/runner/runner.js";
 import { designReport } from "../../report/data/designs.js";
 import type { ReportData } from "../../report/data/report.js";
 import { claimText, designAnswer } from "../../report/designs/answer.js";
+import { stricterOf } from "../../report/designs/improvement.js";
 import { designRow, designsCsv } from "../../report/designs/table.js";
-import { objectiveText } from "../../report/designs/words.js";
+import { monthly, objectiveText } from "../../report/designs/words.js";
 import { writePlanFiles } from "./plan.js";
 import { reportFile } from "./report-page.js";
 import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
@@ -36,6 +39,7 @@ async function prepareFiles(
   const link = replay && { file: PLAN_FILES.replay, label: `Replay: ${replay.failure}` };
   const texts = {
     [PLAN_FILES.planned]: planned,
+    [PLAN_FILES.improved]: plan.improved && plannedComment(plan) + plan.improved.text,
     [PLAN_FILES.json]: `${designJson(plan)}\n`,
     [PLAN_FILES.designs]: designsCsv(plan),
     [PLAN_FILES.report]: page(designReport(plan, link)),
@@ -56,14 +60,17 @@ export function designJson(plan: DesignPlan): string {
     return { value: value ?? null, layout, etcd, stores, pricePerMonth, writeLatencyMs, requestLatencyMs };
   };
   const objectives = goal.objectives.map((objective, index) => {
-    const { value = null, looser, stricter } = tradeOffs[index] ?? {};
+    const { value = null, looser } = tradeOffs[index] ?? {};
+    const stricter = stricterOf(index, plan);
     const conflicts = conflict.some((one) => one.objective === index);
     return {
       objective: objectiveText(objective, plan),
       value,
       conflicts,
       looser: looser ? summaryOf(looser) : null,
-      stricter: stricter ? summaryOf(stricter) : null,
+      stricter: stricter
+        ? { ...summaryOf(stricter), withFixes: stricter.assessment.design.fixes !== undefined }
+        : null,
     };
   });
   const other = otherCapacity?.best && {
@@ -86,12 +93,30 @@ export function designJson(plan: DesignPlan): string {
       ...answer,
       capacity,
       objectives,
+      fixes: fixesJson(plan),
       designs,
       assumptions,
     },
     undefined,
     2,
   );
+}
+
+function fixesJson(plan: DesignPlan) {
+  if (plan.improvement === undefined) return null;
+  const { base, changes, reached } = plan.improvement;
+  return {
+    design: designRow(base, plan).design,
+    changes: changes.map(({ summary }) => summary),
+    reached: reached
+      ? {
+          file: PLAN_FILES.improved,
+          met: reached.misses.length === 0,
+          pricePerMonth: monthly(reached.assessment),
+          values: plan.goal.objectives.map((one) => worstValue(one, reached.assessment) ?? null),
+        }
+      : null,
+  };
 }
 
 /** The first line is the question that `seatrial run` shows above its answer. */

@@ -1,5 +1,8 @@
 /** Builds the scenario of a design. It has the user's workload, and the design's nodes, clusters, stores and runbooks. */
+
 import { formatDuration, MINUTE } from "../../base/units/time.js";
+import type { Model } from "../../cluster/model/model.js";
+import { compileAndValidate } from "../../experiments/input/open-scenario.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { ETCD_DEFAULTS } from "../../scenario/defaults.js";
 import { fullReference } from "../../scenario/scalars.js";
@@ -8,10 +11,11 @@ import type { ClusterInput } from "../../scenario/schema/clusters.js";
 import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OverrideInput } from "../../scenario/schema/workload.js";
 import type { LocatedPool } from "../pools.js";
-import { lossUs, withCounts } from "../variant.js";
+import { lossUs, withCounts, withScenario } from "../variant.js";
 import { type Basis, withPools } from "./basis.js";
 import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
 import { withRequirements } from "./design-requirements.js";
+import { withFixes } from "./fixes.js";
 import { type Goal, recoversHome } from "./goal.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
 import { actorsOf, runbooksOf, standbyName, WARM_FRACTION } from "./runbooks.js";
@@ -19,6 +23,8 @@ import { isRecoveryRunbook } from "./times.js";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
 export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goal): Scenario {
+  const { fixes, ...plain } = design;
+  if (fixes) return withFixes(scenarioOf(plain, nodes, basis, goal), fixes, basis).scenario;
   const { scenario } = basis.opened.parsed;
   const { replications, ...own } = scenario.spec;
   const spec = {
@@ -58,6 +64,10 @@ export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goa
     { ...scenario, spec: withRequirements(designed, basis, goal) },
     Object.fromEntries(counts),
   );
+}
+
+export async function modelOfDesign(scenario: Scenario, { opened }: Basis): Promise<Model> {
+  return (await compileAndValidate(withScenario(opened, scenario))).compiled.model;
 }
 
 export function poolsOfDesign(

@@ -1,7 +1,9 @@
 /** A design: a layout, with the places of etcd's members and of the stores' replicas. */
+
 import type { Layout } from "../../scenario/schema/layouts.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Basis } from "./basis.js";
+import type { DesignFix } from "./fixes.js";
 import type { StoreChoice } from "./stores.js";
 
 export interface Design {
@@ -11,6 +13,8 @@ export interface Design {
   readonly stores: readonly StoreChoice[];
   /** Whether the nodes that replace the home site are added by a runbook, instead of standing by. */
   readonly addsNodes: boolean;
+  /** No generated design has any. */
+  readonly fixes?: readonly DesignFix[] | undefined;
 }
 
 export interface Nodes {

@@ -1,4 +1,5 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
+
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
@@ -12,7 +13,7 @@ import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { unmetHarms } from "../findings.js";
-import { withPlanFolder } from "../plan-folder.js";
+import { PLAN_FILES, withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
   type PlanExecution,
@@ -20,12 +21,12 @@ import {
   PlanStopped,
   SEARCH_OPTIONS,
 } from "../plan-options.js";
-import { withScenario } from "../variant.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
 import type { Design } from "./design.js";
-import { scenarioOf } from "./design-scenario.js";
+import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
+import { type Improvement, improvedAnswer, improvedNearest } from "./improvement.js";
 import { doubtsAbout, isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
 import { type Assessment, DesignSearch } from "./search.js";
@@ -63,6 +64,9 @@ export interface DesignPlan {
   readonly doubts: readonly Reason[];
   readonly runs: number;
   readonly planned: PlannedDesign | undefined;
+  /** What the known fixes reach on the answer, or on the nearest design, and the file that has them. */
+  readonly improvement: Improvement | undefined;
+  readonly improved: PlannedDesign | undefined;
 }
 
 /** The answer, which is final before the other designs are compared with it. */
@@ -142,9 +146,9 @@ async function planFor(
   const goal = { ...goalOf(basis, objectives, fraction), waiting };
   const search = fraction === 1 && waiting.length === 0 ? forFullLoad : searchFor(goal);
   const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
-  const planned =
-    best?.nodes &&
-    (await plannedDesign(scenarioOf(best.design, best.nodes, basis, goal), basis, goal, folder));
+  const fileOf = (one: Assessment | undefined, name: string) =>
+    one?.nodes && plannedDesign(scenarioOf(one.design, one.nodes, basis, goal), basis, goal, folder, name);
+  const planned = await fileOf(best, PLAN_FILES.planned);
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
@@ -169,6 +173,18 @@ async function planFor(
   onPhase?.("Comparing the layouts");
   const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter]);
   const conflict = best ? [] : await explained(found, search, { designs, shown });
+  onPhase?.("Trying fixes");
+  const failed = [
+    ...shown,
+    ...conflict.flatMap(({ relaxed }) => (relaxed?.value === undefined ? [] : relaxed)),
+  ];
+  const improvement = best
+    ? await improvedAnswer(best, tradeOffs, search, basis)
+    : await improvedNearest(
+        failed.map(({ assessment }) => assessment),
+        search,
+        basis,
+      );
   return {
     basis,
     goal,
@@ -183,6 +199,8 @@ async function planFor(
     untested,
     doubts: best ? doubtsAbout(best.trials, goal) : [],
     planned,
+    improvement,
+    improved: await fileOf(improvement?.reached?.assessment, PLAN_FILES.improved),
   };
 }
 
@@ -306,6 +324,5 @@ async function modelOf(
   goal: Goal,
 ): Promise<Model | undefined> {
   if (nodes === undefined || stage === undefined) return undefined;
-  return (await compileAndValidate(withScenario(basis.opened, scenarioOf(design, nodes, basis, goal))))
-    .compiled.model;
+  return modelOfDesign(scenarioOf(design, nodes, basis, goal), basis);
 }

@@ -7,7 +7,6 @@ import { compileAndValidate } from "../../experiments/input/open-scenario.js";
 import { settlingUs } from "../../outages/settling.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { PLAN_FILES } from "../plan-folder.js";
 import { scenarioText } from "../scenario-file.js";
 import { failuresOf, lossUs, withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
@@ -27,6 +26,7 @@ export async function plannedDesign(
   basis: Basis,
   goal: Goal,
   folder: string,
+  file: string,
 ): Promise<PlannedDesign> {
   const { tested } = goal;
   const { horizon, replications, ...options } = basis.opened.options;
@@ -67,7 +67,7 @@ export async function plannedDesign(
   return {
     text: scenarioText(withScenario(opened, scenario), folder, model.terms),
     failures: model.failures.map((one) => classifyFailure(one, model.topology)),
-    commandInFolder: commandLine(["run", PLAN_FILES.planned, ...flags]),
-    command: commandLine(["run", join(folder, PLAN_FILES.planned), ...flags]),
+    commandInFolder: commandLine(["run", file, ...flags]),
+    command: commandLine(["run", join(folder, file), ...flags]),
   };
 }

@@ -28,7 +28,7 @@ import { type Bounds, lastingMisses, type Miss, missesIn, shortFailures, unmeasu
 import { Rejections } from "./rejections.js";
 import type { Sizer } from "./sizes.js";
 import type { DesignTrial } from "./trial.js";
-import { STAGES, type Stage, type TrialCase, type TrialRunner } from "./trial-runner.js";
+import { LAST_STAGE, STAGES, type Stage, type TrialCase, type TrialRunner } from "./trial-runner.js";
 
 /** What is known about a design. */
 export interface Assessment {
@@ -111,11 +111,27 @@ export class DesignSearch {
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
   async simulated(design: Design, bounds: Bounds, last: Stage): Promise<Assessment> {
-    const steps = this.#steps(design, bounds, last);
-    for (;;) {
-      const { value, done } = await steps.next();
-      if (done) return value;
+    return finished(this.#steps(design, bounds, last));
+  }
+
+  /** Takes a changed design through all stages. It starts with the nodes of `base`, and can get more. */
+  confirmed(design: Design, base: Assessment, bounds: Bounds): Promise<Assessment> {
+    return finished(this.#steps(design, bounds, LAST_STAGE, () => [], base.nodes));
+  }
+
+  /** Repeats some trials of `base` with a changed design on the same nodes. */
+  async retried(design: Design, base: Assessment, trials: readonly DesignTrial[]): Promise<DesignTrial[]> {
+    const nodes = present(base.nodes, "a simulated design has nodes");
+    const scenario = scenarioOf(design, nodes, this.#basis, this.goal);
+    const cases: TrialCase[] = [];
+    for (const old of this.#attemptOf(base.design, nodes).stages.flat()) {
+      if (!trials.some((one) => one === this.#trials.get(old))) continue;
+      const own = await this.#runner.casesOf({ scenario, goal: this.goal, stage: old.stage });
+      // Nodes are chosen by the pods that they hold, which a change can alter.
+      const same = own.find(({ failure }) => failure.name === old.failure.name);
+      cases.push(...(same ? [same] : own));
     }
+    return this.#runner.run(cases, "fixes");
   }
 
   async trialsOfToday(last: Stage): Promise<readonly DesignTrial[]> {
@@ -165,6 +181,7 @@ export class DesignSearch {
     bounds: Bounds,
     last: Stage,
     waiting?: () => readonly Design[],
+    start?: Nodes,
   ): AsyncGenerator<Assessment, Assessment> {
     const fails = (misses: readonly Miss[]): Assessment => ({ ...open(design, 0), result: "fails", misses });
     const certain = waiting ? certainMisses(design, this.#basis, this.goal, bounds) : [];
@@ -175,7 +192,7 @@ export class DesignSearch {
           design,
           this.#priceOf(design, { standing: {}, added: {} }, await this.#sizer.bound(design, this.goal)),
         );
-      const sized = await this.#nodesOf(design);
+      const sized = start ?? (await this.#nodesOf(design));
       if ("obstacle" in sized) return fails([{ kind: "unsized", ...sized }]);
       let nodes = sized;
       const shortages: string[] = [];
@@ -213,7 +230,8 @@ export class DesignSearch {
       scenario: scenarioOf(design, nodes, this.#basis, this.goal),
       stages: [],
     };
-    this.#attempts.set(key, attempt);
+    // A design with fixes has no index, and is assessed only once.
+    if (!design.fixes) this.#attempts.set(key, attempt);
     return attempt;
   }
 
@@ -281,7 +299,9 @@ export class DesignSearch {
   }
 
   async #run({ design }: Attempt, cases: readonly TrialCase[]): Promise<void> {
-    const label = `design ${this.designs.indexOf(design) + 1} of ${this.designs.length}`;
+    const label = design.fixes
+      ? "fixes"
+      : `design ${this.designs.indexOf(design) + 1} of ${this.designs.length}`;
     const trials = await this.#runner.run(cases, label);
     for (const [index, one] of cases.entries())
       this.#trials.set(one, present(trials[index], "every case has a trial"));
@@ -344,6 +364,13 @@ export class DesignSearch {
 function rejectingFailure({ misses, untried }: Assessment, bounds: Bounds): string | undefined {
   return lastingMisses(misses, bounds).find(({ failure }) => !untried.some(({ name }) => name === failure))
     ?.failure;
+}
+
+async function finished(steps: AsyncGenerator<Assessment, Assessment>): Promise<Assessment> {
+  for (;;) {
+    const { value, done } = await steps.next();
+    if (done) return value;
+  }
 }
 
 function open(design: Design, price: number): Assessment {

@@ -224,7 +224,12 @@ function placementScenario(design: Design, basis: Basis, goal: Goal, replacesHom
       ...basis.pools.flatMap((one) => (groupOf(one.name) === groupOf(name) ? one.pool.count : [])),
     );
   const standing = Object.fromEntries(poolsOfDesign(design, basis).map(({ name }) => [name, ample(name)]));
-  const { spec, ...head } = scenarioOf({ ...design, addsNodes: false }, { standing, added: {} }, basis, goal);
+  const { spec, ...head } = scenarioOf(
+    { ...design, addsNodes: false, fixes: undefined },
+    { standing, added: {} },
+    basis,
+    goal,
+  );
   const isTakenOver = recoversHome(basis, goal) || goal.recovered.includes("anyCluster");
   const steps = replacesHome && isTakenOver ? scaleSteps(design, basis, goal) : [];
   return {

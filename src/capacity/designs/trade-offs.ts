@@ -144,7 +144,7 @@ async function cheapestOf(
 }
 
 /** The worst value under the failures that the objective names. */
-function worstValue(objective: Objective, { trials }: Assessment): number | undefined {
+export function worstValue(objective: Objective, { trials }: Assessment): number | undefined {
   const values = trials.flatMap((trial) => valuesOf(objective, trial).filter((value) => value !== null));
   if (values.length === 0) return undefined;
   return objective.atMost === undefined ? Math.min(...values) : Math.max(...values);
@@ -155,6 +155,6 @@ export function hasSameFailures(a: Goal, b: Goal): boolean {
   return JSON.stringify([a.tested, a.recovered]) === JSON.stringify([b.tested, b.recovered]);
 }
 
-function unbounded(objective: Objective): Objective {
+export function unbounded(objective: Objective): Objective {
   return objective.atMost === undefined ? { ...objective, atLeast: 0 } : { ...objective, atMost: ANY_VALUE };
 }

@@ -195,7 +195,11 @@ export class Actors {
     switch (step.kind) {
       case "waitUntil": {
         const { monitoring } = step.cluster === undefined ? this.#tools : this.#clusterOf(step);
-        this.#await(() => monitoring.holds(step.state), next);
+        const { state } = step;
+        this.#await(
+          () => (state.kind === "finished" ? this.#hasFinished(state.actor) : monitoring.holds(state)),
+          next,
+        );
         return;
       }
       case "fence":
@@ -219,6 +223,13 @@ export class Actors {
       default:
         this.#clusterOf(step).steps.perform(name, step, triggering, done);
     }
+  }
+
+  /** An execution that was called off, or that stopped at a refused step, has not finished. */
+  #hasFinished(name: string): boolean {
+    const log = this.#logs.findLast(({ actor }) => actor === name);
+    const last = log?.steps.at(-1);
+    return last !== undefined && last.refusal === undefined && log?.endUs !== null;
   }
 
   #await(holds: () => boolean, done: () => void): void {

@@ -49,7 +49,7 @@ export class Monitoring {
     return this.#sinceUs.get(state);
   }
 
-  holds(state: AwaitedState): boolean {
+  holds(state: Exclude<AwaitedState, { kind: "finished" }>): boolean {
     const { store, model } = this.#core;
     switch (state.kind) {
       case "reachable":

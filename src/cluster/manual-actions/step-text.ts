@@ -116,6 +116,8 @@ function stateText(state: AwaitedState, topology: Topology): string {
       return `the pods of ${workloadText(state)} are Ready`;
     case "nodesReady":
       return `Kubernetes reports ${nodesText(state.nodes, topology)} as Ready`;
+    case "finished":
+      return `"${state.actor}" has finished`;
     case "etcdHasLeader":
       return "etcd has a leader";
     default:

@@ -96,6 +96,7 @@ export type AwaitedState =
       readonly name: string;
     }
   | { readonly kind: "nodesReady"; readonly nodes: readonly FailureTarget[] }
+  | { readonly kind: "finished"; readonly actor: string }
   | { readonly kind: "etcdHasLeader" };
 
 /** An outage that monitoring outside the cluster reports. `below` is a success rate, and defaults to that of a recovery. */

@@ -29,6 +29,7 @@ import {
   SYNCHRONOUS_REPLICAS,
 } from "./remedies/data.js";
 import { OTHER_ETCD_LAYOUT } from "./remedies/etcd-layout.js";
+import { PARALLEL_STEPS } from "./remedies/parallel-steps.js";
 import { REROUTING, SERVICE_CHECK } from "./remedies/partitions.js";
 import type { Remedy } from "./remedies/remedy.js";
 import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./remedies/slow-members.js";
@@ -54,10 +55,13 @@ const FRACTION_MIN = 0.02;
 export function needsOf(trial: VersionResults): Need[] {
   const { table, model } = trial;
   const found = table.failures.flatMap((outcome) => {
-    const { failure, rows, noQuorum, result } = outcome;
+    const { failure, rows, noQuorum, result, timeline } = outcome;
     const ofOutages = [
       ...((noQuorum?.value ?? 0) > 0 ? [{ remedy: OTHER_ETCD_LAYOUT, subject: "etcd" }] : []),
       ...rows.flatMap((row) => outageRemedies(row, trial)),
+      ...(timeline?.stages ?? []).flatMap(({ runbook }) =>
+        runbook === undefined ? [] : { remedy: PARALLEL_STEPS, subject: runbook },
+      ),
     ];
     return [
       ...ofOutages.map((one) => ({ ...one, outage: [comparedAs(failure, trial)] })),

@@ -9,12 +9,10 @@ import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from
 import { holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
 import { longerProxyDrain } from "./mesh-proxy.js";
-import { itemsAt, type Remedy, setMembers } from "./remedy.js";
+import { itemsAt, type Remedy, setMembers, TOLERATION_SECONDS } from "./remedy.js";
 
 /** A grace period is extended if the hook would leave the application less than this to shut down. */
 const SHUTDOWN_SECONDS_MIN = 20;
-/** Long enough to outlast a restart of the kubelet. The default is 300. */
-const TOLERATION_SECONDS = 30;
 const PRIORITY_CLASS = { name: "serving", value: 1000 } as const;
 
 /** Keeps the containers serving until their endpoint has been removed everywhere. */

@@ -7,6 +7,9 @@ import type { ClusterFacts } from "../../scenario/init/facts.js";
 import type { Edit, WrittenObject } from "../manifests/edits.js";
 import type { FixTarget } from "../manifests/targets.js";
 
+/** Long enough to outlast a restart of the kubelet. The default is 300. */
+export const TOLERATION_SECONDS = 30;
+
 export interface RemedyStep {
   /** A phrase such as "replicas 1 -> 2". */
   readonly summary: string;

@@ -23,8 +23,8 @@ import type { LargeNumber, Note } from "./report.js";
 const FILES_MAX = 12;
 
 export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): PlanReport {
-  const { basis, best, planned } = plan;
-  const { verdict, warnings, table, reasons, tradeOffs, alternatives, changes, method, assumptions } =
+  const { basis, best, planned, improvement, improved } = plan;
+  const { verdict, warnings, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } =
     designAnswer(plan);
   const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
   const checks: Note[] = [
@@ -34,11 +34,19 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
       ? [{ text: `${method} To confirm it, in the report's folder:`, command: planned.commandInFolder }]
       : [{ text: method }]),
   ];
+  const caveats = [...new Set(improvement?.changes.flatMap((one) => one.caveats))];
   const blocks = [
     { title: "Today's design, and the best of each layout", notes: [{ text: "", table }] },
     {
       title: "What each objective costs",
       notes: tradeOffs ? [{ text: "", table: tradeOffs }, ...notes(alternatives)] : [],
+    },
+    {
+      title: "What fixes reach",
+      notes: [
+        ...notes(fixes),
+        ...(improved ? [{ text: caveats.join(" "), command: improved.commandInFolder }] : []),
+      ],
     },
     {
       title: "Changes from today",

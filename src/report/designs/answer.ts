@@ -1,4 +1,5 @@
 /** The answer of `seatrial plan --layouts`, as sentences and tables that the terminal and the report share. */
+
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { TextTable } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -9,6 +10,7 @@ import type { Alternative } from "../../capacity/designs/trade-offs.js";
 import { addedLatencyText } from "../added-latency.js";
 import { assumptionsOf, unsearchedTexts, warningsOf } from "./caveats.js";
 import { changesFromToday, storeTexts } from "./changes.js";
+import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
 import { designTable, shownDesigns, writeLatencyOf } from "./table.js";
 import {
   changedObjectiveText,
@@ -33,6 +35,7 @@ export interface DesignAnswer {
   /** What each objective costs, in short and in sentences. */
   readonly tradeOffs: TextTable | undefined;
   readonly alternatives: readonly string[];
+  readonly fixes: readonly string[];
   readonly changes: readonly string[];
   /** How the designs were decided. */
   readonly method: string;
@@ -50,6 +53,7 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
     alternatives: best ? [...unsearchedTexts(plan), ...alternativesOf(best, plan)] : [],
     changes: best && model ? changesFromToday(best, model, plan) : [],
+    fixes: improvementTexts(plan),
     method: methodText(plan),
     assumptions: [...plan.basis.priceDoubts, ...assumptionsOf(plan)],
   };
@@ -71,6 +75,8 @@ export function choiceText(plan: ChosenDesign): string {
 function conflictTexts(plan: DesignPlan): string[] {
   const { conflict, goal, designs } = plan;
   const none = `None of ${countText(designs.length, "design")}`;
+  const improved = improvedVerdict(plan);
+  if (improved !== undefined) return [`${none} ${claimText(plan)} with today's settings.`, improved];
   const objectives = conflict
     .flatMap(({ objective }) => goal.objectives[objective] ?? [])
     .map((one) => objectiveText(one, plan));
@@ -111,10 +117,11 @@ function reasonsOf(plan: DesignPlan): DesignAnswer["reasons"] {
 
 function tradeOffTable(best: Assessment, plan: DesignPlan): TextTable {
   const rows = plan.goal.objectives.map((objective, index) => {
-    const { value, looser, stricter } = plan.tradeOffs[index] ?? {};
+    const { value, looser } = plan.tradeOffs[index] ?? {};
+    const stricter = stricterOf(index, plan);
     const cell = ({ assessment, value: reached }: Alternative): string => {
       const change = monthly(assessment) - monthly(best);
-      return `${reached === undefined ? "dropped" : metricValue(reached, objective)}: ${change < 0 ? "-" : "+"}${moneyText(Math.abs(change), plan)}`;
+      return `${reached === undefined ? "dropped" : metricValue(reached, objective)}: ${change < 0 ? "-" : "+"}${moneyText(Math.abs(change), plan)}${assessment.design.fixes ? "*" : ""}`;
     };
     return [
       objectiveText(objective, plan, true),

@@ -1,4 +1,5 @@
 /** What limits the answer of `seatrial plan --layouts`: its warnings and its assumptions. */
+
 import { type ClassifiedFailure, selectorsText } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
@@ -24,6 +25,7 @@ import { isOnLatency } from "../../scenario/objectives.js";
 import { fullReference } from "../../scenario/scalars.js";
 import { planDoubtSentences } from "../summary/reason-text.js";
 import { storeTexts } from "./changes.js";
+import { stricterOf } from "./improvement.js";
 import {
   changedObjectiveText,
   designName,
@@ -118,11 +120,12 @@ function relaxedText({ objective: index, relaxed }: Conflicting, plan: DesignPla
 }
 
 /** If no design loses less data with the home site, one with the primary elsewhere still may. */
-export function unsearchedTexts({ basis, goal, tradeOffs, conflict }: DesignPlan): string[] {
+export function unsearchedTexts(plan: DesignPlan): string[] {
+  const { basis, goal, conflict } = plan;
   const { home, homeSite, remote, stores, model } = basis;
   const unmet = goal.objectives.filter(
     ({ metric, under }, index) =>
-      (tradeOffs[index]?.stricter === null || conflict.some(({ objective }) => objective === index)) &&
+      (stricterOf(index, plan) === null || conflict.some(({ objective }) => objective === index)) &&
       DATA_METRICS.includes(metric) &&
       goal.places.some((loss) => loss.site === homeSite && isAmong(under, loss)),
   );

@@ -15,6 +15,7 @@ const WIDTH = 80;
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
   table: 2.5,
+  unhelpfulFixes: 2.7,
   warnings: [0, 0, 1, 1, 2, 2],
   reasons: [0, 2, 4, 4, 4, 7, 7, 7],
   alternatives: [1, 6, 8],
@@ -23,7 +24,7 @@ const RANKS = {
 };
 
 export function designLines(plan: DesignPlan, program?: string): Line[] {
-  const { verdict, warnings, table, reasons, tradeOffs, alternatives, changes, method, assumptions } =
+  const { verdict, warnings, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } =
     designAnswer(plan);
   const sentences = (ranks: readonly number[], all: readonly string[]): Section =>
     growing(ranks, all.length, false, (count) =>
@@ -37,6 +38,10 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
     ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
   ];
   const confirmation = plan.planned && [{ text: "Confirm it:", command: plan.planned.command }];
+  const fixNotes = fixes.map((text, index) => ({
+    text,
+    ...(plan.improved && index === fixes.length - 1 && { command: plan.improved.command }),
+  }));
   const isTooWide = tableLines(table).some(({ length }) => length > WIDTH);
   return fittedLines([
     [whole(0, verdictLines(verdict))],
@@ -50,6 +55,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
     ],
     [
       whole(0, tradeOffs ? fittedTableLines(tradeOffs, WIDTH) : []),
+      whole(plan.improved ? 0 : RANKS.unhelpfulFixes, paragraphLines(fixNotes, program)),
       sentences(RANKS.alternatives, alternatives),
     ],
     [growing(RANKS.changes, changes.length, false, changeLines)],

@@ -11,8 +11,11 @@ export type SharedStep = StepWith<"shared">;
 /** Whether the step uses the API, the etcd or the machines of a cluster. */
 export function needsCluster(step: StepInput): boolean {
   if (step.fence?.of === "etcd") return true;
-  const { reachable, serviceUp } = step.waitUntil ?? {};
-  return (reachable ?? serviceUp) === undefined && SHARED_STEPS.every((kind) => step[kind] === undefined);
+  const { reachable, serviceUp, finished } = step.waitUntil ?? {};
+  return (
+    (reachable ?? serviceUp ?? finished) === undefined &&
+    SHARED_STEPS.every((kind) => step[kind] === undefined)
+  );
 }
 
 export function watchesCluster({ when }: ActorInput): boolean {

@@ -83,6 +83,7 @@ export function compileActors(
     const steps = actor.do.flatMap(
       (step, nth) => compileStep(step, actor, shared, clusters, placeBelow(at, "do", nth), problems) ?? [],
     );
+    checkAwaitedActors(actor, input, at, problems);
     const watched = watchedCluster(actor, known, at, problems);
     const trigger = triggerOf(actor, clusters[watched] ?? shared, placeBelow(at, "when"), problems);
     const watchedOne = clusters[watched];
@@ -97,6 +98,26 @@ export function compileActors(
     const cluster = clusters.length > 1 && watched >= 0 && { cluster: watched };
     return { name: actor.name, trigger, ...cluster, afterUs: variateUs(actor.after ?? "0s"), steps };
   });
+}
+
+function checkAwaitedActors(
+  actor: ActorInput,
+  all: readonly ActorInput[],
+  place: Place,
+  problems: Problems,
+): void {
+  for (const [nth, { waitUntil }] of actor.do.entries()) {
+    const value = waitUntil?.finished;
+    if (value === undefined) continue;
+    const known = all.flatMap((one) => (one === actor ? [] : one.name));
+    if (!known.includes(value))
+      addUnknown(
+        place,
+        ["do", nth, "waitUntil", "finished"],
+        { what: "another actor", value, known },
+        problems,
+      );
+  }
 }
 
 /** Returns -1 if the trigger watches no cluster. */
@@ -421,11 +442,12 @@ function checkClaims(
 }
 
 function awaitedStateOf(
-  { reachable, serviceUp, podsReady, nodesReady }: NonNullable<StepInput["waitUntil"]>,
+  { reachable, serviceUp, podsReady, nodesReady, finished }: NonNullable<StepInput["waitUntil"]>,
   cluster: ActorContext,
   place: Place,
   problems: Problems,
 ): AwaitedState | undefined {
+  if (finished !== undefined) return { kind: "finished", actor: finished };
   if (reachable !== undefined)
     return {
       kind: "reachable",

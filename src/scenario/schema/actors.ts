@@ -45,6 +45,9 @@ const awaitedState = exactlyOne({
   podsReady: workload.describe("All replicas of this workload are Ready in the API.").optional(),
   nodesReady: nodeScope.describe("These nodes are Ready in the API.").optional(),
   etcdHasLeader: trueOnly.describe("etcd has a leader.").optional(),
+  finished: name
+    .describe("This other actor has completed all its steps since it was last triggered.")
+    .optional(),
 });
 
 const actions = {

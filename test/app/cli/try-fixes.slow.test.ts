@@ -91,7 +91,7 @@ describe("an improvement that is applied by hand", () => {
     ["STANDBY", ["failover detection 27s -> 18s for db", "semiSync replication to 1 replica for db"]],
     ["LINK", ["trafficDistribution: PreferClose for web"]],
     ["PARTITIONS", ["routing with BGP and BFD", "a DNS name that checks default/web"]],
-    ["DNS", ["faster health checks for www", "a synchronous copy of db in b"]],
+    ["DNS", ["a TTL of 10s and faster health checks for www", "a synchronous copy of db in b"]],
   ])("gives the stated result in the scenario %s", async (name, expected) => {
     const { helpful } = await tried(name);
     expect(helpful.flatMap(({ changes }) => changes)).toEqual(expect.arrayContaining(expected));
@@ -193,7 +193,7 @@ describe("seatrial run --try-fixes", () => {
     await tried("DNS");
     const csv = workspace.read("DNS-results/improvements.csv");
     expect(csv).toContain(
-      "faster health checks for www,edit,scenario.yaml,17,,spec.network.entryPoints[0].ttl,,,90s,10s",
+      "a TTL of 10s and faster health checks for www,edit,scenario.yaml,17,,spec.network.entryPoints[0].ttl,,,90s,10s",
     );
     await workspace.inProcess("run", "DNS", "--try-fixes", "--workers", "1", "--out", "threads");
     expect(workspace.read("threads/improvements.csv")).toBe(csv);

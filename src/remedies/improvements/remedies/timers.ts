@@ -1,4 +1,5 @@
 /** Remedies that make the cluster and its entry points notice a failure sooner. */
+
 import { durationText } from "../../../base/units/duration-text.js";
 import { formatDuration, type Micros, SECOND } from "../../../base/units/time.js";
 import { listText } from "../../../base/words.js";
@@ -6,6 +7,7 @@ import type { EntryPointModel, HealthCheck } from "../../../cluster/entry-points
 import { clustersOf } from "../../../cluster/model/clusters.js";
 import { mean } from "../../../engine/variates.js";
 import type { Edit } from "../../manifests/edits.js";
+import { TOLERATION_SECONDS } from "../../workloads/remedy.js";
 import type { EditedFiles } from "../files.js";
 import { changeOf, type Remedy } from "./remedy.js";
 
@@ -38,6 +40,25 @@ export const SHORTER_GRACE_PERIOD: Remedy = [
   },
 ];
 
+/** For all pods at once, where the manifests cannot be edited. A managed control plane does not offer these flags. */
+export const SHORTER_DEFAULT_TOLERATIONS: Remedy = [
+  ({ files, model }) => {
+    const edits = clustersOf(model).flatMap(({ model: { controlPlane } }, index) =>
+      ["defaultNotReadyTolerationSeconds", "defaultUnreachableTolerationSeconds"].flatMap((field) => {
+        const path = [...files.controlPlaneOf(index), "apiServer"];
+        const seconds = files.field([...path, field]) ?? files.field(["controlPlane", "apiServer", field]);
+        const isLonger = Number(seconds ?? Infinity) > TOLERATION_SECONDS;
+        return isLonger && !controlPlane.isManaged ? files.set(path, { [field]: TOLERATION_SECONDS }) : [];
+      }),
+    );
+    return changeOf(
+      `default tolerationSeconds ${TOLERATION_SECONDS}`,
+      edits,
+      "With short tolerations, a brief network problem replaces pods, which can keep running on the node that is cut off.",
+    );
+  },
+];
+
 export const FASTER_ENTRY: Remedy = [
   ({ files, model: { network } }) => {
     const caveat = "Faster checks also react to short glitches, and some clients ignore a short TTL.";
@@ -53,7 +74,9 @@ export const FASTER_ENTRY: Remedy = [
     // Each entry point waits for those behind it, so the one that loses the requests is not the only one to blame.
     const edits = network.entryPoints.map((one, index) => fasterDetection(one, index, files));
     const names = network.entryPoints.flatMap(({ name }, index) => (edits[index]?.length ? name : []));
-    return changeOf(`faster health checks for ${listText(names)}`, edits.flat(), caveat);
+    const hasLongTtl = network.entryPoints.some((one) => one.kind === "dns" && one.ttlUs > FAST.ttlUs);
+    const ttl = hasLongTtl ? `a TTL of ${durationText(FAST.ttlUs)} and ` : "";
+    return changeOf(`${ttl}faster health checks for ${listText(names)}`, edits.flat(), caveat);
   },
 ];
 
