@@ -22,7 +22,8 @@ import { actorsOf, runbooksOf, standbyName, WARM_FRACTION } from "./runbooks.js"
 import { isRecoveryRunbook } from "./times.js";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
-export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, goal: Goal): Scenario {
+export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, given: Goal): Scenario {
+  const goal = { ...given, capacity: nodes.capacity ?? given.capacity };
   const { fixes, ...plain } = design;
   if (fixes) return withFixes(scenarioOf(plain, nodes, basis, goal), fixes, basis).scenario;
   const { scenario } = basis.opened.parsed;

@@ -22,6 +22,8 @@ export interface Nodes {
   readonly standing: Counts;
   /** Those that a runbook adds when the home site is lost. */
   readonly added: Counts;
+  /** Replaces the capacity of the goal, if that has too few pods for the load. */
+  readonly capacity?: number;
 }
 
 export const TODAY: Design = { layout: "today", etcd: undefined, stores: [], addsNodes: false };

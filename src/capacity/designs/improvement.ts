@@ -65,7 +65,10 @@ export async function improvedNearest(
   });
   const byDesign = new Map([...failed, onlySlow ?? []].flat().map((one) => [one.design, one]));
   const nearest = [...byDesign.values()]
-    .filter(({ stage, misses }) => stage !== undefined && misses.every(({ kind }) => kind !== "noNodes"))
+    .filter(
+      ({ stage, misses }) =>
+        stage !== undefined && misses.every(({ kind }) => kind !== "noNodes" && kind !== "unluckyOrder"),
+    )
     .sort((a, b) => distanceOf(a, objectives) - distanceOf(b, objectives) || a.price - b.price)
     .slice(0, NEAREST_MAX);
   const tried: Improvement[] = [];

@@ -1,4 +1,5 @@
 /** Judges the trials of a design, and states the reasons in the terms of the search. */
+
 import {
   DATA_METRICS,
   evaluateObjectives,
@@ -12,6 +13,7 @@ import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
 import type { Outage } from "../../outages/survivals.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
+import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import { distinctDoubts, doubtsOf } from "../doubts.js";
 import { unmetHarms } from "../findings.js";
 import { type Goal, isAmong } from "./goal.js";
@@ -30,7 +32,8 @@ export type Miss = { readonly failure?: string } & (
   | { readonly kind: "outage"; readonly outage: Outage }
   | { readonly kind: "noNodes" }
   | { readonly kind: "pending"; readonly pods: readonly PendingPod[] }
-  | { readonly kind: "capacity"; readonly fraction: number }
+  | { readonly kind: "capacity" | "overload"; readonly fraction: number }
+  | { readonly kind: "unluckyOrder"; readonly placement: FitResult }
   | { readonly kind: "unreplaced"; readonly pods: number; readonly cause: string | undefined }
   | { readonly kind: "unsized"; readonly obstacle: Obstacle }
   | { readonly kind: "invalid"; readonly errors: readonly string[] }
@@ -49,7 +52,9 @@ export function isMissed(objective: number, misses: readonly Miss[]): boolean {
 
 /** The names of the failures under which the nodes are too few. */
 export function shortFailures(misses: readonly Miss[]): Miss["failure"][] {
-  return misses.flatMap(({ kind, failure }) => (kind === "pending" || kind === "capacity" ? [failure] : []));
+  return misses.flatMap(({ kind, failure }) =>
+    kind === "pending" || kind === "capacity" || kind === "overload" ? [failure] : [],
+  );
 }
 
 /** The misses that more nodes do not change. */
@@ -127,6 +132,9 @@ export function missesIn(trial: DesignTrial, bounds: Bounds): Miss[] {
     misses.push({ kind: "unreplaced", pods: findings.stranded, cause: findings.cause });
   if (has("capacity")) misses.push({ kind: "capacity", fraction: trial.carried });
   if (has("pending")) misses.push({ kind: "pending", pods: findings.left });
+  // It comes first, because it is the cause of the others.
+  if (misses.length > 0 && trial.isOverloaded && trial.carried < 1)
+    misses.unshift({ kind: "overload", fraction: trial.carried });
   return misses.map((miss) => ({ ...miss, failure: failure.name }));
 }
 

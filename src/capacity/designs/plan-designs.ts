@@ -173,7 +173,7 @@ async function planFor(
   onPhase?.("Comparing the layouts");
   const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter]);
   const conflict = best ? [] : await explained(found, search, { designs, shown });
-  onPhase?.("Trying fixes");
+  onPhase?.(best ? "Improving the answer" : "Improving the nearest design");
   const failed = [
     ...shown,
     ...conflict.flatMap(({ relaxed }) => (relaxed?.value === undefined ? [] : relaxed)),

@@ -155,7 +155,10 @@ export class DesignSearch {
   /** Adds to a design that failed early what a table needs: its price, and its trials up to the stage `last`. */
   async completed(known: Assessment, last: Stage): Promise<Assessment> {
     const { design } = known;
-    if (known.result !== "fails" || known.misses.some(({ kind }) => kind === "invalid" || kind === "unsized"))
+    if (
+      known.result !== "fails" ||
+      known.misses.some(({ kind }) => ["invalid", "unsized", "unluckyOrder"].includes(kind))
+    )
       return known;
     try {
       const nodes = known.nodes ?? (await this.#nodesOf(design));
@@ -199,12 +202,20 @@ export class DesignSearch {
       for (;;) {
         yield { ...open(design, this.#priceOf(design, nodes)), nodes };
         const known = await this.#decide(this.#attemptOf(design, nodes), bounds, last, waiting?.());
+        if (design.layout === "today" && known.result === "passes") {
+          const placement = await this.#sizer.unluckyToday(this.goal, nodes);
+          return placement
+            ? { ...known, result: "fails", misses: [{ kind: "unluckyOrder", placement }] }
+            : known;
+        }
         const short = shortages.length < RAISES_MAX && this.#shortage(known, bounds);
         if (!short) return known;
         const times = shortages.filter((name) => name === short.failure.name).length;
         shortages.push(short.failure.name);
         const more = await this.#sizer.raised(design, this.goal, nodes, short, times);
         if (more === undefined) return known;
+        // Another capacity is sized anew, so the earlier shortages say nothing about it.
+        if (more.capacity !== nodes.capacity) shortages.length = 0;
         nodes = more;
       }
     } catch (error) {
@@ -342,7 +353,10 @@ export class DesignSearch {
   #shortage({ design, trials, misses }: Assessment, bounds: Bounds): DesignTrial | undefined {
     if (design.layout === "today" || lastingMisses(misses, bounds).length > 0) return undefined;
     const short = shortFailures(misses);
-    return trials.find(({ failure, findings }) => findings.left.length > 0 && short.includes(failure.name));
+    return trials.find(
+      ({ failure, findings, isOverloaded }) =>
+        (findings.left.length > 0 || isOverloaded) && short.includes(failure.name),
+    );
   }
 
   /** `further` is the price of nodes that are not listed. The result is rounded, so that equal sums are a tie. */

@@ -3,7 +3,9 @@
  * recover, and a cluster that is stretched over two sites must fit into the home site. Designs that place the same pods
  * on the same pools share one search.
  */
+
 import { SURVIVALS, type Survival } from "../../outages/survivals.js";
+import { fractionOf } from "../../scenario/scalars.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { type Counts, centreOfPool } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
@@ -11,11 +13,11 @@ import { Planner } from "../plan.js";
 import { groupOf } from "../pools.js";
 import { withMoreNodes } from "../proof.js";
 import { type Solution, solve } from "../search/solver.js";
-import { balanced, costOf, countsOf, pointOf } from "../search/space.js";
+import { balanced, costOf, countsOf, isMet, pointOf } from "../search/space.js";
 import { setUpPlan } from "../setup.js";
 import { withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
-import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { type Design, hasOneCluster, isBuiltLater, type Nodes, TODAY } from "./design.js";
 import { standbyClusters } from "./design-requirements.js";
 import { poolsOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, recoversHome } from "./goal.js";
@@ -31,6 +33,9 @@ interface Problem {
   readonly relaxed: Solution | undefined;
   counts?: Promise<Counts | null>;
 }
+
+/** An overloaded design gets this further fraction of its pods. */
+const CAPACITY_STEP = 0.1;
 
 export class Sizer {
   readonly #basis: Basis;
@@ -61,8 +66,52 @@ export class Sizer {
     return needed === null ? obstacleOf(full) : { standing, added: this.#beyond(standing, needed) };
   }
 
-  /** Returns more nodes for the pods that a trial left Pending, or undefined at the limits. `times` counts its earlier shortages. */
+  /** Today's design is not sized, so its trials can pass although the pods fit only in some orders. */
+  async unluckyToday(goal: Goal, nodes: Nodes): Promise<FitResult | undefined> {
+    const scenario = scenarioOf(TODAY, nodes, this.#basis, goal);
+    const { spec } = scenario;
+    const { survive, exemptLosses } = lossesOf(TODAY, this.#basis, goal, goal.capacity === 1);
+    // A placement knows neither these exceptions nor the nodes that come later.
+    const isOnlySimulated =
+      spec.requirements?.except?.some(({ harms }) => harms?.includes("pending") ?? true) ||
+      fractionOf(spec.requirements?.capacity ?? 1) < 1 ||
+      spec.autoscaling?.nodes !== undefined ||
+      spec.actors?.some((actor) => actor.do.some((step) => step.addNodes ?? step.scale));
+    if (isOnlySimulated || survive.length === 0) return undefined;
+    const { planner } = await this.#shared(JSON.stringify([survive, exemptLosses]), () =>
+      this.#create(scenario, survive, exemptLosses, {}),
+    );
+    const point = pointOf(planner.space, nodes.standing);
+    if (!planner.space.requirements.every((one) => isMet(one, point))) return undefined;
+    const placement = planner.answer(nodes.standing);
+    return placement.lost !== undefined && placement.left.length > 0 ? placement : undefined;
+  }
+
+  /** Returns more nodes for a trial with Pending or overloaded pods, or undefined at the limits. `times` counts its earlier shortages. */
   async raised(
+    design: Design,
+    goal: Goal,
+    nodes: Nodes,
+    trial: DesignTrial,
+    times: number,
+  ): Promise<Nodes | undefined> {
+    const { capacity: current = goal.capacity } = nodes;
+    if (trial.findings.left.length > 0) {
+      const more = await this.#forPending(design, { ...goal, capacity: current }, nodes, trial, times);
+      return more && { ...nodes, ...more };
+    }
+    if (current === 1 || !trial.losesHome) return undefined;
+    // If workloads compete for the nodes, the order of their pods decides which one is overloaded, until all fit.
+    const competes =
+      isPartial(design, goal) &&
+      (trial.outcome?.capacity.workloads ?? []).filter(({ pendingPods }) => pendingPods > 0).length > 1;
+    const next = Math.round(100 * (Math.max(current, trial.carried) + CAPACITY_STEP)) / 100;
+    const capacity = competes ? 1 : Math.min(1, next);
+    const sized = await this.nodes(design, { ...goal, capacity });
+    return "obstacle" in sized ? undefined : { ...sized, capacity };
+  }
+
+  async #forPending(
     design: Design,
     goal: Goal,
     nodes: Nodes,
@@ -116,10 +165,7 @@ export class Sizer {
       const isDearer =
         costOf(planner.space, pointOf(planner.space, even)) >
         costOf(planner.space, pointOf(planner.space, counts));
-      // The trials decide whether they fit. A placement is one sample, which the search has chosen for its luck.
-      return !isDearer && planner.allows(even) && planner.answer(even).gathering === undefined
-        ? even
-        : counts;
+      return !isDearer && planner.allows(even) && planner.answer(even).fits ? even : counts;
     });
     return problem.counts;
   }
@@ -167,7 +213,11 @@ export class Sizer {
       exemptLosses,
       Object.entries(least).filter(([, count]) => count > 0),
     ]);
-    const problem = this.#problems.get(key) ?? this.#create(scenario, survive, exemptLosses, least);
+    return this.#shared(key, () => this.#create(scenario, survive, exemptLosses, least));
+  }
+
+  #shared(key: string, create: () => Promise<Problem>): Promise<Problem> {
+    const problem = this.#problems.get(key) ?? create();
     this.#problems.set(key, problem);
     // The error of one design's scenario need not be that of another with the same pods.
     problem.catch(() => this.#problems.delete(key));
@@ -196,7 +246,7 @@ export class Sizer {
     const own = ratios.filter((ratio) =>
       Object.keys(ratio).every((name) => pools.some((pool) => pool.name === name)),
     );
-    const planner = new Planner(cluster, {
+    const planner = new Planner(cluster.inHardOrder(), {
       ...task,
       pools,
       ratios: own,
@@ -252,9 +302,10 @@ function lossesOf(
 ): { survive: Survival[]; exemptLosses: string[] } {
   const { home, homeSite, model } = basis;
   const isStretched = design.layout === "stretched";
+  const spansSites = isStretched || (design.layout === "today" && model.clusters === undefined);
   const isNeeded = (centres: readonly string[]): boolean => {
     const isHome = home.every((centre) => centres.includes(centre));
-    if (isHome && !(isStretched && replacesHome)) return false;
+    if (isHome && !(spansSites && replacesHome)) return false;
     return places.some((one) => one.needsRecovery && one.centres.join() === centres.join());
   };
   const { sites, centres } = model.topology;

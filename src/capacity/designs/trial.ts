@@ -29,6 +29,8 @@ export interface DesignTrial {
   readonly losesHome: boolean;
   /** The fraction of the load for which there are nodes and replicas in the end. */
   readonly carried: number;
+  /** Whether some pods had more work than they can do until the end of a run. */
+  readonly isOverloaded: boolean;
   /** What is judged, without the verdicts, whose bounds vary. */
   readonly judged: Outcome;
   readonly recovery: RequiredRecovery;
@@ -84,6 +86,9 @@ export function trialOf(
     lostCentres,
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
+    isOverloaded: result.replications.some(({ causes }) =>
+      causes?.some(({ ongoing, effect }) => ongoing && effect === "overload"),
+    ),
     judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)] },
     recovery,
     replicaCentres: Object.fromEntries(

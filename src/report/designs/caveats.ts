@@ -144,28 +144,36 @@ export function unsearchedTexts(plan: DesignPlan): string[] {
 function capacityTexts(plan: DesignPlan): string[] {
   const { basis, goal, best, otherCapacity: other } = plan;
   if (best === undefined || !recoversHome(basis, goal)) return [];
+  const otherFraction = other?.best?.nodes?.capacity ?? other?.fraction ?? 1;
   const priceText = (one: Assessment): string => {
     const isSame = designName(one.design, plan) === designName(best.design, plan);
-    const setting = `plan.layouts.capacity: ${Math.floor(100 * (other?.fraction ?? 1))}%`;
+    const setting = `plan.layouts.capacity: ${Math.floor(100 * otherFraction + 1e-6)}%`;
     return `${isSame ? "this design" : designPhrase(one.design, plan)} costs ${moneyText(monthly(one), plan)} (${setting})`;
   };
   const lost = `When ${basis.homeSite} is lost`;
   if (goal.capacity === 1)
     return other?.best && other.best.price < best.price
       ? [
-          `${lost}, all pods still have a node. For today's ${fractionText(other.fraction)} of them, ${priceText(other.best)}.`,
+          `${lost}, all pods still have a node. For ${otherFraction === other.fraction ? `today's ${fractionText(otherFraction)} of them` : `the ${fractionText(carriedBy(other.best))} of them that carry the load`}, ${priceText(other.best)}.`,
         ]
       : [];
-  const carried = Math.min(
-    1,
-    ...best.trials.filter(({ losesHome }) => losesHome).map((trial) => trial.carried),
-  );
+  const carried = carriedBy(best);
   if (carried === 1) return [];
   const required = `${basis.choices.capacity === undefined ? "today" : "required"}: ${fractionText(goal.capacity)}`;
   const full = other?.best ? `For all of it, ${priceText(other.best)}.` : "No design holds all of it.";
+  const isSimulated =
+    (basis.model.load?.costs.size ?? 0) > 0 &&
+    !best.trials.some(({ outcome }) => outcome?.carriedLoad?.isAssumed);
+  const held = `${lost}, the remaining nodes hold ${fractionText(carried)}`;
   return [
-    `${lost}, the remaining nodes hold ${fractionText(carried)} of the load (${required}), and the RTO assumes that this is enough. ${full}`,
+    isSimulated
+      ? `${held} of the capacity (${required}), which carried the simulated load. ${full}`
+      : `${held} of the load (${required}). The RTO holds only if the pods are less than ${Math.floor(100 * carried)} % busy today (workload.load). ${full}`,
   ];
+}
+
+function carriedBy({ trials }: Assessment): number {
+  return Math.min(1, ...trials.filter(({ losesHome }) => losesHome).map(({ carried }) => carried));
 }
 
 /** An even spread leaves it to the scheduler which centre gets a further replica, and the result can depend on that. */

@@ -77,7 +77,9 @@ export function resultText({ result, misses }: Assessment): string {
   if (result === "passes") return "met";
   const missed = missedObjectives(misses);
   if (missed > 0) return `${missed} missed`;
-  return misses.every(({ kind }) => kind === "pending" || kind === "capacity") ? "too small" : "fails";
+  return misses.every(({ kind }) => kind === "pending" || kind === "capacity" || kind === "unluckyOrder")
+    ? "too small"
+    : "fails";
 }
 
 /** By price. */

@@ -163,6 +163,10 @@ function causeText(miss: Miss, plan: Context): string {
     }
     case "capacity":
       return `only ${fractionText(miss.fraction)} of the load fits`;
+    case "overload":
+      return `the ${fractionText(miss.fraction)} of the pods that are left cannot carry the load`;
+    case "unluckyOrder":
+      return `after the loss of ${miss.placement.lost}, ${miss.placement.left[0]?.pod} stays Pending if other pods are replaced first`;
     case "unreplaced":
       return (
         miss.cause ?? `${countText(miss.pods, "lost pod")} ${miss.pods === 1 ? "is" : "are"} never replaced`

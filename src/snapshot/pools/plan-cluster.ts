@@ -112,6 +112,9 @@ const [SAMPLES_MAX, SAMPLED_PODS_MAX] = [12, 600];
 /** Today's nodes are placed only once in a plan, so they can afford this many times the samples. */
 const TODAY_FACTOR = 4;
 
+/** The budget for `reshuffles`, in placements and in placements times pods. There is at least one. */
+const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
+
 /** With more losses than this, single-node losses are first checked without a copy of the cluster. */
 const COPIED_LOSSES_MAX = 24;
 
@@ -171,6 +174,14 @@ export class PlanCluster {
   ): PlanCluster {
     const { objects = this.#objects, ...options } = change;
     return new PlanCluster({ topology: this.#topology, objects }, { ...this.#options, ...options });
+  }
+
+  /** Returns a copy on which pods of different sizes cannot fit by a lucky choice among equal nodes, or by a lucky order. */
+  inHardOrder(): PlanCluster {
+    const classes = this.parts.flatMap((part) => part.demand().classes);
+    const pods = classes.reduce((sum, one) => sum + one.pods.length, 0);
+    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / pods)) || 1;
+    return this.with({ reshuffles: classes.length > 1 ? affordable : 0 });
   }
 
   /** How well today's nodes keep the rules for replicas, under the losses to survive and in the drain, if there is one. */
