@@ -1,17 +1,19 @@
 /** Makes the `planned.yaml` of a design, which has the failures that it was tried under. */
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { commandLine } from "../../base/command-line.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { formatDuration } from "../../base/units/time.js";
-import { compileAndValidate } from "../../experiments/input/open-scenario.js";
+import type { ScenarioModel } from "../../cluster/model/model.js";
+import { withUnwritten } from "../../experiments/input/files.js";
+import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
 import { settlingUs } from "../../outages/settling.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
+import { PLAN_FILES } from "../plan-folder.js";
 import { scenarioText } from "../scenario-file.js";
 import { failuresOf, lossUs, withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, type Selector, standardClasses } from "./goal.js";
-import { roundsOf } from "./trial-runner.js";
 
 export interface PlannedDesign {
   readonly text: string;
@@ -51,16 +53,8 @@ export async function plannedDesign(
       failures,
     },
   };
-  // `--each-failure` is quicker, but would also try the failures that the design is not meant for.
-  const isSiteTested = ({ name }: { readonly name: string }): boolean =>
-    goal.places.some(({ site }) => site === name);
-  const isComplete =
-    model.clusters === undefined &&
-    standardClasses(model).every((one) =>
-      one === "anySite" ? model.topology.sites.every(isSiteTested) : tested.includes(one),
-    );
   const flags = [
-    ...(isComplete ? ["--each-failure"] : []),
+    ...(usesEachFailure(design, basis, goal) ? ["--each-failure"] : []),
     ...(horizon === undefined ? [] : ["--horizon", formatDuration(horizon)]),
     ...(options.traces ? ["--traces", options.traces] : []),
   ];
@@ -70,4 +64,38 @@ export async function plannedDesign(
     commandInFolder: commandLine(["run", file, ...flags]),
     command: commandLine(["run", join(folder, file), ...flags]),
   };
+}
+
+/** Whether the file is confirmed with `--each-failure`. That is quicker, but must try no failure that the design is not meant for. */
+export function usesEachFailure({ spec }: Scenario, { model }: Basis, { tested, places }: Goal): boolean {
+  const isSiteTested = ({ name }: { readonly name: string }): boolean =>
+    places.some(({ site }) => site === name);
+  return (
+    (spec.clusters?.length ?? 0) < 2 &&
+    standardClasses(model).every((one) =>
+      one === "anySite" ? model.topology.sites.every(isSiteTested) : tested.includes(one),
+    )
+  );
+}
+
+/** Reads the text of the design's file, as `seatrial run` will. */
+export async function compileAsWritten(
+  design: Scenario,
+  basis: Basis,
+  goal: Goal,
+  folder: string,
+): Promise<ScenarioModel> {
+  const { text } = await plannedDesign(design, basis, goal, folder, PLAN_FILES.planned);
+  const file = join(folder, PLAN_FILES.planned);
+  const { horizon, traces } = basis.opened.options;
+  const options = { ...(horizon !== undefined && { horizon }), ...(traces && { traces }) };
+  const from = withUnwritten(new Map([[resolve(file), text]]));
+  return (await compileAndValidate(await openScenario(file, options, "first", from))).compiled;
+}
+
+/** As many runs of each failure as `--each-failure` makes. */
+const ROUNDS = 3;
+
+export function roundsOf({ opened }: Pick<Basis, "opened">): number {
+  return opened.options.replications ?? ROUNDS;
 }

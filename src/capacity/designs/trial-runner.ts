@@ -3,6 +3,7 @@
  * stages, so that a design which fails early costs few runs. A trial keeps its measurements and not its verdicts, so
  * it also answers questions about other bounds.
  */
+
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import type { Replication } from "../../base/metrics/replication.js";
@@ -19,6 +20,7 @@ import { type PlanExecution, PlanStopped } from "../plan-options.js";
 import { withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, isAmong } from "./goal.js";
+import { compileAsWritten, roundsOf, usesEachFailure } from "./planned-design.js";
 import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.js";
 
 type FailureGroup = "none" | "centres" | "sites" | "network" | "machines";
@@ -36,18 +38,13 @@ const STAGE_RUNS = {
   machines: { groups: ["machines"], runs: "first" },
   othersAgain: { groups: ["network", "machines"], runs: "further" },
   othersNewSeed: { groups: ["network", "machines"], runs: "first" },
+  // Without `--each-failure`, a run of planned.yaml loses every node, and not one of each kind, and never ends early.
+  asWritten: { groups: ["centres", "sites", "network", "machines"], runs: "all" },
 } as const satisfies Record<string, { groups: readonly FailureGroup[]; runs: string }>;
 
 export type Stage = keyof typeof STAGE_RUNS;
 export const STAGES = Object.keys(STAGE_RUNS) as readonly Stage[];
-export const LAST_STAGE: Stage = "othersNewSeed";
-
-/** As many runs of each failure as `--each-failure` makes. */
-const ROUNDS = 3;
-
-export function roundsOf({ opened }: Pick<Basis, "opened">): number {
-  return opened.options.replications ?? ROUNDS;
-}
+export const LAST_STAGE: Stage = "asWritten";
 
 /** A scenario in one stage of its trials. */
 interface StagedScenario {
@@ -86,9 +83,10 @@ export class TrialRunner {
 
   /** Returns one case for each failure of the stage. Throws `BadInput` if the scenario is invalid. */
   async casesOf(staged: StagedScenario): Promise<TrialCase[]> {
-    const { goal, stage } = staged;
+    const { scenario, goal, stage } = staged;
     const rounds = roundsIn(stage, this.#basis, goal);
-    if (rounds.length === 0) return [];
+    const redundant: Stage = usesEachFailure(scenario, this.#basis, goal) ? "asWritten" : "othersAgain";
+    if (rounds.length === 0 || stage === redundant) return [];
     const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
     const due = model.failures
@@ -166,14 +164,14 @@ export class TrialRunner {
       omitsMachines:
         !groups.includes("machines") || !(tested.includes("anyNode") || tested.includes("anyRack")),
     };
-    const key = JSON.stringify([replications, seed, scope]);
+    const key = JSON.stringify([replications, seed, scope, stage === "asWritten"]);
     const known = this.#compiled.find((one) => one.scenario === scenario && one.key === key);
     if (known !== undefined) return known.compiled;
-    const { compiled: all } = await compileWithFailures({
-      ...withScenario(opened, scenario),
-      options: { ...opened.options, eachFailure: true, replications, ...seed },
-      ...scope,
-    });
+    const options = { ...opened.options, eachFailure: true, replications, ...seed };
+    const all =
+      stage === "asWritten"
+        ? await compileAsWritten(scenario, this.#basis, goal, this.#folder)
+        : (await compileWithFailures({ ...withScenario(opened, scenario), options, ...scope })).compiled;
     const compiled = { ...all, replications, options: { ...all.options, pendingReasons: true } };
     this.#compiled = [{ scenario, key, compiled }, ...this.#compiled].slice(0, COMPILED_MAX);
     return compiled;

@@ -1,0 +1,90 @@
+/** Fixes, load and the order of pods, for a portal without a database. */
+import { afterAll, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import { Sizer } from "../../../src/capacity/designs/sizes.js";
+import { Workspace } from "../../app/cli/harness.js";
+import { CITY, type Company, rto, scenarioOfCompany, searchOf, TIMES, workload } from "./support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const ETCD = { a: 1, b: 1, far: 1 };
+const SPEC = {
+  applications: undefined,
+  data: undefined,
+  controlPlane: { price: 0.1, etcd: { members: ETCD } },
+};
+const PORTAL_ONLY: Company = { replicas: 0, workload: { calls: [] }, spec: SPEC };
+
+async function plan(atMost: string) {
+  const company = {
+    ...PORTAL_ONLY,
+    objectives: [rto(atMost, { centre: "a" })],
+    layouts: { only: ["witness"], etcd: [ETCD] },
+  };
+  workspace.write("shop.yaml", scenarioOfCompany(company));
+  const result = await workspace.inFolder(
+    ..."plan shop.yaml --layouts --replications 1 --workers 0 --out out".split(" "),
+  );
+  return { ...result, json: JSON.parse(workspace.read("out/plan.json")) };
+}
+
+it("combines the fixes that meet a bound which no design meets, in a file that passes", async () => {
+  const { code, stdout, json } = await plan("35s");
+  expect([code, stdout]).toEqual([1, expect.stringContaining("With fixes, ")]);
+  expect(json.fixes.changes).toEqual([
+    expect.stringContaining("TTL"),
+    expect.stringContaining("nodeMonitorGracePeriod"),
+  ]);
+  expect((await workspace.inFolder("run", "out/improved.yaml", "--workers", "0")).code).toBe(0);
+});
+
+it("prices a stricter objective with fixes, and leaves them out of the answer", async () => {
+  const { stdout, json } = await plan("5m");
+  expect(stdout).toMatch(/\ds: \+0\*\n\* Fixes: /);
+  expect(json.objectives[0].stricter.value).toBeLessThan(35);
+  expect(workspace.read("out/planned.yaml")).not.toContain("nodeMonitorGracePeriod");
+});
+
+it.each([
+  "stretched",
+  "coldStandby",
+])("gives a %s design more than the stated capacity if the load needs it", async (layout) => {
+  // The work is 5.4 cores, and 40 % of the pods fit on one node with 4.
+  const company = {
+    ...PORTAL_ONLY,
+    pods: 9,
+    workload: {
+      calls: [],
+      load: [{ busy: "60%" }],
+      traffic: [{ service: "shop/portal", from: { city: "300/s" } }],
+    },
+    objectives: [rto("30m", CITY)],
+    layouts: { only: [layout], times: TIMES },
+  };
+  const { search, goal } = await searchOf(workspace, company, {}, 0.4);
+  const design = present(
+    search.designs.find(({ layout: own, etcd }) => own === layout && (own !== "stretched" || etcd?.far)),
+    "there is such a design",
+  );
+  const { result, nodes } = await search.simulated(design, goal.objectives, "sites");
+  expect([result, nodes?.standing["far/app"]]).toEqual(["passes", 2]);
+});
+
+it("rejects today's nodes if a large pod fits only when it is replaced first", async () => {
+  // Three nodes have 12 cores for 9, but six small pods leave only 2 on each.
+  const company = {
+    ...PORTAL_ONLY,
+    pods: 6,
+    objects: [workload("Deployment", "big", 1, 3)],
+    objectives: [rto("30m", "anyCentre")],
+  };
+  const { basis, goal } = await searchOf(workspace, company);
+  const unlucky = (count: number) =>
+    new Sizer(basis, async () => true).unluckyToday(goal, {
+      standing: { "a/app": count, "b/app": count, "far/app": 0 },
+      added: {},
+    });
+  expect((await unlucky(3))?.left[0]?.pod).toContain("shop/big");
+  expect(await unlucky(4)).toBeUndefined();
+});

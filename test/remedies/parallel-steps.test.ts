@@ -1,0 +1,78 @@
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { MINUTE } from "../../src/base/units/time.js";
+import { simulate } from "../../src/cluster/simulate.js";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
+import { inTeams } from "../../src/remedies/improvements/remedies/parallel-steps.js";
+import type { StepInput } from "../../src/scenario/schema/actors.js";
+import { Workspace } from "../app/cli/harness.js";
+import { PG, scenarioOfCompany, workload } from "../capacity/designs/support.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const MONGO = "statefulset/shop/mongo";
+const fence = (of: string) => ({ fence: { of, in: "city" } });
+const after = (finished: string) => ({ waitUntil: { finished } });
+const ETCD = { forceNewCluster: "etcd-far-0", duration: "5m" };
+const PROMOTE = { promoteReplica: { of: PG, in: "far" }, duration: "2m" };
+const FORCE = { forceQuorum: { of: MONGO, in: "far" }, duration: "2m" };
+
+async function compiled(actors: readonly object[] = [], calls: readonly object[] = []) {
+  const rules = [
+    { of: PG, profile: "patroni" },
+    { of: MONGO, profile: "mongodb" },
+  ];
+  const text = scenarioOfCompany({
+    objects: [workload("StatefulSet", "mongo", 3)],
+    workload: { calls },
+    spec: { applications: { rules }, actors },
+  });
+  const file = join(workspace.folder, workspace.write("shop.yaml", text));
+  return (await compileAndValidate(await openScenario(file, {}, "first"))).compiled;
+}
+
+async function teamsOf(steps: StepInput[], calls: readonly object[] = []) {
+  const actor = { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, do: steps };
+  return inTeams(actor, (await compiled([], calls)).model).map((one) => one.do);
+}
+
+it("keeps each fence first, Patroni after etcd, and the traffic after all stores", async () => {
+  const [wait, shift] = [{ wait: "1m" }, { shiftTrafficFrom: "city" }];
+  expect(await teamsOf([wait, fence("etcd"), fence(PG), fence(MONGO), ETCD, PROMOTE, FORCE, shift])).toEqual([
+    [wait, fence("etcd"), fence(PG), ETCD],
+    [wait, fence(MONGO), FORCE],
+    [after("dr"), PROMOTE],
+    [after("dr"), after("dr-team-2"), after("dr-team-3"), shift],
+  ]);
+});
+
+it("lets every store wait for the storage", async () => {
+  const storage = { forceQuorum: { of: "storageclass/array", in: "far" } };
+  expect(await teamsOf([storage, PROMOTE, FORCE])).toEqual([
+    [storage],
+    [after("dr"), PROMOTE],
+    [after("dr"), FORCE],
+  ]);
+});
+
+it("does not split steps that depend on each other", async () => {
+  expect(await teamsOf([fence(PG), ETCD, PROMOTE])).toEqual([]);
+  expect(await teamsOf([PROMOTE, FORCE], [{ from: MONGO, to: "shop/pg" }])).toEqual([]);
+});
+
+it("waits until another actor has finished, which one with a refused step never has", async () => {
+  const { model, policies } = await compiled([
+    { name: "slow", at: "2m", do: [{ wait: "175s" }] },
+    { name: "refused", at: "2m", do: [PROMOTE] },
+    { name: "waiting", at: "2m", do: [after("slow"), after("refused")] },
+  ]);
+  const { runbooks = [] } = simulate(model, present(policies[0], "there is a policy"), 0);
+  expect(runbooks[1]?.steps[0]?.refusal).toBeDefined();
+  expect(runbooks[2]?.steps.map(({ endUs }) => endUs)).toEqual([5 * MINUTE, null]);
+});
+
+it("refuses an actor that waits for itself", async () => {
+  await expect(compiled([{ name: "dr", at: "2m", do: [after("dr")] }])).rejects.toThrow("another actor");
+});
