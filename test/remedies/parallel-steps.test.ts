@@ -65,11 +65,15 @@ it("does not split steps that depend on each other", async () => {
 it("waits until another actor has finished, which one with a refused step never has", async () => {
   const { model, policies } = await compiled([
     { name: "slow", at: "2m", do: [{ wait: "175s" }] },
-    { name: "refused", at: "2m", do: [PROMOTE] },
+    {
+      name: "refused",
+      at: "2m",
+      do: [{ fence: { of: PG, in: "city" } }, { promoteReplica: { of: PG, in: "a" } }],
+    },
     { name: "waiting", at: "2m", do: [after("slow"), after("refused")] },
   ]);
   const { runbooks = [] } = simulate(model, present(policies[0], "there is a policy"), 0);
-  expect(runbooks[1]?.steps[0]?.refusal).toBeDefined();
+  expect(runbooks[1]?.steps[1]?.refusal).toBeDefined();
   expect(runbooks[2]?.steps.map(({ endUs }) => endUs)).toEqual([5 * MINUTE, null]);
 });
 

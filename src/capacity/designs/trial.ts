@@ -3,6 +3,7 @@
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
+import { MINUTE } from "../../base/units/time.js";
 import { cachesOf } from "../../cluster/model/data.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
@@ -86,9 +87,7 @@ export function trialOf(
     lostCentres,
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
-    isOverloaded: result.replications.some(({ causes }) =>
-      causes?.some(({ ongoing, effect }) => ongoing && effect === "overload"),
-    ),
+    isOverloaded: result.replications.some(endsOverloaded),
     judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)] },
     recovery,
     replicaCentres: Object.fromEntries(
@@ -119,4 +118,13 @@ export function trialOf(
       cause,
     },
   };
+}
+
+/** Overloaded pods fail their probes in turns, so that cause can pause just when the run ends. */
+function endsOverloaded({ causes = [] }: ExperimentResult["replications"][number]): boolean {
+  const endUs = causes.find(({ ongoing }) => ongoing)?.untilUs ?? Infinity;
+  return causes.some(
+    ({ kind, effect, untilUs }) =>
+      (effect === "overload" || kind === "overloaded") && untilUs + MINUTE >= endUs,
+  );
 }

@@ -19,7 +19,8 @@ const PORTAL_ONLY: Company = { replicas: 0, workload: { calls: [] }, spec: SPEC 
 async function plan(atMost: string) {
   const company = {
     ...PORTAL_ONLY,
-    objectives: [rto(atMost, { centre: "a" })],
+    pods: 6,
+    objectives: [rto(atMost, [{ centre: "a" }, { centre: "b" }])],
     layouts: { only: ["witness"], etcd: [ETCD] },
   };
   workspace.write("shop.yaml", scenarioOfCompany(company));
