@@ -158,18 +158,22 @@ function capacityTexts(plan: DesignPlan): string[] {
         ]
       : [];
   const carried = carriedBy(best);
-  if (carried === 1) return [];
+  if (carried === 1)
+    return best.nodes?.capacity === undefined
+      ? []
+      : [
+          `${lost}, all pods have a node, because ${fractionText(goal.capacity)} of them cannot carry the load.`,
+        ];
   const required = `${basis.choices.capacity === undefined ? "today" : "required"}: ${fractionText(goal.capacity)}`;
   const full = other?.best ? `For all of it, ${priceText(other.best)}.` : "No design holds all of it.";
   const isSimulated =
     (basis.model.load?.costs.size ?? 0) > 0 &&
     !best.trials.some(({ outcome }) => outcome?.carriedLoad?.isAssumed);
-  const held = `${lost}, the remaining nodes hold ${fractionText(carried)}`;
-  return [
-    isSimulated
-      ? `${held} of the capacity (${required}), which carried the simulated load. ${full}`
-      : `${held} of the load (${required}). The RTO holds only if the pods are less than ${Math.floor(100 * carried)} % busy today (workload.load). ${full}`,
-  ];
+  // If the load is unknown, one of the plan's doubts says how busy the pods may be.
+  const held = isSimulated
+    ? `capacity (${required}), which carried the simulated load`
+    : `load (${required})`;
+  return [`${lost}, the remaining nodes hold ${fractionText(carried)} of the ${held}. ${full}`];
 }
 
 function carriedBy({ trials }: Assessment): number {
