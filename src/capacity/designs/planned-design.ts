@@ -28,7 +28,7 @@ export async function plannedDesign(
   basis: Basis,
   goal: Goal,
   folder: string,
-  file: string,
+  file: string = PLAN_FILES.planned,
 ): Promise<PlannedDesign> {
   const { tested } = goal;
   const { horizon, replications, ...options } = basis.opened.options;
@@ -85,7 +85,7 @@ export async function compileAsWritten(
   goal: Goal,
   folder: string,
 ): Promise<ScenarioModel> {
-  const { text } = await plannedDesign(design, basis, goal, folder, PLAN_FILES.planned);
+  const { text } = await plannedDesign(design, basis, goal, folder);
   const file = join(folder, PLAN_FILES.planned);
   const { horizon, traces } = basis.opened.options;
   const options = { ...(horizon !== undefined && { horizon }), ...(traces && { traces }) };

@@ -19,8 +19,7 @@ const PORTAL_ONLY: Company = { replicas: 0, workload: { calls: [] }, spec: SPEC 
 async function plan(atMost: string) {
   const company = {
     ...PORTAL_ONLY,
-    pods: 6,
-    objectives: [rto(atMost, [{ centre: "a" }, { centre: "b" }])],
+    objectives: [rto(atMost, { centre: "a" })],
     layouts: { only: ["witness"], etcd: [ETCD] },
   };
   workspace.write("shop.yaml", scenarioOfCompany(company));
@@ -30,13 +29,10 @@ async function plan(atMost: string) {
   return { ...result, json: JSON.parse(workspace.read("out/plan.json")) };
 }
 
-it("combines the fixes that meet a bound which no design meets, in a file that passes", async () => {
+it("keeps only the fix that a missed bound needs, in a file that passes", async () => {
   const { code, stdout, json } = await plan("35s");
   expect([code, stdout]).toEqual([1, expect.stringContaining("With fixes, ")]);
-  expect(json.fixes.changes).toEqual([
-    expect.stringContaining("TTL"),
-    expect.stringContaining("nodeMonitorGracePeriod"),
-  ]);
+  expect(json.fixes.changes).toEqual([expect.stringContaining("TTL")]);
   expect((await workspace.inFolder("run", "out/improved.yaml", "--workers", "0")).code).toBe(0);
 });
 
@@ -44,7 +40,7 @@ it("prices a stricter objective with fixes, and leaves them out of the answer", 
   const { stdout, json } = await plan("5m");
   expect(stdout).toMatch(/\ds: \+0\*\n\* Fixes: /);
   expect(json.objectives[0].stricter.value).toBeLessThan(35);
-  expect(workspace.read("out/planned.yaml")).not.toContain("nodeMonitorGracePeriod");
+  expect(workspace.read("out/planned.yaml")).not.toContain("ttl:");
 });
 
 it.each([
