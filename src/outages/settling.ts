@@ -95,7 +95,8 @@ export function readyAfterUs({ kubelet }: Model, object: KubernetesObject): Micr
   const probeSeconds = (podSpecOf(object)?.containers ?? [])
     .flatMap(({ startupProbe, readinessProbe }) => [startupProbe, readinessProbe])
     .reduce((sum, probe) => sum + (probe ? probe.initialDelaySeconds + probe.periodSeconds : 0), 0);
-  return longestUs(start.sandboxUs) + longestUs(readyUs ?? start.readinessUs) + probeSeconds * SECOND;
+  const listenUs = longestUs(readyUs ?? start.readinessUs) + (kubelet.slowerStart?.byUs ?? 0);
+  return longestUs(start.sandboxUs) + listenUs + probeSeconds * SECOND;
 }
 
 /** A time that one sample in a thousand exceeds. */

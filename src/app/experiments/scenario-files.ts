@@ -9,11 +9,14 @@ import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
+import { MARGINS_FILE, marginsCsv } from "../../remedies/margins/margins-csv.js";
+import type { Margins } from "../../remedies/margins/types.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
 import { explainStates } from "../../report/states.js";
 
 export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
   readonly improvements?: Improvements | undefined;
+  readonly margins?: Margins | undefined;
   /** The content of recovery.csv. */
   readonly recovery?: readonly RecoveryTable[] | undefined;
   /** Gives diagnoses.csv the lines of the settings. */
@@ -24,7 +27,7 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
 export function writeResult(
   destination: Destination,
   result: ExperimentResult<WritableRun>,
-  { recovery = [], improvements, settingLines, ...options }: WriteOptions,
+  { recovery = [], improvements, margins, settingLines, ...options }: WriteOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
   const diagnosed = result.replications.map((run) => ({
@@ -35,6 +38,7 @@ export function writeResult(
     [DIAGNOSES_FILE]: [diagnosesCsv(["policy", "replication"], diagnosed)],
     [RECOVERY_FILE]: recoveryCsv(recovery),
     [IMPROVEMENTS_FILE]: improvementsCsv(improvements),
+    [MARGINS_FILE]: marginsCsv(margins),
   };
   return writeRunFiles(destination, result, { ...options, analyses }, extra);
 }

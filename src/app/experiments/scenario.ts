@@ -47,6 +47,8 @@ import { type ScenarioResults, scenarioResultsOf } from "../../outages/scenario-
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
+import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
+import type { Margins } from "../../remedies/margins/types.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import { DIAGNOSES_FILE } from "../../report/diagnoses-csv.js";
@@ -88,6 +90,7 @@ interface Setup {
   /** Older shards lack it. */
   readonly settingLines?: ObjectLines | undefined;
   readonly improvements?: Improvements;
+  readonly margins?: Margins;
   readonly until?: number;
   readonly challenged?: ChallengedScenario;
 }
@@ -107,6 +110,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       settingLines,
       improvements,
       challenged,
+      margins,
     },
     outcomes,
   ) {
@@ -139,7 +143,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
-    const answer = improvements === undefined ? summary : { ...summary, improvements };
+    const answer = { ...summary, ...(improvements && { improvements }), ...(margins && { margins }) };
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
     const details: ScenarioDetails = {
@@ -174,6 +178,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             recovery: report.recovery,
             settingLines,
             improvements,
+            margins,
           },
           [
             reportFile(scenarioReport(details)),
@@ -250,7 +255,8 @@ export async function openScenarioExperiment(
   const isDefaultChoice = options.policy === undefined && variant === undefined;
   const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
-  if (options.tryFixes === true) checkTryFixes(file, scenario, options);
+  if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options);
+  if (options.margins === true) checkFollowUp("--margins", file, scenario, options, objectives);
   const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
       checkMeasured(primary, run.metrics);
@@ -281,11 +287,14 @@ export async function openScenarioExperiment(
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
   const challenges = options.eachFailure === true && replication === undefined;
-  if (options.tryFixes !== true && !challenges) return experiment;
+  if (options.tryFixes !== true && options.margins !== true && !challenges) return experiment;
   return {
     ...experiment,
-    followUpFiles: options.tryFixes ? [IMPROVEMENTS_FILE] : [],
-    followsUpInShard: !options.tryFixes,
+    followUpFiles: [
+      ...(options.tryFixes ? [IMPROVEMENTS_FILE] : []),
+      ...(options.margins ? [MARGINS_FILE] : []),
+    ],
+    followsUpInShard: !options.tryFixes && !options.margins,
     followUp: async (outcomes, runner) => {
       const given = [opened, { compiled, objectives }, outcomes, runner] as const;
       const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));
@@ -297,27 +306,33 @@ export async function openScenarioExperiment(
           ...runner,
           ...(challenged && { challenged }),
         }));
+      const margins = options.margins && (await (await import("./margins.js")).marginsOf(...given));
       return {
         ...experiment.setup,
         ...(challenged && { challenged }),
+        ...(margins && { margins }),
         ...(improvements && { improvements }),
       };
     },
   };
 }
 
-function checkTryFixes(
+function checkFollowUp(
+  flag: string,
   file: string,
   { model, policies }: ScenarioModel,
   { replication }: ExperimentInputOptions,
+  neededObjectives?: readonly Objective[],
 ): void {
   const errors = [
     model.failures.length === 0 &&
       `expected a scenario with failures, but ${file} has none; add spec.failures, or --each-failure`,
+    neededObjectives?.length === 0 &&
+      `expected a scenario with objectives, but ${file} has none; add spec.objectives`,
     policies.length > 1 && `expected one policy, got ${policies.length}`,
     replication !== undefined && "expected all replications, got only one",
   ].filter((error) => error !== false);
-  if (errors.length > 0) throw new BadInput(errors.map((error) => `--try-fixes: ${error}`));
+  if (errors.length > 0) throw new BadInput(errors.map((error) => `${flag}: ${error}`));
 }
 
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */

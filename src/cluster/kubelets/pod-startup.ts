@@ -221,17 +221,19 @@ export class PodStartup {
     const readyUs = isBroken ? undefined : measuredUs;
     const afterStart = (part: string, variate: Variate): Micros =>
       startedUs + this.#workers.sampleUs(worker, part, variate);
+    const { slowerStart } = this.#core.model.kubelet;
+    const lateUs = slowerStart && startedUs >= slowerStart.fromUs ? slowerStart.byUs : 0;
     // Without a probe, the time until a pod is Ready says nothing about when its application responds.
     const isProbed =
       readyUs !== undefined && containers.some((one) => one.readinessProbe ?? one.startupProbe);
     const respondsUs = isProbed ? afterStart("ready", readyUs) : afterStart("readiness", start.readinessUs);
-    const listeningUs = isBroken ? Number.POSITIVE_INFINITY : respondsUs;
+    const listeningUs = isBroken ? Number.POSITIVE_INFINITY : respondsUs + lateUs;
     const observedUs = afterStart("relist", start.relistUs);
     const verdict: ProbeOutcome =
       readyUs === undefined
         ? podProbeOutcome(containers, { admittedUs, startedUs, observedUs, listeningUs })
         : {
-            readyUs: isProbed ? listeningUs : afterStart("ready", readyUs),
+            readyUs: isProbed ? listeningUs : afterStart("ready", readyUs) + lateUs,
             killedUs: Number.POSITIVE_INFINITY,
           };
     const containersReadyUs = Math.max(verdict.readyUs, worker.sidecarsReadyUs);

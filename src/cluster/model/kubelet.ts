@@ -33,6 +33,8 @@ export interface KubeletModel {
   readonly initContainers?: ReadonlyMap<string, Variate>;
   /** The times of the workloads that have their own, by name (`deployment/shop/web`). */
   readonly timings?: ReadonlyMap<string, PodTimings>;
+  /** For `--margins`: the applications that start from `fromUs` on take `byUs` longer to listen and to be Ready. */
+  readonly slowerStart?: { readonly fromUs: Micros; readonly byUs: Micros };
   /**
    * The centre that hosts the image registry. If undefined, an image pull always succeeds after
    * `imagePullUs`.

@@ -47,6 +47,8 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly playback?: boolean;
   /** Also simulates the remedies for the diagnosed causes. It needs a scenario with failures, and one policy. */
   readonly tryFixes?: boolean;
+  /** Also finds the value of each input at which a met objective is first missed. It needs the same. */
+  readonly margins?: boolean;
   /**
    * Adds replications until each difference in the primary metric is clear, or its confidence interval has a
    * half-width of at most this fraction of the baseline's mean.

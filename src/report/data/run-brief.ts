@@ -1,11 +1,14 @@
 /** The parts that only the short report of a scenario with objectives or failures has. */
+
 import { secondsText } from "../../base/units/duration-text.js";
 import { countText, listText } from "../../base/words.js";
 import type { Status } from "../../outages/judgement/judge.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
+import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
 import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
 import type { Summary } from "../summary/types.js";
+import type { Chart } from "./chart-types.js";
 import { type Course, coursesOf, stageCourses } from "./run-courses.js";
 import type { FailureResults } from "./run-failures.js";
 import { placeText } from "./verdict.js";
@@ -16,6 +19,8 @@ export interface Brief {
     readonly label: string;
     readonly reached: string;
     readonly result: string;
+    /** Such as `34s to spare`, or "". */
+    readonly spare: string;
     readonly status: Status;
   }[];
   /** A sentence that counts the others, or "". */
@@ -23,6 +28,11 @@ export interface Brief {
   /** The recovery that decides the verdict. It is null if no outage ended. */
   readonly course: Course | null;
   readonly inputs: readonly DecidingInput[];
+  readonly margins?: MarginChartData;
+}
+
+export interface MarginChartData extends Chart {
+  readonly groups: readonly { readonly label: string; readonly margins: readonly MarginText[] }[];
 }
 
 interface DecidingInput {
@@ -57,6 +67,7 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
       label: one.label,
       reached: one.measured,
       result: objectiveResultCell(one),
+      spare: one.spareSeconds === undefined ? "" : `${secondsText(one.spareSeconds)} to spare`,
       status: one.status,
     })),
     hiddenObjectives:
@@ -71,7 +82,18 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
       ...settingInputs(summary),
       ...assumedInputs(summary),
     ].slice(0, INPUTS_MAX),
+    ...marginChart(summary),
   };
+}
+
+function marginChart(summary: Summary): Pick<Brief, "margins"> {
+  const groups = marginRows(summary).map(({ result, margins, notes }) => ({
+    label: [result.label, ...notes].join(" "),
+    margins,
+  }));
+  const all = groups.flatMap(({ margins }) => margins);
+  const note = `A full bar has no margin left. ${marginsNote(all)}`;
+  return all.length === 0 ? {} : { margins: { title: "The objectives hold while", note, groups } };
 }
 
 function runbookInputs({ timeline }: FailureOutcome): DecidingInput[] {

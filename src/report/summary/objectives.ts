@@ -115,8 +115,12 @@ function resultOf(
     ? `${isOpen ? "not decided" : isFailed ? "missed" : "met"} (${measured})`
     : measured;
   const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
+  const { atMost = 0 } = worst.objective;
+  const hasSpare = judgement.result === "met" && definition?.onlyAfterFailure && unit === "s" && atMost > 0;
   return [
     {
+      objective: worst.objective,
+      ...(hasSpare && worst.value !== null && { spareSeconds: Number((atMost - worst.value).toFixed(6)) }),
       metric,
       of,
       bound,

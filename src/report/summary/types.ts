@@ -14,6 +14,8 @@ import type { Judgement, Status } from "../../outages/judgement/judge.js";
 import type { ReportedFindings } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
+import type { Margins } from "../../remedies/margins/types.js";
+import type { Objective } from "../../scenario/objectives.js";
 import type { RankedCause } from "../causes.js";
 import type { ExplainedState } from "../states.js";
 import type { RankedFact } from "./facts/table.js";
@@ -91,6 +93,8 @@ export interface Summary extends Answer {
   readonly assumptions: readonly Assumption[];
   /** Present with `--try-fixes`. */
   readonly improvements?: Improvements;
+  /** Present with `--margins`. */
+  readonly margins?: Margins;
 }
 
 export interface Opening {
@@ -159,6 +163,9 @@ export interface WorstRun {
 }
 
 export interface ObjectiveResult extends MetricRef {
+  readonly objective: Objective;
+  /** For a met bound on a time after a failure: how far the deciding value is below it. */
+  readonly spareSeconds?: number;
   /** It is `none` for an objective that is met but that the user did not choose. */
   readonly status: Status;
   /** For example `at most 2m`. */

@@ -1,8 +1,9 @@
 /** Prints each objective with the value that was reached. */
+import { secondsText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import { objectiveResultCell } from "../summary/prose.js";
 import type { ObjectiveResult } from "../summary/types.js";
-import { growing, type Section } from "./screen.js";
+import { growing, type Section, whole } from "./screen.js";
 import { type Line, STATUS_STYLES, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
 
@@ -39,6 +40,21 @@ export function objectiveSection(
         : `… and ${countText(hidden.length, "more objective")}: ${results} (--details)`;
     return [...lines, ...styledLines(wrapped(more, width), "dim")];
   });
+}
+
+/** One line for all met objectives, or else for the one that uses the most of its bound. */
+export function spareSection(objectives: readonly ObjectiveResult[], width: number): Section {
+  const fraction = ({ spareSeconds = 0, objective: { atMost = 1 } }: ObjectiveResult): number =>
+    spareSeconds / atMost;
+  const timed = objectives.filter((one) => one.spareSeconds !== undefined);
+  const [least] = timed.toSorted((a, b) => fraction(a) - fraction(b));
+  if (least === undefined) return [];
+  const textOf = ({ spareSeconds = 0, objective: { atMost = 0 } }: ObjectiveResult): string =>
+    `${secondsText(spareSeconds)} of ${secondsText(atMost)}`;
+  const all = `Time to spare: ${timed.map(textOf).join(", ")} (see --margins).`;
+  const text = all.length <= width ? all : `Least time to spare: ${textOf(least)} (see --margins).`;
+  // What went wrong matters more.
+  return whole(objectives.some(({ status }) => status === "fail") ? 5 : 0.6, wrapped(text, width, "  "));
 }
 
 /** A cell that is too long continues on the next line. */

@@ -12,6 +12,7 @@ import type { RankedCause } from "../causes.js";
 import { withCourses } from "../course-text.js";
 import { disasterCaveats } from "../disaster-text.js";
 import { wasTriedInVain } from "../improvement-text.js";
+import { marginRows } from "../margin-text.js";
 import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";
@@ -36,7 +37,8 @@ import type { Headline, Opening, Summary } from "../summary/types.js";
 import { unmodelledSentences } from "../summary/unmodelled.js";
 import { courseParagraphs } from "./course.js";
 import { improvementLines } from "./improvements.js";
-import { objectiveSection } from "./objectives.js";
+import { marginSection } from "./margins.js";
+import { objectiveSection, spareSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
 import { riskLines } from "./risks.js";
@@ -98,8 +100,11 @@ export function summaryParagraphs(
     [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
     [whole(0, prose(selectionSentences(table ?? {})))],
   ];
+  const margins = marginRows(summary);
   const objectives = objectiveSection(
-    summary.objectives,
+    summary.objectives.filter(
+      (one) => one.status === "warn" || margins.every(({ result }) => result !== one),
+    ),
     rankings.length > 0 ? "comparison" : "study",
     line,
     showAll,
@@ -169,7 +174,16 @@ export function summaryParagraphs(
     [whole(0, showAll ? [] : prose(reasons))],
     ...caveats,
     [ranking],
-    [objectives],
+    [objectives, summary.margins || rankings.length > 0 ? [] : spareSection(summary.objectives, line)],
+    [marginSection(margins, line, showAll)],
+    [
+      whole(
+        0,
+        summary.margins && margins.length === 0
+          ? prose(["No objective is met, so there are no margins."])
+          : [],
+      ),
+    ],
     [whole(4, wrapped(withPolicy(policy, baseline), line, "  "))],
     [recovery],
     [risks],

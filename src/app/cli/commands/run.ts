@@ -24,6 +24,9 @@ Examples:
   # Find the changes that shorten the outages most
   seatrial run scenario.yaml --try-fixes
 
+  # Find how wrong each input may be before an objective is missed
+  seatrial run scenario.yaml --each-failure --margins
+
   # Write the timeline of one replication to events.csv
   seatrial run scenario.yaml --replication 3 --events
 
@@ -60,6 +63,13 @@ export function addRunCommand(program: Command, run: Run): void {
         "--try-fixes",
         "also simulate the remedies for what the failures caused, and rank them",
       ).conflicts(["shard", "replication", "variant"]),
+    )
+    .addOption(
+      new Option("--margins", "also find the value of each input at which an objective is missed").conflicts([
+        "shard",
+        "replication",
+        "variant",
+      ]),
     )
     .addOption(wholeNumber("--variant <n>", "run only this variant of a study, counted from 0", 0));
   addRunOptions(command)

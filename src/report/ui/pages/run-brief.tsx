@@ -3,6 +3,7 @@ import "./run-brief.css";
 import type { ComponentChildren, ComponentProps } from "preact";
 import type { RunReport } from "../../data/run.js";
 import type { Brief } from "../../data/run-brief.js";
+import { MarginChart } from "../charts/margins.js";
 import { Badge, STATUS_HEALTH } from "../common/badge.js";
 import { Card } from "../common/page.js";
 import { Prose } from "../common/prose.js";
@@ -42,7 +43,12 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
               { title: "Reached", cell: ({ reached }) => <Prose text={reached} /> },
               {
                 title: "Result",
-                cell: ({ status, result }) => <Badge health={STATUS_HEALTH[status]}>{result}</Badge>,
+                cell: ({ status, result, spare }) => (
+                  <>
+                    <Badge health={STATUS_HEALTH[status]}>{result}</Badge>
+                    {spare && <span class="muted"> {spare}</span>}
+                  </>
+                ),
               },
             ]}
           />
@@ -50,6 +56,7 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
         </section>
       )}
       <RisksCard risks={data.risks} />
+      {brief.margins && <MarginChart data={brief.margins} />}
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
       {course && <CourseCard {...course} />}
       <AdviceCard {...advice} />

@@ -1,0 +1,86 @@
+/** Puts the result of `--margins` into words, for the terminal and the report. */
+import { durationText, secondsText } from "../base/units/duration-text.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
+import { MILLISECOND, SECOND } from "../base/units/time.js";
+import { nameText } from "../base/words.js";
+import type { InputKind, InputValue, Margin } from "../remedies/margins/types.js";
+import type { ObjectiveResult, Summary } from "./summary/types.js";
+
+/** Each completes "The objective holds while". */
+const CONDITIONS: Readonly<Record<InputKind, (limit: string, of: string) => string>> = {
+  people: (limit) => `people need at most ${limit} longer`,
+  restore: (limit, of) => `${of} is restored within ${limit}`,
+  podStart: (limit) => `pods start at most ${limit} later`,
+  nodeStart: (limit) => `new nodes arrive within ${limit}`,
+  nodeBoot: (limit) => `nodes boot within ${limit}`,
+  newNodes: () => "the provider works, for new nodes",
+  nodeDetection: (limit) => `nodes are NotReady within ${limit}`,
+  storeDetection: (limit, of) => `${of} detects a loss within ${limit}`,
+  storeFailover: (limit, of) => `${of} fails over within ${limit}`,
+  entryDetection: (limit, of) =>
+    `${of === "cluster" ? "users move" : `${of} detects a loss`} within ${limit}`,
+  dnsTtl: (limit, of) => `${of} has a TTL of at most ${limit}`,
+  rerouting: (limit) => `routers reroute within ${limit}`,
+  lag: (limit, of) => `${of} lags by at most ${limit}`,
+  backupInterval: (limit, of) => `${of} has a backup every ${limit}`,
+  busy: (limit) => `pods are at most ${limit} busy`,
+  traffic: (limit) => `traffic is at most ${limit} higher`,
+};
+
+export interface MarginText extends Pick<Margin, "field" | "isAssumed" | "used"> {
+  /** With the marks that {@link marginsNote} explains. */
+  readonly condition: string;
+  /** The value in the scenario, such as `now 50s`. It is "" if the condition is relative to it. */
+  readonly now: string;
+  /** For example `missed at 52s under zone-a`. It is "" if no value missed the objective. */
+  readonly missed: string;
+}
+
+export interface MarginRow {
+  readonly result: ObjectiveResult;
+  readonly margins: readonly MarginText[];
+  /** What was not found. */
+  readonly notes: readonly string[];
+}
+
+export function marginRows({ margins, objectives }: Pick<Summary, "margins" | "objectives">): MarginRow[] {
+  return (margins?.objectives ?? []).flatMap((one): MarginRow | [] => {
+    const result = objectives.find(({ objective }) => isDeepEqual(objective, one.objective));
+    if (result === undefined || result.status === "fail") return [];
+    const notes = one.unknown.map(({ field, reason }) => `(unknown for ${field}: ${reason})`);
+    if (notes.length + one.margins.length === 0) notes.push("(no varied input takes part)");
+    return { result, margins: one.margins.map(marginText), notes };
+  });
+}
+
+export function marginsNote(shown: readonly MarginText[]): string {
+  return [
+    "One input changes at a time.",
+    ...(shown.some(({ isAssumed }) => isAssumed) ? ["* A default or guess."] : []),
+    ...(shown.some(({ condition }) => condition.includes(" +")) ? ["+ No more was tried."] : []),
+  ].join(" ");
+}
+
+function marginText(margin: Margin): MarginText {
+  const { input, of, unit, value, holdsAt, missedAt, failure, field, isAssumed, used } = margin;
+  const isUnneeded = unit === "flag" && missedAt === null;
+  const limit = holdsAt === value && unit === "s" ? secondsText(value) : valueText(holdsAt, unit);
+  const condition = `${CONDITIONS[input](limit, nameText(of))}${missedAt === null ? " +" : ""}${isAssumed ? " *" : ""}`;
+  const now = unit === "s" ? secondsText(value) : valueText(value, unit);
+  return {
+    condition: isUnneeded ? "(it needs no new nodes)" : condition,
+    now: value === 0 || unit === "factor" ? "" : `now ${now}`,
+    missed:
+      missedAt === null
+        ? ""
+        : `missed ${unit === "flag" ? "otherwise" : `at ${valueText(missedAt, unit)}`} under ${failure}`,
+    field,
+    isAssumed: isAssumed && !isUnneeded,
+    used,
+  };
+}
+
+function valueText(value: number, unit: InputValue["unit"]): string {
+  if (unit === "s") return durationText(value * SECOND, MILLISECOND);
+  return `${Number((100 * (unit === "factor" ? value - 1 : value)).toFixed(1))} %`;
+}
