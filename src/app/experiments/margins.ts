@@ -1,6 +1,9 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
+
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
+import { compileWith } from "../../challenges/trials.js";
+import { withFields } from "../../challenges/witness.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -9,19 +12,31 @@ import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { challengedScenario } from "../../remedies/margins/challenge.js";
+import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
+import { type ChosenRun, numberedRuns } from "../../outages/risks.js";
+import { type Challenge, challengedScenario } from "../../remedies/margins/challenge.js";
 import { type Sample, samplesOf } from "../../remedies/margins/groups.js";
 import { findMargins, type SimulateChallenge } from "../../remedies/margins/search.js";
 import type { Margins } from "../../remedies/margins/types.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { withDerivedScenario } from "../../scenario/scenario.js";
 
-/** `outcomes` are the completed runs of the unchanged scenario. */
+/** `outcomes` are the completed runs of the unchanged scenario, and `chosenRuns` those on its worst placements. */
 export async function marginsOf(
   opened: OpenedScenario,
   { compiled, objectives }: Pick<ValidatedScenario, "compiled" | "objectives">,
   outcomes: readonly RunOutcome<CompactRun>[],
   { progressOf, ...runner }: FollowUpOptions,
+  chosenRuns: readonly ChosenRun[],
 ): Promise<Margins> {
+  const own = outcomes.flatMap((outcome) => (outcome.status === "done" ? outcome.read() : []));
+  const placed = numberedRuns(chosenRuns, separateFailuresOf(compiled.model), own.length);
+  const chosen = new Map(
+    placed.map(({ replication, metrics }) => [
+      replication,
+      chosenRuns.find(({ run }) => run.metrics === metrics),
+    ]),
+  );
   const known = new Map<string, Sample>();
   let latest: { readonly key: string; readonly scenario: ScenarioModel } | undefined;
   const simulate: SimulateChallenge = async (challenge, replications) => {
@@ -32,14 +47,32 @@ export async function marginsOf(
       if (latest?.key !== key) latest = { key, scenario: challengedScenario(opened, compiled, challenge) };
       const onProgress = progressOf?.(`margin of ${input.input}`);
       const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
-      for (const sample of await simulateRuns(latest.scenario, missing, objectives, options))
+      const planned = missing.filter((one) => !chosen.has(one));
+      for (const sample of await simulateRuns(latest.scenario, planned, objectives, options))
         known.set(`${key}/${sample.replication}`, sample);
+      for (const [replication, run] of chosen) {
+        if (run === undefined || !missing.includes(replication)) continue;
+        const scenario = onPlacement(opened, compiled, run, challenge);
+        for (const sample of await simulateRuns(scenario, [0], objectives, options))
+          known.set(`${key}/${replication}`, sample);
+      }
     }
     return replications.map((one) => present(known.get(`${key}/${one}`), "each run has been simulated"));
   };
-  const runs = outcomes.flatMap((outcome) => (outcome.status === "done" ? outcome.read() : []));
-  const original = { compiled, spec: opened.parsed.scenario.spec, objectives, runs };
+  const original = { compiled, spec: opened.parsed.scenario.spec, objectives, runs: [...own, ...placed] };
   return { objectives: await keepingWorkers(() => findMargins(original, simulate)), runs: known.size };
+}
+
+function onPlacement(
+  opened: OpenedScenario,
+  { model: { horizonUs, earlyEnd } }: ScenarioModel,
+  { fields }: ChosenRun,
+  challenge: Challenge,
+): ScenarioModel {
+  const { compiled } = compileWith(opened, fields, horizonUs);
+  const parsed = withDerivedScenario(opened.parsed, withFields(opened.parsed.scenario, fields));
+  const files = { ...opened, parsed, options: { ...opened.options, seed: compiled.model.seed } };
+  return challengedScenario(files, { ...compiled, model: { ...compiled.model, earlyEnd } }, challenge);
 }
 
 /** The number of a replication selects its failure and its seed. */

@@ -306,7 +306,9 @@ export async function openScenarioExperiment(
           ...runner,
           ...(challenged && { challenged }),
         }));
-      const margins = options.margins && (await (await import("./margins.js")).marginsOf(...given));
+      const margins =
+        options.margins &&
+        (await (await import("./margins.js")).marginsOf(...given, challenged ? challenged.chosenRuns : []));
       return {
         ...experiment.setup,
         ...(challenged && { challenged }),

@@ -202,10 +202,8 @@ export function reroutingUs(routing: Routing): Micros {
 export function withRerouting(model: Model, us: Micros): Model {
   const { routing: own } = model.topology;
   if (own === undefined) return model;
-  const slower = ({ intervalUs, timeoutUs }: Liveness): Liveness =>
-    timeoutUs < us
-      ? { intervalUs: Math.round((intervalUs * us) / timeoutUs), timeoutUs: us }
-      : { intervalUs, timeoutUs };
+  // With a longer interval, the result would depend on when the last message happened to arrive.
+  const slower = (timer: Liveness): Liveness => ({ ...timer, timeoutUs: Math.max(timer.timeoutUs, us) });
   const routing = {
     ...own,
     ...(own.kind === "convergence"

@@ -55,7 +55,8 @@ export function groupsOf(
   context: ObjectiveContext,
 ): FailureRuns<CompactRun>[] {
   const covered = under && coveredRuns(under, context);
-  return runsByFailure(runs, context.separateFailures)
+  const counted = runs.filter(({ facts }) => runsFraction === 1 || !facts?.hasChosenPlacement);
+  return runsByFailure(counted, context.separateFailures)
     .filter((group) => covered?.some(({ failure = group.failure }) => failure === group.failure) ?? true)
     .flatMap((group) => (runsFraction === 1 ? group.runs.map((run) => ({ ...group, runs: [run] })) : group));
 }

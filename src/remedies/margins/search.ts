@@ -80,7 +80,7 @@ function metObjectives({
   const context = objectiveContext(model, runs);
   const names = policies.map(({ name }) => name);
   const all = samplesOf(runs, model, objectives);
-  const verdicts = evaluateObjectives(objectives, names, summarise(names, all).rows, context);
+  const verdicts = evaluateObjectives(objectives, names, summarise(names, runs).rows, context);
   return [...groupedBy(verdicts, ({ objective }) => objective)]
     .filter(([, own]) => own.some(isTested) && !fails(judgeVerdicts(own)))
     .map(([objective, own]) => {
