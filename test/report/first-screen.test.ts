@@ -21,6 +21,7 @@ describe("the first screen of a study", () => {
       "OBJECTIVE              REACHED  RESULT",
       "RTO of shop/web ≤ 10s  30s      missed",
       "RTO of shop/web ≤ 1m   30s      met",
+      "Time to spare: 30s of 1m (see --margins).",
     ]);
     expect(failures).toMatch(/^UNDER outage/);
   });
