@@ -20,6 +20,33 @@ export function workloadOf(name: string, replicas: number, pod: object = {}, kin
   };
 }
 
+/** A Deployment whose pods request this many CPUs. */
+export function sizedWorkload(name: string, replicas: number, cpu: number, limits: object = {}): object {
+  const resources = { requests: { cpu: `${cpu}` }, limits };
+  return workloadOf(name, replicas, { containers: [{ name, image: name, resources }] });
+}
+
+export function serviceOf(name: string): object {
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
+    spec: { selector: { app: name }, ports: [{ port: 80 }] },
+  };
+}
+
+/** A HorizontalPodAutoscaler that keeps a Deployment at 60 % of its CPU requests. */
+export function autoscalerOf(name: string, maxReplicas: number): object {
+  const resource = { name: "cpu", target: { type: "Utilization", averageUtilization: 60 } };
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name };
+  return {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name },
+    spec: { scaleTargetRef, minReplicas: 2, maxReplicas, metrics: [{ type: "Resource", resource }] },
+  };
+}
+
 let files = 0;
 
 /** Returns the path of a scenario with one site, these pools in each centre, and a managed control plane. */

@@ -4,6 +4,7 @@ import { parseNamespacedName } from "../base/metrics/subject.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
+import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
 import { harmText } from "../outages/judgement/harm-text.js";
 import { abandonedClustersIn, type Harm, isOutage, lostClustersIn } from "../outages/judgement/harms.js";
 import { fails, type Judgement, judge, type Outcome } from "../outages/judgement/judge.js";
@@ -52,6 +53,10 @@ export interface Findings {
   readonly cause: string | undefined;
   /** True if no number of nodes would remove `cause`. */
   readonly isHopeless: boolean;
+  /** A workload that still gets more requests than it can serve at the end of a run. */
+  readonly overloaded: string | undefined;
+  /** The most pods that each autoscaled workload has at the end of a run. */
+  readonly replicas: ReadonlyMap<string, number>;
   /** Where the pods are at the end of each run without a loss. */
   readonly layouts: readonly Layout[];
   /** The same for layouts that differ only in the names of pods and of the nodes of one pool and rack. */
@@ -94,9 +99,24 @@ export function findingsOf(
     recovery: facts.recovery,
     detail: objectivesText(all.filter(({ met }) => met)),
     binding: bindingOfRuns(runs.map((run) => ({ pods: remainingPods(run) })))[0]?.text,
+    overloaded: runs
+      .flatMap(({ causes = [] }) => causes)
+      .find(({ kind, ongoing }) => ongoing && kind === "overloaded")?.object,
+    replicas: autoscaledReplicas(runs, model),
     layouts,
     arrangement: layouts.map((layout) => arrangementOf(layout, model)).join(),
   };
+}
+
+export function autoscaledReplicas(runs: readonly Replication[], model: Model): Map<string, number> {
+  const targets = model.clusters ? [] : (model.autoscaling?.horizontal?.autoscalers ?? []);
+  const lastIn = ({ series }: Replication, of: string): number =>
+    Math.round(series.rows.at(-1)?.[series.columns.indexOf(`replicas/${of}`)] ?? 0);
+  return new Map(
+    targets
+      .flatMap((one) => scaleTargetOf(one) ?? [])
+      .map((of) => [of, Math.max(...runs.map((run) => lastIn(run, of)))]),
+  );
 }
 
 export function unmetHarms({ reasons }: Judgement): Harm[] {

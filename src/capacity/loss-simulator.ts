@@ -1,42 +1,40 @@
 /**
- * Tries node counts in the common failure trial: without a loss, and with each standard failure that is one of the
- * losses to survive. A case that fails can be saved as a scenario file, so that the user can repeat it.
+ * Simulates the `planned.yaml` of node counts, one loss at a time, so that the search can stop at the first that fails.
+ * A case that fails can be saved as a scenario file, so that the user can repeat it.
  */
 
 import { join } from "node:path";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
-import type { FailureTarget } from "../base/failures/targets.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
-import type { Model } from "../cluster/model/model.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import { type Loss, lossName } from "../outages/survivals.js";
-import type { Scenario } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
-import { clusterNames, type Topology } from "../topology/topology.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type Findings, findingsOf } from "./findings.js";
 import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
 import type { PlanExecution, PlanOptions } from "./plan-options.js";
 import { trialRequirements } from "./plan-requirements.js";
+import { type PlanPromise, promisedScenario } from "./planned.js";
+import { placeOf } from "./planned-drains.js";
 import { scenarioText } from "./scenario-file.js";
 import { countsText } from "./search/space.js";
-import { type Sizing, sizingOf } from "./sizing.js";
-import { lossUs, plannedScenario, withScenario } from "./variant.js";
+import type { PlanSetup } from "./setup.js";
+import { sizingOf } from "./sizing.js";
+import { lossUs, withScenario } from "./variant.js";
 
-export interface SimulatorSetup {
-  readonly opened: OpenedScenario<PlanOptions>;
-  readonly model: Model;
-  readonly sizing: Sizing;
+export interface SimulatorSetup extends Omit<PlanPromise, "cluster">, Pick<PlanSetup, "policy"> {
   readonly folder: PlanFolder;
   readonly journal: PlanJournal<Replication>;
   readonly execution: PlanExecution;
+  /** If true, no counter-example is saved. */
+  readonly isSideQuestion?: boolean;
 }
 
 interface SimulatorInput extends SimulatorSetup {
@@ -81,7 +79,7 @@ const [MACHINE_PODS_MAX, MACHINES_MIN] = [5_000, 3];
 export class LossSimulator {
   readonly #input: SimulatorInput;
   readonly #losses = new Map<string, Promise<TrialLoss[]>>();
-  readonly #scenarios = new Map<string, Promise<Scenario>>();
+  readonly #scenarios = new Map<string, Promise<PlanPromise["opened"]>>();
   readonly #findings = new Map<string, Promise<Findings>>();
   /** Only the last one is kept, because a model can be large. */
   #compiled: { readonly key: string; readonly value: Promise<Compiled> } | undefined;
@@ -110,7 +108,9 @@ export class LossSimulator {
       const machineRounds = Math.ceil((wantedReplications * MACHINE_SHARES) / machineCount);
       // This module loads the simulator, which the main thread otherwise does not need.
       const { failuresToTry } = await import("../outages/each-failure.js");
-      const options = { atUs: lossUs(model), rounds: machineRounds, survive };
+      const { occurrence } = model.failures[0] ?? {};
+      const [atUs = lossUs(model)] = occurrence?.kind === "at" ? occurrence.timesUs : [];
+      const options = { atUs, rounds: machineRounds, survive };
       const all = (await failuresToTry({ model, policies }, options)).map((failure): TrialLoss => {
         const { scope, of } = placeOf(model.topology, failure.targets[0]);
         const loss = { name: lossName(scope, of), scope, failure, rounds: wantedReplications };
@@ -152,13 +152,9 @@ export class LossSimulator {
     });
   }
 
-  /**
-   * Writes the case to the results folder, and returns the command that repeats one of its runs. It returns
-   * undefined if the plan changes the workloads, because the file would not repeat the run.
-   */
-  async save(one: Case, replication: number): Promise<string | undefined> {
-    const { folder, sizing } = this.#input;
-    if (sizing.isChanged) return undefined;
+  /** Writes the case to the results folder, and returns the command that repeats one of its runs. */
+  async save(one: Case, replication: number): Promise<string> {
+    const { folder } = this.#input;
     const { opened, compiled } = await this.#compile(one, one.loss !== undefined);
     const { scenario } = opened.parsed;
     const { spec } = scenario;
@@ -192,28 +188,23 @@ export class LossSimulator {
   }
 
   async #compileAnew({ counts, seed, isToday }: TriedNodes, hasLosses: boolean): Promise<Compiled> {
-    const { opened: given, model, cluster } = this.#input;
-    const scenario = await cached(this.#scenarios, JSON.stringify([counts, hasLosses]), () =>
-      plannedScenario(
-        given,
+    const { opened: given, model, cluster, policy } = this.#input;
+    const promised = await cached(this.#scenarios, JSON.stringify([counts, hasLosses, isToday]), () =>
+      promisedScenario(
+        { ...this.#input, ...(isToday && { resize: sizingOf(model.objects, policy.profiles, {}).applyTo }) },
         counts,
-        hasLosses ? cluster.survive : [],
         trialRequirements(given.parsed.scenario.spec, cluster, hasLosses),
+        !hasLosses && cluster.survive.length > 0,
       ),
     );
-    // The planned scenario has its own horizon. With `--each-failure`, the runs without a loss have those failures.
-    const { horizon, ...own } = given.options;
+    // With `--each-failure`, the runs without a loss have those failures.
     const options = {
-      ...own,
+      ...promised.options,
       ...(seed > 0 && { seed: `${model.seed}-${seed}` }),
       ...(hasLosses && { eachFailure: false, publishedRates: false }),
     };
-    const opened = { ...withScenario(given, scenario), options };
-    const { compiled, ...rest } = await compileWithFailures(opened);
-    const sizing = isToday
-      ? sizingOf(model.objects, compiled.policies[0]?.profiles ?? [], {})
-      : this.#input.sizing;
-    return { ...rest, opened, compiled: { ...compiled, model: sizing.applyTo(compiled.model) } };
+    const opened = { ...promised, options };
+    return { ...(await compileWithFailures(opened)), opened };
   }
 }
 
@@ -234,17 +225,4 @@ function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Va
   const value = cache.get(key) ?? compute();
   cache.set(key, value);
   return value;
-}
-
-function placeOf(topology: Topology, target: FailureTarget | undefined): Pick<Loss, "scope" | "of"> {
-  const named = (scope: Loss["scope"], place: { readonly name: string } | undefined) => ({
-    scope,
-    of: present(place, "a loss is that of a node, rack, centre, site or cluster").name,
-  });
-  if (target?.kind === "node") return named("node", topology.nodes[target.node]);
-  if (target?.kind === "rack") return named("rack", topology.racks[target.rack]);
-  if (target?.kind === "cluster")
-    return { scope: "cluster", of: clusterNames(topology)[target.cluster] ?? "" };
-  if (target?.kind === "centre") return named("centre", topology.centres[target.centre]);
-  return named("site", target?.kind === "site" ? topology.sites[target.site] : undefined);
 }

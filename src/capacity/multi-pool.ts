@@ -4,6 +4,7 @@
  * Simulation then verifies the counts that were found (`proof.ts`).
  */
 
+import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
 import { listText } from "../base/words.js";
@@ -22,9 +23,11 @@ import type { KnownOutage, Survival } from "../outages/survivals.js";
 import { centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { strictestDrivers } from "../snapshot/pools/volume-limits.js";
+import type { Bottleneck } from "./bottlenecks.js";
 import { type Breakdown, breakdownOf } from "./breakdown.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
 import { type DrainSaving, drainSavingOf } from "./drain-saving.js";
+import { type Headroom, headroomOf } from "./headroom.js";
 import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { type UsageReport, usageReport } from "./measured-use.js";
@@ -42,6 +45,7 @@ import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
 import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
+import { afterAutoscaling, type Replicas } from "./scaling.js";
 import type { SearchResult } from "./search/search.js";
 import { costOf, countsOf, pointOf } from "./search/space.js";
 import { type SetAside, setAsideFields } from "./set-aside.js";
@@ -63,6 +67,12 @@ interface Verification {
   readonly settled: boolean;
   /** Set if simulation found a failure that more nodes would not fix. The text gives the cause. */
   readonly hopeless?: string;
+  /** Set if too few replicas are that cause. */
+  readonly bottlenecks?: readonly Bottleneck[];
+  /** The most replicas that each autoscaled workload had at the end of a simulation. */
+  readonly scaledTo?: Replicas | undefined;
+  /** After the worst loss and drain. In a plan by month, it is that of the peak month. */
+  readonly headroomAfterLoss?: Headroom | undefined;
   /** The number of losses that placement checked for the chosen counts. */
   readonly losses?: number;
   /** The objectives that today's nodes miss, and twice the planned nodes too. */
@@ -154,7 +164,7 @@ export async function planMultiPool(
     await execution.onSearching?.(best ?? undefined);
     return !isStopped();
   };
-  const planner = new Planner(setup.cluster, { ...setup.task, proceed: () => proceed() });
+  const planner = new Planner(setup.cluster.inHardOrder(), { ...setup.task, proceed: () => proceed() });
   const timeline = projection && new Timeline(planner, setup.model, projection);
   const isMonthly = projection?.months !== undefined;
   const planRange =
@@ -176,10 +186,14 @@ export async function planMultiPool(
     setup,
     isMonthly ? undefined : simulator,
   );
+  // What explains the plan must count the pods that the autoscalers added in its simulations.
+  const scaledCluster = afterAutoscaling(planner.cluster, verification.scaledTo);
+  const scaled = scaledCluster === planner.cluster ? planner : new Planner(scaledCluster, planner.task);
+  const current = scaled === planner ? { now, alone } : { now: scaled.answer({}), alone: scaled.alone() };
   const details = isStopped()
     ? {}
     : {
-        ...(isMonthly ? {} : await alternativesOf(planner, search, setup)),
+        ...(isMonthly ? {} : await alternativesOf(scaled, search, setup)),
         ...(await answerQuestions(planner, search, options)),
         ...(timeline && (await overTime(timeline, supply, search, setup, simulator))),
       };
@@ -198,12 +212,17 @@ export async function planMultiPool(
     pools: setup.pools.map((pool, index) => ({ ...pool, ...planner.space.pools[index] })),
     currency: setup.currency,
     now: setup.task.now,
-    plan: { now, search, oneLess: isStopped() ? [] : planner.oneLess(search.counts), alone },
+    plan: {
+      now: current.now,
+      search,
+      oneLess: isStopped() ? [] : scaled.oneLess(search.counts),
+      alone: current.alone,
+    },
     ...verification,
     ...(search.counts === null && !isStopped()
       ? { obstacle: planner.obstacle() ?? planner.largestFailure() }
       : {}),
-    autoscaled: setup.sizing.autoscaled,
+    autoscaled: setup.sizing.autoscaled.map((one) => withScaledReplicas(one, verification.scaledTo)),
     ...(setup.sizing.measured && {
       usage: usageReport(
         setup.sizing.measured,
@@ -220,7 +239,7 @@ export async function planMultiPool(
     ? report.byMonth.obstacle === undefined
     : search.counts !== null && report.settled;
   const hasFile = isFeasible && !isStopped();
-  const breakdown = hasFile ? explained(report, planner, timeline) : undefined;
+  const breakdown = hasFile ? explained(report, scaled, timeline) : undefined;
   const placed = isMonthly
     ? report.byMonth?.placed
     : totalsOfSearch(setup.pools, report.byPlacement ? first : search);
@@ -230,7 +249,12 @@ export async function planMultiPool(
     kind: "multiPool",
     isFeasible,
     folder: folder.path,
-    report: { ...report, ...(breakdown && { breakdown }), ...(drainSaving && { drainSaving }) },
+    report: {
+      ...report,
+      ...(breakdown && { breakdown }),
+      ...(drainSaving && { drainSaving }),
+      ...(hasFile && { headroomAfterLoss: plannedHeadroom(report, scaled, timeline) }),
+    },
     inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
     terms: setup.model.terms,
@@ -241,6 +265,11 @@ export async function planMultiPool(
   if (!planRange || report.byMonth === undefined) return plan;
   onMainPlan?.(plan);
   return withRange(plan, report.byMonth, planRange, execution);
+}
+
+function withScaledReplicas(one: Autoscaled, scaledTo: Replicas = {}): Autoscaled {
+  const [, replicas = 0] = Object.entries(scaledTo).find(([of]) => qualifiedName(of) === one.workload) ?? [];
+  return { ...one, replicas: Math.max(one.replicas, replicas) };
 }
 
 /** If it is interrupted, the months of the main plan remain as a partial result. */
@@ -274,6 +303,20 @@ function explained(
   return breakdown && { month, ...breakdown };
 }
 
+function plannedHeadroom(
+  { plan, byMonth, now }: MultiPoolReport,
+  today: Planner,
+  timeline: Timeline | undefined,
+): Headroom | undefined {
+  if (byMonth === undefined || timeline === undefined)
+    return headroomOf(today.cluster, { ...now, ...plan.search.counts });
+  const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
+  return (
+    peak &&
+    headroomOf(afterAutoscaling(timeline.plannerIn(peak.month).cluster, byMonth.scaledTo), peak.counts)
+  );
+}
+
 async function plannedOf(
   { plan, byMonth, setAside, simulated, excused = [] }: MultiPoolReport,
   setup: PlanSetup,
@@ -285,13 +328,22 @@ async function plannedOf(
   if (byMonth === undefined || timeline === undefined)
     return counts === null
       ? undefined
-      : plannedPools(setup, { counts, setAside, excused: simulated ? excused : undefined }, folder, applyTo);
+      : plannedPools(
+          { ...setup, resize: applyTo },
+          { counts, setAside, excused: simulated ? excused : undefined },
+          folder,
+        );
   const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
   if (peak === undefined) return undefined;
-  const grown = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
+  const { cluster } = timeline.plannerIn(peak.month);
+  const resize = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
   const ofMonths = byMonth.simulated.length > 0 ? (byMonth.excused ?? []) : undefined;
   return {
-    ...(await plannedPools(setup, { ...byMonth, ...peak, excused: ofMonths }, folder, grown)),
+    ...(await plannedPools(
+      { ...setup, cluster, resize },
+      { ...byMonth, ...peak, excused: ofMonths },
+      folder,
+    )),
     month: peak.month,
   };
 }
@@ -306,7 +358,7 @@ function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
 
 /** Returns undefined if the plan is not simulated. An ideal control plane does not notice a loss. */
 function openSimulator(
-  { opened, model, policy, sizing, cluster }: PlanSetup,
+  { opened, model, policy, pools, sizing, cluster }: PlanSetup,
   folder: PlanFolder,
   execution: PlanExecution,
 ): SimulatorSetup | undefined {
@@ -315,7 +367,9 @@ function openSimulator(
   return {
     opened,
     model,
-    sizing,
+    policy,
+    pools,
+    resize: sizing.applyTo,
     folder,
     execution,
     journal: folder.openJournal(opened, { policies: [policy] }),
@@ -457,6 +511,9 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
         ]),
     ...([spec, ...(spec.clusters ?? [])].some(({ autoscaling }) => autoscaling?.nodes !== undefined)
       ? [`the node autoscaler adds no nodes${isMonthly ? " during a failure" : ""}`]
+      : []),
+    ...(opened.options.hpaMax && !isMonthly && !opened.options.load && setup.model.load?.costs.size
+      ? ["the traffic is today's (--load raises it)"]
       : []),
     ...clusterAssumptions(setup, proofs),
     ...new Set(cluster.parts.flatMap(kueueAssumptions)),

@@ -1,11 +1,74 @@
 /** Describes how a plan changed the workloads as `workload.overrides`, so that a scenario file can carry that load. */
+
+import { sumOf } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { formatQuantity } from "../base/units/quantity.js";
+import type { Model } from "../cluster/model/model.js";
 import type { Container } from "../kube/api/containers.js";
 import type { ResourceList } from "../kube/api/metadata.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
-import { isWorkload, managedBy, podSpecOf, subjectOf, workloadSize } from "../kube/rules/workload-kinds.js";
+import {
+  isScalable,
+  isWorkload,
+  managedBy,
+  podSpecOf,
+  scaleTargetOf,
+  subjectOf,
+  workloadSize,
+} from "../kube/rules/workload-kinds.js";
+import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { OverrideInput } from "../scenario/schema/workload.js";
+
+/** `before` is the model of `spec`, and `after` has the load that the plan is for. */
+export function withPlannedLoad(spec: ScenarioSpec, before: Model, after: Model): ScenarioSpec {
+  const withAdded = <Owner extends Pick<ScenarioSpec, "workload">>(
+    owner: Owner,
+    added: OverrideInput[],
+  ): Owner => {
+    const overrides = [...(owner.workload?.overrides ?? []), ...added];
+    return added.length === 0 ? owner : { ...owner, workload: { ...owner.workload, overrides } };
+  };
+  const between = (from: Model | undefined, to: Model | undefined): OverrideInput[] =>
+    from && to ? overridesBetween(from.objects, withAutoscalerLimits(from, to)) : [];
+  if (before.clusters === undefined)
+    return withAdded(spec, [...between(before, after), ...trafficBetween(before, after)]);
+  const clusters = spec.clusters?.map((one, index) =>
+    withAdded(one, between(before.clusters?.[index]?.model, after.clusters?.[index]?.model)),
+  );
+  return { ...spec, clusters };
+}
+
+/**
+ * The plan tells the user to raise a `maxReplicas` that is too low. An autoscaler that sees only memory would undo the
+ * growth, because without a request cost the traffic does not affect that.
+ */
+function withAutoscalerLimits(before: Model, { objects, load }: Model): KubernetesObject[] {
+  const sizesOf = (all: readonly KubernetesObject[]) =>
+    new Map(all.filter(isScalable).map((one) => [subjectOf(one), one.replicas]));
+  const [today, planned] = [sizesOf(before.objects), sizesOf(objects)];
+  return objects.map((one) => {
+    const target = scaleTargetOf(one) ?? "";
+    const replicas = planned.get(target) ?? 0;
+    if (one.kind !== "HorizontalPodAutoscaler" || replicas <= (today.get(target) ?? 0)) return one;
+    const minReplicas = load?.memory.has(target) && !load.costs.has(target) ? replicas : one.spec.minReplicas;
+    return {
+      ...one,
+      spec: { ...one.spec, minReplicas, maxReplicas: Math.max(one.spec.maxReplicas, replicas) },
+    };
+  });
+}
+
+function trafficBetween(before: Model, after: Model): OverrideInput[] {
+  return before.traffic.flatMap(({ namespace, service, ratePerSecond }, index) => {
+    const [from, to] = [
+      sumOf(ratePerSecond, Number),
+      sumOf(after.traffic[index]?.ratePerSecond ?? [], Number),
+    ];
+    return from === to
+      ? []
+      : { of: `service/${namespace}/${service}`, traffic: Number((to / from).toPrecision(6)) };
+  });
+}
 
 /** Returns the overrides that turn `before` into `after`. */
 export function overridesBetween(
@@ -33,6 +96,10 @@ function fieldsOf(object: KubernetesObject) {
   return {
     own: {
       replicas: isWorkload(object) ? workloadSize(object) : undefined,
+      ...(object.kind === "HorizontalPodAutoscaler" && {
+        minReplicas: object.spec.minReplicas,
+        maxReplicas: object.spec.maxReplicas,
+      }),
       completions: managedBy("Job", object)?.completions,
       schedulerName: spec?.schedulerName,
       resources: spec?.resources && written(spec.resources),

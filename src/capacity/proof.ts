@@ -8,6 +8,7 @@
 import { lossName } from "../outages/survivals.js";
 import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import { type Bottleneck, bottlenecksText } from "./bottlenecks.js";
 import type { Planner } from "./plan.js";
 import { moved, movesOf } from "./search/candidates.js";
 import type { SearchResult } from "./search/search.js";
@@ -21,6 +22,8 @@ export interface ProofResult extends Verification {
   readonly settled: boolean;
   /** Set if simulation found a failure that no number of nodes would survive. The text names the cause. */
   readonly hopeless?: string;
+  /** Set if too few replicas are that cause. */
+  readonly bottlenecks?: readonly Bottleneck[];
 }
 
 /** The most sets of counts to simulate before one passes, for each part of the plan. */
@@ -39,6 +42,7 @@ export async function prove(
   const { now } = planner.task;
   let counts: Counts = { ...now, ...answer };
   let first: string | undefined;
+  let hasExaminedReplicas = false;
   const raised = new Map<string, number>();
   const raise = (counts: Counts, broken: Proof): Counts | null => {
     // With several clusters, a shortage in some pools says nothing about how many nodes the others lack.
@@ -52,6 +56,11 @@ export async function prove(
     const broken = failureIn(result);
     if (broken === undefined) return shrink(result, planner, verifier);
     if (broken.hopeless !== undefined) return { ...result, hopeless: broken.hopeless };
+    if (!hasExaminedReplicas && broken.left.length === 0 && !broken.gathering) {
+      hasExaminedReplicas = true;
+      const bottlenecks = await verifier.bottlenecks(broken);
+      if (bottlenecks.length > 0) return { ...result, bottlenecks, hopeless: bottlenecksText(bottlenecks) };
+    }
     first = broken.lost;
     planner.correct(counts, shortfallOf(broken));
     const isExact =
@@ -155,7 +164,7 @@ async function shrink(passed: ProofResult, planner: Planner, verifier: Verifier)
     if ((counts[name] ?? 0) <= min || isTied || planner.brokenRule(fewer) !== undefined) continue;
     if (planner.cluster.nodes(fewer).length === 0) continue;
     const { lost, fits, drain, duringDrain, gathering } = planner.answer(fewer);
-    // A run has no drained nodes, and need not show that replicas are gathered.
+    // Placement names the drained nodes, and a run need not show that replicas are gathered.
     if ((drain ?? duringDrain ?? gathering) !== undefined) continue;
     const other = await verifier.verify(fewer, lost, !fits);
     const miss = failureIn(other);

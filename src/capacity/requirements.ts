@@ -86,7 +86,7 @@ function drainedOf(input: BoundInput): Requirement[] {
   if (drained === 0) return [];
   const classes = demand.classes.filter(({ isMovedByDrain }) => isMovedByDrain);
   const survive = input.survive.filter((loss) => loss === "anyCentre" || loss === "anySite");
-  const moved = { ...input, demand: { ...demand, classes }, survive, utilisation: undefined };
+  const moved = { ...input, demand: { ...demand, classes }, survive };
   return capacitiesOf(
     moved,
     outagesOf(moved).map((outage) => ({ ...outage, text: outage.text + DRAINED, losesNode: true })),

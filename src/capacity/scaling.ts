@@ -1,10 +1,12 @@
 /** Scales workloads to a higher or lower load, for `--growth`, `--forecast` and `--scale-fixed`. */
 import type { Model } from "../cluster/model/model.js";
+import { workloadsBehind } from "../cluster/model/request-rates.js";
 import type { ResourceList } from "../kube/api/metadata.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { PodSpec } from "../kube/api/pods.js";
 import type { WorkloadObject } from "../kube/api/workloads.js";
 import {
+  isScalable,
   isWorkload,
   managedBy,
   scaleTargetOf,
@@ -12,6 +14,7 @@ import {
   withSize,
   workloadSize,
 } from "../kube/rules/workload-kinds.js";
+import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
 
 type ResourceRequirements = NonNullable<PodSpec["resources"]>;
 
@@ -61,6 +64,38 @@ export function scaleWorkloads(
     const job = managedBy("Job", scaled);
     return job?.completions === undefined ? scaled : { ...job, completions: scale(job.completions) };
   });
+}
+
+/** The requests of a Service's users grow like the workload behind it that grows most, or else like the Service itself. */
+export function scaleTraffic(model: Model, factorOf: (object: KubernetesObject) => number): Model["traffic"] {
+  const objects = new Map(model.objects.map((object) => [subjectOf(object), object]));
+  return model.traffic.map((users) => {
+    const behind = workloadsBehind(users, model);
+    const subjects = behind.length > 0 ? behind : [`service/${users.namespace}/${users.service}`];
+    const factors = subjects.flatMap((of) => objects.get(of) ?? []).map(factorOf);
+    const factor = factors.length > 0 ? Math.max(...factors) : 1;
+    return { ...users, ratePerSecond: users.ratePerSecond.map((rate) => rate * factor) };
+  });
+}
+
+/** Gives the workloads at least these replicas, by subject. */
+export function withReplicas(
+  objects: readonly KubernetesObject[],
+  least: ReadonlyMap<string, number>,
+): KubernetesObject[] {
+  return objects.map((one) => {
+    const replicas = least.get(subjectOf(one)) ?? 0;
+    return isScalable(one) && replicas > one.replicas ? withSize(one, replicas) : one;
+  });
+}
+
+/** By the workload's `kind/namespace/name`. */
+export type Replicas = Readonly<Record<string, number>>;
+
+/** Returns the same cluster if the autoscalers added no pod. */
+export function afterAutoscaling(cluster: PlanCluster, scaledTo: Replicas = {}): PlanCluster {
+  const objects = withReplicas(cluster.objects, new Map(Object.entries(scaledTo)));
+  return objects.every((one, index) => one === cluster.objects[index]) ? cluster : cluster.with({ objects });
 }
 
 /** Keeps a product such as 10 * 1.1, which is not exact in floating point, from being rounded the wrong way. */

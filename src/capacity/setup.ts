@@ -62,7 +62,7 @@ export async function setUpPlan(
   const own = { scenario: given.parsed.scenario, pools: searchPools(given, options, prices) };
   const { scenario, pools } =
     options.types === undefined ? own : withCandidates(own.scenario, own.pools, options.types, prices);
-  const opened = withScenario(given, forSimulation(scenario, options));
+  const opened = withScenario(given, withoutAssumedObjectives(scenario));
   const now = currentCounts(scenario);
   const hasSeveral = hasSeveralClusters(scenario);
   const {
@@ -151,7 +151,7 @@ export async function setUpPlan(
     cluster,
     resized: (change) => {
       const other = sizingOf(model.objects, policy.profiles, { ...sizingOptions, ...change });
-      return cluster.with({ objects: other.applyTo(model).objects });
+      return cluster.with({ objects: other.applyTo(model).objects }).inHardOrder();
     },
     uncounted: [...new Set(clustersOf(sized).flatMap((one) => uncountedOf(given, one.model, one.name)))],
     warnings: [...base.warnings, ...priceWarnings],
@@ -203,24 +203,10 @@ function placementOf(
   return new PlanClusters(model, options, parts);
 }
 
-/**
- * Drops the objectives that `seatrial init` assumed, because they do not say what the user needs. If the replicas are
- * given, the HorizontalPodAutoscalers must not change them.
- */
-function forSimulation(scenario: Scenario, { hpaMax, load, months, forecast }: PlanOptions): Scenario {
+/** The objectives that `seatrial init` assumed do not say what the user needs. */
+function withoutAssumedObjectives(scenario: Scenario): Scenario {
   const { spec } = scenario;
-  const isDerived = hasAssumedObjectives(spec);
-  const horizontal = { ...spec.autoscaling?.horizontal, enabled: false };
-  return {
-    ...scenario,
-    spec: {
-      ...spec,
-      ...(isDerived
-        ? { objectives: [], assumptions: spec.assumptions?.filter(({ field }) => field === "plan") ?? [] }
-        : {}),
-      ...((hpaMax ?? load ?? months ?? forecast) === undefined
-        ? {}
-        : { autoscaling: { ...spec.autoscaling, horizontal } }),
-    },
-  };
+  if (!hasAssumedObjectives(spec)) return scenario;
+  const assumptions = spec.assumptions?.filter(({ field }) => field === "plan") ?? [];
+  return { ...scenario, spec: { ...spec, objectives: [], assumptions } };
 }

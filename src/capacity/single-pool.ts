@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import type { Replication } from "../base/metrics/replication.js";
 import { VERSION } from "../base/version.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
 import { BadInput, stopOnErrors } from "../experiments/input/bad-input.js";
 import {
   checkPool,
@@ -36,12 +37,16 @@ import { unmodelledDoubts } from "../outages/judgement/results.js";
 import { trialFactsOf } from "../outages/trial-facts.js";
 import type { BindingConstraint } from "../remedies/constraints.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
+import type { Objective } from "../scenario/objectives.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import type { FitResult } from "../snapshot/pools/plan-cluster.js";
 import { simulateCounts } from "./adaptive-runs.js";
 import { type CapacityResult, type CountCheck, type Evaluation, findCapacity } from "./bisection.js";
 import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
 import { distinctDoubts } from "./doubts.js";
-import { unmetHarms } from "./findings.js";
+import { autoscaledReplicas, unmetHarms } from "./findings.js";
+import { type Headroom, headroomOf } from "./headroom.js";
 import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
@@ -49,7 +54,9 @@ import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
 import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
+import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
+import { afterAutoscaling } from "./scaling.js";
 
 /** The result of simulating one node count. */
 interface CountVerdict extends CountCheck {
@@ -64,6 +71,10 @@ interface CountVerdict extends CountCheck {
    * The scheduling constraint that keeps the most pods Pending. It is set only if an objective was missed.
    */
   readonly binding?: BindingConstraint;
+  /** Set if the runs passed, but pods stay Pending if they are replaced in another order. */
+  readonly unplaced?: FitResult;
+  /** It is set only if the count is enough. */
+  readonly headroomAfterLoss?: Headroom | undefined;
 }
 
 export type CountEvaluation = Evaluation & CountVerdict;
@@ -219,6 +230,7 @@ async function evaluateCount(
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];
+  const counts = { ...currentCounts(opened.parsed.scenario), [pool]: count };
   const { compiled, objectives } = await compileWithFailures(opened, nodes);
   const write = (folder: ResultsFolder, result: ExperimentResult): void => {
     const { replications } = result.header;
@@ -257,7 +269,24 @@ async function evaluateCount(
     ...(undecided.length === 0 ? {} : { undecided }),
     ...(replications > compiled.replications ? { replications } : {}),
     ...(binding === undefined ? {} : { binding }),
+    ...(!fails(judgement) && (await placedCount(compiled, objectives, counts, result.replications))),
   };
+}
+
+async function placedCount(
+  compiled: ScenarioModel,
+  objectives: readonly Objective[],
+  counts: Counts,
+  runs: readonly Replication[],
+): Promise<Partial<CountVerdict>> {
+  const placement = await poolPlacement(compiled, objectives);
+  if (placement === undefined) return {};
+  const { all, strict } = placement;
+  const replicas = Object.fromEntries(autoscaledReplicas(runs, compiled.model));
+  const answer = strict.losses(counts).length > 0 && afterAutoscaling(strict, replicas).answer(counts);
+  return answer && !answer.fits
+    ? { met: false, detail: "pods stay Pending in another order of the pods", unplaced: answer }
+    : { headroomAfterLoss: headroomOf(afterAutoscaling(all, replicas), counts) };
 }
 
 function withReplications(opened: OpenedScenario, replications: number | undefined): OpenedScenario {

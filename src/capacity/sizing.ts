@@ -12,7 +12,7 @@ import { isScalable, podSpecOf, withPodSpec } from "../kube/rules/workload-kinds
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import type { ReplicasToday } from "./autoscaled-replicas.js";
 import { autoscalersOf, type MeasuredSpecs, measuredSpecs } from "./measured-use.js";
-import { SYSTEM_NAMESPACE, scaleWorkloads } from "./scaling.js";
+import { SYSTEM_NAMESPACE, scaleTraffic, scaleWorkloads } from "./scaling.js";
 
 export interface SizingOptions {
   readonly hpaMax?: boolean | undefined;
@@ -40,7 +40,7 @@ export interface Sizing {
   readonly measured?: MeasuredSpecs | undefined;
   /** What was changed, as phrases for the plan's list of assumptions. */
   readonly assumptions: readonly string[];
-  /** Changes the objects of a model that was compiled from the same manifests. */
+  /** Changes the objects and the traffic of a model that was compiled from the same manifests. */
   applyTo(model: Model): Model;
 }
 
@@ -56,6 +56,8 @@ export function sizingOf(
   const foreign = new Set(objects.flatMap((object) => podSpecOf(object)?.schedulerName ?? []));
   for (const name of known) foreign.delete(name);
   const resize = (object: KubernetesObject): KubernetesObject => {
+    if (object.kind === "HorizontalPodAutoscaler" && options.hpaMax === true)
+      return { ...object, spec: { ...object.spec, minReplicas: object.spec.maxReplicas } };
     const own = podSpecOf(object);
     if (own === undefined) return object;
     const sized = measured?.specs.get(keyOf(object)) ?? own;
@@ -72,6 +74,9 @@ export function sizingOf(
   const applyTo = (model: Model): Model => ({
     ...model,
     ...(model.clusters && { clusters: model.clusters.map((one) => ({ ...one, model: applyTo(one.model) })) }),
+    traffic: scaleTraffic(model, ({ metadata }) =>
+      metadata.namespace === SYSTEM_NAMESPACE ? 1 : (options.load ?? 1),
+    ),
     objects: scaleWorkloads({ ...model, objects: model.objects.map(resize) }, ({ metadata }, scaling) =>
       scaling === "autoscaled" || metadata.namespace === SYSTEM_NAMESPACE ? 1 : (fixedLoad ?? 1),
     ),

@@ -9,15 +9,13 @@ export function planStatus(
   plan: CapacityPlan,
   { isConfirmed, hasCaveats }: Readonly<Record<"isConfirmed" | "hasCaveats", boolean>>,
 ): { readonly status: Status; readonly label?: string } {
-  const { stopped, uncounted, blockedDrains, drained = 0 } = plan.kind === "multiPool" ? plan.report : {};
+  const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
   if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
   if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
   if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
   if (!isConfirmed) return { status: "warn", label: "NOT SIMULATED" };
   if (hasCaveats) return { status: "warn" };
-  // Only placement checks a drain.
-  if (drained > 0) return { status: "warn", label: "DRAIN NOT SIMULATED" };
   return planDoubts(plan).length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
 }
 

@@ -12,6 +12,7 @@ import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { selectorsOf } from "../scenario/objectives.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
+import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
@@ -70,7 +71,7 @@ export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
 
 /**
  * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
- * Each loss has runs of its own, which last until the cluster has settled. The nodes in `drained` are drained first, and
+ * Each loss has runs of its own, which last until the cluster has settled. The drains come first, and
  * the losses wait until the cluster has settled from that too.
  */
 export async function plannedScenario(
@@ -78,19 +79,20 @@ export async function plannedScenario(
   counts: Counts,
   survive: readonly Survival[],
   requirements: RequirementsInput,
-  drained: readonly string[] = [],
+  drainsOf: (topology: Model["topology"]) => ActorInput[],
 ): Promise<Scenario> {
   const scenario = withCounts(opened.parsed.scenario, counts);
   const { spec } = scenario;
-  const bare = { ...scenario, spec: { ...spec, failures: [], objectives: [] } };
+  // The drains of an earlier plan belong to the failures that are replaced.
+  const actors = spec.actors?.filter(({ name, onlyWith }) => !(onlyWith && name.startsWith("drain-")));
+  const bare = { ...scenario, spec: { ...spec, actors, failures: [], objectives: [] } };
   const { model } = (await compileAndValidate(withScenario(opened, bare))).compiled;
-  const atUs = lossUs(model) + (drained.length === 0 ? 0 : settlingUs(model));
-  // Each node has an actor of its own, because a drain that a budget blocks would hold up the next step.
-  const drains = drained.map((node) => ({
-    name: `drain-${node}`,
+  const drains = drainsOf(model.topology).map(({ name, ...drain }) => ({
+    name,
     at: formatDuration(lossUs(model)),
-    do: [{ drain: { node } }],
+    ...drain,
   }));
+  const atUs = lossUs(model) + (drains.length === 0 ? 0 : settlingUs(model));
   const losses = SURVIVALS.toReversed().filter((kind) => survive.includes(kind));
   const failures = losses
     .flatMap((kind) => failuresOf(kind, model))
@@ -113,7 +115,7 @@ export async function plannedScenario(
       ...(opened.options.warmUp !== undefined && { warmUp: formatDuration(model.warmUpUs) }),
       // With time to finish their jobs, any nodes would leave no pod Pending.
       ...(objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false }),
-      ...(drains.length > 0 && { actors: [...(spec.actors ?? []), ...drains] }),
+      actors: drains.length > 0 ? [...(actors ?? []), ...drains] : actors,
       failures,
       objectives,
       requirements,

@@ -1,6 +1,7 @@
 /** Decides by simulation whether one set of node counts is enough. */
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
+import type { Model } from "../cluster/model/model.js";
 import { harmText, outagesText } from "../outages/judgement/harm-text.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import { mustRecover } from "../outages/judgement/shortfalls.js";
@@ -10,12 +11,14 @@ import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
 import type { PendingPod } from "../snapshot/pools/pending-pods.js";
 import { Baseline } from "./baseline.js";
+import { type Bottleneck, bottlenecksOf } from "./bottlenecks.js";
 import { gatheringText, objectivesText, strandedText } from "./detail-text.js";
 import { doubtsOf } from "./doubts.js";
 import type { ExcusableHarm, Findings } from "./findings.js";
 import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
 import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.js";
+import { afterAutoscaling, type Replicas, withReplicas } from "./scaling.js";
 import { objectiveName, type SetAside } from "./set-aside.js";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
@@ -66,6 +69,8 @@ export interface Verification {
   readonly outagesAsToday: readonly KnownOutage[];
   readonly excused?: readonly Excused[];
   readonly doubts?: readonly Reason[];
+  /** The most replicas that each autoscaled workload had at the end of a simulation. */
+  readonly scaledTo?: Replicas | undefined;
 }
 
 /**
@@ -87,6 +92,7 @@ export class Verifier {
   readonly #planner: Planner;
   readonly #baseline: Baseline;
   readonly #effort: number;
+  readonly #input: SimulatorSetup;
   /** Those of the user's file. Under their failures, today's outages are no excuse. */
   readonly #required: RequirementsInput | undefined;
 
@@ -94,6 +100,7 @@ export class Verifier {
   constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>, effort = 1) {
     this.#planner = planner;
     this.#effort = effort;
+    this.#input = input;
     this.#required = input.opened.parsed.scenario.spec.requirements;
     const { podCount, cluster } = planner;
     this.simulator = new LossSimulator({ ...input, podCount, cluster });
@@ -146,7 +153,46 @@ export class Verifier {
         if (seed === 0) proofs.push(passed(one, findings));
       }
     }
-    return isQuick ? result(0) : result(seeds, await this.#gathered(counts, seeds));
+    if (isQuick) return result(0);
+    const seen = confirming.flatMap(({ replicas }) => [...replicas]).sort((a, b) => a[1] - b[1]);
+    const scaledTo = Object.fromEntries(seen);
+    const failed = (await this.#gathered(counts, seeds)) ?? this.#unplaced(scaledTo, counts);
+    return { ...result(seeds, failed), ...(seen.length > 0 && { scaledTo }) };
+  }
+
+  /** Says which workloads need more replicas, if that and not a lack of nodes is why the proof failed. */
+  async bottlenecks({ counts, lost }: Proof): Promise<Bottleneck[]> {
+    const { model, resize } = this.#input;
+    const accepted = new Set<string>();
+    return bottlenecksOf(resize(model), async (replicas, nodesFactor) => {
+      const raised = (one: Model): Model => ({
+        ...one,
+        ...(one.clusters && { clusters: one.clusters.map((own) => ({ ...own, model: raised(own.model) })) }),
+        objects: withReplicas(one.objects, replicas),
+      });
+      const input = { ...this.#input, resize: (one: Model) => raised(resize(one)), isSideQuestion: true };
+      const verifier = new Verifier(this.#planner, input, accepted);
+      const { proofs } = await verifier.verify(this.#baseline.ample(counts, nodesFactor), lost, true);
+      return proofs.every(({ met }) => met);
+    });
+  }
+
+  /** The search has placed only the planned pods, so those that autoscalers added may have fitted by a lucky order. */
+  #unplaced(scaledTo: Replicas, counts: Counts): Proof | undefined {
+    const scaled = afterAutoscaling(this.#planner.cluster, scaledTo);
+    if (scaled === this.#planner.cluster) return undefined;
+    const { lost, duringDrain, left } = scaled.answer(counts);
+    if (left.length === 0) return undefined;
+    const detail = `${counted(left.length, "pod")} Pending in another order of the pods`;
+    return {
+      counts,
+      lost: duringDrain?.lost ?? lost,
+      met: false,
+      expected: true,
+      replications: 0,
+      detail,
+      left,
+    };
   }
 
   #doubts(all: readonly Findings[]): Pick<Verification, "doubts"> {
@@ -215,11 +261,12 @@ export class Verifier {
       missed.length === 0 && left.length > 0 && `${counted(left.length, "pod")} still Pending at the end`,
       outages.length > 0 && outagesText(outages),
       cause,
+      left.length === 0 && findings.overloaded && `${qualifiedName(findings.overloaded)} is overloaded`,
       shortage && harmText(shortage),
       stranded.length > 0 && strandedText(stranded),
     ];
     const replication = findings.replication ?? harms.at(-1)?.replication ?? 0;
-    const replay = await this.simulator.save(one, replication);
+    const replay = this.#input.isSideQuestion ? undefined : await this.simulator.save(one, replication);
     const subjects = [...left.map(({ workload }) => workload), ...outages.map(({ of }) => of)];
     return {
       ...passed(one, findings),

@@ -126,11 +126,11 @@ export function pairedRunsOf(
   warmUp?: WarmUp,
 ): PairedRuns {
   const simulate = (change: RunChange, untilUs: Micros): Simulated => {
-    const { failures } = modelForRun(model, policy, replication);
+    const { failures, actors } = modelForRun(model, policy, replication);
     const metrics = { ...model.metrics, seriesIntervalUs: untilUs };
     // Components plan for the horizon, so an earlier one would change the run. With `finishJobs`, it ends the arrivals.
     const horizonUs = model.finishJobs ? model.horizonUs : Math.max(model.horizonUs, untilUs);
-    const changed = { ...model, failures, metrics, horizonUs, ...change };
+    const changed = { ...model, failures, actors, metrics, horizonUs, ...change };
     const [round, options] = [roundOf(model, replication), { audit: false }];
     const warm = warmUp?.start(changed, round, options);
     const simulated = warm ?? createRun(changed, policy, round, options, registry);

@@ -3,6 +3,7 @@
  * descheduler or isolation rules, and it can leave out workloads.
  */
 
+import { isDeepEqual } from "../base/units/plain-data.js";
 import { RandomStreams } from "../engine/random.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
 import type { AutoscalingModel } from "./autoscaling/rules/model.js";
@@ -15,11 +16,21 @@ export function modelForRun(all: Model, policy: PolicyModel, replication: number
   const model = modelForPolicy(all, policy);
   const turns = model.failures.filter(({ separateRuns }) => separateRuns);
   const current = turns[replication % turns.length];
-  if (current === undefined) return model;
+  if (current === undefined) return withOwnActors(model);
   const target = current.targetByRound?.get(policy.name)?.[Math.floor(replication / turns.length)];
   const aimed = target === undefined ? current : { ...current, targets: [target] };
   const failures = model.failures.flatMap((one) => (one === current ? aimed : one.separateRuns ? [] : one));
-  return { ...model, failures };
+  return withOwnActors({ ...model, failures });
+}
+
+/** The remaining actors lose their condition, so that they also act in a paired run without the failure. */
+function withOwnActors(model: Model): Model {
+  if (!model.actors.some(({ onlyWith }) => onlyWith)) return model;
+  const failed = model.failures.flatMap(({ targets }) => targets);
+  const actors = model.actors.flatMap(({ onlyWith, ...actor }) =>
+    (onlyWith?.some((one) => failed.some((target) => isDeepEqual(one, target))) ?? true) ? actor : [],
+  );
+  return { ...model, actors };
 }
 
 /**

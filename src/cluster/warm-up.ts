@@ -132,6 +132,10 @@ export function canShareWarmUp(model: Model, { file }: PolicyModel, options: Run
       occurrence.kind === "at" ? occurrence.timesUs : occurrence.notBeforeUs,
     ),
     ...rollouts.map(({ atUs }) => atUs),
+    // The shared warm-up has none of these actors.
+    ...model.actors.flatMap(({ onlyWith, trigger }) =>
+      !onlyWith ? [] : trigger.kind === "at" ? trigger.timesUs : 0,
+    ),
   ];
   return (
     Object.entries(IS_CARRIED_OVER).every(

@@ -24,12 +24,12 @@ function forecastOf(loads: readonly number[]): string {
 }
 
 describe("the answer of a plan", () => {
-  it("asks about the drain, and does not call it confirmed", async () => {
+  it("asks about the drain, and confirms it", async () => {
     const options = { survive: ["anyNode" as const], drained: 1, simulate: true };
     expect(await answerOf({ a: [nodePool("web", 3)] }, 2, options)).toMatchObject({
       question: "Which nodes survive the loss of any node with 1 node drained?",
-      status: "warn",
-      label: "DRAIN NOT SIMULATED",
+      status: "pass",
+      label: "CONFIRMED",
     });
   });
 

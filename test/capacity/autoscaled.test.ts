@@ -177,11 +177,11 @@ describe("the top of a plan by month", () => {
     ).toMatch(expected);
   });
 
-  it("names the same month in its numbers as planned.yaml has, and says that its HPAs are off", async () => {
+  it("names the same month in its numbers as planned.yaml has, and raises maxReplicas there", async () => {
     const { plan } = await planOf(8, options());
     const { month, text } = present(plan.planned, "a feasible plan");
     expect(month).toBe(3);
     expect(planReport(plan).verdict.numbers.map(({ label }) => label)).toContain("Nodes in month 3");
-    expect(text).toContain("HPAs are off");
+    expect(text).toContain("maxReplicas: 20");
   });
 });

@@ -105,16 +105,6 @@ describe("the steps from the requests to the plan", () => {
   });
 
   it.each([
-    ["3", true],
-    ["1", false],
-  ])("make a confirmed month doubt the order of the lost pods if some have %s CPUs: %s", async (cpu, doubts) => {
-    const objects = [workloadOf("large", 2, requesting({ cpu })), workloadOf("small", 6)];
-    const options = { survive: ["anyNode" as const], growth: 0.01, months: 1, simulate: true };
-    const { plan } = await whyOf(ONE_ZONE, objects, options, { replications: 1 });
-    expect(planAnswer(plan).confirmation?.includes("may still stay Pending")).toBe(doubts);
-  });
-
-  it.each([
     ["anti-affinity", APART],
     [
       "a host port",

@@ -41,10 +41,10 @@ describe("planned.yaml", () => {
     const { stdout } = await plan(
       "--survive anyZone --drained 1 --load 50% --scale-fixed --no-simulate --replications 1",
     );
-    expect(stdout).toContain("after a drain of a-apps-0");
+    expect(stdout).toContain("with 1 node drained");
     expect(planned().nodes).toBe(6);
     const run = await workspace.inFolder("run", "out/planned.yaml");
-    expect([run.code, run.stdout]).toEqual([0, expect.stringContaining("only a-apps-0 is drained")]);
+    expect([run.code, run.stdout]).toEqual([0, expect.stringContaining("PASS")]);
     expect((await workspace.inFolder("run", "out/planned.yaml", "--nodes", "c/apps=1")).code).toBe(1);
   });
 

@@ -108,7 +108,7 @@ describe("the proof of a plan", () => {
       countsOf(start),
       { proven },
       planner,
-      partly<Verifier>({ verify, simulator: { simulations: 0 } }),
+      partly<Verifier>({ verify, bottlenecks: async () => [], simulator: { simulations: 0 } }),
     );
     return { ...result, counts: textOf(result.counts), tried };
   }
@@ -226,6 +226,7 @@ describe("the simulations of one set of counts", () => {
           outcomes: [],
           detail: "",
           arrangement: "",
+          replicas: new Map(),
           ...found(one),
         });
       },

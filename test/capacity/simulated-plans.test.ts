@@ -271,7 +271,7 @@ describe("the losses that a plan simulates", () => {
       folder,
       journal: folder.openJournal(setup.opened, { policies: [setup.policy] }),
       execution,
-      cluster: setup.cluster,
+      resize: setup.sizing.applyTo,
       podCount,
     });
     const losses = await simulator.losses({ counts: {}, seed: 0 }).finally(() => folder.release());

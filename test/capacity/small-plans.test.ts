@@ -171,7 +171,7 @@ describe("a plan for today", () => {
     });
   });
 
-  it("carries a higher load into its file, with the autoscalers switched off", async () => {
+  it("carries a higher load into its file, with the autoscalers at their maximum", async () => {
     const plan = await planOf(THREE_NODES, [...EIGHT_PODS, AUTOSCALER], {
       hpaMax: true,
       drained: 1,
@@ -192,8 +192,7 @@ describe("a plan for today", () => {
       warmUp: "30s",
       horizon: "17m30s",
       actors: [{ at: "2m30s", do: [{ drain: { node: "a-web-0" } }] }],
-      workload: { overrides: [{ of: "deployment/default/web", replicas: 13 }] },
-      autoscaling: { horizontal: { enabled: false } },
+      workload: { overrides: [{ of: "deployment/default/web", replicas: 13 }, { minReplicas: 13 }] },
     });
     expect(plan).not.toHaveProperty("atHpaMax");
   });

@@ -13,6 +13,7 @@ import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
 import { distinct, type Excused } from "../plan-requirements.js";
 import { prove, shortfallOf } from "../proof.js";
+import type { Replicas } from "../scaling.js";
 import { type SetAside, setAsideFields } from "../set-aside.js";
 import { Verifier } from "../verifier.js";
 import { peakMonth } from "./resources.js";
@@ -31,6 +32,8 @@ export interface Confirmation {
   readonly excused?: readonly Excused[];
   /** What keeps the simulations from a plain PASS. */
   readonly doubts?: readonly Reason[];
+  /** The most replicas that each autoscaled workload had at the end of a simulation of the peak month. */
+  readonly scaledTo?: Replicas | undefined;
   /** Why `steps` ends early. */
   readonly failure?: string | FitResult | undefined;
 }
@@ -75,21 +78,18 @@ async function simulate(
     ...(doubts.length > 0 && { doubts: distinctDoubts(doubts) }),
   });
   let failure: Confirmation["failure"];
+  const replicas = new Map<number | undefined, Replicas | undefined>();
   const passed = new Map<number, Counts>();
   const confirm: Confirm = async (month, given, most) => {
     if (isSame(given, passed.get(month))) return given;
     const own = timeline.plannerIn(month);
     const plannerUpTo = (limits: Counts) =>
       new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given, limits) });
-    const sizing = {
-      ...input.sizing,
-      isChanged: true,
-      applyTo: (model: Model) => timeline.modelIn(month, input.sizing.applyTo(model)),
-    };
+    const resize = (model: Model) => timeline.modelIn(month, input.resize(model));
     // An objective is set aside if more nodes do not meet it, which `most` must not decide.
     const verifier = new Verifier(
       plannerUpTo({}),
-      { ...input, sizing },
+      { ...input, resize },
       accepted,
       month === peak ? 1 : OTHER_MONTH_EFFORT,
     );
@@ -108,6 +108,7 @@ async function simulate(
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
     excused.push(...(result.excused ?? []));
     doubts.push(...(result.doubts ?? []));
+    replicas.set(month, result.scaledTo);
     passed.set(month, counts);
     return counts;
   };
@@ -121,9 +122,16 @@ async function simulate(
     failure = undefined;
     const least = placed.map(({ counts }) => counts);
     const steps = await follow({ ...months, length: placed.length }, { least }, confirm);
-    return { steps, simulated: suppliedMonths(steps), ...harms(), failure };
+    const simulated = suppliedMonths(steps);
+    return {
+      steps,
+      simulated,
+      scaledTo: replicas.get(peakMonth(timeline, simulated)),
+      ...harms(),
+      failure,
+    };
   }
-  return { steps: placed, simulated: ends, ...harms() };
+  return { steps: placed, simulated: ends, scaledTo: replicas.get(peak), ...harms() };
 }
 
 function isSame(counts: Counts, other: Counts | undefined): boolean {

@@ -115,12 +115,15 @@ function scenarioRates(growth: Readonly<Record<string, string>>, given: Projecti
 }
 
 /** The most specific name decides. Returns undefined if no growth is given for the workload. */
-export function factorsFor({ factors }: Projection, workload: WorkloadObject): readonly number[] | undefined {
+export function factorsFor(
+  { factors }: Projection,
+  workload: KubernetesObject,
+): readonly number[] | undefined {
   const general = workload.metadata.namespace === SYSTEM_NAMESPACE ? [] : [ALL];
   return [...namesOf(workload), ...general].map((name) => factors.get(name)).find(Boolean);
 }
 
-function namesOf({ metadata: { namespace, name } }: WorkloadObject): string[] {
+function namesOf({ metadata: { namespace, name } }: KubernetesObject): string[] {
   return [`${namespace}/${name}`, namespace];
 }
 

@@ -6,18 +6,11 @@ import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
-import { scaleWorkloads, type Workloads } from "../scaling.js";
+import { scaleTraffic, scaleWorkloads, type Workloads } from "../scaling.js";
 import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
 
 /** The most pods that Kubernetes supports in one cluster. */
 const PODS_MAX = 150_000;
-
-/**
- * Growth fills the nodes until the pods only just fit, and pods of different sizes may then fit by a lucky choice among
- * equal nodes, or by a lucky order of the lost pods. Each month is therefore placed at least once more, within a budget of
- * placements times pods.
- */
-const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
 
 export interface Growth {
   /** True if the pods do not fit even today. `after` is then the result for today. */
@@ -62,7 +55,8 @@ export class Timeline {
 
   /** Grows a model that was compiled from the same manifests. */
   modelIn(month: number, model: Model): Model {
-    return { ...model, objects: this.objectsIn(month, model) };
+    const traffic = scaleTraffic(model, (object) => factorsFor(this.projection, object)?.[month] ?? 1);
+    return { ...model, traffic, objects: this.objectsIn(month, model) };
   }
 
   plannerIn(month: number): Planner {
@@ -73,13 +67,8 @@ export class Timeline {
   }
 
   #newPlanner(month: number): Planner {
-    const { cluster, task, demand } = this.today;
-    const objects = this.objectsIn(month);
-    const affordable = Math.min(RESHUFFLES_MAX, Math.floor(RESHUFFLED_PODS_MAX / podsIn(objects))) || 1;
-    return new Planner(
-      cluster.with({ objects, reshuffles: demand.classes.length > 1 ? affordable : 0 }),
-      task,
-    );
+    const { cluster, task } = this.today;
+    return new Planner(cluster.with({ objects: this.objectsIn(month) }).inHardOrder(), task);
   }
 
   /** Checks each month in turn, because fewer pods do not always fit where more do. */

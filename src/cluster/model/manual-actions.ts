@@ -131,6 +131,8 @@ export interface ActorModel {
     | { readonly kind: "outage"; readonly state: OutageState; readonly forUs: Micros }
     /** `of` names a Deployment as `deployment/namespace/name`. */
     | { readonly kind: "rolloutFailed"; readonly of: string };
+  /** The actor is left out of the runs without a failure of one of these targets (see `modelForRun`). */
+  readonly onlyWith?: readonly FailureTarget[];
   /** With several clusters: the one whose API or etcd the trigger watches. */
   readonly cluster?: number;
   /** The reaction time from the trigger to the first step, in µs. */

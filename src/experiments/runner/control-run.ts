@@ -4,7 +4,7 @@ import type { Replication } from "../../base/metrics/replication.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { PairedRuns, RunChange, UserRecord } from "../../cluster/paired-runs.js";
-import { roundOf } from "../../cluster/under-policy.js";
+import { modelForRun, roundOf } from "../../cluster/under-policy.js";
 import { separateFailuresOf } from "../statistics/failure-runs.js";
 import { PerRound } from "./per-round.js";
 import type { EndedSimulation } from "./repair-runs.js";
@@ -16,7 +16,7 @@ export interface SharedRuns extends PairedRuns {
   controlRun(untilUs: Micros): ControlRun;
 }
 
-/** By policy, length and change. */
+/** By policy, actors, length and change. */
 const CONTROL_RUNS = new PerRound<ControlRun>();
 
 export function sharingControlRuns(
@@ -32,9 +32,15 @@ export function sharingControlRuns(
       const { conditions = [], causes = [] } = simulated.results(round);
       return { conditions, causes, histories: simulated.recorder.serviceHistories() };
     };
+    const actors = modelForRun(model, policy, replication).actors.map(({ name }) => name);
     return paired.isReference
       ? simulate()
-      : CONTROL_RUNS.get(model, round, `${policy.name}/${untilUs}/${JSON.stringify(change)}`, simulate);
+      : CONTROL_RUNS.get(
+          model,
+          round,
+          `${policy.name}/${actors}/${untilUs}/${JSON.stringify(change)}`,
+          simulate,
+        );
   };
   // Each failure needs another length. Rounding it up to a power of two leaves few, whichever worker runs them.
   const withoutFailures = (untilUs: Micros, change: RunChange = {}): UserRecord => {

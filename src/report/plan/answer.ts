@@ -1,6 +1,8 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
 import type { TextTable } from "../../base/text-table.js";
+import { listText } from "../../base/words.js";
+import { lossText } from "../../capacity/detail-text.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { planDoubts, planStatus } from "../../capacity/status.js";
 import type { Note, VerdictData } from "../data/report.js";
@@ -12,6 +14,7 @@ import { monthsAnswer } from "./months-answer.js";
 import { claimText, todayAnswer } from "./multi-pool.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
+import { poolNames, unitOf } from "./resources.js";
 import { singlePoolAnswer } from "./single-pool.js";
 import { usageTable, usageWarnings } from "./usage.js";
 
@@ -56,7 +59,10 @@ const NOT_SIMULATED = "This result is based on placement only; no objective was 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
   const answer = searchAnswer(plan);
   const { confirmation } = answer;
-  const check: Note = { text: confirmation ?? NOT_SIMULATED, health: confirmation ? "ok" : "degraded" };
+  const check: Note = {
+    text: (confirmation ?? NOT_SIMULATED) + headroomText(plan),
+    health: confirmation ? "ok" : "degraded",
+  };
   const isOfPools = plan.kind === "multiPool";
   return {
     ...answer,
@@ -73,6 +79,25 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
     assumptions: isOfPools ? assumptionsOf(plan.report) : (plan.report.assumptions ?? []),
   };
+}
+
+/** For example ` Headroom after the loss of zone a: 4 of 40 cores (10 %).` */
+function headroomText(plan: CapacityPlan): string {
+  const isOfPools = plan.kind === "multiPool";
+  const { headroomAfterLoss: headroom } = (isOfPools ? plan.report : plan.report.enough) ?? {};
+  if (headroom === undefined) return "";
+  const { resource, capacity, requested, lost } = headroom;
+  const { pools } = isOfPools ? plan.report : plan.priced;
+  const { unit, amount } = unitOf(resource);
+  const free = Math.max(0, capacity - requested);
+  const what = resource === "cpu" ? unit : unit === "count" ? resource : `${unit} of ${resource}`;
+  const isEverywhere = pools.every(
+    ({ name, isControlPlane }) => isControlPlane || headroom.pools.includes(name),
+  );
+  const where = isEverywhere ? "" : ` in ${listText(poolNames(pools, headroom.pools), 2)}`;
+  const month = isOfPools && plan.report.byMonth ? " at the peak" : "";
+  const loss = lost === undefined ? "" : ` after the loss of ${lossText(lost, plan.terms)}`;
+  return ` Headroom${month}${loss}: ${amount(free)} of ${amount(capacity)} ${what}${where} (${Math.floor((100 * free) / capacity)} %).`;
 }
 
 function searchAnswer(plan: CapacityPlan): SearchAnswer {

@@ -34,9 +34,6 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
   const scope = months.some(({ missing }) => missing) ? "month that gets its nodes in time" : "planned month";
   const claim = `By placement, every ${scope} ${claimText(report, 1, terms)}${unchecked}.`;
   const notes = (texts: readonly string[]) => texts.map((text) => ({ text }));
-  // The simulation samples the orders in which lost pods arrive, which matter if they must fit into gaps.
-  const isFragmented = report.breakdown?.sets.some(({ steps }) => steps.lossPacking) === true;
-  const doubt = isFragmented ? " In a rare run, a large pod may still stay Pending after a loss." : "";
   const changes = changeTable(report, plan, money, terms);
   const isBuying = purchasesOf(plan).nodes > 0;
   const isRenting = rentedCounts(report, plan).some((count) => count > 0);
@@ -44,10 +41,7 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
     verdict: [headline, next],
     warnings: [...monthWarnings(report, plan, terms), ...warningLines(report, terms)],
     table: isBuying ? orderTable(report, plan, money, terms) : changes,
-    confirmation:
-      simulated.length === 0
-        ? undefined
-        : `Confirmed by simulation for ${which}${report.drained ? ", without the drain" : ""}.${doubt}`,
+    confirmation: simulated.length === 0 ? undefined : `Confirmed by simulation for ${which}.`,
     reasons: [],
     range: rangeNote(report, plan, money),
     budget: [

@@ -295,12 +295,11 @@ function confirmationOf({ proofs, losses = 0, drained = 0 }: MultiPoolReport): s
   );
   const all = losses === 1 ? "the loss" : `each of the ${losses} losses`;
   const scope = passed >= losses ? all : `${passed} of the ${losses} losses`;
-  const others = [...(passed < losses ? ["the other losses"] : []), ...(drained > 0 ? ["the drain"] : [])];
-  const placed = others.length === 0 ? "" : ` Only placement checked ${listText(others)}.`;
+  const placed = passed < losses ? " Only placement checked the other losses." : "";
   const result =
     losses === 0
       ? ""
-      : `: after ${scope}, no pod lacks a node, and what recovers on today's nodes still recovers`;
+      : `: after ${scope}${drained > 0 ? " and its worst drain" : ""}, no pod lacks a node, and what recovers on today's nodes still recovers`;
   return `Confirmed by simulation${result}.${placed}`;
 }
 

@@ -23,29 +23,24 @@ export function plannedNote(plan: CapacityPlan, planned: PlannedFile): Note {
 export function plannedComment(plan: CapacityPlan, planned: PlannedFile): string {
   const text = [
     `Written by seatrial plan. A run of this file tests ${subjectText(plan, planned)}.`,
-    ...(planned.isResized ? ["workload.overrides has the sizes of the workloads that the plan is for."] : []),
+    ...(planned.isResized
+      ? ["workload.overrides has the workloads and the traffic that the plan is for."]
+      : []),
     "The next plan replaces the file, so edit a copy.",
   ];
   const lines = [`Do the planned nodes ${goalText(plan)}?`, "", ...wrapped(text.join(" "), 100)];
   return lines.map((line) => `${`# ${line}`.trim()}\n`).join("");
 }
 
-function subjectText(
-  plan: CapacityPlan,
-  { month, isResized, isPinned, drained: nodes = [] }: PlannedFile,
-): string {
+function subjectText(plan: CapacityPlan, { month, isResized }: PlannedFile): string {
   if (plan.kind === "singlePool") return "the plan";
-  const { drained = 0, growth, byMonth } = plan.report;
+  const { growth, byMonth } = plan.report;
   const { setAside = [] } = byMonth ?? plan.report;
   const omitted = [
-    ...(drained > 0 && nodes.length === 0 ? ["the drain"] : []),
-    ...(isPinned === true ? ["HPAs"] : []),
     ...(growth === undefined ? [] : ["growth"]),
     ...(setAside.length > 0 ? ["the objectives that it misses"] : []),
   ];
-  const limits =
-    (nodes.length === 0 ? "" : `, after a drain of ${listText(nodes, 2)}`) +
-    (omitted.length === 0 ? "" : `, without ${listText(omitted)}`);
+  const limits = omitted.length === 0 ? "" : `, without ${listText(omitted)}`;
   if (byMonth === undefined || month === undefined)
     return `the plan${isResized ? " with the resized workloads" : ""}${limits}`;
   const { requested = 0 } = byMonth.months[month] ?? {};

@@ -17,6 +17,7 @@ import { worstVerdict } from "../summary/objectives.js";
 import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { costSentence } from "./money.js";
+import { shortfallText } from "./words.js";
 
 /** The result of one objective at one count. For a wildcard, it is that of the subject that is furthest from it. */
 export interface ObjectiveAtCount {
@@ -44,6 +45,11 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
   return {
     verdict: [headlineOf(plan), ...(enough ? [costSentence(plan.priced, { [pool]: enough.count })] : [])],
     warnings: [
+      ...(missed?.unplaced
+        ? [
+            `The runs with ${counted(missed.count, "node")} passed, but in another order of the pods, ${shortfallText(missed.unplaced, plan.terms)}.`,
+          ]
+        : []),
       ...deciding.flatMap((evaluation) => doubtLines(plan, evaluation)),
       ...(deciding.some((one) => runsOf(one) === 1)
         ? ["Each count was simulated once, so another seed may give another answer."]

@@ -96,7 +96,17 @@ export function compileActors(
       addProblem(at, [], { message }, problems);
     }
     const cluster = clusters.length > 1 && watched >= 0 && { cluster: watched };
-    return { name: actor.name, trigger, ...cluster, afterUs: variateUs(actor.after ?? "0s"), steps };
+    const onlyWith = actor.onlyWith
+      ?.flatMap((scope, nth) => resolveScope(scope, shared, placeBelow(at, "onlyWith", nth), problems))
+      .flatMap(({ targets }) => targets);
+    return {
+      name: actor.name,
+      trigger,
+      ...cluster,
+      ...(onlyWith && { onlyWith }),
+      afterUs: variateUs(actor.after ?? "0s"),
+      steps,
+    };
   });
 }
 

@@ -148,7 +148,6 @@ export function compileCluster(
   const { topology } = nodeGroups;
   const served = { ...services, topology, jobs };
   const { traffic, load } = compileRequests(spec, served, context);
-  const autoscaling = compileAutoscaling(spec, load, loaded, nodeGroups, context);
   const { network, discovery } = compilePaths(spec, served, traffic, context);
   const isolated = applyIsolation(
     spec,
@@ -160,6 +159,13 @@ export function compileCluster(
     },
     context,
   );
+  const overridden = withOverrides(
+    resized.overrides ?? workload.overrides ?? [],
+    { ...loaded, objects: isolated.objects },
+    topology,
+    context,
+  );
+  const autoscaling = compileAutoscaling(spec, load, { ...loaded, objects: overridden }, nodeGroups, context);
   const { standby = [] } = network;
   const controlPlane = compileControlPlane(
     controlPlaneOf(spec, nodes, place, problems),
@@ -206,12 +212,7 @@ export function compileCluster(
     ...compileProvider(spec),
     ...(spec.requirements && { requirements: compileRequirements(spec.requirements) }),
     ...isolated,
-    objects: withOverrides(
-      resized.overrides ?? workload.overrides ?? [],
-      { ...loaded, objects: isolated.objects },
-      topology,
-      context,
-    ),
+    objects: overridden,
     ...compilePlacement(workload.placement ?? [], loaded, topology, context),
     ...compileDownNodes(nodes, topology, controlPlane.mode, context),
     controlPlane,

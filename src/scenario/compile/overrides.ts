@@ -3,6 +3,7 @@
  * so they also reach a workload or a container that no manifest contains.
  */
 import { parseQuantity } from "../../base/units/quantity.js";
+import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Container } from "../../kube/api/containers.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodSpec } from "../../kube/api/pods.js";
@@ -75,8 +76,18 @@ export function withOverriddenSizes(
   return { ...applications, found };
 }
 
+export function withOverriddenRates(users: TrafficModel, input: readonly OverrideInput[]): TrafficModel {
+  const factor = input
+    .filter(
+      ({ of, traffic }) =>
+        traffic !== undefined && fullReference(of) === `service/${users.namespace}/${users.service}`,
+    )
+    .reduce((product, { traffic = 1 }) => product * traffic, 1);
+  return { ...users, ratePerSecond: users.ratePerSecond.map((rate) => rate * factor) };
+}
+
 function checkFields(
-  { of, remove, ...fields }: OverrideInput,
+  { of, remove, traffic, minReplicas, maxReplicas, ...fields }: OverrideInput,
   object: KubernetesObject,
   at: Place,
   problems: ObjectContext["problems"],
@@ -85,6 +96,13 @@ function checkFields(
     if (!isValid) addProblem(at, ["of"], { message: `expected ${what}`, value: of }, problems);
   };
   if (remove === true) expect(object.kind === "ResourceQuota", "a ResourceQuota, because of remove");
+  if (traffic !== undefined) expect(object.kind === "Service", "a Service, because of traffic");
+  if (object.kind === "HorizontalPodAutoscaler")
+    expect(
+      (minReplicas ?? object.spec.minReplicas) <= (maxReplicas ?? object.spec.maxReplicas),
+      "a minReplicas of at most maxReplicas",
+    );
+  else expect((minReplicas ?? maxReplicas) === undefined, "a HorizontalPodAutoscaler");
   const spec = podSpecOf(object);
   if (Object.keys(fields).length > 0) expect(spec !== undefined, "a workload");
   if (spec === undefined) return;
@@ -100,6 +118,10 @@ function checkFields(
 
 function overridden(object: KubernetesObject, override: OverrideInput): KubernetesObject {
   const { replicas, completions, centres } = override;
+  if (object.kind === "HorizontalPodAutoscaler") {
+    const { minReplicas = object.spec.minReplicas, maxReplicas = object.spec.maxReplicas } = override;
+    return { ...object, spec: { ...object.spec, minReplicas, maxReplicas } };
+  }
   const own = podSpecOf(object);
   if (own === undefined) return object;
   const spec = centres !== undefined && isScalable(object) ? spreadOver(centres, own, object.selector) : own;

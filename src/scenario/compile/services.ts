@@ -21,7 +21,7 @@ import { compileInitContainers } from "./init-containers.js";
 import { compileLoad } from "./load.js";
 import { compileMesh } from "./meshes.js";
 import type { ObjectContext, WrittenObjects } from "./objects.js";
-import { withOverriddenSizes } from "./overrides.js";
+import { withOverriddenRates, withOverriddenSizes } from "./overrides.js";
 import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
 import { withWellKnownZones } from "./storage-zones.js";
@@ -67,7 +67,11 @@ export function compileRequests(
   const traffic = withDefaultTraffic(listed, workload.defaultTraffic, loaded, topology, place, problems).map(
     (one) => (listed.includes(one) ? one : placeDefault(one)),
   );
-  return { traffic, load: compileLoad(workload, users, traffic, loaded, jobs, context) };
+  // A series is compiled to multiples of the written rates, so that it grows with them.
+  return {
+    traffic: traffic.map((one) => withOverriddenRates(one, workload.overrides ?? [])),
+    load: compileLoad(workload, users, traffic, loaded, jobs, context),
+  };
 }
 
 /** Compiles and checks the request paths. `otherwise` is the discovery to use if the objects need none. */

@@ -308,6 +308,14 @@ const condition = exactlyOne({
     .optional(),
 });
 
+const failedPlace = exactlyOne({
+  node: locationName.describe("A node, by name.").optional(),
+  rack: locationName.describe("A rack, by name.").optional(),
+  centre: locationName.describe("A centre, by name.").optional(),
+  site: locationName.describe("A site, by name.").optional(),
+  cluster: name.describe("A cluster, by name.").optional(),
+});
+
 export const actor = withExactlyOneOf(
   z.strictObject({
     name: name.describe("A unique name for the actor."),
@@ -318,6 +326,10 @@ export const actor = withExactlyOneOf(
     at: optional(
       z.union([duration, z.array(duration).min(1)], { error: "expected a duration, or a list of them" }),
       "The time or times at which the actor is triggered.",
+    ),
+    onlyWith: optional(
+      z.array(failedPlace).min(1),
+      "The actor takes part only in the runs that have a failure of one of these targets, at any time. With `separateRuns`, each loss can thus follow another drain. Default: all runs.",
     ),
     when: optional(condition, "The condition that triggers the actor. The actor checks it every 10 s."),
     after: optional(

@@ -34,14 +34,18 @@ export const cluster = z.strictObject({
     "The size of workloads in this cluster: a number, or a percentage of the manifests' replicas, rounded up. One value applies to every Deployment except those of `kube-system`, of applications and of their operators, and adds no replicas. A mapping names workloads, such as `statefulset/shop/db` or `deployment/shop/*`, and a later entry wins. The `minReplicas` of their HorizontalPodAutoscalers changes in the same way. The runbook step `scaleUp` restores the replicas.",
   ),
   workload: optional(
-    workload.pick({
-      manifests: true,
-      objects: true,
-      overrides: true,
-      placement: true,
-      arrivals: true,
-      rollouts: true,
-    }),
+    workload
+      .pick({
+        manifests: true,
+        objects: true,
+        overrides: true,
+        placement: true,
+        arrivals: true,
+        rollouts: true,
+      })
+      .refine(({ overrides = [] }) => overrides.every(({ traffic }) => traffic === undefined), {
+        error: "expected overrides of traffic in spec.workload, because the clusters share their users",
+      }),
     "Entries that are added to those of `spec.workload`. With `manifests` or `objects`, the cluster inherits none of these six lists. Traffic, calls, load and timings are always shared.",
   ),
   controlPlane: optional(

@@ -265,6 +265,18 @@ const override = z.strictObject({
     wholeNumber(0, SIMULATION_LIMITS.podsPerWorkload),
     "The number of replicas, or the parallelism of a Job.",
   ),
+  minReplicas: optional(
+    wholeNumber(1, SIMULATION_LIMITS.podsPerWorkload),
+    "For a HorizontalPodAutoscaler: its `minReplicas`.",
+  ),
+  maxReplicas: optional(
+    wholeNumber(1, SIMULATION_LIMITS.podsPerWorkload),
+    "For a HorizontalPodAutoscaler: its `maxReplicas`.",
+  ),
+  traffic: optional(
+    z.number().min(0),
+    "For a Service: the factor by which the requests of its users are multiplied. The factors of several entries are multiplied too.",
+  ),
   completions: optional(wholeNumber(0), "The completions of a Job."),
   containers: optional(
     z.record(z.string(), resources),
@@ -292,7 +304,7 @@ export const workload = z.strictObject({
   ),
   overrides: optional(
     z.array(override),
-    "Changes to the size of workloads, which apply after admission and leave the manifests as they are. `seatrial plan` writes the load that it planned for here.",
+    "Changes to the size and the traffic of workloads, which apply after admission and leave the manifests as they are. `seatrial plan` writes the load that it planned for here.",
     [],
   ),
   placement: optional(

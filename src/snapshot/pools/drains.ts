@@ -45,7 +45,7 @@ export function drainable(nodes: readonly Node[]): boolean[] {
   return nodes.map((node) => isWorker(node) && pools.get(poolOf(node))?.length === 1);
 }
 
-function isWorker({ metadata }: Pick<Node, "metadata">): boolean {
+export function isWorker({ metadata }: Pick<Node, "metadata">): boolean {
   return !Object.keys(metadata.labels).some(isControlPlaneRole);
 }
 

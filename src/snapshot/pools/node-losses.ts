@@ -8,6 +8,7 @@ import type { pendingPods as pendingInCluster } from "../explain.js";
 import { schedulePending } from "../schedule.js";
 import { podsToPlace } from "./drains.js";
 import { keepingBarePods, type PendingRules } from "./pending-pods.js";
+import { inHardOrder } from "./replacement-order.js";
 
 /**
  * Returns a copy of the cluster in which the nodes have lost power and the replacement pods are scheduled
@@ -35,6 +36,7 @@ export function nodeLossCheck(
   placed: PlacementCluster,
   objectAt: ObjectLookup,
   pending: PendingRules,
+  isHard = false,
 ): (name: string) => boolean {
   const scratch = placed.copy();
   return (name) => {
@@ -43,8 +45,8 @@ export function nodeLossCheck(
     // The deletion of an ephemeral claim cannot be undone.
     if (pods.some(({ object }) => object.spec.volumes.some(({ ephemeral }) => ephemeral))) return false;
     const replaced = displace(scratch, objectAt, [name], []);
-    const fits = replaced.every((key) => {
-      const { info, object } = scratch.pod(key);
+    const waiting = replaced.map((key) => scratch.pod(key));
+    const fits = (isHard ? inHardOrder(scratch, waiting) : waiting).every(({ key, info, object }) => {
       if (pending.mayStayPending(key, object)) return true;
       const decision = scratch.framework(info)?.schedule(info);
       if (decision?.kind === "scheduled") scratch.bind(key, scratch.cache.node(decision.node).name);

@@ -86,6 +86,8 @@ export interface PlanClusterOptions extends ClusterOptions, PendingRuleOptions {
   readonly survive: readonly Survival[];
   /** The names of the losses of centres and sites that need not be survived, such as `site city`. */
   readonly exemptLosses?: readonly string[];
+  /** They replace those of `survive`, and are valid for only one set of counts. */
+  readonly losses?: readonly Loss[];
   readonly part?: ClusterPart;
   /**
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
@@ -125,6 +127,7 @@ export class PlanCluster {
   readonly #pools: Pools;
   readonly #pending: PendingRules;
   readonly #objectAt: ObjectLookup;
+  #demand: Demand | undefined;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
   constructor(model: Pick<Model, "topology" | "objects">, options: PlanClusterOptions) {
@@ -291,6 +294,11 @@ export class PlanCluster {
 
   /** Returns what the pods need and what the nodes of each pool offer. */
   demand(): Demand {
+    this.#demand ??= this.#newDemand();
+    return this.#demand;
+  }
+
+  #newDemand(): Demand {
     const { objects, volumes } = this.expand(Object.fromEntries(this.pools.map((name) => [name, 1])));
     const cluster = PlacementCluster.of(objects, { ...this.#options, volumes });
     const poolOfNode = new Map(this.pools.map((pool) => [`${pool.replace("/", "-")}-0`, pool]));
@@ -388,7 +396,7 @@ export class PlanCluster {
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode =
       count === 0 && losses.length > COPIED_LOSSES_MAX
-        ? nodeLossCheck(placed, this.#objectAt, this.#pending)
+        ? nodeLossCheck(placed, this.#objectAt, this.#pending, index > 0)
         : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
@@ -404,7 +412,8 @@ export class PlanCluster {
   }
 
   losses(counts: Counts): Loss[] {
-    return lossesOf(this.nodes(counts), this.survive).filter(({ name }) => !this.exemptLosses.includes(name));
+    const { losses = lossesOf(this.nodes(counts), this.survive) } = this.#options;
+    return losses.filter(({ name }) => !this.exemptLosses.includes(name));
   }
 
   left(cluster: PlacementCluster, isIntact = false): PendingPod[] {

@@ -8,8 +8,7 @@ import type { PlacedPod, PlacementCluster } from "../cluster.js";
 import { pendingPods } from "../explain.js";
 
 /** Returns the Pending pods in that order. A pod's size is the sum of its fractions of what all of them request. */
-export function inHardOrder(cluster: PlacementCluster): PlacedPod[] {
-  const pods = pendingPods(cluster);
+export function inHardOrder(cluster: PlacementCluster, pods = pendingPods(cluster)): PlacedPod[] {
   const totals = new Map<number, number>();
   for (const { resource, amount } of pods.flatMap(({ info }) => info.shape.requests))
     totals.set(resource, (totals.get(resource) ?? 0) + amount);

@@ -93,6 +93,12 @@ describe("plan", () => {
     expect((await workspace.inFolder("run", "plan/planned.yaml")).code).toBe(0);
   });
 
+  it("drains a node of the cluster that takes over", async () => {
+    expect(await countsOf(warm, "--drained", "1", "--out", "drained")).toMatchObject({ "far/app": 3 });
+    expect(workspace.read("drained/planned.yaml")).toContain("drain-far-app-0");
+    expect((await workspace.inFolder("run", "drained/planned.yaml")).code).toBe(0);
+  });
+
   it("counts the nodes for the scale-up as the cost of surviving the loss", async () => {
     expect((await json("plan", warm, "--no-simulate")).withoutLosses.nodes).toBe(3);
   });

@@ -1,0 +1,143 @@
+/** Sums the capacity that a loss leaves, in order to find the worst drain for it and the headroom after both. */
+import { groupedBy, sumOf } from "../base/units/lists.js";
+import type { Loss } from "../outages/survivals.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import type { Demand } from "../snapshot/pools/demand.js";
+import { isWorker } from "../snapshot/pools/drains.js";
+import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import { confinedTo, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
+
+/** The resource of which a loss and a drain leave least. */
+export interface Headroom {
+  readonly resource: string;
+  readonly pools: readonly string[];
+  /** What the remaining nodes of these pools offer beside the DaemonSet pods, in the units of `Demand`. */
+  readonly capacity: number;
+  /** By the pods that can run nowhere else. */
+  readonly requested: number;
+  readonly lost?: string | undefined;
+}
+
+/** The names of the nodes of each supplier. */
+type Nodes = ReadonlyMap<string, readonly string[]>;
+
+interface Need extends Pick<Headroom, "resource" | "pools"> {
+  readonly capacityOf: (nodes: Nodes) => number;
+  readonly replaced: number;
+  readonly notReplaced: number;
+}
+
+export function headroomOf(cluster: PlanCluster, counts: Counts): Headroom | undefined {
+  const all = cluster.parts.flatMap((part) => {
+    const remaining = new RemainingCapacity(part, counts);
+    const losses = part.losses(counts);
+    return (losses.length > 0 ? losses : [undefined]).flatMap((loss) => remaining.headroomAfter(loss) ?? []);
+  });
+  return fullest(all);
+}
+
+/** It describes one cluster. */
+export class RemainingCapacity {
+  readonly #nodes: Nodes;
+  readonly #drained: number;
+  readonly #needs: readonly Need[];
+  /** The suppliers that can be drained, in sets that share no pods. */
+  readonly #sets: readonly (readonly string[])[];
+
+  constructor(cluster: PlanCluster, counts: Counts) {
+    const demand = cluster.demand();
+    const namesIn = (pool: string): string[] =>
+      Array.from({ length: counts[pool] ?? 0 }, (_, ordinal) => `${pool.replace("/", "-")}-${ordinal}`);
+    this.#nodes = new Map(
+      demand.suppliers.map(({ name }) => [name, name in counts ? namesIn(name) : [name]]),
+    );
+    this.#drained = cluster.drained;
+    const workers = demand.suppliers
+      .filter(({ name, node }) => counts[name] !== 0 && (isWorker(node) || node.taints.length === 0))
+      .map(({ name }) => name);
+    this.#sets = separateSets(demand, workers, false).flatMap(({ pools, classes }) =>
+      classes.length > 0 ? [pools] : [],
+    );
+    this.#needs = needsOf(demand);
+  }
+
+  /**
+   * Returns the nodes outside the loss whose drain leaves the others fullest. Sets of nodes that share no pods do not
+   * compete for capacity, so one run can test a drain in each.
+   */
+  worstDrain(lost: readonly string[]): string[] {
+    const powered = this.#without(lost);
+    return this.#sets.flatMap((pools) => {
+      const drained: string[] = [];
+      while (drained.length < this.#drained) {
+        const left = this.#without([...lost, ...drained]);
+        const choices = pools.flatMap((pool) => {
+          const [node, ...others] = left.get(pool) ?? [];
+          const fractions = this.#uses(new Map(left).set(pool, others), powered)
+            .map(fractionOf)
+            .sort((a, b) => b - a);
+          return node === undefined ? [] : { node, fractions, size: others.length };
+        });
+        // Pods that are spread over zones have least capacity in the smallest pool.
+        const [worst] = choices.sort((a, b) => firstDifference(b.fractions, a.fractions) || a.size - b.size);
+        if (worst === undefined) break;
+        drained.push(worst.node);
+      }
+      return drained;
+    });
+  }
+
+  headroomAfter(loss: Loss | undefined): Headroom | undefined {
+    const lost = loss?.nodes ?? [];
+    const uses = this.#uses(this.#without([...lost, ...this.worstDrain(lost)]), this.#without(lost));
+    const worst = fullest(uses.filter(({ capacity }) => capacity > 0));
+    return worst && { ...worst, lost: loss?.name };
+  }
+
+  #without(names: readonly string[]): Nodes {
+    const gone = new Set(names);
+    return new Map(Array.from(this.#nodes, ([pool, nodes]) => [pool, nodes.filter((one) => !gone.has(one))]));
+  }
+
+  /** Pods that are not replaced count only for the part of the nodes that is `powered`. */
+  #uses(usable: Nodes, powered: Nodes): Headroom[] {
+    return this.#needs.map(({ capacityOf, replaced, notReplaced, ...need }) => ({
+      ...need,
+      capacity: capacityOf(usable),
+      requested: replaced + Math.round((notReplaced * capacityOf(powered)) / (capacityOf(this.#nodes) || 1)),
+    }));
+  }
+}
+
+function needsOf(demand: Demand): Need[] {
+  const own = demand.classes.map((one) => poolsOfClass(demand, one));
+  const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
+  return [...groupedBy([...own, ...joined], String).values()].flatMap(([pools = []]) => {
+    const { classes } = confinedTo(demand, pools);
+    const suppliers = demand.suppliers.filter(({ name }) => pools.includes(name));
+    const replaced = totalRequests({ classes: classes.filter(({ isReplaced }) => isReplaced) });
+    return Array.from(
+      totalRequests({ classes }),
+      ([resource, total]): Need => ({
+        resource,
+        pools,
+        capacityOf: (nodes) =>
+          sumOf(suppliers, ({ name, free }) => (free.get(resource) ?? 0) * (nodes.get(name)?.length ?? 0)),
+        replaced: replaced.get(resource) ?? 0,
+        notReplaced: total - (replaced.get(resource) ?? 0),
+      }),
+    );
+  });
+}
+
+function fractionOf({ requested, capacity }: Headroom): number {
+  return requested / Math.max(1, capacity);
+}
+
+function fullest(all: readonly Headroom[]): Headroom | undefined {
+  return all.toSorted((a, b) => fractionOf(b) - fractionOf(a))[0];
+}
+
+function firstDifference(a: readonly number[], b: readonly number[]): number {
+  return a.map((value, index) => value - (b[index] ?? 0)).find(Boolean) ?? 0;
+}

@@ -1,0 +1,121 @@
+/** A plan simulates the traffic, the autoscalers and the drains that it promises. */
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { modelForRun } from "../../src/cluster/under-policy.js";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
+import { planAnswer } from "../../src/report/plan/answer.js";
+import { Workspace } from "../app/cli/harness.js";
+import {
+  autoscalerOf,
+  nodePool,
+  serviceOf,
+  sizedWorkload,
+  workloadOf,
+  writeScenario,
+} from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const WEB = "deployment/default/web";
+const planOf = (file: string, options: PlanOptions) =>
+  findPlan(file, { out: `${file}-plan`, ...options }, { workers: 0 });
+
+async function plannedOf(file: string, options: PlanOptions) {
+  const plan = await planOf(file, { simulate: false, ...options });
+  const name = workspace.write("planned.yaml", present(plan.planned, "there is a plan").text);
+  const { compiled } = await compileAndValidate(
+    await openScenario(`${workspace.folder}/${name}`, {}, "first"),
+  );
+  return { plan, ...compiled };
+}
+
+/** Two pods of one core are 50 % busy. */
+function shopOf(maxReplicas?: number, users: object = {}): string {
+  const objects = [
+    sizedWorkload("web", 2, 1, { cpu: "1" }),
+    serviceOf("web"),
+    ...(maxReplicas ? [autoscalerOf("web", maxReplicas)] : []),
+  ];
+  const traffic = [{ service: "default/web", from: { a: "100/s" }, timeout: "2s", ...users }];
+  return writeScenario(workspace, { a: [nodePool("app", 1)] }, [], {
+    workload: { objects, traffic, load: [{ busy: "50%" }] },
+  });
+}
+
+describe("planned.yaml", () => {
+  it("has the month's traffic, today's cost of a request, and an HPA that may follow", async () => {
+    const { model } = await plannedOf(shopOf(3), { growth: 0.5, months: 2 });
+    expect(model.traffic[0]?.ratePerSecond).toEqual([225]);
+    expect(model.load?.costs.get(WEB)?.cpuUs).toBe(10_000);
+    expect(model.autoscaling?.horizontal).toMatchObject({
+      enabled: true,
+      autoscalers: [{ spec: { minReplicas: 2, maxReplicas: 5 } }],
+    });
+  });
+
+  it("drains the largest node that each loss leaves, and the plan states the headroom", async () => {
+    const poolOf = (cpu: string) => [nodePool("app", 2, { allocatable: { cpu, memory: "1Gi" } })];
+    const pools = Object.fromEntries([..."abc"].map((centre) => [`${centre}/app`, { min: 2, max: 2 }]));
+    const file = writeScenario(
+      workspace,
+      { a: poolOf("8"), b: poolOf("4"), c: poolOf("6") },
+      [sizedWorkload("web", 7, 1)],
+      { plan: { pools } },
+    );
+    const { plan, model, policies } = await plannedOf(file, { survive: ["anyCentre"], drained: 1 });
+    const drains = [0, 1, 2].map((run) =>
+      modelForRun(model, present(policies[0], "there is a policy"), run).actors.map(({ name }) => name),
+    );
+    expect(drains).toEqual([["drain-c-app-0"], ["drain-a-app-0"], ["drain-a-app-0"]]);
+    expect(planAnswer(plan).checks[0]?.text).toContain(
+      "Headroom after the loss of centre a: 7 of 14 cores (50 %).",
+    );
+  });
+});
+
+describe("a plan", () => {
+  it("names the replicas that the traffic needs, if more nodes do not help", async () => {
+    expect(await planOf(shopOf(3), { load: 4.5 })).toMatchObject({
+      isFeasible: false,
+      report: { bottlenecks: [{ of: WEB, isAutoscaled: true, replicas: 3, needed: 5 }] },
+    });
+  });
+
+  it("counts the pods that an HPA adds in the simulation, also for today's nodes", async () => {
+    const file = shopOf(6, { shape: { steps: [{ at: "61s", times: 4 }] } });
+    expect((await planOf(file, { horizon: 360e6 })).report).toMatchObject({
+      plan: { now: { fits: false }, search: { counts: { "a/app": 2 } } },
+      headroomAfterLoss: { requested: 6_000, capacity: 8_000 },
+    });
+  });
+
+  it("for one pool rejects nodes on which the lost pods fit only in some orders", async () => {
+    // In every run, the small pods are replaced last.
+    const tolerations = [
+      {
+        key: "node.kubernetes.io/unreachable",
+        operator: "Exists",
+        effect: "NoExecute",
+        tolerationSeconds: 360,
+      },
+    ];
+    const objects = [sizedWorkload("large", 1, 4), workloadOf("small", 2, { tolerations })];
+    const file = writeScenario(
+      workspace,
+      { a: [nodePool("app", 2, { allocatable: { cpu: "400", memory: "1600Gi" } })], b: [nodePool("app", 2)] },
+      objects,
+      {
+        horizon: "10m",
+        failures: [{ kind: "power", scope: { centre: "a" }, at: "1m" }],
+        objectives: [{ metric: "podsPendingAtEnd", atMost: 0 }],
+      },
+    );
+    expect((await planOf(file, { pool: "b/app", min: 2, max: 3 })).report).toMatchObject({
+      tooFew: { count: 2, unplaced: { lost: "centre a" } },
+      enough: { count: 3, headroomAfterLoss: { requested: 6_000, capacity: 12_000 } },
+    });
+  });
+});
