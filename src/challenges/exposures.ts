@@ -11,8 +11,8 @@ import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { hasLocalRouting } from "../outages/loss-screening.js";
 import type { ExposureKind } from "../outages/risks.js";
 import type { Objective } from "../scenario/objectives.js";
-import type { Layout } from "../snapshot/pools/gathering.js";
 import { replicaRules } from "../snapshot/pools/replica-rules.js";
+import type { Layout } from "../snapshot/sampling/placer.js";
 import type { ClusterPlacement, SampledPlacement } from "../snapshot/sampling/samples.js";
 import type { StartedCluster } from "../snapshot/sampling/started-cluster.js";
 

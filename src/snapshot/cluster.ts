@@ -177,15 +177,15 @@ export class PlacementCluster {
    * Returns a copy on which changes can be tried out. Changes to the copy's nodes and pods do not affect this
    * cluster. The two share their volume table, unless a pod has an ephemeral volume, whose claim goes with the pod.
    * `attempts` is about how many pods will be scheduled on the copy. It affects only the speed. A copy with a
-   * `seed` has its own random numbers, and always its own volumes.
+   * `variation` of the options always has its own volumes.
    */
-  copy(attempts = Number.POSITIVE_INFINITY, seed?: string): PlacementCluster {
+  copy(attempts = Number.POSITIVE_INFINITY, variation?: Partial<ClusterOptions>): PlacementCluster {
     const { resources } = this.cache;
     const isEphemeral = ({ info }: PlacedPod) => info.shape.volumes.some(({ kind }) => kind === "ephemeral");
     const hasOwnVolumes =
-      this.#volumes !== undefined && (seed !== undefined || [...this.pods].some(isEphemeral));
+      this.#volumes !== undefined && (variation !== undefined || [...this.pods].some(isEphemeral));
     const copy = new PlacementCluster(
-      seed === undefined ? this.#options : { ...this.#options, seed },
+      variation ? { ...this.#options, ...variation } : this.#options,
       this.#shapes,
       resources,
       this.#budgets,

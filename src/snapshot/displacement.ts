@@ -157,11 +157,14 @@ function needsReplacement(pod: Pod): boolean {
  * replacement keeps the pod's name, although in Kubernetes only a StatefulSet's pods do.
  */
 export function recreated(pod: Pod): Pod | undefined {
+  return controllerOf(pod.metadata) && asCreated(pod);
+}
+
+export function asCreated(pod: Pod): Pod {
   const { creationTimestamp, deletionTimestamp, ...metadata } = pod.metadata;
   const { nodeName, ...rest } = pod.spec;
   // Keep the same spec object if possible. The cache in shapes.ts recognises the pods of one template by that
   // object's identity.
   const spec = nodeName === undefined ? pod.spec : rest;
-  if (controllerOf(metadata) === undefined) return undefined;
   return { ...pod, metadata: { ...metadata, uid: "" }, spec, status: { phase: "Pending", ready: false } };
 }

@@ -59,7 +59,7 @@ describe("the shortcuts of the trials", () => {
     const text = JSON.stringify(generateApplication("1", "web", "sharedClaim", 3).manifests);
     const job = jobFor(JSON.parse(text.replace('"replicas":1', `"replicas":${replicas}`))).original;
     const simulator = new Simulator(job);
-    const nodes = simulator.nodesUnder(apartProbe(setupOf(job, simulator), false));
-    expect(nodes !== undefined).toBe(isAlone);
+    const layout = simulator.layoutUnder(apartProbe(setupOf(job, simulator), false));
+    expect(layout !== undefined).toBe(isAlone);
   });
 });

@@ -131,16 +131,16 @@ function placementOf(
 }
 
 function probed(
-  { model, start, warmUpUs }: TrialSetup,
+  { model, nodes, warmUpUs }: TrialSetup,
   simulator: Simulator,
   probe: Probe,
 ): readonly PlacedPod[] {
-  const nodes = simulator.nodesUnder(probe);
-  if (nodes === undefined)
+  const layout = simulator.layoutUnder(probe);
+  if (layout === undefined)
     return simulator.run({ ...model, traffic: [], horizonUs: warmUpUs }, probe).result.pods;
-  return start.result.pods.map(({ workload, outcome }, index) => {
-    const node = present(model.topology.nodes[nodes[index] ?? -1], "every pod has a node");
-    return { workload, outcome, node: node.name, zone: zoneOf(model, node) };
+  return layout.map(({ workload, node }) => {
+    const found = nodes.find(({ name }) => name === node);
+    return { workload, outcome: "Ready", node, zone: zoneOf(model, present(found, "a pod's node is up")) };
   });
 }
 

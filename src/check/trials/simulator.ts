@@ -6,10 +6,8 @@ import { fail, present } from "../../base/assert.js";
 import type { PodRow, Replication } from "../../base/metrics/replication.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { Cluster } from "../../cluster/cluster.js";
-import type { ClusterCore } from "../../cluster/core.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { SuccessHistory } from "../../cluster/requests/success-history.js";
-import { isStartUpToScheduler, scheduleAlone } from "../../cluster/scheduler/scheduler-alone.js";
 import { runCluster } from "../../cluster/simulate.js";
 import { readManifests } from "../../kube/read/manifests.js";
 import { PodConfiguration } from "../../kube/read/pod-configuration.js";
@@ -22,6 +20,8 @@ import { validateFields } from "../../scenario/init/fields.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
+import type { Layout } from "../../snapshot/sampling/placer.js";
+import { type RepeatedStart, repeatedStart } from "../../snapshot/sampling/repeated-start.js";
 import { type Probe, withProbe } from "./probes.js";
 import type { TrialJob } from "./types.js";
 
@@ -49,8 +49,7 @@ export class Simulator {
   readonly #overrides: CompileOverrides;
   #policy: PolicyModel | undefined;
   #validated: Scenario | undefined;
-  /** The cluster after `start`, if the scheduler alone can place its pods. */
-  #started: ClusterCore | undefined;
+  #repeatStart: RepeatedStart | undefined;
 
   constructor(job: TrialJob, shortcuts: readonly Shortcut[] = SHORTCUTS) {
     this.#job = job;
@@ -75,22 +74,22 @@ export class Simulator {
     return compiled.model;
   }
 
-  /** Runs a model in which the pods start and nothing else happens. `nodesUnder` places these pods. */
+  /** Runs a model in which the pods start and nothing else happens. `layoutUnder` places these pods. */
   start(compiled: Model): TrialRun {
     const cluster = this.#simulate(compiled);
     const run = trialRunOf(cluster);
-    if (this.#shortcuts.includes("schedulerAlone") && isStartUpToScheduler(cluster.core, run.result.pods))
-      this.#started = cluster.core;
+    // Only a snapshot breaks ties at random.
+    if (this.#shortcuts.includes("schedulerAlone") && this.#job.scope !== "snapshot")
+      this.#repeatStart = repeatedStart(cluster, run.result.pods);
     return run;
   }
 
   /** Returns the node of each pod of `start` under a probe, or undefined if that takes a whole run to find out. */
-  nodesUnder(probe: Probe): number[] | undefined {
-    if (this.#started === undefined) return undefined;
+  layoutUnder(probe: Probe): Layout | undefined {
     const { policy, registry } = this.#scheduler(probe);
-    const nodes = scheduleAlone(this.#started, policy, registry);
-    if (nodes !== undefined) this.runs++;
-    return nodes;
+    const layout = this.#repeatStart?.({ profiles: policy.profiles, registry });
+    if (layout !== undefined) this.runs++;
+    return layout;
   }
 
   run(compiled: Model, probe?: Probe): TrialRun {

@@ -97,7 +97,7 @@ function metaOf(name: string, namespace: string, uid: string): ObjectMeta {
   return newMetadata(name, { namespace, uid });
 }
 
-function nodeObject({ name, labels, allocatable }: TopologyNode, record: NodeRecord): Node {
+function nodeObject({ name, labels, allocatable, declaredFeatures }: TopologyNode, record: NodeRecord): Node {
   return {
     kind: "Node",
     metadata: { ...metaOf(name, "", name), labels },
@@ -105,6 +105,7 @@ function nodeObject({ name, labels, allocatable }: TopologyNode, record: NodeRec
     taints: record.taints,
     allocatable,
     images: [],
+    ...(declaredFeatures && { declaredFeatures }),
     ready: record.ready === "True",
   };
 }

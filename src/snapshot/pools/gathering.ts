@@ -7,10 +7,8 @@
  */
 import { groupedBy } from "../../base/units/lists.js";
 import type { KnownOutage, Loss } from "../../outages/survivals.js";
+import type { Layout } from "../sampling/placer.js";
 import type { ReplicaRule } from "./replica-rules.js";
-
-/** The pods that have a node. `pod` is the name without the namespace. */
-export type Layout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];
 
 /** One placement, and what it becomes in each drain that is checked. */
 export interface Sample {

@@ -4,7 +4,8 @@ import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { PlacementCluster } from "../cluster.js";
 import { isDrained } from "../nodes.js";
-import type { Layout, Sample } from "./gathering.js";
+import type { Layout } from "../sampling/placer.js";
+import type { Sample } from "./gathering.js";
 import type { ReplicaRule } from "./replica-rules.js";
 
 export class Sampler {

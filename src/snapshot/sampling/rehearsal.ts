@@ -1,4 +1,4 @@
-/** A cluster whose replicas are placed and moved by the real scheduler, while no time passes. */
+/** A cluster whose replicas and roles are moved by events, while no time passes. */
 
 import { assert, present } from "../../base/assert.js";
 import { type RandomStream, RandomStreams } from "../../engine/random.js";
@@ -6,23 +6,20 @@ import { mean } from "../../engine/variates.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { linkBetween } from "../../topology/topology.js";
 import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
-import { schedulePending } from "../schedule.js";
+import { Placer } from "./placer.js";
 import { firstRoles, type Roles, rolesAfterAbsence, type Surroundings } from "./roles.js";
 import type { Replica, StartedCluster } from "./started-cluster.js";
 
-export class Rehearsal {
+export class Rehearsal extends Placer {
   readonly started: StartedCluster;
-  readonly cluster: PlacementCluster;
   readonly random: RandomStream;
   roles: readonly Roles[];
   /** The current pod of each replica, by the replica's key. */
   readonly #pods: Map<string, Pod>;
-  /** The keys of the pods that have no node. */
-  #pending: string[] = [];
 
-  private constructor(started: StartedCluster, cluster: PlacementCluster, seed: string, from?: Rehearsal) {
+  private constructor(started: StartedCluster, cluster: PlacementCluster, seed = "", from?: Rehearsal) {
+    super(cluster, started.replicas);
     this.started = started;
-    this.cluster = cluster;
     this.random = new RandomStreams(seed).stream("history");
     this.roles = (from ?? started).roles;
     this.#pods = new Map(from ? from.#pods : []);
@@ -30,18 +27,12 @@ export class Rehearsal {
 
   /** Returns the cluster before any replica is created. */
   static of(started: StartedCluster, options: ClusterOptions): Rehearsal {
-    return new Rehearsal(started, PlacementCluster.of(started.objects, { ...options, volumes: true }), "");
+    return new Rehearsal(started, PlacementCluster.of(started.objects, { ...options, volumes: true }));
   }
 
-  /** Returns an independent copy with other random numbers. */
-  fork(seed: string): Rehearsal {
+  override fork(variation: Partial<ClusterOptions>, attempts?: number): Rehearsal {
     assert(this.isComplete, "only a cluster at rest is copied");
-    return new Rehearsal(this.started, this.cluster.copy(Number.POSITIVE_INFINITY, seed), seed, this);
-  }
-
-  /** Whether every replica that was created has a node. */
-  get isComplete(): boolean {
-    return this.#pending.length === 0;
+    return new Rehearsal(this.started, this.cluster.copy(attempts, variation), variation.seed, this);
   }
 
   podOf({ key }: Pick<Replica, "key">): Pod {
@@ -61,9 +52,9 @@ export class Rehearsal {
   /** Creates a pod for the replica. Without `node`, it is Pending until {@link schedule} is called. */
   create(replica: Replica, pod = replica.revisions[0], node?: string): void {
     this.#pods.set(replica.key, pod);
-    const { key } = this.cluster.addPod(pod);
-    if (node === undefined) this.#pending.push(key);
-    else this.cluster.bind(key, node);
+    const added = this.cluster.addPod(pod);
+    if (node === undefined) this.enqueue([added]);
+    else this.cluster.bind(added.key, node);
   }
 
   delete(pod: Pod): void {
@@ -78,15 +69,6 @@ export class Rehearsal {
       this.create(replica, this.podOf(replica));
     }
     this.schedule();
-  }
-
-  schedule(): void {
-    const { cluster } = this;
-    const waiting = (keys: readonly string[]) =>
-      [...new Set(keys)].flatMap((key) => cluster.find(key) ?? []).filter(({ node }) => node === undefined);
-    const { evicted } = schedulePending(cluster, waiting(this.#pending));
-    const preempted = [...evicted.keys()].filter((key) => this.started.replicas.has(key));
-    this.#pending = waiting([...this.#pending, ...preempted]).map(({ key }) => key);
   }
 
   /** Gives the stores the roles of a new cluster, unless their pods are pinned. */

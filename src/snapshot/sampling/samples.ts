@@ -8,10 +8,10 @@ import { simulatedUntil } from "../../cluster/simulate.js";
 import type { History } from "../../outages/risks.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { pendingPods } from "../explain.js";
-import type { Layout } from "../pools/gathering.js";
 import { afterLoss } from "../pools/node-losses.js";
 import { settleDescheduler } from "./descheduling.js";
 import { HISTORIES } from "./histories.js";
+import type { Layout } from "./placer.js";
 import { Rehearsal } from "./rehearsal.js";
 import type { Roles } from "./roles.js";
 import { type Replica, type StartedCluster, startedClusters } from "./started-cluster.js";
@@ -101,7 +101,7 @@ export function samplePlacements(
   };
   const samples: SampledPlacement[] = [];
   const after = (history: History, index: number, before: readonly Rehearsal[]): Rehearsal[] | undefined => {
-    const rehearsals = before.map((one) => one.fork(`${history}/${index}`));
+    const rehearsals = before.map((one) => one.fork({ seed: `${history}/${index}` }));
     for (const one of rehearsals) {
       HISTORIES[history](one);
       settleDescheduler(one);
@@ -144,7 +144,7 @@ function isUpToScheduler(
 }
 
 function asSimulated(empty: Rehearsal): Rehearsal {
-  const rehearsal = empty.fork("actual");
+  const rehearsal = empty.fork({ seed: "actual" });
   for (const { replicas } of empty.started.workloads)
     for (const replica of replicas) rehearsal.create(replica, undefined, replica.node);
   return rehearsal;

@@ -18,13 +18,14 @@ import { LABEL_POD_TEMPLATE_HASH } from "../../kube/api/well-known.js";
 import type { ReplicaSet } from "../../kube/api/workloads.js";
 import { Budgets } from "../budgets.js";
 import { podKey } from "../cluster.js";
-import { recreated } from "../displacement.js";
+import { asCreated } from "../displacement.js";
 import type { Roles } from "./roles.js";
 
 /** A pod that its controller replaces. The replacement keeps its key. */
 export interface Replica {
   /** `namespace/name` */
   readonly key: string;
+  readonly workload: string;
   /** The Pending pod of two revisions, between which rollouts alternate. They are the same unless it is a Deployment's. */
   readonly revisions: readonly [Pod, Pod];
   /** Where it runs in the simulated cluster. */
@@ -48,7 +49,7 @@ export interface MovableWorkload {
 
 export interface StartedCluster {
   readonly model: Model;
-  /** Everything but the replicas. The volumes are those of the manifests, so that new pods bind them anew. */
+  /** Everything but the replicas. */
   readonly objects: readonly KubernetesObject[];
   /** By name, so that the order of the manifests changes no sample. */
   readonly workloads: readonly MovableWorkload[];
@@ -65,20 +66,19 @@ export function startedClusters(simulated: Simulated): StartedCluster[] {
     const all = objectsOf(cluster);
     const records = [...cluster.store.livePods].filter(isMovable);
     const keys = new Set(records.map(keyOfRecord));
-    const staying = all.filter((one) =>
-      one.kind === "Pod"
-        ? one.spec.nodeName !== undefined && !one.metadata.deletionTimestamp && !keys.has(podKey(one))
-        : !BOUND_KINDS.includes(one.kind),
+    const staying = all.filter(
+      (one) =>
+        one.kind === "Pod" &&
+        one.spec.nodeName !== undefined &&
+        !one.metadata.deletionTimestamp &&
+        !keys.has(podKey(one)),
     );
+    const next = all.filter((one) => one.kind === "ReplicaSet").map(nextReplicaSet);
     const workloads = workloadsOf(cluster, records, all);
     const replicas = workloads.flatMap((one) => one.replicas);
     return {
       model,
-      objects: [
-        ...staying,
-        ...all.flatMap((one) => (one.kind === "ReplicaSet" ? nextReplicaSet(one) : [])),
-        ...model.objects.filter(({ kind }) => BOUND_KINDS.includes(kind)),
-      ],
+      objects: [...objectsBeforeStart(all, model), ...staying, ...next],
       workloads,
       replicas: new Map(replicas.flatMap((one) => one.revisions.map((pod) => [podKey(pod), one]))),
       roles: (simulated.applications?.all ?? []).flatMap((one) => rolesOf(one, records, model.cluster ?? 0)),
@@ -86,11 +86,21 @@ export function startedClusters(simulated: Simulated): StartedCluster[] {
   });
 }
 
+/** Leaves out the pods. The volumes are those of the manifests, so that new pods bind them anew. */
+export function objectsBeforeStart(objects: readonly KubernetesObject[], model: Model): KubernetesObject[] {
+  const kept = objects.flatMap((one): KubernetesObject | [] => {
+    if (one.kind !== "StatefulSet") return one.kind === "Pod" || BOUND_KINDS.includes(one.kind) ? [] : one;
+    // The simulated scheduler's default constraints count the pods that have all the labels of the template.
+    return { ...one, selector: { matchLabels: one.template.labels, matchExpressions: [] } };
+  });
+  return [...kept, ...model.objects.filter(({ kind }) => BOUND_KINDS.includes(kind))];
+}
+
 function isMovable(pod: PodRecord): boolean {
   return pod.node >= 0 && isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind);
 }
 
-function keyOfRecord({ namespace, name }: PodRecord): string {
+export function keyOfRecord({ namespace, name }: PodRecord): string {
   return `${namespace}/${name}`;
 }
 
@@ -113,12 +123,10 @@ function workloadsOf(
     const replicas = own.map((record): Replica => {
       const key = keyOfRecord(record);
       const pod = present(pods.get(key), "a live pod has an object");
-      const pending = beforeKubeletAdmission({
-        ...present(recreated(pod), "a replica has a controller"),
-        spec: record.template.spec,
-      });
+      const pending = beforeKubeletAdmission({ ...asCreated(pod), spec: record.template.spec });
       return {
         key,
+        workload: name,
         revisions: [pending, deployment ? nextPod(pending) : pending],
         node: present(pod.spec.nodeName, "a replica is bound"),
         isEvictable: budgets.refusal(pod) === undefined,

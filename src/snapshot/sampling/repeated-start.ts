@@ -4,17 +4,39 @@
  * pods and their order.
  */
 import type { PodRow } from "../../base/metrics/replication.js";
-import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { VolumeTable } from "../../policies/framework/volumes.js";
-import { bindImmediateClaims, bindPodVolumes } from "../../policies/kubernetes/volume-controller.js";
-import type { ClusterCore } from "../core.js";
-import type { PolicyModel } from "../model/model.js";
-import type { PodRecord } from "../store/records.js";
-import { JobQueue } from "./job-queue.js";
-import { provisionerNodes, SchedulerView } from "./scheduler-view.js";
+import type { Cluster } from "../../cluster/cluster.js";
+import type { ClusterCore } from "../../cluster/core.js";
+import { objectsOf } from "../../cluster/store/objects-at.js";
+import type { PodRecord } from "../../cluster/store/records.js";
+import { type ClusterOptions, PlacementCluster } from "../cluster.js";
+import { asCreated } from "../displacement.js";
+import { type Layout, Placer } from "./placer.js";
+import { keyOfRecord, objectsBeforeStart } from "./started-cluster.js";
 
-/** Whether {@link scheduleAlone} gives the placement of a whole run. `rows` are the results of the cluster's own. */
-export function isStartUpToScheduler({ model, store }: ClusterCore, rows: readonly PodRow[]): boolean {
+/** Returns undefined if a pod finds no node. The scheduler must not decide by time or by random numbers. */
+export type RepeatedStart = (scheduler: ClusterOptions) => Layout | undefined;
+
+/** Returns undefined if only a whole run gives the placement. `rows` are the results of the cluster's own run. */
+export function repeatedStart(cluster: Cluster, rows: readonly PodRow[]): RepeatedStart | undefined {
+  if (!isStartUpToScheduler(cluster.core, rows)) return undefined;
+  const objects = objectsOf(cluster);
+  const pods = objects.filter((one) => one.kind === "Pod").map(asCreated);
+  const empty = new Placer(
+    PlacementCluster.of(objectsBeforeStart(objects, cluster.core.model), { profiles: [], volumes: true }),
+    new Map(cluster.store.pods.map((pod) => [keyOfRecord(pod), pod])),
+  );
+  return (scheduler) => {
+    const placer = empty.fork(scheduler, pods.length);
+    for (const pod of pods) {
+      placer.enqueue([placer.cluster.addPod(pod)]);
+      placer.schedule();
+      if (!placer.isComplete) return undefined;
+    }
+    return placer.layout();
+  };
+}
+
+function isStartUpToScheduler({ model, store }: ClusterCore, rows: readonly PodRow[]): boolean {
   const { autoscaling, descheduler, downNodes = [], kubelet, network, placement, topology } = model;
   // These change the nodes, move pods, or can keep a pod from starting on the node that it was given.
   if (autoscaling?.nodes || descheduler || placement || store.exact) return false;
@@ -27,45 +49,6 @@ export function isStartUpToScheduler({ model, store }: ClusterCore, rows: readon
     hasFixedOrder(store.pods) &&
     areIndependent(store.pods)
   );
-}
-
-/** Returns the node of each pod in order of creation, or undefined if one of them finds none. */
-export function scheduleAlone(
-  core: ClusterCore,
-  policy: PolicyModel,
-  registry: ReadonlyMap<string, PluginFactory>,
-): number[] | undefined {
-  const { pods } = core.store;
-  const volumes = VolumeTable.of(core.model.objects);
-  bindImmediateClaims(volumes, () => provisionerNodes(core));
-  const view = new SchedulerView(
-    core,
-    {
-      policy,
-      registry,
-      volumes,
-      budgets: () => [],
-      referenceScan: true,
-      warnings: new Set(),
-      cpuMilliOf: () => undefined,
-      placement: undefined,
-    },
-    new Set(pods.map(({ id }) => id)),
-    { retryAt: () => {}, reportHeld: () => {} },
-  );
-  // Such a policy decides by the time and by the rest of the queue.
-  if (view.queue instanceof JobQueue) return undefined;
-  const nodes: number[] = [];
-  for (const record of pods) {
-    view.onChange({ type: "podAdded", pod: { ...record, node: -1, boundUs: -1 } });
-    const pod = view.queue.pop()?.pod;
-    const decision = pod && view.framework(pod).schedule(pod);
-    if (pod === undefined || decision?.kind !== "scheduled") return undefined;
-    bindPodVolumes(volumes, pod, view.cache, decision.node);
-    view.place(pod, decision.node);
-    nodes.push(decision.node);
-  }
-  return nodes;
 }
 
 /** A pod overtakes others in the queue if its priority is higher, and workloads that wait for Ready pods race. */

@@ -1,0 +1,54 @@
+/**
+ * Places pods with the real scheduler, while no time passes. `check`, `plan` and `--each-failure` each compile one
+ * cluster, and take every sample of a placement on a fork of it.
+ */
+import type { ClusterOptions, PlacedPod, PlacementCluster } from "../cluster.js";
+import { schedulePending } from "../schedule.js";
+
+/** The pods that have a node. `pod` is the name without the namespace. */
+export type Layout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];
+
+export class Placer {
+  readonly cluster: PlacementCluster;
+  /** The pods that a sample is about, by their keys. A replacement keeps the key of its pod. */
+  readonly tracked: ReadonlyMap<string, { readonly workload: string }>;
+  /** The keys of the pods that have no node. */
+  #pending: string[] = [];
+
+  constructor(cluster: PlacementCluster, tracked: Placer["tracked"]) {
+    this.cluster = cluster;
+    this.tracked = tracked;
+  }
+
+  /** Returns an independent copy with another seed or scheduler. See {@link PlacementCluster.copy} for `attempts`. */
+  fork(variation: Partial<ClusterOptions>, attempts?: number): Placer {
+    return new Placer(this.cluster.copy(attempts, variation), this.tracked);
+  }
+
+  /** Whether every pod that was queued has a node. */
+  get isComplete(): boolean {
+    return this.#pending.length === 0;
+  }
+
+  /** Queues Pending pods of the cluster. Their order decides between those that the scheduler ranks alike. */
+  enqueue(pods: readonly PlacedPod[]): void {
+    for (const { key } of pods) this.#pending.push(key);
+  }
+
+  schedule(): void {
+    const { cluster } = this;
+    const waiting = (keys: readonly string[]) =>
+      [...new Set(keys)].flatMap((key) => cluster.find(key) ?? []).filter(({ node }) => node === undefined);
+    const { evicted } = schedulePending(cluster, waiting(this.#pending));
+    const preempted = [...evicted.keys()].filter((key) => this.tracked.has(key));
+    this.#pending = waiting([...this.#pending, ...preempted]).map(({ key }) => key);
+  }
+
+  /** Returns the tracked pods of the cluster, or of a changed copy of it, in order of creation. */
+  layout({ pods } = this.cluster): Layout {
+    return [...pods].flatMap(({ key, object: { metadata }, node }) => {
+      const workload = this.tracked.get(key)?.workload;
+      return workload === undefined || node === undefined ? [] : { pod: metadata.name, workload, node };
+    });
+  }
+}
