@@ -6,8 +6,8 @@ import { expect, it } from "vitest";
 import { Planner } from "../../src/capacity/plan.js";
 import { countsOf, isMet } from "../../src/capacity/search/space.js";
 import type { PlacementCluster } from "../../src/snapshot/cluster.js";
-import { drainOf, drainSets } from "../../src/snapshot/pools/drains.js";
-import { Sampler } from "../../src/snapshot/pools/sampler.js";
+import { drainOf, drainSets, mayMoveTracked } from "../../src/snapshot/pools/drains.js";
+import { Placer } from "../../src/snapshot/sampling/placer.js";
 import { randomCase } from "./drained-cases.js";
 
 const SEEDS = [...Array(Number(process.env.SEATRIAL_CASES ?? 10)).keys()];
@@ -38,21 +38,17 @@ it("skips only drains that move no replica and that no budget can hold", { timeo
     );
   let skipped = 0;
   for (const seed of SEEDS) {
-    const { cluster, rules, pools, points } = randomCase(seed);
+    const { cluster, pools, points } = randomCase(seed);
     for (const counts of points.slice(0, 15).map((point) => countsOf({ pools }, point))) {
       const { objects } = cluster.expand(counts);
       const placed = cluster.place(counts);
-      const sampler = new Sampler(placed, objects, rules);
+      const replicas = [...placed.pods].filter(({ object }) => object.metadata.labels.app === "w0");
+      const placer = new Placer(placed, new Map(replicas.map(({ key }) => [key, { workload: "w0" }])));
       for (const nodes of drainSets(placed, cluster.drained)) {
-        let isSkipped = true;
-        const { layout } = sampler.sample([nodes], () => {
-          isSkipped = false;
-          return placed;
-        });
-        if (!isSkipped) continue;
+        if (mayMoveTracked(placer, nodes)) continue;
         skipped++;
         expect(
-          layout.map(({ pod, node }) => `${pod} ${node}`),
+          placer.layout().map(({ pod, node }) => `${pod} ${node}`),
           `seed ${seed}`,
         ).toEqual(replicasIn(cluster.lose(placed, [], nodes)));
         expect(drainOf(placed, objects, nodes).awaited, `seed ${seed}`).toEqual([]);

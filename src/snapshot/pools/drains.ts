@@ -9,6 +9,7 @@ import { Budgets } from "../budgets.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
 import { Displacement } from "../displacement.js";
 import { isDrained } from "../nodes.js";
+import type { Placer } from "../sampling/placer.js";
 import { scheduleAfterChanges } from "../schedule-after-changes.js";
 
 /**
@@ -116,4 +117,13 @@ function budgetsOf(objects: readonly KubernetesObject[], pods: readonly Pod[]): 
 
 function ready(pod: Pod): Pod {
   return { ...pod, status: { phase: "Running", ready: true } };
+}
+
+/** A drain schedules the evicted pods and the Pending ones. Each can be a tracked pod, or preempt one. */
+export function mayMoveTracked({ cluster, tracked }: Placer, nodes: readonly string[]): boolean {
+  return [...cluster.pods].some(
+    ({ key, object, info, node }) =>
+      (node === undefined || (nodes.includes(node) && isDrained(object))) &&
+      (tracked.has(key) || cluster.cache.hasPodBelow(info.shape.priority)),
+  );
 }

@@ -10,6 +10,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Service } from "../../kube/api/services.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { controllerOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
+import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import {
   type KnownOutage,
@@ -23,11 +24,11 @@ import { type ClusterOptions, PlacementCluster } from "../cluster.js";
 import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { pendingPods as pendingInCluster } from "../explain.js";
 import { isDrained } from "../nodes.js";
-import { scheduleAfterChanges } from "../schedule-after-changes.js";
+import { type Layout, Placer } from "../sampling/placer.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
-import { drainOf, drainSets, permanentRefusals } from "./drains.js";
+import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.js";
 import {
   type Exposure,
   exposuresOf,
@@ -48,7 +49,6 @@ import {
 import { type Pools, poolNodes, poolsOf } from "./pool-nodes.js";
 import { inHardOrder } from "./replacement-order.js";
 import type { ReplicaRule } from "./replica-rules.js";
-import { Sampler } from "./sampler.js";
 import { withVolumeLimits } from "./volume-limits.js";
 
 /** One of several clusters, at its usual size or at the one that the runbooks give it. */
@@ -244,11 +244,8 @@ export class PlanCluster {
 
   #samples(counts: Counts, length: number, rules = this.#options.today?.rules ?? []): Sample[] {
     if (length === 0) return [];
-    const expanded = this.expand(counts);
-    return Array.from({ length }, (_, index) => {
-      const placed = this.#place(expanded, index);
-      return this.#sampleOf(placed, new Sampler(placed, expanded.objects, rules));
-    });
+    const unplaced = this.#unplaced(this.expand(counts), rules);
+    return Array.from({ length }, (_, index) => this.#sampleOf(this.#place(unplaced, index)));
   }
 
   get objects(): readonly KubernetesObject[] {
@@ -276,20 +273,32 @@ export class PlanCluster {
 
   /** Schedules all pods on a cluster with these node counts. */
   place(counts: Counts): PlacementCluster {
-    return this.#place(this.expand(counts));
+    return this.#place(this.#unplaced(this.expand(counts))).cluster;
+  }
+
+  /** Tracks the pods that the rules are about. */
+  #unplaced({ objects, volumes }: ChangedSnapshot, rules: readonly ReplicaRule[] = []): Placer {
+    const cluster = PlacementCluster.of(objects, { ...this.#options, volumes });
+    const workloads = new Set(rules.flatMap((rule) => rule.workloads));
+    const controllerAbove = topControllers(objects);
+    const tracked = [...cluster.pods].flatMap(({ key, object }) => {
+      const workload = subjectOf(controllerAbove(object) ?? object);
+      return workloads.has(workload) ? [[key, { workload }] as const] : [];
+    });
+    return new Placer(cluster, new Map(tracked));
   }
 
   /** From the index 1, ties between nodes fall at random. */
-  #place(expanded: ChangedSnapshot, index = 0): PlacementCluster {
+  #place(unplaced: Placer, index = 0): Placer {
     const { profiles, seed } = this.#options;
     const reshuffled = index > 0 && {
       profiles: profiles.map((profile) => ({ ...profile, tieBreak: "random" as const })),
       seed: `${seed}/${index - 1}`,
     };
-    const { objects, volumes } = expanded;
-    const cluster = PlacementCluster.of(objects, { ...this.#options, ...reshuffled, volumes });
-    keepingBarePods(cluster, () => scheduleAfterChanges(cluster, expanded));
-    return cluster;
+    const placer = unplaced.fork(reshuffled || {}, unplaced.cluster.podCount);
+    placer.enqueue(pendingInCluster(placer.cluster));
+    keepingBarePods(placer.cluster, () => placer.schedule());
+    return placer;
   }
 
   /** Returns what the pods need and what the nodes of each pool offer. */
@@ -329,7 +338,7 @@ export class PlanCluster {
   /** Returns the refusals of budgets that keep a drain from ending, whatever the number of nodes. */
   blockedDrains(counts: Counts): string[] {
     const expanded = this.expand(counts);
-    return permanentRefusals(this.#place(expanded), expanded.objects);
+    return permanentRefusals(this.#place(this.#unplaced(expanded)).cluster, expanded.objects);
   }
 
   /**
@@ -342,16 +351,18 @@ export class PlanCluster {
     const wanted = this.today.length === 0 ? 0 : (today?.samples ?? 0);
     const samples: Sample[] = [];
     const expanded = this.expand(counts);
+    const unplaced = this.#unplaced(expanded, today?.rules);
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
-      const placed = this.#place(expanded, index);
-      const sampler = wanted > 0 ? new Sampler(placed, expanded.objects, today?.rules ?? []) : undefined;
+      const placer = this.#place(unplaced, index);
+      const placed = placer.cluster;
+      const drained: Layout[] = [];
       const shortfall =
         index <= reshuffles &&
-        (this.#shortfall(placed, expanded.objects, sampler) ??
+        (this.#shortfall(placed, expanded.objects, (after) => drained.push(placer.layout(after))) ??
           this.#lossShortfall(counts, placed, first, index));
       if (shortfall) return shortfall;
-      if (sampler === undefined) continue;
-      if (this.left(placed).length === 0) samples.push(this.#sampleOf(placed, sampler));
+      if (wanted === 0) continue;
+      if (this.left(placed).length === 0) samples.push(this.#sampleOf(placer, drained));
       // Most counts that gather replicas do so in the first placement.
       const isDue = index === 0 || index === Math.max(reshuffles, wanted - 1);
       const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
@@ -360,16 +371,20 @@ export class PlanCluster {
     return { fits: true, lost: undefined, left: [] };
   }
 
-  #sampleOf(placed: PlacementCluster, sampler: Sampler): Sample {
-    const drains = this.drained === 0 ? [] : drainSets(placed, this.drained);
-    return sampler.sample(drains, (nodes) => this.lose(placed, [], nodes));
+  /** `known` has the outcomes of the drains, if the caller has computed them anyway. */
+  #sampleOf(placer: Placer, known: readonly Layout[] = []): Sample {
+    const layout = placer.layout();
+    if (this.drained === 0 || known.length > 0) return { layout, drained: known };
+    const after = (nodes: readonly string[]): Layout =>
+      mayMoveTracked(placer, nodes) ? placer.layout(this.lose(placer.cluster, [], nodes)) : layout;
+    return { layout, drained: drainSets(placer.cluster, this.drained).map(after) };
   }
 
   /** Returns the first state without a failure in which pods stay Pending. */
   #shortfall(
     placed: PlacementCluster,
     objects: readonly KubernetesObject[],
-    sampler: Sampler | undefined,
+    onDrained?: (cluster: PlacementCluster) => void,
   ): FitResult | undefined {
     const now = this.left(placed, true);
     if (now.length > 0) return { fits: false, lost: undefined, left: now };
@@ -381,7 +396,7 @@ export class PlanCluster {
       const cluster = isHeld ? drain.cluster : this.lose(placed, [], nodes);
       const left = isHeld ? pendingPods(cluster, drain.awaited) : this.left(cluster);
       if (left.length > 0) return { fits: false, lost: undefined, left, drain: { nodes, isHeld } };
-      sampler?.record(nodes, cluster);
+      onDrained?.(cluster);
     }
     return undefined;
   }
