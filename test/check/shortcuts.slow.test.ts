@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { bestPlacement } from "../../src/check/trials/placement.js";
-import { apartProbe } from "../../src/check/trials/probes.js";
+import { apartProbe, sampleProbe } from "../../src/check/trials/probes.js";
 import { runTrials } from "../../src/check/trials/run-trials.js";
 import { setupOf } from "../../src/check/trials/setup.js";
 import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simulator.js";
@@ -33,6 +33,44 @@ describe("the shortcuts of the trials", () => {
   it.each(SHORTCUTS)("include %s, which changes no result by itself", (shortcut) => {
     const job = jobWith("oneReplica");
     expect(resultsWith(job, [shortcut])).toEqual(resultsWith(job, []));
+  });
+
+  it("put each pod on its node of a whole run, whatever its controller", () => {
+    const labels = { app: "web" };
+    const spec = { containers: [{ name: "web", image: "web:1" }] };
+    // The selectors overlap, so it matters which pods the default constraints count.
+    const workload = (kind: string, name: string, fields = {}) => ({
+      apiVersion: "apps/v1",
+      kind,
+      metadata: { name },
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels: { ...labels, name } }, spec },
+        ...fields,
+      },
+    });
+    const job = jobFor([
+      workload("Deployment", "stateless", { replicas: 2 }),
+      workload("DaemonSet", "daemon"),
+      workload("StatefulSet", "stateful", { replicas: 3, serviceName: "web" }),
+      { apiVersion: "v1", kind: "Pod", metadata: { name: "bare", labels }, spec },
+      {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "web" },
+        spec: { selector: labels, ports: [{ port: 80 }] },
+      },
+    ]).original;
+    const simulator = new Simulator(job);
+    const setup = setupOf(job, simulator);
+    expect(setup.start.pods.size).toBe(4);
+    for (let sample = 5; sample < 15; sample++) {
+      const probe = sampleProbe(setup, sample);
+      const { pods } = simulator.run({ ...setup.model, horizonUs: setup.warmUpUs }, probe).result;
+      expect(simulator.layoutUnder(probe), `sample ${sample}`).toMatchObject(
+        pods.map(({ workload, node }) => ({ workload, node })),
+      );
+    }
   });
 
   it("start no pod on a node whose taint it tolerates only for a limited time", () => {
