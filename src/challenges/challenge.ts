@@ -97,7 +97,7 @@ async function challengePolicy(
   for (const [of, same] of groupedBy(blamed, ({ culprit }) => culprit.of))
     for (const {
       finding,
-      culprit: { kind, count, size },
+      culprit: { kind, count, size, dependent },
     } of same) {
       const fields = fieldsOf(finding, finding.misses);
       if (!(await trials.fails(files, fields))) continue;
@@ -118,6 +118,7 @@ async function challengePolicy(
         count,
         size,
         place,
+        dependent,
         misses: [...misses.values()],
         witness: { file: witnessFile(of, place, witnessFiles), fields },
       });

@@ -3,7 +3,6 @@
  * agree in this are equivalent for the loss of that place, and more of it is never better.
  */
 
-import { namePattern } from "../base/name-pattern.js";
 import { groupedBy } from "../base/units/lists.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
@@ -11,10 +10,10 @@ import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { hasLocalRouting } from "../outages/loss-screening.js";
 import type { ExposureKind } from "../outages/risks.js";
 import type { Objective } from "../scenario/objectives.js";
-import { replicaRules } from "../snapshot/pools/replica-rules.js";
 import type { Layout } from "../snapshot/sampling/placer.js";
 import type { ClusterPlacement, SampledPlacement } from "../snapshot/sampling/samples.js";
 import type { StartedCluster } from "../snapshot/sampling/started-cluster.js";
+import { type PodGroup, podGroups } from "./pod-groups.js";
 
 export interface Exposure {
   /** It is the same for the same subject and kind in every placement. */
@@ -25,6 +24,7 @@ export interface Exposure {
   readonly kind: ExposureKind;
   readonly count: number;
   readonly size: number;
+  readonly dependent?: string;
   /** Higher is worse. It is above 0. */
   readonly amount: number;
   /** How likely it is to cause an outage. */
@@ -33,16 +33,6 @@ export interface Exposure {
 
 export const WEIGHTS = { fatal: 1000, role: 100, partial: 1 } as const;
 
-/** Pods that must not be lost together. */
-interface Group extends Pick<Exposure, "of" | "workloads" | "kind"> {
-  readonly id: string;
-  readonly pods?: readonly string[] | undefined;
-  /** How many must survive. */
-  readonly needed: number;
-  /** False if no Service or objective is about them. */
-  readonly isUsed: boolean;
-}
-
 /** Divides the nodes into places. The others are not affected. */
 export interface Division {
   placeOf(node: string): string | undefined;
@@ -50,8 +40,8 @@ export interface Division {
   readonly isInterchangeable: boolean;
   /** The places that stay up, but are cut off from others. */
   readonly cutOff: readonly string[];
-  /** Set if the one place is this centre. */
-  readonly centre?: { readonly id: number; readonly place: string };
+  /** The label whose values tell the places apart. */
+  readonly topologyKey: string;
 }
 
 type KeyOf = (what: string, place: string) => string;
@@ -63,7 +53,7 @@ export class Screening {
   readonly countsPods: boolean;
   readonly #model: Model;
   /** For each cluster. */
-  readonly #groups: readonly (readonly Group[])[];
+  readonly #groups: readonly (readonly PodGroup[])[];
   readonly #isLocal: boolean;
 
   constructor(model: Model, objectives: readonly Objective[], started: readonly StartedCluster[]) {
@@ -72,14 +62,9 @@ export class Screening {
     this.countsPods =
       (model.load ?? model.requirements) !== undefined ||
       objectives.some(({ metric }) => !["rto", ...DATA_METRICS].includes(metric));
-    const patterns = objectives.map(({ of }) => namePattern(of));
-    this.#groups = clustersOf(model).map((cluster, index) => [
-      ...storeGroups(cluster.model),
-      ...(started[index]?.workloads ?? []).map(({ name, hasService }): Group => {
-        const isUsed = hasService || patterns.some((one) => one.test(name));
-        return { id: name, of: name, workloads: [name], kind: "pods", needed: 1, isUsed };
-      }),
-    ]);
+    this.#groups = clustersOf(model).map((cluster, index) =>
+      podGroups(cluster.model, started[index]?.workloads ?? [], objectives),
+    );
   }
 
   /** Returns the exposures of each place. */
@@ -89,12 +74,15 @@ export class Screening {
       const podsOf = (workloads: readonly string[]): Layout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
       const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
+      const ofGroups = (this.#groups[cluster] ?? []).map((group) => ({
+        group,
+        found: this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
+      }));
       return [
-        ...(this.#groups[cluster] ?? []).flatMap((group) =>
-          this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
-        ),
+        ...this.#ofShortages(placement, podsOf, division, keyOf),
+        ...ofGroups.flatMap(({ found }) => found),
+        ...ofDependencies(ofGroups, keyOf),
         ...this.#ofRoles(placement, podsOf, division, keyOf),
-        ...ofUnplaced(placement, division),
       ];
     });
     return new Map(
@@ -106,7 +94,7 @@ export class Screening {
   }
 
   #ofGroup(
-    { id, of, workloads, kind, pods, needed, isUsed }: Group,
+    { id, of, workloads, kind, pods, needed, isUsed }: PodGroup,
     all: Layout,
     { placeOf, cutOff }: Division,
     keyOf: KeyOf,
@@ -118,7 +106,7 @@ export class Screening {
     for (const [place, { length: count }] of places) {
       const isFatal = size - count < needed;
       if (place === undefined || !(isFatal || isUsed)) continue;
-      const amount = isFatal || this.countsPods || kind === "members" ? count / size : Number.EPSILON;
+      const amount = isFatal || this.countsPods || kind !== "pods" ? count / size : Number.EPSILON;
       const weight = isFatal && isUsed ? WEIGHTS.fatal : WEIGHTS.partial;
       found.push([place, { key: keyOf(id, place), of, workloads, kind, count, size, amount, weight }]);
     }
@@ -185,47 +173,72 @@ export class Screening {
       });
     });
   }
-}
 
-function ofUnplaced({ unplaced, layout }: ClusterPlacement, { centre }: Division): Placed[] {
-  const count = (centre && unplaced?.get(centre.id)) ?? 0;
-  if (centre === undefined || count === 0) return [];
-  return [
-    [
-      centre.place,
-      {
-        key: "unplaced",
-        of: "cluster",
-        workloads: ["cluster"],
-        kind: "unplaced",
-        count,
-        size: layout.length,
-        amount: count,
-        weight: WEIGHTS.role,
-      },
-    ],
-  ];
-}
-
-/** The rules about the same pods form one group. Those that depend on the roles are left to the roles' own exposures. */
-function storeGroups(model: Model): Group[] {
-  const rules = replicaRules(model).filter(
-    ({ keeps, pods }) => keeps !== "spread" && keeps !== "syncCopy" && !(keeps === "quorum" && pods),
-  );
-  return [...groupedBy(rules, ({ workloads, pods }) => `${workloads} ${pods}`).values()].flatMap((alike) =>
-    alike
-      .toSorted((a, b) => b.needed - a.needed)
-      .slice(0, 1)
-      .map(
-        ({ of, workloads, pods, needed }): Group => ({
-          id: `members ${workloads} ${pods}`,
+  #ofShortages(
+    { shortages = [], layout }: ClusterPlacement,
+    podsOf: (workloads: readonly string[]) => Layout,
+    { placeOf, topologyKey, cutOff }: Division,
+    keyOf: KeyOf,
+  ): Placed[] {
+    // A link has two sides, and its failure does not take their nodes.
+    const own = cutOff.length > 1 ? [] : shortages.filter((one) => one.topologyKey === topologyKey);
+    return own.flatMap(({ node, pendingPods, stopped }) => {
+      const place = placeOf(node);
+      if (place === undefined) return [];
+      const placed = (of: string, count: number, size: number, amount: number, weight: number): Placed => [
+        place,
+        {
+          key: keyOf(`${of} unplaced`, place),
           of,
-          workloads,
-          pods,
-          needed,
-          kind: "members",
-          isUsed: true,
-        }),
-      ),
+          workloads: [of],
+          kind: "unplaced",
+          count,
+          size,
+          amount,
+          weight,
+        },
+      ];
+      return [
+        ...Array.from(
+          groupedBy(stopped, (name) => name),
+          ([of, { length: orders }]) =>
+            placed(of, podsOf([of]).length, podsOf([of]).length, orders, WEIGHTS.fatal),
+        ),
+        ...(this.countsPods
+          ? [placed("cluster", pendingPods, layout.length, pendingPods, WEIGHTS.role)]
+          : []),
+      ];
+    });
+  }
+}
+
+/** Two groups that each recover alone may not if they stop together, and one needs the other to start. */
+function ofDependencies(
+  groups: readonly { readonly group: PodGroup; readonly found: readonly Placed[] }[],
+  keyOf: KeyOf,
+): Placed[] {
+  const stopped = groups.flatMap(({ group, found }) =>
+    found.flatMap(([place, exposure]) =>
+      exposure.weight === WEIGHTS.fatal ? { group, place, exposure } : [],
+    ),
+  );
+  return [...groupedBy(stopped, ({ place }) => place)].flatMap(([place, own]) =>
+    own.flatMap(({ group: { id, of, workloads, dependencies } }) =>
+      (dependencies.size === 0 ? [] : own)
+        .filter(({ group }) => group.workloads.some((name) => dependencies.has(name)))
+        .map(
+          ({ group, exposure }): Placed => [
+            place,
+            {
+              ...exposure,
+              key: keyOf(`${id} needs ${group.id}`, place),
+              kind: "dependency",
+              dependent: of,
+              workloads: [...group.workloads, ...workloads],
+              amount: 1,
+            },
+          ],
+        ),
+    ),
   );
 }

@@ -22,8 +22,6 @@ export interface AimedFailure {
 }
 
 export interface FailureFamily extends Division {
-  /** The label over whose values pods must be spread to survive it. */
-  readonly topologyKey: string;
   aimedAt(place: string): AimedFailure;
 }
 
@@ -69,13 +67,8 @@ function ofPlace(own: FailureModel, { topology, terms }: Model): FailureFamily |
     };
   };
   switch (target?.kind) {
-    case "centre": {
-      const side = centre(target.centre);
-      return {
-        ...family({ centre: centreName(target.centre) }, LABEL_ZONE, side),
-        centre: { id: target.centre, place: side[0] },
-      };
-    }
+    case "centre":
+      return family({ centre: centreName(target.centre) }, LABEL_ZONE, centre(target.centre));
     case "site": {
       const site = topology.sites[target.site]?.name ?? "";
       return family({ site }, LABEL_REGION, [placeText(termFor("site", terms), site), target]);

@@ -9,6 +9,7 @@ import { groupedBy } from "../base/units/lists.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { RiskFix } from "../outages/risks.js";
+import type { VersionResults } from "../remedies/improvements/effects.js";
 import { EditedFiles } from "../remedies/improvements/files.js";
 import type { Change } from "../remedies/improvements/remedies/remedy.js";
 import { type Proposed, proposalsFor } from "./proposals.js";
@@ -47,7 +48,7 @@ export async function findFixes(
     const proposed = new Map<Case, Proposed>();
     const files = withChanges(allKept());
     for (const one of cases) {
-      const next = await nextProposal(one, files, trials);
+      const next = await nextProposal(one, files, searches, trials);
       if (next !== undefined) proposed.set(one, next);
     }
     if (proposed.size === 0) break;
@@ -108,6 +109,7 @@ function missCount(findings: readonly Finding[]): number {
 async function nextProposal(
   { of, left, tried }: Case,
   files: EditedFiles,
+  searches: readonly FamilySearch[],
   trials: Trials,
 ): Promise<Proposed | undefined> {
   const [first] = left;
@@ -119,9 +121,31 @@ async function nextProposal(
     if (proposal.movesPods) return proposal;
     const [result] =
       (await unlessInvalid(() => trials.run(files.with(proposal.edits).edited(), [first]))) ?? [];
-    if (result !== undefined && result.misses.length < first.misses.length) return proposal;
+    if (result === undefined || result.misses.length >= first.misses.length) continue;
+    if (!(await addsOutage(files.with(proposal.edits).edited(), searches, trials))) return proposal;
   }
   return undefined;
+}
+
+/** Whether a Service no longer recovers from the loss of some place. That counts even without an objective. */
+async function addsOutage(
+  files: OpenedScenario,
+  searches: readonly FamilySearch[],
+  trials: Trials,
+): Promise<boolean> {
+  for (const { family } of searches) {
+    if (family.isInterchangeable || family.cutOff.length > 0) continue;
+    const failure = family.aimedAt("");
+    const stopped = (all: readonly VersionResults[]): string[] =>
+      all
+        .flatMap(({ table }) => table.failures)
+        .flatMap(({ rows }) => rows)
+        .flatMap(({ of, rto, wasDown }) => (wasDown || (rto && rto.course !== "recovers") ? of : []));
+    const before = stopped((await trials.baseline(failure.own)).results);
+    const after = stopped((await trials.run(files, [{ failure }])).map(({ results }) => results));
+    if (after.some((of) => !before.includes(of))) return true;
+  }
+  return false;
 }
 
 async function searchAgain(

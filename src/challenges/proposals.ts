@@ -28,7 +28,7 @@ export function* proposalsFor(
   const gathered = findings.flatMap(({ culprits, family: { topologyKey } }) =>
     culprits.flatMap((one) => {
       const isAlone =
-        one.kind === "standby" || one.kind === "unplaced" || (one.kind === "primary" && one.amount === 1);
+        one.kind === "standby" || one.of === "cluster" || (one.kind === "primary" && one.amount === 1);
       return one.of !== of || isAlone
         ? []
         : { ...one, topologyKey, workloads: one.kind === "operator" ? operators : one.workloads };
@@ -37,7 +37,9 @@ export function* proposalsFor(
   const keys = [...new Set(gathered.map(({ topologyKey }) => topologyKey))];
   const workloads = [...new Set(gathered.flatMap((one) => one.workloads))];
   const cluster = { zones: model.topology.centres.map(({ name }) => name), knowsNodes: true };
-  const isStateless = gathered.every(({ kind }) => kind === "pods" || kind === "operator");
+  const isStateless = !model.applications?.some(({ members }) =>
+    members.some(({ workload }) => workloads.includes(workload)),
+  );
   // Honor lets the other zones replace the pods of a lost one. For members of a store, that is the risk itself.
   for (const honorsTaints of files.canEditManifests ? [...(isStateless ? [true] : []), false] : []) {
     const remedies: RemedyCombination = [
@@ -51,7 +53,9 @@ export function* proposalsFor(
     });
     if (steps.length === 0) continue;
     const phrases = steps.map(({ summary, workload }) =>
-      operators.includes(workload) ? `${summary} for ${nameText(workload)}` : summary,
+      operators.includes(workload) || gathered.some(({ dependent }) => dependent)
+        ? `${summary} for ${nameText(workload)}`
+        : summary,
     );
     yield {
       summary: [...new Set(phrases)].join(", "),
@@ -64,12 +68,16 @@ export function* proposalsFor(
   for (const { remedy, subjects } of needsOf(first.results))
     for (const propose of remedy) {
       const change = propose({ files, model, subjects, causes: first.run.causes ?? [] });
-      // The witness has its placement whatever the constraints say, and the strictest ones have been tried.
-      if (
-        change &&
-        "edits" in change &&
-        !change.edits.some((edit) => "path" in edit && edit.path.includes("topologySpreadConstraints"))
-      )
-        yield { ...change, movesPods: false };
+      if (change === undefined || "obstacle" in change) continue;
+      const spreads = change.edits.filter(
+        (edit) => "path" in edit && edit.path.includes("topologySpreadConstraints"),
+      );
+      // The strictest constraints have been tried.
+      if (spreads.length === change.edits.length) continue;
+      const subject = ` for ${nameText(of)}`;
+      const summary = change.summary.endsWith(subject)
+        ? change.summary.slice(0, -subject.length)
+        : change.summary;
+      yield { ...change, summary, movesPods: spreads.length > 0 };
     }
 }

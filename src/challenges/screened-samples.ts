@@ -29,12 +29,12 @@ export async function screenedSamples(
   try {
     // History changes no figure, and can only put at risk what is required.
     const hasHistory = objectives.length > 0 || model.requirements !== undefined;
-    const options = { model, policy, registry, atUs, hasHistory, countsUnplaced: false };
+    const options = { model, policy, registry, atUs, hasHistory, countsPods: false };
     const started = startedIn(options, 0);
     const screening = new Screening(model, objectives, started);
     return {
       own: range(rounds).map((round) => actualPlacement(round === 0 ? started : startedIn(options, round))),
-      samples: samplePlacements(started, { ...options, countsUnplaced: screening.countsPods }),
+      samples: samplePlacements(started, { ...options, countsPods: screening.countsPods }),
       screening,
     };
   } finally {

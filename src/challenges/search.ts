@@ -222,9 +222,10 @@ function culpritsOf(suspects: readonly Exposure[], { run, misses }: TrialResult,
   );
   const heaviestFirst = suspects.toSorted((a, b) => b.weight - a.weight);
   const blamed = heaviestFirst.filter(({ workloads }) => workloads.some((one) => named.has(one)));
-  // The workloads of one store are one subject.
+  // The workloads of one store or Service are one subject.
   const distinct = blamed.filter(
-    (one, index) => !blamed.slice(0, index).some(({ workloads }) => workloads.includes(one.of)),
+    (one, index) =>
+      !blamed.slice(0, index).some(({ workloads }) => one.workloads.some((name) => workloads.includes(name))),
   );
   const serious = distinct.filter(({ weight }) => weight > WEIGHTS.partial);
   return [serious, distinct].find(({ length }) => length > 0) ?? heaviestFirst.slice(0, 1);

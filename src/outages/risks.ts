@@ -15,7 +15,8 @@ export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" 
 /**
  * What a place holds:
  * - `pods`: pods of a workload, and `absent`: none of them
- * - `members`: members of a store, or of one of its shards
+ * - `members`: members of a store, and `shard`: those of one of its shards
+ * - `dependency`: a workload, and a `dependent` one that calls it or needs its webhook
  * - `primary`: the primary of a store, or those of its shards
  * - `standby`: a synchronous standby, and `syncCopies`: the primary with all of them
  * - `operator`: the primary, and every pod of the operator that would replace it
@@ -25,6 +26,8 @@ export type ExposureKind =
   | "pods"
   | "absent"
   | "members"
+  | "shard"
+  | "dependency"
   | "primary"
   | "standby"
   | "syncCopies"
@@ -50,6 +53,7 @@ export interface Risk {
   readonly count: number;
   readonly size: number;
   readonly place: string;
+  readonly dependent?: string | undefined;
   /** The first is that of the witness. */
   readonly misses: readonly Miss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
@@ -138,8 +142,8 @@ export function placementDoubts(
   verdicts: readonly Measurement[],
 ): Reason[] {
   const atRisk = risks.flatMap((risk) => {
-    const { of, history, kind, count, size, place } = risk;
-    const placement = { of, history, kind, count, size, place };
+    const { of, history, kind, count, size, place, dependent } = risk;
+    const placement = { of, history, kind, count, size, place, dependent };
     return (risk.policy === policy ? openMisses(risk, failure, verdicts) : []).map(
       ({ objective }): Reason => ({ kind: "atRisk", of, placement, ...(objective && { objective }) }),
     );
@@ -148,7 +152,7 @@ export function placementDoubts(
   return [...atRisk, ...own.map(({ of }): Reason => ({ kind: "untriedPlacement", of }))];
 }
 
-export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place">;
+export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place" | "dependent">;
 
 /** Numbers the chosen runs as further rounds of their failures, after the `planned` runs of each policy. */
 export function numberedRuns(

@@ -23,7 +23,7 @@ export function riskClause(risk: RiskPlacement): string {
   return `${HISTORIES[risk.history]}, ${placementClause(risk)}`;
 }
 
-function placementClause({ of, kind, count, size, place }: RiskPlacement): string {
+function placementClause({ of, kind, count, size, place, dependent = "" }: RiskPlacement): string {
   const name = nameText(of);
   const where = `can be ${place.startsWith("node") ? "on" : "in"} ${place}`;
   const part = (noun: string, plural: string): string =>
@@ -35,6 +35,10 @@ function placementClause({ of, kind, count, size, place }: RiskPlacement): strin
       return `${part("only pod", "pods")} of ${name} ${where}`;
     case "members":
       return `${part("only member", "members")} of ${name} ${where}`;
+    case "shard":
+      return `${part("only member", "members")} of a shard of ${name} ${where}`;
+    case "dependency":
+      return `${nameText(dependent)} and ${name}, which it needs, ${where}`;
     case "primary":
       return `${part("primary", "primaries")} of ${name} ${where}`;
     case "standby":
@@ -46,6 +50,8 @@ function placementClause({ of, kind, count, size, place }: RiskPlacement): strin
     case "absent":
       return `${place} can have no pod of ${name}`;
     case "unplaced":
+      if (of !== "cluster")
+        return `${part("only pod", "pods")} of ${name} ${where}, and fit on no other node`;
       return `${counted(count, "pod")} of ${place} can find no other node`;
     default:
       return unreachable(kind);

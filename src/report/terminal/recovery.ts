@@ -83,7 +83,7 @@ export function recoverySection(
   if (recovery === null || first === undefined || failures.every(hasNoValues)) return [];
   const hasObjectives =
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
-  const result = hasObjectives ? [RESULT] : [];
+  const result = hasObjectives || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map((one) => one.runs);
   const scope = [
     markText(failures.flatMap((outcome) => (failures.length > 1 && !showAll ? outcome : outcome.rows))),

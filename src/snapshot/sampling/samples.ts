@@ -1,19 +1,17 @@
 /** Samples the placements that a scenario's clusters can have when a failure begins. */
 import { range } from "d3-array";
 import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
 import type { History } from "../../outages/risks.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
-import { pendingPods } from "../explain.js";
-import { afterLoss } from "../pools/node-losses.js";
 import { settleDescheduler } from "./descheduling.js";
 import { HISTORIES } from "./histories.js";
 import type { Layout } from "./placer.js";
 import { Rehearsal } from "./rehearsal.js";
 import type { Roles } from "./roles.js";
+import { type Shortage, shortagesOf } from "./shortages.js";
 import { type Replica, type StartedCluster, startedClusters } from "./started-cluster.js";
 
 export interface ClusterPlacement {
@@ -24,8 +22,8 @@ export interface ClusterPlacement {
     readonly primary: string;
     readonly synchronous: readonly string[];
   }[];
-  /** If it was asked for: how many replacements find no node after the loss of each centre, by its id. */
-  readonly unplaced?: ReadonlyMap<number, number>;
+  /** They are known only for a placement without a simulated start. */
+  readonly shortages?: readonly Shortage[];
 }
 
 export interface SampledPlacement {
@@ -41,7 +39,7 @@ export interface SampleOptions {
   readonly registry: ReadonlyMap<string, PluginFactory>;
   readonly atUs: Micros;
   readonly hasHistory: boolean;
-  readonly countsUnplaced: boolean;
+  readonly countsPods: boolean;
 }
 
 /**
@@ -88,7 +86,7 @@ export function samplePlacements(
   started: readonly StartedCluster[],
   options: SampleOptions,
 ): SampledPlacement[] {
-  const { model, policy, registry, hasHistory, countsUnplaced } = options;
+  const { model, policy, registry, hasHistory, countsPods } = options;
   const workloads = started.flatMap((one) => one.workloads);
   const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
   if (size === 0) return [];
@@ -107,7 +105,7 @@ export function samplePlacements(
       settleDescheduler(one);
     }
     if (!rehearsals.every(({ isComplete }) => isComplete)) return undefined;
-    samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsUnplaced)) });
+    samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsPods)) });
     return rehearsals;
   };
 
@@ -150,25 +148,10 @@ function asSimulated(empty: Rehearsal): Rehearsal {
   return rehearsal;
 }
 
-function rehearsedPlacement(rehearsal: Rehearsal, countsUnplaced: boolean): ClusterPlacement {
-  const { started, roles, cluster } = rehearsal;
+function rehearsedPlacement(rehearsal: Rehearsal, countsPods: boolean): ClusterPlacement {
+  const { started, roles } = rehearsal;
   const placement = placementOf(started, roles, (replica) => rehearsal.nodeOf(replica));
-  if (!countsUnplaced) return placement;
-  const nodes = started.model.topology.nodes.filter(({ name }) => cluster.node(name));
-  const counts = Array.from(
-    groupedBy(nodes, ({ centre }) => centre),
-    ([centre, own]) => {
-      const left = afterLoss(
-        cluster,
-        () => undefined,
-        own.map(({ name }) => name),
-        [],
-        pendingPods,
-      );
-      return [centre, pendingPods(left).length] as const;
-    },
-  );
-  return { ...placement, unplaced: new Map(counts) };
+  return { ...placement, shortages: shortagesOf(rehearsal, countsPods) };
 }
 
 function placementOf(

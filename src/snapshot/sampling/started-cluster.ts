@@ -42,7 +42,8 @@ export interface MovableWorkload {
   readonly isPinned: boolean;
   /** Set if each pod is created only when the previous one is Ready. */
   readonly startsInTurn: boolean;
-  readonly hasService: boolean;
+  /** The Services that select its pods, as `namespace/name`. */
+  readonly services: readonly string[];
   /** The limits of a Deployment's rollout, in pods. */
   readonly rollout: { readonly surge: number; readonly unavailable: number } | undefined;
 }
@@ -100,7 +101,7 @@ function isMovable(pod: PodRecord): boolean {
   return pod.node >= 0 && isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind);
 }
 
-export function keyOfRecord({ namespace, name }: PodRecord): string {
+export function keyOfRecord({ namespace, name }: Pick<PodRecord, "namespace" | "name">): string {
   return `${namespace}/${name}`;
 }
 
@@ -137,7 +138,7 @@ function workloadsOf(
       replicas,
       isPinned: model.placement?.has(name) === true || replicas.some(({ key }) => given.has(key)),
       startsInTurn: owner.kind === "StatefulSet" && own.some(({ createdUs }) => createdUs >= readyUs),
-      hasService: services.length > 0,
+      services: services.map((id) => keyOfRecord(store.service(id))),
       rollout: deployment?.recreate
         ? { surge: 0, unavailable: own.length }
         : deployment && rollingLimits(deployment),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { ChallengeOptions } from "../../src/challenges/challenge.js";
 import { withVolumes } from "../cluster/applications/harness.js";
 import { app } from "../outages/company.js";
 import { challengeOf, HOST, resultOf, rto, specOf, spread, ZONE } from "./support.js";
@@ -7,6 +8,7 @@ const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 const LUCKY = app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") });
 const SOFT = spread("db", ZONE, "ScheduleAnyway");
 const STRICT = spread("db", ZONE, "DoNotSchedule");
+const NODES: Partial<ChallengeOptions> = { isWanted: ({ targets }) => targets[0]?.kind === "node" };
 const SMALL_CENTRE = { a: 2, b: 2, c: 1 };
 
 function store(
@@ -106,7 +108,7 @@ describe("a placement that needs history", () => {
   it("is found for the loss of a node", async () => {
     const spec = specOf(app("web", 2), { objectives: [rto(WEB, { under: ["anyNode"] })] }, {}, { a: 2 });
     const { risks } = await challengeOf(spec, {
-      isWanted: ({ targets }) => targets[0]?.kind === "node",
+      ...NODES,
       skipsFixes: false,
     });
     expect(risks).toMatchObject([
@@ -128,5 +130,82 @@ describe("a placement that needs history", () => {
     });
     expect(risks).toMatchObject([{ kind: "primary", fix: { changes: [expect.stringMatching(/sync/)] } }]);
     expect(risks[0]?.history).not.toBe("new");
+  });
+});
+
+describe("pods that are harmless to lose one at a time", () => {
+  it("stop a Service that they back together", async () => {
+    const [blue = {}, service = {}] = app("web", 1);
+    const objects = [blue, service, { ...blue, metadata: { name: "green" } }];
+    const spec = specOf(objects, { objectives: [rto(WEB, { under: ["anyNode"] })] }, {}, { a: 2 });
+    const { risks } = await challengeOf(spec, NODES);
+    expect(risks).toMatchObject([{ of: "service/default/web", count: 2, size: 2 }]);
+  });
+
+  it("do not recover if one is the admission webhook of the other", async () => {
+    const webhook = {
+      name: "hook.example.com",
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+      objectSelector: { matchLabels: { app: "web" } },
+      clientConfig: { service: { name: "db", namespace: "default", port: 80 } },
+      rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+    };
+    const objects = [
+      ...app("db", 1, { kind: "StatefulSet" }),
+      {
+        apiVersion: "admissionregistration.k8s.io/v1",
+        kind: "ValidatingWebhookConfiguration",
+        metadata: { name: "hook" },
+        webhooks: [webhook],
+      },
+      ...app("web", 1),
+    ];
+    const spec = specOf(
+      objects,
+      { objectives: [rto(WEB, { atMost: "8m", under: ["anyNode"] })] },
+      {},
+      { a: 2 },
+    );
+    expect((await challengeOf(spec, NODES)).risks).toMatchObject([
+      { kind: "dependency", of: DB, dependent: WEB },
+    ]);
+  });
+
+  it("find no node once an upgrade has fragmented the free capacity", async () => {
+    const objects = [...app("web", 1, { cpu: 5 }), ...app("other", 2, { cpu: 4 })];
+    const placement = [
+      { of: WEB, nodes: ["a-w-0"] },
+      { of: "deployment/default/other", nodes: ["a-w-1", "a-w-1"] },
+    ];
+    const spec = specOf(
+      objects,
+      { objectives: [rto(WEB, { atMost: "8m", under: ["anyNode"] })] },
+      { placement },
+      { a: 3 },
+    );
+    expect((await challengeOf(spec, NODES)).risks).toMatchObject([{ kind: "unplaced", of: WEB }]);
+  });
+});
+
+describe("a fix", () => {
+  it("does not buy an RPO with an outage that no objective covers", async () => {
+    const rule = { profile: "patroni", primaryIn: ["c"], replication: { mode: "sync" } };
+    const spec = store(STRICT, rule, {
+      objectives: [rto(DB, { metric: "rpo", atMost: "0s", under: [{ site: "city" }] })],
+      data: [{ of: DB, writes: "10/s" }],
+    });
+    const [a, b, c] = spec.topology.sites.flatMap(({ centres }) => centres);
+    const sites = [
+      { name: "city", centres: [a, b] },
+      { name: "far", centres: [c] },
+    ];
+    const { risks } = await challengeOf(
+      { ...spec, topology: { sites } },
+      { isWanted: ({ name }) => /^(site city|centre a) lost/.test(name), skipsFixes: false },
+    );
+    expect(risks).toMatchObject([
+      { kind: "syncCopies", fix: { changes: [expect.stringMatching(/^semiSync/)] } },
+    ]);
   });
 });

@@ -1,0 +1,116 @@
+/** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
+import { max, sum } from "d3-array";
+import { groupedBy } from "../../base/units/lists.js";
+import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
+import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
+import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
+import { pendingPods } from "../explain.js";
+import { afterLoss } from "../pools/node-losses.js";
+import type { Rehearsal } from "./rehearsal.js";
+
+export interface Shortage {
+  /** What is lost: the nodes that share this label with `node`. */
+  readonly topologyKey: string;
+  readonly node: string;
+  readonly pendingPods: number;
+  /** The workloads that are left without any pod. One is listed twice if that does not depend on the order of the pods. */
+  readonly stopped: readonly string[];
+}
+
+/** Each loss takes a copy of the cluster, so only the nodes and racks with the least free capacity around them are tried. */
+const MACHINES_MAX = 3;
+
+/** Without `countsPods`, only the losses that take every pod of a Deployment matter. */
+export function shortagesOf(rehearsal: Rehearsal, countsPods: boolean): Shortage[] {
+  const { cluster, started } = rehearsal;
+  const keysOf = new Map(
+    started.workloads.flatMap(({ name, replicas, rollout }) =>
+      rollout ? [[name, replicas.map((one) => podKey(rehearsal.podOf(one)))]] : [],
+    ),
+  );
+  return [LABEL_REGION, LABEL_ZONE, LABEL_RACK, LABEL_HOSTNAME].flatMap((topologyKey) => {
+    const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
+    const gathered = new Set(
+      [...keysOf.values()].flatMap((keys) => {
+        const domains = new Set(keys.map((key) => domainOf(cluster.pod(key).node)));
+        return domains.size === 1 ? [...domains] : [];
+      }),
+    );
+    const domains = groupedBy(
+      cluster.nodes.map(({ metadata }) => metadata.name),
+      domainOf,
+    );
+    const losses = [...domains].flatMap(([domain, nodes]) =>
+      domain !== undefined && domains.size > 1 && (countsPods || gathered.has(domain)) ? [nodes] : [],
+    );
+    const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
+    return (isMachine ? tightest(rehearsal, losses) : losses).flatMap((nodes): Shortage | [] => {
+      const leftIn = (order: typeof pendingPods): Set<string> =>
+        new Set(pendingPods(afterLoss(cluster, () => undefined, nodes, [], order)).map(({ key }) => key));
+      const first = leftIn(pendingPods);
+      if (first.size === 0) return [];
+      const both = gathered.has(domainOf(nodes[0]))
+        ? [first, leftIn((one) => pendingPods(one).reverse())]
+        : [];
+      const stopped = both.flatMap((left) =>
+        [...keysOf].flatMap(([name, keys]) => (keys.every((key) => left.has(key)) ? name : [])),
+      );
+      return { topologyKey, node: nodes[0] ?? "", pendingPods: first.size, stopped };
+    });
+  });
+}
+
+/** Leaves out the losses whose pods fit into their own pool even if each were as large as the largest. */
+function tightest(
+  { cluster, started }: Rehearsal,
+  losses: readonly (readonly string[])[],
+): (readonly string[])[] {
+  const poolOf = (name = ""): string =>
+    JSON.stringify([cluster.node(name)?.metadata.labels[LABEL_POOL], cluster.node(name)?.taints]);
+  const pools = groupedBy(
+    losses.length > 0 ? cluster.nodes.map(({ metadata }) => metadata.name) : [],
+    poolOf,
+  );
+  const ranked = losses.map((nodes) => {
+    const pods = nodes.flatMap((node) => cluster.podsOn(node)).filter(({ key }) => started.replicas.has(key));
+    const byPool = groupedBy(pods, ({ node }) => poolOf(node));
+    return {
+      nodes,
+      missing: sum(byPool, ([pool, own]) => missingSlots(cluster, own, pools.get(pool) ?? [], nodes)),
+    };
+  });
+  return ranked
+    .filter(({ missing }) => missing > 0)
+    .sort((a, b) => b.missing - a.missing)
+    .slice(0, MACHINES_MAX)
+    .map(({ nodes }) => nodes);
+}
+
+function missingSlots(
+  cluster: PlacementCluster,
+  pods: readonly PlacedPod[],
+  pool: readonly string[],
+  lost: readonly string[],
+): number {
+  const requests = groupedBy(
+    pods.flatMap(({ info }) => info.shape.requests),
+    ({ resource }) => resource,
+  );
+  const largest = Array.from(requests, ([resource, own]) => ({
+    resource,
+    amount: max(own, (one) => one.amount) || 1,
+  }));
+  const { cache } = cluster;
+  let missing = pods.length;
+  for (const name of pool) {
+    if (lost.includes(name)) continue;
+    const node = cluster.nodeId(name);
+    missing -= Math.min(
+      ...largest.map(({ resource, amount }) =>
+        Math.floor((cache.allocatable(node, resource) - cache.requested(node, resource)) / amount),
+      ),
+    );
+    if (missing <= 0) return 0;
+  }
+  return missing;
+}
