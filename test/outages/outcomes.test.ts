@@ -524,6 +524,7 @@ describe("the recovery table", () => {
         "",
         null,
         null,
+        false,
       ],
     ]);
     expect([recoveryCsv([]), outcomeOf(runs, [], { hasEtcd: false }).noQuorum]).toEqual([[], null]);

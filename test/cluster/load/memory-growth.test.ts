@@ -73,7 +73,7 @@ describe("a memory leak", () => {
   });
 
   it.each([
-    [{}, /expected cpu, memory or memoryGrowth/],
+    [{}, /expected busy, cpu, memory or memoryGrowth/],
     [{ memory: "1Gi", queue: 5 }, /queue.*expected cpu beside this field/],
     [{ memoryGrowth: "100Mi" }, /expected a size per time/],
   ])("is refused as %j", (fields, message) => {
