@@ -46,7 +46,8 @@ it("places a few displaced pods without the fast scan, with the same result", ()
     fastScan.mockClear();
     const unindexed = outcomes();
     expect(fastScan).not.toHaveBeenCalled();
-    placed.copy = placed.copy.bind(placed, Number.POSITIVE_INFINITY);
+    const copy = placed.copy.bind(placed);
+    placed.copy = (_, variation) => copy(Number.POSITIVE_INFINITY, variation);
     expect(unindexed, `seed ${seed}`).toEqual(outcomes());
   }
   expect(fastScan).toHaveBeenCalled();

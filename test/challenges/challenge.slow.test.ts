@@ -49,8 +49,11 @@ describe("a placement that a new cluster can get", () => {
     });
   });
 
-  it("leaves pods where the file puts them, until history moves them", async () => {
-    const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }];
+  it.each([
+    false,
+    true,
+  ])("leaves pods where the file puts them, until history moves them (exact: %s)", async (exact) => {
+    const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"], exact }];
     const { risks, chosenRuns } = await challengeOf(specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }));
     expect(chosenRuns).toEqual([]);
     expect(risks).toMatchObject([{ history: "upgrade" }]);

@@ -5,7 +5,7 @@
 import { type ApplicationModel, namesReplicas } from "../../cluster/applications/rules/model.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
-import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { podSpecOf, subjectOf, workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import type { WorkloadInput } from "../schema/workload.js";
@@ -103,6 +103,13 @@ function checkNames(
   const workloads = objects.filter((object) => podSpecOf(object) !== undefined).map(subjectOf);
   if (exact && !workloads.includes(of))
     addUnknown(at, ["of"], { what: "a workload in the manifests", value: of, known: workloads }, problems);
+  if (exact && workloadKindOfSubject(of)?.size === "nodes")
+    addProblem(
+      at,
+      ["of"],
+      { message: "expected a workload whose pods are not tied to nodes", value: of },
+      problems,
+    );
   if (all.find((one) => one.of === of) !== entry)
     addProblem(at, ["of"], { message: "expected only one entry for each workload", value: of }, problems);
   const known = topology.nodes.map(({ name }) => name);

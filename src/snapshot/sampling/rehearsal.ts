@@ -74,6 +74,7 @@ export class Rehearsal extends Placer {
   /** Gives the stores the roles of a new cluster, unless their pods are pinned. */
   elect(): void {
     const isPinned = ({ group }: Roles): boolean =>
+      group.application.primaryOn !== undefined ||
       this.started.workloads.some((one) => one.name === group.application.name && one.isPinned);
     this.roles = this.roles.map((one) => (isPinned(one) ? one : firstRoles(one, this.#surroundings)));
   }

@@ -136,7 +136,9 @@ function workloadsOf(
     return {
       name,
       replicas,
-      isPinned: model.placement?.has(name) === true || replicas.some(({ key }) => given.has(key)),
+      isPinned:
+        [model.placement, model.exactPlacement].some((one) => one?.has(name)) ||
+        replicas.some(({ key }) => given.has(key)),
       startsInTurn: owner.kind === "StatefulSet" && own.some(({ createdUs }) => createdUs >= readyUs),
       services: services.map((id) => keyOfRecord(store.service(id))),
       rollout: deployment?.recreate
