@@ -56,18 +56,8 @@ export class Baseline {
     if (elsewhere > 0 && (await this.#lossesWith(harm, one, loss)) <= elsewhere) return true;
     for (let seed = 1; seed <= seeds; seed++)
       if (await this.#has(harm, { ...today, seed }, loss)) return true;
-    const ample = { counts: this.ample(one.counts), seed: 0 };
+    const ample = { counts: ampleCounts(this.#task, one.counts), seed: 0 };
     return isMovedOutage && (await this.#lossesWith(harm, ample, loss)) > elsewhere;
-  }
-
-  /** A multiple of the nodes, and at least today's. */
-  ample(counts: Counts, factor = 2): Counts {
-    const { now, pools } = this.#task;
-    const raised = pools.map(({ name, min, max }) => [
-      name,
-      min === max ? max : Math.max(factor * (counts[name] ?? 0), now[name] ?? 0),
-    ]);
-    return { ...counts, ...Object.fromEntries(raised) };
   }
 
   async #doMoreNodesHelp(
@@ -76,7 +66,7 @@ export class Baseline {
     seeds: number,
   ): Promise<boolean> {
     for (let seed = 0; seed <= (own === 0 ? 0 : seeds); seed++) {
-      const candidate = { counts: this.ample(counts), seed };
+      const candidate = { counts: ampleCounts(this.#task, counts), seed };
       if (await this.#has(harm, candidate, loss)) return false;
       if ((await this.#lossesWith(harm, candidate, loss)) > 0) return false;
     }
@@ -111,6 +101,19 @@ export class Baseline {
   async #shows({ key }: ExcusableHarm, one: Case): Promise<boolean> {
     return (await this.#simulator.findings(one)).harms.some((harm) => harm.key === key);
   }
+}
+
+/** A multiple of the nodes, and at least today's. */
+export function ampleCounts(
+  { now, pools }: Pick<PlanTask, "now" | "pools">,
+  counts: Counts,
+  factor = 2,
+): Counts {
+  const raised = pools.map(({ name, min, max }) => [
+    name,
+    min === max ? max : Math.max(factor * (counts[name] ?? 0), now[name] ?? 0),
+  ]);
+  return { ...counts, ...Object.fromEntries(raised) };
 }
 
 /** Centres, sites and clusters keep their identity in a plan, whereas nodes and racks are interchangeable. */

@@ -41,10 +41,18 @@ import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
 import type { Excused } from "./plan-requirements.js";
 import { totalsOfSearch } from "./plan-totals.js";
-import { type PlannedFile, plannedPools, unlessInvalid } from "./planned.js";
+import {
+  type PlannedCounts,
+  type PlannedFile,
+  type PlanPromise,
+  plannedPools,
+  unlessInvalid,
+} from "./planned.js";
+import { challengePools } from "./pool-risks.js";
 import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
+import type { ChallengeContext } from "./risks.js";
 import { afterAutoscaling, type Replicas } from "./scaling.js";
 import type { SearchResult } from "./search/search.js";
 import { costOf, countsOf, pointOf } from "./search/space.js";
@@ -245,7 +253,8 @@ export async function planMultiPool(
     : totalsOfSearch(setup.pools, report.byPlacement ? first : search);
   const drainSaving =
     hasFile && (await drainSavingOf({ setup, planner, timeline, supply, breakdown }, placed));
-  const plan: MultiPoolPlan = {
+  const chosen = hasFile ? chosenOf(report, setup, timeline) : undefined;
+  const found: MultiPoolPlan = {
     kind: "multiPool",
     isFeasible,
     folder: folder.path,
@@ -258,11 +267,11 @@ export async function planMultiPool(
     inputs: inputsOf(setup.opened, setup.task.now, setup.model.seed),
     trials: planner.trials(),
     terms: setup.model.terms,
-    planned: hasFile
-      ? await unlessInvalid(plannedOf(report, setup, timeline, folder.path), execution)
-      : undefined,
+    planned: chosen && (await unlessInvalid(plannedOf(chosen, folder.path), execution)),
   };
-  if (!planRange || report.byMonth === undefined) return plan;
+  const plan =
+    chosen && found.planned ? await withRisks(found, chosen, { opened, folder, execution }) : found;
+  if (!planRange || report.byMonth === undefined || plan.report.stopped) return plan;
   onMainPlan?.(plan);
   return withRange(plan, report.byMonth, planRange, execution);
 }
@@ -284,7 +293,7 @@ async function withRange(
   const range = await planRange();
   await deliverSignals();
   return isAborted(execution)
-    ? { ...plan, report: { ...report, stopped: true }, planned: undefined }
+    ? { ...plan, report: { ...report, stopped: true }, planned: undefined, placements: undefined }
     : { ...plan, report: { ...report, byMonth: { ...byMonth, range } } };
 }
 
@@ -317,35 +326,55 @@ function plannedHeadroom(
   );
 }
 
-async function plannedOf(
+/** The nodes and the load of `planned.yaml`. In a plan by month, they are those of the peak. */
+interface ChosenNodes {
+  readonly promise: PlanSetup & PlanPromise;
+  readonly nodes: PlannedCounts;
+  readonly month?: number;
+}
+
+function chosenOf(
   { plan, byMonth, setAside, simulated, excused = [] }: MultiPoolReport,
   setup: PlanSetup,
   timeline: Timeline | undefined,
-  folder: string,
-): Promise<PlannedFile | undefined> {
+): ChosenNodes | undefined {
   const { applyTo } = setup.sizing;
   const { counts } = plan.search;
   if (byMonth === undefined || timeline === undefined)
     return counts === null
       ? undefined
-      : plannedPools(
-          { ...setup, resize: applyTo },
-          { counts, setAside, excused: simulated ? excused : undefined },
-          folder,
-        );
+      : {
+          promise: { ...setup, resize: applyTo },
+          nodes: { counts, setAside, excused: simulated ? excused : undefined },
+        };
   const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
   if (peak === undefined) return undefined;
   const { cluster } = timeline.plannerIn(peak.month);
   const resize = (model: Model): Model => timeline.modelIn(peak.month, applyTo(model));
   const ofMonths = byMonth.simulated.length > 0 ? (byMonth.excused ?? []) : undefined;
   return {
-    ...(await plannedPools(
-      { ...setup, cluster, resize },
-      { ...byMonth, ...peak, excused: ofMonths },
-      folder,
-    )),
+    promise: { ...setup, cluster, resize },
+    nodes: { ...byMonth, ...peak, excused: ofMonths },
     month: peak.month,
   };
+}
+
+async function plannedOf({ promise, nodes, month }: ChosenNodes, folder: string): Promise<PlannedFile> {
+  return { ...(await plannedPools(promise, nodes, folder)), ...(month !== undefined && { month }) };
+}
+
+/** If it is interrupted, the counts remain as a partial result. */
+async function withRisks(
+  plan: MultiPoolPlan,
+  { promise, nodes }: ChosenNodes,
+  context: ChallengeContext,
+): Promise<MultiPoolPlan> {
+  try {
+    return { ...plan, placements: await challengePools(promise, nodes, context) };
+  } catch (error) {
+    if (!(error instanceof PlanStopped)) throw error;
+    return { ...plan, report: { ...plan.report, stopped: true }, planned: undefined };
+  }
 }
 
 /** Jobs may wait, so placement needs no node for them. Their nodes depend on how long they may wait. */

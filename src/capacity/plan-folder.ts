@@ -90,6 +90,11 @@ export class PlanFolder {
     return this.#hasCompleteResults;
   }
 
+  /** Like `from`, with one more file that is not written yet. */
+  sourceWith(file: string, text: string): PlanFolder["from"] {
+    return withUnwritten(new Map([...this.#converted, [resolve(file), text]]));
+  }
+
   pathFor(name: string): string {
     return this.#held?.path ?? resultsFolder(this.#command.options, name, "-plan");
   }

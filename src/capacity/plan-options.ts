@@ -9,6 +9,7 @@ import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";
 import type { PlanInputs } from "./inputs.js";
 import type { PlannedFile } from "./planned.js";
+import type { PlanRisks } from "./risks.js";
 
 /** The options of a capacity plan. They are named after the flags of `seatrial plan`. */
 export interface PlanOptions extends ScenarioOptions {
@@ -128,6 +129,8 @@ export interface PlanResult<Kind, Report> {
   readonly terms: TopologyTerms | undefined;
   /** It is undefined if the plan is not feasible, or was interrupted. */
   readonly planned: PlannedFile | undefined;
+  /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
+  readonly placements?: PlanRisks | undefined;
 }
 
 export interface BestSoFar {

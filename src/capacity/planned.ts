@@ -15,13 +15,13 @@ import { PLAN_FILES } from "./plan-folder.js";
 import type { PlanExecution } from "./plan-options.js";
 import { type Excused, plannedRequirements } from "./plan-requirements.js";
 import { plannedDrains } from "./planned-drains.js";
+import type { RunnableText } from "./risks.js";
 import { scenarioText } from "./scenario-file.js";
 import { type SetAside, withoutSetAside } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { plannedScenario, withScenario } from "./variant.js";
 
-export interface PlannedFile {
-  readonly text: string;
+export interface PlannedFile extends RunnableText {
   readonly command: string;
   /** True if `workload.overrides` changes the workloads to the load of the plan. */
   readonly isResized: boolean;
@@ -29,7 +29,7 @@ export interface PlannedFile {
   readonly month?: number;
 }
 
-interface PlannedCounts {
+export interface PlannedCounts {
   readonly counts: Counts;
   readonly setAside?: readonly SetAside[] | undefined;
   /** It is undefined if the counts were not simulated. */
@@ -132,6 +132,7 @@ async function plannedFile(opened: OpenedScenario, folder: string): Promise<Plan
   return {
     text: scenarioText(withScenario(opened, scenario), folder, model.terms),
     command: commandLine(["run", join(folder, PLAN_FILES.planned), ...flags]),
+    options: { ...(traces && { traces }), ...(eachFailure && { eachFailure }) },
     isResized: false,
   };
 }

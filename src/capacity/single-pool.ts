@@ -56,6 +56,7 @@ import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
+import { challengePlanned } from "./risks.js";
 import { afterAutoscaling } from "./scaling.js";
 
 /** The result of simulating one node count. */
@@ -167,16 +168,21 @@ export async function planSinglePool(
   const { enough } = found;
   const doubts = distinctDoubts((enough && results.get(enough.count)?.judgement.reasons) ?? []);
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
+  const planned =
+    enough === null
+      ? undefined
+      : await plannedPool(
+          withReplications(opened, enough.replications),
+          { pool, count: enough.count },
+          folder,
+        );
+  const isChallenged = planned?.options.eachFailure === true && opened.options.simulate !== false;
   return {
     kind: "singlePool",
-    planned:
-      enough === null
-        ? undefined
-        : await plannedPool(
-            withReplications(opened, enough.replications),
-            { pool, count: enough.count },
-            folder,
-          ),
+    planned,
+    placements: isChallenged
+      ? await challengePlanned(planned, { opened, folder: planFolder, execution })
+      : undefined,
     isFeasible: found.count !== null,
     folder,
     report: {

@@ -12,10 +12,11 @@ export function planStatus(
   const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
   if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
+  if (isRefuted(plan)) return { status: "fail", label: "NOT CONFIRMED" };
   if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
   if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
   if (!isConfirmed) return { status: "warn", label: "NOT SIMULATED" };
-  if (hasCaveats) return { status: "warn" };
+  if (hasCaveats || isInDoubt(plan)) return { status: "warn" };
   return planDoubts(plan).length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
 }
 
@@ -23,7 +24,19 @@ export function planDoubts(plan: CapacityPlan): readonly Reason[] {
   return ((plan.kind === "multiPool" && plan.report.byMonth) || plan.report).doubts ?? [];
 }
 
-export function designStatus({ best, doubts, untested }: DesignPlan): Status {
-  if (best === undefined) return "fail";
-  return doubts.length + untested.length > 0 ? "warn" : "pass";
+export function designStatus(plan: DesignPlan): Status {
+  const { best, doubts, untested } = plan;
+  if (best === undefined || isRefuted(plan)) return "fail";
+  return doubts.length + untested.length > 0 || isInDoubt(plan) ? "warn" : "pass";
+}
+
+type Challenged = Pick<CapacityPlan, "placements">;
+
+/** Whether a placement makes the plan fail, although it has passed its trials. */
+export function isRefuted({ placements }: Challenged, failOnRisk = false): boolean {
+  return placements?.inNewCluster === "missed" || (failOnRisk && (placements?.risks.length ?? 0) > 0);
+}
+
+function isInDoubt({ placements }: Challenged): boolean {
+  return placements !== undefined && placements.risks.length + placements.untried.length > 0;
 }

@@ -10,7 +10,7 @@ import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { type Gathering, gatheringOf } from "../snapshot/pools/gathering.js";
 import type { PendingPod } from "../snapshot/pools/pending-pods.js";
-import { Baseline } from "./baseline.js";
+import { ampleCounts, Baseline } from "./baseline.js";
 import { type Bottleneck, bottlenecksOf } from "./bottlenecks.js";
 import { gatheringText, objectivesText, strandedText } from "./detail-text.js";
 import { doubtsOf } from "./doubts.js";
@@ -172,7 +172,11 @@ export class Verifier {
       });
       const input = { ...this.#input, resize: (one: Model) => raised(resize(one)), isSideQuestion: true };
       const verifier = new Verifier(this.#planner, input, accepted);
-      const { proofs } = await verifier.verify(this.#baseline.ample(counts, nodesFactor), lost, true);
+      const { proofs } = await verifier.verify(
+        ampleCounts(this.#planner.task, counts, nodesFactor),
+        lost,
+        true,
+      );
       return proofs.every(({ met }) => met);
     });
   }

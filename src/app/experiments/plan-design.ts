@@ -17,6 +17,7 @@ import { claimText, designAnswer } from "../../report/designs/answer.js";
 import { stricterOf } from "../../report/designs/improvement.js";
 import { designRow, designsCsv } from "../../report/designs/table.js";
 import { monthly, objectiveText } from "../../report/designs/words.js";
+import { placementsJson } from "../../report/plan/risks.js";
 import { writePlanFiles } from "./plan.js";
 import { reportFile } from "./report-page.js";
 import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
@@ -45,7 +46,7 @@ async function prepareFiles(
     [PLAN_FILES.report]: page(designReport(plan, link)),
     [PLAN_FILES.replay]: replay && page(replay.report),
   };
-  return (folder) => writePlanFiles(texts, folder);
+  return (folder) => writePlanFiles(texts, plan.placements, folder);
 }
 
 /** The content of `plan.json`. */
@@ -94,6 +95,7 @@ export function designJson(plan: DesignPlan): string {
       capacity,
       objectives,
       fixes: fixesJson(plan),
+      placements: plan.placements && placementsJson(plan.placements),
       designs,
       assumptions,
     },

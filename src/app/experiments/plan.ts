@@ -5,6 +5,7 @@ import { VERSION } from "../../base/version.js";
 import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanOptions } from "../../capacity/plan-options.js";
+import type { PlanRisks } from "../../capacity/risks.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import { planReport } from "../../report/data/plan.js";
@@ -12,7 +13,9 @@ import { monthsCsv } from "../../report/data/plan-months.js";
 import { ordersCsv } from "../../report/data/plan-orders.js";
 import { usageCsv } from "../../report/data/plan-usage.js";
 import { plannedComment } from "../../report/plan/planned.js";
+import { placementsJson } from "../../report/plan/risks.js";
 import { reportFile } from "./report-page.js";
+import { witnessFiles } from "./witness-files.js";
 
 /** Calls {@link findPlan}, and writes the result into the plan's folder. */
 export function planCapacity(
@@ -33,20 +36,29 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
     [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };
-  writePlanFiles(texts, folder);
+  writePlanFiles(texts, plan.placements, folder);
 }
 
 /** Removes the files that an earlier plan wrote and this one lacks. */
 export function writePlanFiles(
   texts: Readonly<Record<string, string | false | undefined>>,
+  placements: PlanRisks | undefined,
   folder: ResultsFolder,
 ): void {
-  folder.writeTexts(Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])));
+  const witnesses = witnessFiles(placements?.risks ?? [], placements?.bases ?? {}, folder);
+  folder.writeTexts([
+    ...Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])),
+    ...witnesses.map(({ file, chunks }) => ({ path: file, text: [...chunks].join("") })),
+  ]);
   for (const path of Object.values(PLAN_FILES))
     if (!texts[path]) unlessSystemError(() => folder.removeEarlier(path));
 }
 
 /** The content of `plan.json`. */
-export function planJson({ report, kubernetesVersion }: CapacityPlan): string {
-  return JSON.stringify({ seatrial: VERSION, kubernetesVersion, ...report }, omitReasons, 2);
+export function planJson({ report, kubernetesVersion, placements }: CapacityPlan): string {
+  return JSON.stringify(
+    { seatrial: VERSION, kubernetesVersion, ...report, placements: placements && placementsJson(placements) },
+    omitReasons,
+    2,
+  );
 }

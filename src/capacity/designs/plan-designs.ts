@@ -13,7 +13,7 @@ import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { unmetHarms } from "../findings.js";
-import { PLAN_FILES, withPlanFolder } from "../plan-folder.js";
+import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
   type PlanExecution,
@@ -21,6 +21,7 @@ import {
   PlanStopped,
   SEARCH_OPTIONS,
 } from "../plan-options.js";
+import { challengePlanned, type PlanRisks } from "../risks.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
 import type { Design } from "./design.js";
@@ -64,13 +65,16 @@ export interface DesignPlan {
   readonly doubts: readonly Reason[];
   readonly runs: number;
   readonly planned: PlannedDesign | undefined;
+  /** What other placements in the answer show. */
+  readonly placements: PlanRisks | undefined;
   /** What the known fixes reach on the answer, or on the nearest design, and the file that has them. */
   readonly improvement: Improvement | undefined;
   readonly improved: PlannedDesign | undefined;
 }
 
 /** The answer, which is final before the other designs are compared with it. */
-export interface ChosenDesign extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested"> {
+export interface ChosenDesign
+  extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested" | "placements"> {
   readonly best: Assessment;
 }
 
@@ -119,7 +123,7 @@ export async function findDesign(
     };
     const sizer = new Sizer(basis, proceed);
     const searchFor = (goal: Goal) => new DesignSearch(basis, goal, sizer, runner);
-    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder.path, execution));
+    const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder, execution));
     const plan = { ...found, runs: runner.runs };
     const write = await prepareFiles?.(plan);
     await proceed();
@@ -132,9 +136,11 @@ async function planFor(
   basis: Basis,
   objectives: readonly ObjectiveInput[],
   searchFor: (goal: Goal) => DesignSearch,
-  folder: string,
-  { onPhase, onChosen }: DesignExecution,
+  planFolder: PlanFolder,
+  execution: DesignExecution,
 ): Promise<Omit<DesignPlan, "runs">> {
+  const { onPhase, onChosen } = execution;
+  const folder = planFolder.path;
   onPhase?.("Searching for the cheapest design");
   const forFullLoad = searchFor(goalOf(basis, objectives, 1));
   const stated = statedCapacity(basis);
@@ -152,7 +158,9 @@ async function planFor(
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
-  if (best) onChosen?.({ basis, goal, designs: all, untested, best });
+  const placements =
+    planned && (await challengePlanned(planned, { opened: basis.opened, folder: planFolder, execution }));
+  if (best) onChosen?.({ basis, goal, designs: all, untested, best, placements });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
     const others = goal.source === "objectives" ? goal.inputs.toSpliced(index, 1) : [];
@@ -199,6 +207,7 @@ async function planFor(
     untested,
     doubts: best ? doubtsAbout(best.trials, goal) : [],
     planned,
+    placements,
     improvement,
     improved: await fileOf(improvement?.reached?.assessment, PLAN_FILES.improved),
   };

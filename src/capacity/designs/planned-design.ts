@@ -1,4 +1,5 @@
 /** Makes the `planned.yaml` of a design, which has the failures that it was tried under. */
+
 import { join, resolve } from "node:path";
 import { commandLine } from "../../base/command-line.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
@@ -10,13 +11,13 @@ import { settlingUs } from "../../outages/settling.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { PLAN_FILES } from "../plan-folder.js";
+import type { RunnableText } from "../risks.js";
 import { scenarioText } from "../scenario-file.js";
 import { failuresOf, lossUs, withScenario } from "../variant.js";
 import type { Basis } from "./basis.js";
 import { type Goal, type Selector, standardClasses } from "./goal.js";
 
-export interface PlannedDesign {
-  readonly text: string;
+export interface PlannedDesign extends RunnableText {
   readonly command: string;
   readonly commandInFolder: string;
   /** The failures of the file, in the order of their first runs. */
@@ -53,14 +54,20 @@ export async function plannedDesign(
       failures,
     },
   };
+  const eachFailure = usesEachFailure(design, basis, goal);
   const flags = [
-    ...(usesEachFailure(design, basis, goal) ? ["--each-failure"] : []),
+    ...(eachFailure ? ["--each-failure"] : []),
     ...(horizon === undefined ? [] : ["--horizon", formatDuration(horizon)]),
     ...(options.traces ? ["--traces", options.traces] : []),
   ];
   return {
     text: scenarioText(withScenario(opened, scenario), folder, model.terms),
     failures: model.failures.map((one) => classifyFailure(one, model.topology)),
+    options: {
+      eachFailure,
+      ...(horizon !== undefined && { horizon }),
+      ...(options.traces && { traces: options.traces }),
+    },
     commandInFolder: commandLine(["run", file, ...flags]),
     command: commandLine(["run", join(folder, file), ...flags]),
   };
@@ -85,10 +92,8 @@ export async function compileAsWritten(
   goal: Goal,
   folder: string,
 ): Promise<ScenarioModel> {
-  const { text } = await plannedDesign(design, basis, goal, folder);
+  const { text, options } = await plannedDesign(design, basis, goal, folder);
   const file = join(folder, PLAN_FILES.planned);
-  const { horizon, traces } = basis.opened.options;
-  const options = { ...(horizon !== undefined && { horizon }), ...(traces && { traces }) };
   const from = withUnwritten(new Map([[resolve(file), text]]));
   return (await compileAndValidate(await openScenario(file, options, "first", from))).compiled;
 }

@@ -1,4 +1,5 @@
 /** The data of the report of `seatrial plan --layouts`, which uses the page of a plan. */
+
 import { amountText } from "../../base/metrics/metric-text.js";
 import { VERSION } from "../../base/version.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
@@ -18,6 +19,7 @@ import type { AnyChart } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
 import type { PlanReport } from "./plan.js";
 import type { LargeNumber, Note } from "./report.js";
+import { riskNotes } from "./risks.js";
 
 /** A longer list of files ends with their number. */
 const FILES_MAX = 12;
@@ -68,6 +70,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
     },
     text: [...checks, ...blocks.flatMap((block) => block.notes)].flatMap(({ text }) => text || []),
     checks,
+    risks: riskNotes(plan),
     charts: chartsOf(plan),
     blocks,
     drawings: shownDesigns(plan).flatMap(({ assessment, model }) => {

@@ -1,4 +1,5 @@
 /** The data of the report of `seatrial plan`. */
+
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { planAnswer } from "../plan/answer.js";
@@ -9,11 +10,13 @@ import { monthsFigures } from "./plan-months.js";
 import { multiPoolFigures } from "./plan-multi-pool.js";
 import { singlePoolFigures } from "./plan-single-pool.js";
 import type { LargeNumber, Note, ReportBase } from "./report.js";
+import { riskNotes } from "./risks.js";
 
 export interface PlanReport extends ReportBase {
   readonly kind: "plan";
   /** The warnings, and how the plan was checked. They are shown with the verdict. */
   readonly checks: readonly Note[];
+  readonly risks: readonly Note[];
   readonly charts: readonly AnyChart[];
   readonly blocks: readonly PlanBlock[];
   readonly inputs: readonly Note[];
@@ -76,6 +79,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     verdict: { ...heading, headline, detail, numbers },
     text: [...top, ...blocks.flatMap(({ notes }) => notes)].flatMap(({ text }) => text || []),
     checks: top,
+    risks: riskNotes(plan),
     charts,
     blocks,
     inputs: inputNotes(plan),

@@ -5,7 +5,11 @@ import { riskGroups } from "../risk-text.js";
 import type { Answer } from "../summary/types.js";
 import type { Note } from "./report.js";
 
-export function riskNotes({ placements, rankings }: Answer): Note[] {
+interface Challenged extends Partial<Pick<Answer, "rankings">> {
+  readonly placements?: Answer["placements"] | undefined;
+}
+
+export function riskNotes({ placements, rankings = [] }: Challenged): Note[] {
   return riskGroups(placements?.risks ?? [], rankings.length > 0).flatMap(
     ({ risks, sentence, fix }): Note[] => [
       { text: sentence, health: "degraded" },

@@ -8,6 +8,7 @@ import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-desig
 import type { Assessment } from "../../capacity/designs/search.js";
 import type { Alternative } from "../../capacity/designs/trade-offs.js";
 import { addedLatencyText } from "../added-latency.js";
+import { conditionText, untriedWarnings } from "../plan/risks.js";
 import { assumptionsOf, unsearchedTexts, warningsOf } from "./caveats.js";
 import { changesFromToday, storeTexts } from "./changes.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
@@ -47,7 +48,7 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   const model = shown.find(({ assessment }) => assessment === best)?.model;
   return {
     verdict: best ? [choiceText({ ...plan, best })] : conflictTexts(plan),
-    warnings: warningsOf(plan),
+    warnings: [...warningsOf(plan), ...untriedWarnings(plan.placements)],
     table: designTable(plan),
     reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
@@ -69,6 +70,9 @@ export function claimText({ goal, basis, untested }: Omit<ChosenDesign, "best">)
 export function choiceText(plan: ChosenDesign): string {
   const { best } = plan;
   const price = `${moneyText(monthly(best), plan)} a month`;
+  const condition = conditionText(plan.placements);
+  if (condition !== undefined)
+    return `The best of ${countText(plan.designs.length, "design")} ${claimText(plan)} ${condition}. It is ${designPhrase(best.design, plan)}: ${price}.`;
   return `The cheapest of ${countText(plan.designs.length, "design")} that ${claimText(plan)} is ${designPhrase(best.design, plan)}: ${price}.`;
 }
 
@@ -165,7 +169,7 @@ function alternativesOf(best: Assessment, plan: DesignPlan): string[] {
   return all.sort((a, b) => Number(b.isSlower) - Number(a.isSlower)).map(({ text }) => text);
 }
 
-function methodText({ designs, best }: DesignPlan): string {
+function methodText({ designs, best, placements }: DesignPlan): string {
   const count = (isCounted: (one: Assessment) => boolean): number => designs.filter(isCounted).length;
   const parts = [
     [count(({ result, trials }) => result === "fails" && trials.length === 0), "failed by arithmetic"],
@@ -175,5 +179,6 @@ function methodText({ designs, best }: DesignPlan): string {
   const others = `${listText(parts.flatMap(([number, text]) => (number > 0 ? `${number} ${text}` : [])))} (designs.csv).`;
   if (best === undefined) return `Of the designs, ${others}`;
   const runs = best.trials.reduce((sum, trial) => sum + trial.runs, 0);
-  return `It passed ${countText(runs, "run")}, also on a new seed.${designs.length > 1 ? ` Of the others, ${others}` : ""}`;
+  const further = conditionText(placements) ? "but failed on another placement" : "also on a new seed";
+  return `It passed ${countText(runs, "run")}, ${further}.${designs.length > 1 ? ` Of the others, ${others}` : ""}`;
 }

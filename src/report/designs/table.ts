@@ -1,4 +1,5 @@
 /** The table that compares designs, and `designs.csv`, which has all of them. */
+
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { TextTable } from "../../base/text-table.js";
@@ -8,6 +9,7 @@ import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
+import { isRefuted } from "../../capacity/status.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { csvText } from "../data/csv.js";
@@ -111,7 +113,11 @@ export function designTable(plan: DesignPlan, isNarrow = false): TextTable {
       ...columns.map((column) => timeText(recoveryIn(one, column, plan))),
       ...(hasWrites ? [addedLatencyText(writeLatencyOf(one))] : []),
       ...(hasRequests ? [addedLatencyText(slowestService(one.trials)?.ms)] : []),
-      resultText(one),
+      one === plan.best && plan.placements?.risks.length
+        ? isRefuted(plan)
+          ? "needs fix"
+          : "at risk"
+        : resultText(one),
     ]),
     // The dearer layouts that fail can be left out where space is short.
     kept: designs.flatMap(({ design, result, nodes, price }, index) =>

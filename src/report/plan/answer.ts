@@ -15,6 +15,7 @@ import { claimText, todayAnswer } from "./multi-pool.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
 import { poolNames, unitOf } from "./resources.js";
+import { conditionText, untriedWarnings } from "./risks.js";
 import { singlePoolAnswer } from "./single-pool.js";
 import { usageTable, usageWarnings } from "./usage.js";
 
@@ -57,18 +58,18 @@ export interface PlanAnswer
 const NOT_SIMULATED = "This result is based on placement only; no objective was checked by simulation.";
 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
-  const answer = searchAnswer(plan);
+  const answer = withCondition(searchAnswer(plan), plan);
   const { confirmation } = answer;
   const check: Note = {
     text: (confirmation ?? NOT_SIMULATED) + headroomText(plan),
-    health: confirmation ? "ok" : "degraded",
+    health: confirmation && !conditionText(plan.placements) ? "ok" : "degraded",
   };
   const isOfPools = plan.kind === "multiPool";
   return {
     ...answer,
     ...planStatus(plan, { isConfirmed: confirmation !== undefined, hasCaveats: answer.warnings.length > 0 }),
     // The terminal always has space for two warnings.
-    warnings: answer.warnings.toSpliced(1, 0, ...doubtWarnings(plan)),
+    warnings: answer.warnings.toSpliced(1, 0, ...doubtWarnings(plan), ...untriedWarnings(plan.placements)),
     question: isOfPools
       ? `Which nodes ${claimText(plan.report, 2, plan.terms)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
@@ -78,6 +79,23 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
     questions: isOfPools ? questionBlocks(plan.report, plan.terms) : [],
     assumptions: isOfPools ? assumptionsOf(plan.report) : (plan.report.assumptions ?? []),
+  };
+}
+
+/** A plan is not confirmed if a new cluster can miss what it promises. */
+function withCondition(answer: SearchAnswer, { placements }: CapacityPlan): SearchAnswer {
+  const condition = conditionText(placements);
+  if (condition === undefined) return answer;
+  const [headline = "", ...rest] = answer.verdict;
+  const asToday =
+    placements?.inNewCluster === "missedAsToday"
+      ? " Today's nodes have the same weakness, and more nodes do not help."
+      : "";
+  return {
+    ...answer,
+    verdict: [headline, `The plan holds ${condition}.`],
+    context: [...rest.map((text) => ({ text })), ...answer.context],
+    confirmation: `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`,
   };
 }
 

@@ -1,11 +1,13 @@
 /** The terminal output of `seatrial plan --layouts`. */
+
 import { fittedTableLines, type TextTable, tableLines } from "../../base/text-table.js";
 import { countText } from "../../base/words.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
+import { isRefuted } from "../../capacity/status.js";
 import { choiceText, designAnswer } from "../designs/answer.js";
 import { designTable } from "../designs/table.js";
 import { REPORT_FILE } from "../report-file-name.js";
-import { assumptionLines, paragraphLines } from "./plan.js";
+import { assumptionLines, paragraphLines, riskSection } from "./plan.js";
 import { fittedLines, growing, type Section, whole } from "./screen.js";
 import { type Line, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
@@ -37,7 +39,9 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
     `Changes from today${count < changes.length ? ` (${changes.length - count} more in the report)` : ""}:`,
     ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
   ];
-  const confirmation = plan.planned && [{ text: "Confirm it:", command: plan.planned.command }];
+  const confirmation = plan.planned && [
+    { text: isRefuted(plan) ? "Test it, once it is fixed:" : "Confirm it:", command: plan.planned.command },
+  ];
   const fixNotes = fixes.map((text, index) => ({
     text,
     ...(plan.improved && index === fixes.length - 1 && { command: plan.improved.command }),
@@ -46,6 +50,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
   return fittedLines([
     [whole(0, verdictLines(verdict))],
     [sentences(RANKS.warnings, warnings)],
+    [riskSection(plan, program)],
     [tableSection(isTooWide ? designTable(plan, true) : table)],
     [
       sentences(

@@ -12,6 +12,8 @@ import type { Note } from "../data/report.js";
 import { type PlanAnswer, type PlanTable, planAnswer } from "../plan/answer.js";
 import { gapText } from "../plan/words.js";
 import { REPORT_FILE } from "../report-file-name.js";
+import { riskGroups } from "../risk-text.js";
+import { riskLines } from "./risks.js";
 import { fittedLines, growing, type Paragraph, SCREEN_LINES, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { versionLine } from "./version.js";
@@ -23,6 +25,7 @@ const PARAGRAPH_LINES_MAX = 3;
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
   warnings: [0, 0, 1, 1, 2, 2, 3, 3],
+  risks: [0, 2],
   why: [0, 1, 1],
   whyBesideUsage: [2, 3, 3],
   drain: [0],
@@ -40,7 +43,7 @@ const RANGE_LINES = 8;
 
 export function planLines(plan: CapacityPlan, program?: string): Line[] {
   const answer = planAnswer(plan);
-  return fittedLines([...paragraphsOf(answer, program), [whole(0, footerLines(plan))]]);
+  return fittedLines([...paragraphsOf(answer, plan, program), [whole(0, footerLines(plan))]]);
 }
 
 /** The first part of the output of `--range`, with how the plan was confirmed. It leaves space on the screen for {@link rangeLines}. */
@@ -48,7 +51,7 @@ export function mainPlanLines(plan: CapacityPlan, program?: string): Line[] {
   const max = SCREEN_LINES - RANGE_LINES - rangeLines(plan, program).length;
   const answer = planAnswer(plan);
   const checks = answer.checks.slice(0, plan.isFeasible ? 1 : 0);
-  return fittedLines(paragraphsOf({ ...answer, checks }, program), max);
+  return fittedLines(paragraphsOf({ ...answer, checks }, plan, program), max);
 }
 
 /** The second part, which also has the lines that name files, because those are written last. */
@@ -60,7 +63,7 @@ export function rangeLines(plan: CapacityPlan, program?: string): Line[] {
   return ["", ...joinedSections([...notes, footerLines(plan)])];
 }
 
-function paragraphsOf(answer: PlanAnswer, program: string | undefined): Paragraph[] {
+function paragraphsOf(answer: PlanAnswer, plan: CapacityPlan, program: string | undefined): Paragraph[] {
   const { verdict, warnings, table, checks, reasons, usage, why, ...rest } = answer;
   const { budget, context, questions, assumptions } = rest;
   const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
@@ -77,6 +80,7 @@ function paragraphsOf(answer: PlanAnswer, program: string | undefined): Paragrap
       usage === undefined ? RANKS.warnings : [0, 0, ...RANKS.warnings],
       warnings.map((text) => ({ text })),
     ),
+    riskSection(plan, program),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
     notes(
@@ -92,6 +96,22 @@ function paragraphsOf(answer: PlanAnswer, program: string | undefined): Paragrap
     growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count)),
   ];
   return sections.map((section) => [section]);
+}
+
+export function riskSection(
+  { placements, folder }: Pick<CapacityPlan, "placements" | "folder">,
+  program: string | undefined,
+): Section {
+  const groups = riskGroups(placements?.risks ?? []);
+  const layout = { folder, program, width: WIDTH, showAll: false };
+  return growing(RANKS.risks, groups.length, false, (count) => {
+    const shown = groups.slice(0, count).flatMap(({ risks }) => risks);
+    const hidden = groups.slice(count).flatMap(({ risks }) => risks).length;
+    return [
+      ...riskLines(shown, "", layout),
+      ...(hidden > 0 ? [`The report has ${counted(hidden, "more risk")}.`] : []),
+    ];
+  });
 }
 
 function footerLines(plan: CapacityPlan): Line[] {

@@ -137,7 +137,11 @@ function isUpToScheduler(
   );
   return (
     !objects.some(({ kind, metadata }) => kind === "Node" && late.has(metadata.name)) &&
-    !actors.some(({ trigger }) => trigger.kind === "at" && trigger.timesUs.some((us) => us < atUs))
+    // A sample has no failure, so it lacks the actors that come with one.
+    !actors.some(
+      ({ trigger, onlyWith }) =>
+        !onlyWith && trigger.kind === "at" && trigger.timesUs.some((us) => us < atUs),
+    )
   );
 }
 

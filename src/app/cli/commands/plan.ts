@@ -5,6 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
+import { isRefuted } from "../../../capacity/status.js";
 import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
@@ -23,6 +24,7 @@ import { interruptible } from "../interrupt.js";
 import { openReport } from "../open-page.js";
 import {
   addStudyOptions,
+  failOnRiskOption,
   openOption,
   parseFraction,
   poolOf,
@@ -69,6 +71,7 @@ Examples:
 interface Flags extends Omit<PlanOptions & StudyOptions, "policy"> {
   readonly policy?: string;
   readonly layouts?: boolean;
+  readonly failOnRisk?: boolean;
 }
 
 export function addPlanCommand(program: Command, run: Run): void {
@@ -198,6 +201,7 @@ export function addPlanCommand(program: Command, run: Run): void {
         "scheduling policy, as for seatrial run (default: the scenario's first)",
       ),
     )
+    .addOption(failOnRiskOption().conflicts("simulate"))
     .option("--out <dir>", "folder for the results (default: results/NAME-plan)")
     .option("--resume", "keep the simulations that finished before the same command was stopped or killed")
     .addOption(openOption());
@@ -286,9 +290,13 @@ async function planNodes(
   });
   if (options.json === true) terminal.out(planJson(found));
   if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
+  if (options.failOnRisk === true && found.planned && !found.placements)
+    terminal.err(
+      "warning: --fail-on-risk has no effect unless the losses of --survive or --each-failure are simulated",
+    );
   if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
-  return found.isFeasible ? EXIT.success : EXIT.missed;
+  return found.isFeasible && !isRefuted(found, options.failOnRisk) ? EXIT.success : EXIT.missed;
 }
 
 async function planLayouts(
@@ -313,7 +321,7 @@ async function planLayouts(
   if (options.json === true) terminal.out(designJson(found));
   if (printsText(options)) terminal.styled(designLines(found, terminal.program).slice(printedCount));
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
-  return found.best === undefined ? EXIT.missed : EXIT.success;
+  return found.best === undefined || isRefuted(found, options.failOnRisk) ? EXIT.missed : EXIT.success;
 }
 
 function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {

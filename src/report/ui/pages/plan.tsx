@@ -12,7 +12,7 @@ import { Card, Page } from "../common/page.js";
 import { useIsPrinting } from "../common/use-printing.js";
 import { Verdict } from "../verdict/verdict.js";
 import { Sketch, showsClusters, sketchHeight, sketchLegend, sketchWidth } from "./layouts-sketch.js";
-import { Notes, NotesCard, PrintButton } from "./notes.js";
+import { Notes, NotesCard, PrintButton, RisksCard } from "./notes.js";
 
 /** Half of an A4 page at the zoom of plan.css, without the padding of a card. */
 const PRINTED_CHART_WIDTH = 468;
@@ -20,9 +20,9 @@ const PRINTED_CHART_WIDTH = 468;
 const [PRINTED_LINES, TABLE_FRAME_LINES, TABLE_ROWS_MIN] = [64, 3, 8];
 
 export function PlanPage({ data }: { readonly data: PlanReport }) {
-  const { name, verdict, checks, charts, blocks, inputs, drawings = [], replay } = data;
+  const { name, verdict, checks, risks, charts, blocks, inputs, drawings = [], replay } = data;
   const isPrinting = useIsPrinting();
-  const limit = rowLimit([...checks, ...blocks.flatMap(({ notes }) => notes), ...inputs]);
+  const limit = rowLimit([...checks, ...risks, ...blocks.flatMap(({ notes }) => notes), ...inputs]);
   const card = ({ title, notes }: PlanReport["blocks"][number]) => (
     <NotesCard
       key={title}
@@ -49,6 +49,7 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
         <Verdict {...verdict} {...(isPrinting && { assumptions: [] })}>
           {checks.length > 0 && <Notes notes={checks} />}
         </Verdict>
+        <RisksCard risks={risks} />
         <div class="plan-main">
           <FixedChartWidth.Provider value={isPrinting ? PRINTED_CHART_WIDTH : undefined}>
             <ChartGrid charts={charts} />

@@ -1,0 +1,59 @@
+/** Challenges a plan for several pools. As in `baseline.ts`, it may keep a weakness of today that nodes do not cure. */
+
+import { BadInput } from "../experiments/input/bad-input.js";
+import type { Miss, Risk } from "../outages/risks.js";
+import type { Counts } from "../snapshot/pools/counts.js";
+import { ampleCounts } from "./baseline.js";
+import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
+import { type ChallengeContext, challengePlanned, decidingMisses, type PlanRisks } from "./risks.js";
+import { objectiveKey } from "./set-aside.js";
+import type { PlanSetup } from "./setup.js";
+import { sizingOf } from "./sizing.js";
+
+/** Returns undefined if the plan has simulated no loss. */
+export async function challengePools(
+  promise: PlanSetup & PlanPromise,
+  { counts, excused, setAside = [] }: PlannedCounts,
+  context: ChallengeContext,
+): Promise<PlanRisks | undefined> {
+  const { cluster, model, policy, task, opened } = promise;
+  if (excused === undefined || (cluster.survive.length === 0 && !opened.options.eachFailure))
+    return undefined;
+  // The objectives that are set aside stay in the file, so that those which a placement decides get their fix.
+  const fileOf = (nodes: Counts, resize = promise.resize) =>
+    plannedPools({ ...promise, resize }, { counts: nodes, excused }, context.folder.path);
+  const found = await challengePlanned(await fileOf(counts), context);
+  const isSetAside = ({ objective, of }: Miss): boolean =>
+    objective !== undefined &&
+    setAside.some(
+      (one) => objectiveKey(one.objective) === objectiveKey(objective) && !one.metBy.includes(of),
+    );
+  const missed = missKeys(found.risks, (miss) => !isSetAside(miss));
+  if (missed.length === 0) return { ...found, inNewCluster: "met" };
+
+  const isMissedOn = async (nodes: Counts, resize = promise.resize): Promise<boolean> => {
+    try {
+      const { text, options } = await fileOf(nodes, resize);
+      // The search skips the placements of a file's own runs, so there should be few of those.
+      const file = { text, options: { ...options, replications: 1 } };
+      const others = missKeys((await challengePlanned(file, { ...context, skipsFixes: true })).risks);
+      return missed.every((key) => others.includes(key));
+    } catch (error) {
+      if (error instanceof BadInput) return false;
+      throw error;
+    }
+  };
+  const isAsToday =
+    (await isMissedOn(task.now, sizingOf(model.objects, policy.profiles, {}).applyTo)) &&
+    (await isMissedOn(ampleCounts(task, counts)));
+  return { ...found, inNewCluster: isAsToday ? "missedAsToday" : "missed" };
+}
+
+/** The failure is no part of a key, because the placement decides which loss does the harm. */
+function missKeys(risks: readonly Risk[], isWanted: (miss: Miss) => boolean = () => true): string[] {
+  return risks.flatMap((risk) =>
+    decidingMisses(risk)
+      .filter(isWanted)
+      .map(({ of, objective }) => (objective ? `${of} ${objectiveKey(objective)}` : risk.of)),
+  );
+}

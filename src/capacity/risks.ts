@@ -1,0 +1,78 @@
+/** Challenges the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
+
+import { join, resolve } from "node:path";
+import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
+import type { ScenarioOptions } from "../experiments/input/options.js";
+import type { PortableScenario } from "../experiments/results/portable-scenario.js";
+import { compileWithFailures } from "../outages/compile-failures.js";
+import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
+import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
+import { type PlanExecution, PlanStopped } from "./plan-options.js";
+import { portableScenario } from "./scenario-file.js";
+
+export interface PlanRisks extends PlacementFindings {
+  /**
+   * Whether the plan keeps its promise on the placements of a new cluster. With `missedAsToday`, it does not, but neither
+   * do today's nodes, and more nodes do not help.
+   */
+  readonly inNewCluster: "met" | "missed" | "missedAsToday";
+  /** The scenario from which the witnesses are made, by the name of the policy. */
+  readonly bases: Readonly<Record<string, PortableScenario>>;
+}
+
+/** The text of a `planned.yaml`, with the options of the command that tests it. */
+export interface RunnableText {
+  readonly text: string;
+  readonly options: ScenarioOptions;
+}
+
+export interface ChallengeContext {
+  /** The user's scenario. */
+  readonly opened: OpenedScenario;
+  readonly folder: PlanFolder;
+  readonly execution: PlanExecution;
+  readonly skipsFixes?: boolean;
+}
+
+/** The file's failures must take turns, and begin at the same time. Throws {@link PlanStopped} if it is aborted. */
+export async function challengePlanned(
+  { text, options }: RunnableText,
+  { opened: given, folder, execution, skipsFixes = false }: ChallengeContext,
+): Promise<PlanRisks> {
+  const file = join(folder.path, PLAN_FILES.planned);
+  const opened = await openScenario(file, options, "first", folder.sourceWith(file, text));
+  const version = await compileWithFailures(opened);
+  // This module loads the simulator, which the main thread otherwise does not need.
+  const { challengePlacements } = await import("../challenges/challenge.js");
+  const { workers, workerHeapMiB, signal } = execution;
+  const challenge = await challengePlacements(opened, version, {
+    workers,
+    ...(workerHeapMiB !== undefined && { workerHeapMiB }),
+    ...(signal && { signal }),
+    skipsFixes,
+  });
+  if (challenge === undefined) throw new PlanStopped(folder.path);
+  const { chosenRuns: _, risks, ...findings } = challenge;
+  const [first] = risks;
+  return {
+    ...findings,
+    risks: risks.map((risk) => withEditsIn(given, file, risk)),
+    inNewCluster: risks.flatMap(decidingMisses).length > 0 ? "missed" : "met",
+    bases: first ? { [first.policy]: portableScenario(opened, version.compiled.model.terms) } : {},
+  };
+}
+
+/** The misses for which `run --each-failure` fails. One placement does not decide an objective on the mean. */
+export function decidingMisses({ history, misses }: Risk): Miss[] {
+  return misses.filter(({ objective }) => history === "new" && (!objective || objective.runsFraction === 1));
+}
+
+/** Names the files as the user's scenario does. The lines of `planned` are left out, because the next plan replaces it. */
+function withEditsIn({ read }: OpenedScenario, planned: string, risk: Risk): Risk {
+  if (risk.fix === null) return risk;
+  const names = new Map(Array.from(read, (file) => [resolve(file), file]));
+  const edits = risk.fix.edits
+    .filter(({ file }) => resolve(file) !== resolve(planned))
+    .map((edit) => ({ ...edit, file: names.get(resolve(edit.file)) ?? edit.file }));
+  return { ...risk, fix: { ...risk.fix, edits } };
+}

@@ -1,0 +1,27 @@
+/** What a plan says about the placements that its nodes can get. */
+
+import { listText, nameText } from "../../base/words.js";
+import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
+import { reportedRisk } from "../../outages/risks.js";
+import { reasonSentence } from "../summary/reason-text.js";
+
+/** For example `only with the fix for shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
+export function conditionText(placements: PlanRisks | undefined): string | undefined {
+  if (placements === undefined || placements.inNewCluster === "met") return undefined;
+  const deciding = placements.risks.filter((risk) => decidingMisses(risk).length > 0);
+  const names = listText(deciding.map(({ of }) => nameText(of) || "the pods"));
+  return deciding.every(({ fix }) => fix !== null)
+    ? `only with the fix for ${names}`
+    : `only on some placements of ${names}`;
+}
+
+export function untriedWarnings(placements: PlanRisks | undefined): string[] {
+  return (placements?.untried ?? [])
+    .slice(0, 1)
+    .map(({ of }) => reasonSentence({ kind: "untriedPlacement", of }));
+}
+
+/** The key `placements` of plan.json. */
+export function placementsJson({ bases: _, risks, ...findings }: PlanRisks) {
+  return { ...findings, risks: risks.map(reportedRisk) };
+}
