@@ -1,6 +1,7 @@
 /** Challenges the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
-import { join, resolve } from "node:path";
+import { dirname, isAbsolute, join, relative } from "node:path";
+import type { Model } from "../cluster/model/model.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { PortableScenario } from "../experiments/results/portable-scenario.js";
@@ -34,7 +35,7 @@ export interface ChallengeContext {
   readonly skipsFixes?: boolean;
 }
 
-/** The file's failures must take turns, and begin at the same time. Throws {@link PlanStopped} if it is aborted. */
+/** The file must satisfy {@link canChallenge}. Throws {@link PlanStopped} if it is aborted. */
 export async function challengePlanned(
   { text, options }: RunnableText,
   { opened: given, folder, execution, skipsFixes = false }: ChallengeContext,
@@ -56,7 +57,7 @@ export async function challengePlanned(
   const [first] = risks;
   return {
     ...findings,
-    risks: risks.map((risk) => withEditsIn(given, file, risk)),
+    risks: risks.map((risk) => withEditsIn(dirname(given.parsed.file), folder.path, risk)),
     inNewCluster: risks.flatMap(decidingMisses).length > 0 ? "missed" : "met",
     bases: first ? { [first.policy]: portableScenario(opened, version.compiled.model.terms) } : {},
   };
@@ -67,12 +68,21 @@ export function decidingMisses({ history, misses }: Risk): Miss[] {
   return misses.filter(({ objective }) => history === "new" && (!objective || objective.runsFraction === 1));
 }
 
-/** Names the files as the user's scenario does. The lines of `planned` are left out, because the next plan replaces it. */
-function withEditsIn({ read }: OpenedScenario, planned: string, risk: Risk): Risk {
+/** Whether each failure has runs of its own, and all happen once at the same time, as with `--each-failure`. */
+export function canChallenge({ failures }: Model): boolean {
+  const times = failures.flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []));
+  return (
+    new Set(times).size === 1 && failures.every((one) => one.separateRuns && one.occurrence.kind === "at")
+  );
+}
+
+/** Makes the paths relative to the user's scenario. The lines of `planned.yaml` are left out, because the next plan replaces it. */
+function withEditsIn(scenarioFolder: string, planFolder: string, risk: Risk): Risk {
   if (risk.fix === null) return risk;
-  const names = new Map(Array.from(read, (file) => [resolve(file), file]));
+  const rebased = (file: string): string =>
+    isAbsolute(file) ? file : relative(scenarioFolder, join(planFolder, file)).replaceAll("\\", "/");
   const edits = risk.fix.edits
-    .filter(({ file }) => resolve(file) !== resolve(planned))
-    .map((edit) => ({ ...edit, file: names.get(resolve(edit.file)) ?? edit.file }));
+    .filter(({ file }) => file !== PLAN_FILES.planned)
+    .map((edit) => ({ ...edit, file: rebased(edit.file) }));
   return { ...risk, fix: { ...risk.fix, edits } };
 }

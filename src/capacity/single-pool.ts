@@ -56,7 +56,7 @@ import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
-import { challengePlanned } from "./risks.js";
+import { canChallenge, challengePlanned } from "./risks.js";
 import { afterAutoscaling } from "./scaling.js";
 
 /** The result of simulating one node count. */
@@ -176,7 +176,8 @@ export async function planSinglePool(
           { pool, count: enough.count },
           folder,
         );
-  const isChallenged = planned?.options.eachFailure === true && opened.options.simulate !== false;
+  const isChallenged =
+    planned !== undefined && canChallenge(base.compiled.model) && opened.options.simulate !== false;
   return {
     kind: "singlePool",
     planned,

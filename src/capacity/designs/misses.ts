@@ -10,6 +10,7 @@ import { type Harm, isOutage } from "../../outages/judgement/harms.js";
 import { fails, judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
+import type { Risk } from "../../outages/risks.js";
 import type { Outage } from "../../outages/survivals.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
@@ -34,6 +35,7 @@ export type Miss = { readonly failure?: string } & (
   | { readonly kind: "pending"; readonly pods: readonly PendingPod[] }
   | { readonly kind: "capacity" | "overload"; readonly fraction: number }
   | { readonly kind: "unluckyOrder"; readonly placement: FitResult }
+  | { readonly kind: "placement"; readonly risk: Risk }
   | { readonly kind: "unreplaced"; readonly pods: number; readonly cause: string | undefined }
   | { readonly kind: "unsized"; readonly obstacle: Obstacle }
   | { readonly kind: "invalid"; readonly errors: readonly string[] }

@@ -1,5 +1,6 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
+import { present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { compileAndValidate, openScenario } from "../../experiments/input/open-scenario.js";
@@ -24,6 +25,7 @@ import {
 import { challengePlanned, type PlanRisks } from "../risks.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
+import { challengedChoice } from "./challenged-choice.js";
 import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
@@ -42,7 +44,7 @@ import {
   tradeOffsOf,
 } from "./trade-offs.js";
 import type { DesignTrial } from "./trial.js";
-import { LAST_STAGE, STAGES, TrialRunner } from "./trial-runner.js";
+import { STAGES, TrialRunner } from "./trial-runner.js";
 
 export interface DesignPlan {
   readonly basis: Basis;
@@ -151,15 +153,19 @@ async function planFor(
   const waiting = [...pending, ...down];
   const goal = { ...goalOf(basis, objectives, fraction), waiting };
   const search = fraction === 1 && waiting.length === 0 ? forFullLoad : searchFor(goal);
-  const { best, all } = await search.cheapest(goal.objectives, LAST_STAGE);
   const fileOf = (one: Assessment | undefined, name: string) =>
     one?.nodes && plannedDesign(scenarioOf(one.design, one.nodes, basis, goal), basis, goal, folder, name);
+  const context = { opened: basis.opened, folder: planFolder, execution };
+  const { best, all, placements } = await challengedChoice(search, async (one) =>
+    challengePlanned(
+      present(await fileOf(one, PLAN_FILES.planned), "a design that passes has nodes"),
+      context,
+    ),
+  );
   const planned = await fileOf(best, PLAN_FILES.planned);
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
-  const placements =
-    planned && (await challengePlanned(planned, { opened: basis.opened, folder: planFolder, execution }));
   if (best) onChosen?.({ basis, goal, designs: all, untested, best, placements });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {

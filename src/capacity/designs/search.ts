@@ -11,11 +11,13 @@
  * rejects this one too. The stages keep their order, because an earlier one can add nodes, with which the same failure
  * may end differently.
  */
+
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import type { Risk } from "../../outages/risks.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { currentCounts } from "../pools.js";
 import { certainMisses } from "./arithmetic.js";
@@ -72,6 +74,8 @@ export class DesignSearch {
   readonly goal: Goal;
   readonly designs: readonly Design[];
   readonly omitted: readonly Omission[];
+  /** The designs that have passed their trials, but miss on another placement. They fail under any bounds. */
+  readonly refuted = new Map<Design, Risk>();
   readonly #basis: Basis;
   readonly #sizer: Sizer;
   readonly #runner: TrialRunner;
@@ -105,8 +109,13 @@ export class DesignSearch {
       if (next === undefined || next.known.result === "passes")
         return { best: next?.known, all: entries.map(({ known }) => known) };
       waiting = others.slice(0, WAITING_MAX).map(({ known }) => known.design);
-      next.known = (await next.steps.next()).value;
+      next.known = this.unlessRefuted((await next.steps.next()).value);
     }
+  }
+
+  unlessRefuted(known: Assessment): Assessment {
+    const risk = known.result === "passes" && this.refuted.get(known.design);
+    return risk ? { ...known, result: "fails", misses: [{ kind: "placement", risk }] } : known;
   }
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
@@ -157,7 +166,7 @@ export class DesignSearch {
     const { design } = known;
     if (
       known.result !== "fails" ||
-      known.misses.some(({ kind }) => ["invalid", "unsized", "unluckyOrder"].includes(kind))
+      known.misses.some(({ kind }) => ["invalid", "unsized", "unluckyOrder", "placement"].includes(kind))
     )
       return known;
     try {

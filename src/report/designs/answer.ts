@@ -72,7 +72,7 @@ export function choiceText(plan: ChosenDesign): string {
   const price = `${moneyText(monthly(best), plan)} a month`;
   const condition = conditionText(plan.placements);
   if (condition !== undefined)
-    return `The best of ${countText(plan.designs.length, "design")} ${claimText(plan)} ${condition}. It is ${designPhrase(best.design, plan)}: ${price}.`;
+    return `The chosen design ${claimText(plan)} ${condition}. It is ${designPhrase(best.design, plan)}: ${price}.`;
   return `The cheapest of ${countText(plan.designs.length, "design")} that ${claimText(plan)} is ${designPhrase(best.design, plan)}: ${price}.`;
 }
 

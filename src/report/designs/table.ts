@@ -77,6 +77,7 @@ export function writeLatencyOf({ trials }: Assessment): number | undefined {
 
 export function resultText({ result, misses }: Assessment): string {
   if (result === "passes") return "met";
+  if (misses.some(({ kind }) => kind === "placement")) return "needs fix";
   const missed = missedObjectives(misses);
   if (missed > 0) return `${missed} missed`;
   return misses.every(({ kind }) => kind === "pending" || kind === "capacity" || kind === "unluckyOrder")

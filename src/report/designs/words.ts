@@ -1,4 +1,5 @@
 /** Names designs, objectives and misses in the words of the report of `seatrial plan --layouts`. */
+
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText, shortBoundText } from "../../base/metrics/metric-text.js";
@@ -19,6 +20,7 @@ import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
+import { riskClause } from "../risk-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;
 
@@ -148,6 +150,8 @@ function causeText(miss: Miss, plan: Context): string {
       const bound = metricValue(objective.atMost ?? objective.atLeast ?? 0, objective);
       return `the ${metricName(objective)} of ${of} is ${metricValue(miss.value, objective)} (objective: ${bound})`;
     }
+    case "placement":
+      return `${riskClause(miss.risk)}${miss.risk.fix ? ` (fix: ${miss.risk.fix.changes.join("; ")})` : ""}`;
     case "unmeasured": {
       const objective = plan.goal.objectives[miss.objective];
       return `no run measures ${objective ? objectiveText(objective, plan) : "an objective"}`;

@@ -1,0 +1,107 @@
+/** A plan challenges the placements on the nodes that it recommends. */
+import { afterAll, describe, expect, it } from "vitest";
+import { withPlanFolder } from "../../src/capacity/plan-folder.js";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { challengePools } from "../../src/capacity/pool-risks.js";
+import { setUpPlan } from "../../src/capacity/setup.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import { Workspace } from "../app/cli/harness.js";
+import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** Two pods prefer different nodes. With two nodes in a centre, its loss can take both, which costs about 6m. */
+function scenarioOf(nodes: number, spec: object = {}): string {
+  const spread = {
+    maxSkew: 1,
+    topologyKey: "kubernetes.io/hostname",
+    whenUnsatisfiable: "ScheduleAnyway",
+    labelSelector: { matchLabels: { app: "web" } },
+  };
+  const web = workspace.write(
+    "web.yaml",
+    JSON.stringify(workloadOf("web", 2, { topologySpreadConstraints: [spread] })),
+  );
+  const pools = [nodePool("app", nodes, { price: 1 })];
+  return writeScenario(workspace, { a: pools, b: pools, c: pools }, [], {
+    workload: {
+      manifests: [web],
+      objects: [serviceOf("web")],
+      traffic: [{ service: "default/web", from: { metro: "10/s" }, inCluster: true }],
+    },
+    objectives: [
+      { metric: "rto", of: "deployment/default/web", atMost: "3m", over: "worst", under: ["anyCentre"] },
+    ],
+    ...spec,
+  });
+}
+
+const LOSSES = {
+  horizon: "12m",
+  failures: [{ kind: "power", scope: { eachCentre: true }, at: "2m", separateRuns: true }],
+};
+
+function planPool(nodes: number, ...flags: string[]) {
+  const range = ["--pool", "a/app", "--min", `${nodes}`, "--max", `${nodes}`];
+  return workspace.inFolder("plan", scenarioOf(nodes, LOSSES), ...range, "--out", "out", ...flags);
+}
+
+describe("the risks of a plan", () => {
+  it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
+    const { code, stdout } = await planPool(2);
+    expect(stdout).toContain("The plan holds only with the fix for web.");
+    expect(stdout).toContain("(web.yaml:1)");
+    expect(code).toBe(1);
+    const [{ witness }] = JSON.parse(workspace.read("out/plan.json")).placements.risks;
+    expect((await workspace.inFolder("run", `out/${witness.file}`)).code).toBe(1);
+
+    await planPool(2, "--no-simulate");
+    expect(workspace.has(`out/${witness.file}`)).toBe(false);
+  });
+
+  it("keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {
+    const file = scenarioOf(1, {
+      topology: {
+        sites: [
+          { name: "metro", centres: ["a", "b"].map((name) => ({ name, nodePools: [nodePool("app", 1)] })) },
+        ],
+      },
+    });
+    const plan = (...flags: string[]) => workspace.inFolder("plan", file, "--survive", "anyCentre", ...flags);
+    const { code, stdout } = await plan();
+    expect(stdout).toContain("After a node upgrade, both pods of web");
+    expect([code, (await plan("--fail-on-risk")).code]).toEqual([0, 1]);
+  });
+
+  it("passes over a design that holds only on some placements", async () => {
+    const pools = Object.fromEntries(["a/app", "b/app", "c/app"].map((name) => [name, { min: 2, max: 2 }]));
+    const file = scenarioOf(2, { plan: { pools } });
+    const { code, stdout } = await workspace.inFolder("plan", file, "--layouts", "--replications", "1");
+    expect(stdout).toMatch(/^today .* needs fix$/m);
+    expect(stdout).toMatch(/meets every objective is a cluster in each\scentre/);
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    [2, "missedAsToday"],
+    [1, "missed"],
+  ])("excuses only a weakness that today's nodes have too (%i in each centre)", async (today, expected) => {
+    const file = scenarioOf(today);
+    const options: PlanOptions = { survive: ["anyCentre"], out: `${file}-plan` };
+    const execution = { workers: 0 };
+    const opened = await openScenario(file, options, "first");
+    const setup = await setUpPlan(opened);
+    const nodes = { counts: { "a/app": 2, "b/app": 2, "c/app": 2 }, excused: [] };
+    const found = await withPlanFolder({ file, options, execution }, (folder) => {
+      folder.claim("small");
+      return challengePools({ ...setup, resize: setup.sizing.applyTo }, nodes, {
+        opened,
+        folder,
+        execution,
+        skipsFixes: true,
+      });
+    });
+    expect(found?.inNewCluster).toBe(expected);
+  });
+});
