@@ -1,12 +1,13 @@
 /** Challenges the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
-import { dirname, isAbsolute, join, relative } from "node:path";
+import { join, resolve } from "node:path";
 import type { Model } from "../cluster/model/model.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { PortableScenario } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
+import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, PlanStopped } from "./plan-options.js";
 import { portableScenario } from "./scenario-file.js";
@@ -57,7 +58,7 @@ export async function challengePlanned(
   const [first] = risks;
   return {
     ...findings,
-    risks: risks.map((risk) => withEditsIn(dirname(given.parsed.file), folder.path, risk)),
+    risks: risks.map((risk) => withEditsIn(given, opened, risk)),
     inNewCluster: risks.flatMap(decidingMisses).length > 0 ? "missed" : "met",
     bases: first ? { [first.policy]: portableScenario(opened, version.compiled.model.terms) } : {},
   };
@@ -77,10 +78,14 @@ export function canChallenge({ failures }: Model): boolean {
 }
 
 /** Makes the paths relative to the user's scenario. The lines of `planned.yaml` are left out, because the next plan replaces it. */
-function withEditsIn(scenarioFolder: string, planFolder: string, risk: Risk): Risk {
+function withEditsIn(given: OpenedScenario, planned: OpenedScenario, risk: Risk): Risk {
   if (risk.fix === null) return risk;
-  const rebased = (file: string): string =>
-    isAbsolute(file) ? file : relative(scenarioFolder, join(planFolder, file)).replaceAll("\\", "/");
+  const rebased = (name: string): string => {
+    const [file, other] = [...planned.read].filter((one) => pathFrom(planned.parsed.file, one) === name);
+    return file === undefined || other !== undefined
+      ? name
+      : pathFrom(resolve(given.parsed.file), resolve(file));
+  };
   const edits = risk.fix.edits
     .filter(({ file }) => file !== PLAN_FILES.planned)
     .map((edit) => ({ ...edit, file: rebased(edit.file) }));

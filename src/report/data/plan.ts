@@ -53,7 +53,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     ...heading
   } = planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
-  const [headline = "", detail = ""] = verdict;
+  const [headline = "", ...details] = verdict;
   const top = [
     ...warnings.map((text): Note => ({ text, health: "degraded" })),
     ...(drain === undefined ? [] : [{ text: drain }]),
@@ -76,7 +76,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
   return {
     kind: "plan",
     name: plan.report.name,
-    verdict: { ...heading, headline, detail, numbers },
+    verdict: { ...heading, headline, detail: details.join(" "), numbers },
     text: [...top, ...blocks.flatMap(({ notes }) => notes)].flatMap(({ text }) => text || []),
     checks: top,
     risks: riskNotes(plan),

@@ -26,7 +26,7 @@ export interface PlanTable extends TextTable {
 
 /** The part of an answer that depends on the search. */
 export interface SearchAnswer {
-  /** At most two sentences. */
+  /** At most two sentences, and a third if the plan needs a fix. */
   readonly verdict: readonly string[];
   /** What the user must act on, or may doubt. */
   readonly warnings: readonly string[];
@@ -86,15 +86,13 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
 function withCondition(answer: SearchAnswer, { placements }: CapacityPlan): SearchAnswer {
   const condition = conditionText(placements);
   if (condition === undefined) return answer;
-  const [headline = "", ...rest] = answer.verdict;
   const asToday =
     placements?.inNewCluster === "missedAsToday"
       ? " Today's nodes have the same weakness, and more nodes do not help."
       : "";
   return {
     ...answer,
-    verdict: [headline, `The plan holds ${condition}.`],
-    context: [...rest.map((text) => ({ text })), ...answer.context],
+    verdict: [...answer.verdict, `The plan holds ${condition}.`],
     confirmation: `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`,
   };
 }

@@ -20,7 +20,7 @@ function scenarioOf(nodes: number, spec: object = {}): string {
     labelSelector: { matchLabels: { app: "web" } },
   };
   const web = workspace.write(
-    "web.yaml",
+    "k8s/web.yaml",
     JSON.stringify(workloadOf("web", 2, { topologySpreadConstraints: [spread] })),
   );
   const pools = [nodePool("app", nodes, { price: 1 })];
@@ -28,7 +28,7 @@ function scenarioOf(nodes: number, spec: object = {}): string {
     workload: {
       manifests: [web],
       objects: [serviceOf("web")],
-      traffic: [{ service: "default/web", from: { metro: "10/s" }, inCluster: true }],
+      traffic: [{ service: "default/web", from: { metro: "1/s" }, inCluster: true }],
     },
     objectives: [
       { metric: "rto", of: "deployment/default/web", atMost: "3m", over: "worst", under: ["anyCentre"] },
@@ -51,7 +51,7 @@ describe("the risks of a plan", () => {
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);
     expect(stdout).toContain("The plan holds only with the fix for web.");
-    expect(stdout).toContain("(web.yaml:1)");
+    expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
     const [{ witness }] = JSON.parse(workspace.read("out/plan.json")).placements.risks;
     expect((await workspace.inFolder("run", `out/${witness.file}`)).code).toBe(1);
@@ -62,13 +62,15 @@ describe("the risks of a plan", () => {
 
   it("keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {
     const file = scenarioOf(1, {
+      ...LOSSES,
       topology: {
         sites: [
           { name: "metro", centres: ["a", "b"].map((name) => ({ name, nodePools: [nodePool("app", 1)] })) },
         ],
       },
     });
-    const plan = (...flags: string[]) => workspace.inFolder("plan", file, "--survive", "anyCentre", ...flags);
+    const plan = (...flags: string[]) =>
+      workspace.inFolder("plan", file, "--pool", "a/app", "--max", "1", ...flags);
     const { code, stdout } = await plan();
     expect(stdout).toContain("After a node upgrade, both pods of web");
     expect([code, (await plan("--fail-on-risk")).code]).toEqual([0, 1]);
