@@ -201,6 +201,7 @@ it.each([
   [{ of: DB, primaryOn: ["far-app-0"] }, "in cluster dr (0)", "primaryOn"],
   [{ of: DB, synchronousOn: ["a-app-0"] }, "does not choose", "synchronousOn"],
   [{ of: DB }, "expected nodes", "{"],
+  [exact("daemonset/default/logs", ["a-app-0"]), "not tied to nodes", "logs"],
 ])("the placement %j is refused", (entry, message, line) => {
   const objects = [...app("db", 3, { kind: "StatefulSet" }), ...app("web", 1)];
   const { problems, lines } = problemsOf({ workload: { objects, placement: [entry] }, ...ruled("patroni") });
