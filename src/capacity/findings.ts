@@ -55,7 +55,7 @@ export interface Findings {
   readonly isHopeless: boolean;
   /** A workload that still gets more requests than it can serve at the end of a run. */
   readonly overloaded: string | undefined;
-  /** The most pods that each autoscaled workload has at the end of a run. */
+  /** The most pods that each autoscaled workload has in a run, after the warm-up. */
   readonly replicas: ReadonlyMap<string, number>;
   /** Where the pods are at the end of each run without a loss. */
   readonly layouts: readonly Layout[];
@@ -110,12 +110,12 @@ export function findingsOf(
 
 export function autoscaledReplicas(runs: readonly Replication[], model: Model): Map<string, number> {
   const targets = model.clusters ? [] : (model.autoscaling?.horizontal?.autoscalers ?? []);
-  const lastIn = ({ series }: Replication, of: string): number =>
-    Math.round(series.rows.at(-1)?.[series.columns.indexOf(`replicas/${of}`)] ?? 0);
+  const mostIn = ({ metrics }: Replication, of: string): number =>
+    metrics.find((one) => one.metric === "replicasMax" && one.of === of)?.value ?? 0;
   return new Map(
     targets
       .flatMap((one) => scaleTargetOf(one) ?? [])
-      .map((of) => [of, Math.max(...runs.map((run) => lastIn(run, of)))]),
+      .map((of) => [of, Math.max(...runs.map((run) => mostIn(run, of)))]),
   );
 }
 

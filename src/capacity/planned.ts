@@ -66,8 +66,8 @@ export async function promisedScenario(
     (topology) => (isIntact ? [] : plannedDrains(cluster, counts, topology)),
   );
   const unused = pools.flatMap(({ name, isCandidate }) => (isCandidate && !counts[name] ? name : []));
-  // The scenario has its own horizon.
-  const { horizon, ...options } = opened.options;
+  // The scenario has its own horizon and warm-up.
+  const { horizon, warmUp, ...options } = opened.options;
   return withScenario(
     { ...opened, options },
     withPools(planned, (name, pool) => (unused.includes(name) ? [] : pool)),
@@ -88,7 +88,10 @@ export async function plannedPools(
   const { spec, ...head } = opened.parsed.scenario;
   const objectives = withoutSetAside(spec.objectives ?? [], setAside);
   const file = await plannedFile(withScenario(opened, { ...head, spec: { ...spec, objectives } }), folder);
-  return { ...file, isResized: spec.workload !== setup.opened.parsed.scenario.spec.workload };
+  return {
+    ...file,
+    isResized: spec.workload?.overrides !== setup.opened.parsed.scenario.spec.workload?.overrides,
+  };
 }
 
 /** Changes only the size of the pool, as `seatrial run --nodes` does. */

@@ -4,13 +4,15 @@
  */
 import { type ClassifiedFailure, type FailureSelector, selects } from "../base/failures/failure-selectors.js";
 import { METRICS } from "../base/metrics/metric-table.js";
-import { formatDuration, type Micros } from "../base/units/time.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
+import { formatDuration, type Micros, SECOND } from "../base/units/time.js";
+import { peakUs } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
-import { selectorsOf } from "../scenario/objectives.js";
+import { isOnLatency, selectorsOf } from "../scenario/objectives.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
@@ -72,7 +74,7 @@ export function lossUs({ warmUpUs }: Pick<Model, "warmUpUs">): Micros {
 /**
  * Returns the scenario that confirms a plan. It has the planned counts, and the losses to survive replace its failures.
  * Each loss has runs of its own, which last until the cluster has settled. The drains come first, and
- * the losses wait until the cluster has settled from that too.
+ * the losses wait until the cluster has settled from that too. They also wait for the peak of the traffic, which then stays.
  */
 export async function plannedScenario(
   opened: OpenedScenario,
@@ -84,15 +86,16 @@ export async function plannedScenario(
   const scenario = withCounts(opened.parsed.scenario, counts);
   const { spec } = scenario;
   // The drains of an earlier plan belong to the failures that are replaced.
-  const actors = spec.actors?.filter(({ name, onlyWith }) => !(onlyWith && name.startsWith("drain-")));
+  const actors = spec.actors?.filter((actor) => !isPlannedDrain(actor, scenario));
   const bare = { ...scenario, spec: { ...spec, actors, failures: [], objectives: [] } };
   const { model } = (await compileAndValidate(withScenario(opened, bare))).compiled;
   const drains = drainsOf(model.topology).map(({ name, ...drain }) => ({
-    name,
+    name: actors?.some((own) => own.name === name) ? `${name}-planned` : name,
     at: formatDuration(lossUs(model)),
     ...drain,
   }));
-  const atUs = lossUs(model) + (drains.length === 0 ? 0 : settlingUs(model));
+  const drainedUs = drains.length === 0 ? 0 : lossUs(model) + settlingUs(model);
+  const atUs = Math.max(lossUs(model), drainedUs, lastPeakUs(model) + BEFORE_FAILURE_US);
   const losses = SURVIVALS.toReversed().filter((kind) => survive.includes(kind));
   const failures = losses
     .flatMap((kind) => failuresOf(kind, model))
@@ -101,18 +104,22 @@ export async function plannedScenario(
       at: formatDuration(atUs),
       separateRuns: true,
     }));
-  const settledUs = failures.length > 0 ? atUs + settlingUs(model) : drains.length > 0 ? atUs : 0;
-  const horizonUs = Math.max(model.horizonUs, settledUs);
+  const settledUs = failures.length > 0 ? atUs + settlingUs(model) : drainedUs;
   const objectives = objectivesOf(
     { ...spec, objectives: await withoutFailureNames(opened) },
     failures.length > 0 || opened.options.eachFailure === true,
   );
+  // The wait for the loss would dilute a metric of all requests, so the measured period moves with the loss.
+  const isDiluted = objectives.some((one) => one.metric === "availability" || isOnLatency(one));
+  const delayUs = failures.length > 0 && isDiluted ? atUs - lossUs(model) : 0;
   return {
     ...scenario,
     spec: {
-      ...spec,
-      horizon: formatDuration(horizonUs),
-      ...(opened.options.warmUp !== undefined && { warmUp: formatDuration(model.warmUpUs) }),
+      ...(settledUs > 0 ? withHeldPeaks(spec, model) : spec),
+      horizon: formatDuration(Math.max(model.horizonUs + delayUs, settledUs)),
+      ...((opened.options.warmUp !== undefined || delayUs > 0) && {
+        warmUp: formatDuration(model.warmUpUs + delayUs),
+      }),
       // With time to finish their jobs, any nodes would leave no pod Pending.
       ...(objectives.some(({ metric }) => metric === "podsPendingAtEnd") && { finishJobs: false }),
       actors: drains.length > 0 ? [...(actors ?? []), ...drains] : actors,
@@ -121,6 +128,27 @@ export async function plannedScenario(
       requirements,
     },
   };
+}
+
+/** A drain that the user wrote stays, even if it has the same form. */
+function isPlannedDrain({ name, onlyWith, do: steps }: ActorInput, { metadata }: Scenario): boolean {
+  const node = /^drain-(.+?)(-planned)?$/.exec(name)?.[1];
+  const isOfPlan = onlyWith !== undefined || metadata.name.endsWith("-planned");
+  return isOfPlan && isDeepEqual(steps, [{ drain: { node } }]);
+}
+
+/** The whole second by which the traffic of every Service has reached its peak. */
+function lastPeakUs({ load, horizonUs }: Model): Micros {
+  const peaksUs = Array.from(load?.users.values() ?? [], ({ demand }) => peakUs(demand, horizonUs));
+  return Math.ceil(Math.max(0, ...peaksUs) / SECOND) * SECOND;
+}
+
+function withHeldPeaks(spec: ScenarioSpec, { horizonUs }: Model): ScenarioSpec {
+  if (!spec.workload?.traffic?.some(({ shape }) => shape)) return spec;
+  const traffic = spec.workload.traffic.map((one) =>
+    one.shape ? { ...one, shape: { holdPeakWithin: formatDuration(horizonUs), ...one.shape } } : one,
+  );
+  return { ...spec, workload: { ...spec.workload, traffic } };
 }
 
 /** Returns the entries of `spec.failures` that inject each failure of a class, or the loss of a place. */

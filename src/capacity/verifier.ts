@@ -69,7 +69,7 @@ export interface Verification {
   readonly outagesAsToday: readonly KnownOutage[];
   readonly excused?: readonly Excused[];
   readonly doubts?: readonly Reason[];
-  /** The most replicas that each autoscaled workload had at the end of a simulation. */
+  /** The most replicas that each autoscaled workload had in a simulation. */
   readonly scaledTo?: Replicas | undefined;
 }
 

@@ -67,7 +67,8 @@ export async function improvedNearest(
   const nearest = [...byDesign.values()]
     .filter(
       ({ stage, misses }) =>
-        stage !== undefined && misses.every(({ kind }) => kind !== "noNodes" && kind !== "unluckyOrder"),
+        stage !== undefined &&
+        misses.every(({ kind }) => !["noNodes", "unluckyOrder", "unmeasured"].includes(kind)),
     )
     .sort((a, b) => distanceOf(a, objectives) - distanceOf(b, objectives) || a.price - b.price)
     .slice(0, NEAREST_MAX);

@@ -52,6 +52,17 @@ export function isMissed(objective: number, misses: readonly Miss[]): boolean {
   return misses.some((miss) => "objective" in miss && miss.objective === objective);
 }
 
+/** Several trials can have the same failure. Returns the one of their misses like `miss` that has the worst value. */
+export function worstLike(miss: Miss, misses: readonly Miss[], bounds: Bounds): Miss {
+  if (miss.kind !== "objective") return miss;
+  const sign = bounds[miss.objective]?.atMost === undefined ? -1 : 1;
+  const cost = ({ value }: typeof miss): number => (value === null ? Infinity : sign * value);
+  return misses
+    .filter((one) => one.kind === "objective")
+    .filter(({ objective, failure }) => objective === miss.objective && failure === miss.failure)
+    .reduce((worst, one) => (cost(one) > cost(worst) ? one : worst), miss);
+}
+
 /** The names of the failures under which the nodes are too few. */
 export function shortFailures(misses: readonly Miss[]): Miss["failure"][] {
   return misses.flatMap(({ kind, failure }) =>

@@ -1,7 +1,7 @@
 /**
  * Confirms a schedule by simulation. Placement checks every month against every loss. Simulating them all would take too
  * long, so only the first, the last and the peak month are simulated, unless one of those needs more nodes. A month with
- * the nodes of the peak and no more load is left out.
+ * the nodes of the peak and no more load is left out, unless a Service or a workload is busiest in it.
  */
 import type { Model } from "../../cluster/model/model.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
@@ -16,6 +16,7 @@ import { prove, shortfallOf } from "../proof.js";
 import type { Replicas } from "../scaling.js";
 import { type SetAside, setAsideFields } from "../set-aside.js";
 import { Verifier } from "../verifier.js";
+import { withBusiestMonths } from "./busiest-months.js";
 import { peakMonth } from "./resources.js";
 import { type Confirm, follow, type Months, poolsFrom, type Step } from "./schedule.js";
 
@@ -32,7 +33,7 @@ export interface Confirmation {
   readonly excused?: readonly Excused[];
   /** What keeps the simulations from a plain PASS. */
   readonly doubts?: readonly Reason[];
-  /** The most replicas that each autoscaled workload had at the end of a simulation of the peak month. */
+  /** The most replicas that each autoscaled workload had in a simulation of the peak month. */
   readonly scaledTo?: Replicas | undefined;
   /** Why `steps` ends early. */
   readonly failure?: string | FitResult | undefined;
@@ -117,7 +118,8 @@ async function simulate(
   const ends = supplied.filter(
     (month) => month === peak || ([supplied[0], supplied.at(-1)].includes(month) && !isLikePeak(month)),
   );
-  for (const month of ends) {
+  const chosen = withBusiestMonths(ends, supplied, timeline, input.resize(input.model));
+  for (const month of chosen) {
     if (await confirm(month, countsIn(month), countsIn(month))) continue;
     failure = undefined;
     const least = placed.map(({ counts }) => counts);
@@ -131,7 +133,7 @@ async function simulate(
       failure,
     };
   }
-  return { steps: placed, simulated: ends, scaledTo: replicas.get(peak), ...harms() };
+  return { steps: placed, simulated: chosen, scaledTo: replicas.get(peak), ...harms() };
 }
 
 function isSame(counts: Counts, other: Counts | undefined): boolean {

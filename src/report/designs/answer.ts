@@ -4,6 +4,7 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { TextTable } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
+import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { Assessment } from "../../capacity/designs/search.js";
 import type { Alternative } from "../../capacity/designs/trade-offs.js";
@@ -89,7 +90,7 @@ function conflictTexts(plan: DesignPlan): string[] {
   if (metBy !== undefined && miss !== undefined)
     return [
       miss.kind === "objective" ? `The objectives conflict. ${none} meets them all.` : `${none} passes.`,
-      `The cheapest that meets ${objectives[0]} is ${designPhrase(metBy.design, plan)}, but ${missText(miss, plan)}.`,
+      `The cheapest that meets ${objectives[0]} is ${designPhrase(metBy.design, plan)}, but ${missText(worstLike(miss, metBy.misses, goal.objectives), plan)}.`,
     ];
   if (objectives.length === 0) return [`${none} passes, and looser bounds would not change that.`];
   if (objectives.length === 1) return [`${none} meets this objective: ${objectives[0]}.`];
@@ -104,7 +105,7 @@ function reasonsOf(plan: DesignPlan): DesignAnswer["reasons"] {
       ? []
       : {
           name: layoutName(assessment.design.layout, plan),
-          why: missText(miss, plan),
+          why: missText(worstLike(miss, assessment.misses, plan.goal.objectives), plan),
           isCheaper: isCheaper || assessment.design.layout === "today",
         };
   });

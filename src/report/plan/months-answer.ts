@@ -11,7 +11,7 @@ import { type Money, moneyOf } from "./money.js";
 import { changeTable, orderTable } from "./month-tables.js";
 import { monthWarnings } from "./month-warnings.js";
 import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.js";
-import { claimText, nodesText, warningLines } from "./multi-pool.js";
+import { claimText, nodesText, unconfirmedDrainText, warningLines } from "./multi-pool.js";
 import { purchasesOf } from "./purchases.js";
 import { rangeNote } from "./range.js";
 import { inTerms, shortfallText, type Terms } from "./words.js";
@@ -41,7 +41,10 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
     verdict: [headline, next],
     warnings: [...monthWarnings(report, plan, terms), ...warningLines(report, terms)],
     table: isBuying ? orderTable(report, plan, money, terms) : changes,
-    confirmation: simulated.length === 0 ? undefined : `Confirmed by simulation for ${which}.`,
+    confirmation:
+      simulated.length === 0
+        ? undefined
+        : `Confirmed by simulation for ${which}.${unconfirmedDrainText(report)}`,
     reasons: [],
     range: rangeNote(report, plan, money),
     budget: [

@@ -287,7 +287,19 @@ function noAnswer(report: MultiPoolReport, terms: Terms): { verdict: string[]; a
   return { verdict, advice };
 }
 
-function confirmationOf({ proofs, losses = 0, drained = 0 }: MultiPoolReport): string {
+/** A sentence to append to a confirmation. It is empty if every drain finishes. */
+export function unconfirmedDrainText(report: MultiPoolReport): string {
+  const isBlocked = report.blockedDrains?.length || (report.drained && hasDoubt(report, "drain"));
+  return isBlocked ? " The drain is not confirmed, because it may not finish." : "";
+}
+
+function hasDoubt(report: MultiPoolReport, condition: "drain" | "unscheduled"): boolean {
+  const { doubts = [] } = report.byMonth ?? report;
+  return doubts.some((one) => "condition" in one && one.condition === condition);
+}
+
+function confirmationOf(report: MultiPoolReport): string {
+  const { proofs, losses = 0, drained = 0 } = report;
   if (losses === 0 && drained === 0) return "Confirmed by simulation, but no loss was checked (--survive).";
   const passed = proofs.reduce(
     (sum, { met, lost, standsFor = 1 }) => sum + (met && lost !== undefined ? standsFor : 0),
@@ -296,11 +308,13 @@ function confirmationOf({ proofs, losses = 0, drained = 0 }: MultiPoolReport): s
   const all = losses === 1 ? "the loss" : `each of the ${losses} losses`;
   const scope = passed >= losses ? all : `${passed} of the ${losses} losses`;
   const placed = passed < losses ? " Only placement checked the other losses." : "";
+  const blocked = unconfirmedDrainText(report);
+  const pods = hasDoubt(report, "unscheduled") ? "only pods that may wait lack" : "no pod lacks";
   const result =
     losses === 0
       ? ""
-      : `: after ${scope}${drained > 0 ? " and its worst drain" : ""}, no pod lacks a node, and what recovers on today's nodes still recovers`;
-  return `Confirmed by simulation${result}.${placed}`;
+      : `: after ${scope}${drained > 0 && !blocked ? " and its worst drain" : ""}, ${pods} a node, and what recovers on today's nodes still recovers`;
+  return `Confirmed by simulation${result}.${placed}${blocked}`;
 }
 
 function failedProofNote({ pool, lost, left, detail, replay }: Proof, terms: Terms): Note {

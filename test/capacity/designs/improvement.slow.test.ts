@@ -16,11 +16,12 @@ const SPEC = {
 };
 const PORTAL_ONLY: Company = { replicas: 0, workload: { calls: [] }, spec: SPEC };
 
-async function plan(atMost: string) {
+async function plan(atMost: string, changes: Company = {}) {
   const company = {
     ...PORTAL_ONLY,
     objectives: [rto(atMost, { centre: "a" })],
     layouts: { only: ["witness"], etcd: [ETCD] },
+    ...changes,
   };
   workspace.write("shop.yaml", scenarioOfCompany(company));
   const result = await workspace.inFolder(
@@ -34,6 +35,15 @@ it("keeps only the fix that a missed bound needs, in a file that passes", async 
   expect([code, stdout]).toEqual([1, expect.stringContaining("With fixes, ")]);
   expect(json.fixes.changes).toEqual([expect.stringContaining("TTL")]);
   expect((await workspace.inFolder("run", "out/improved.yaml", "--workers", "0")).code).toBe(0);
+});
+
+it("tries no fixes for an objective that no run measures", async () => {
+  const { stdout } = await plan("5m", {
+    workload: { calls: [], traffic: [] },
+    spec: { ...SPEC, network: undefined },
+  });
+  expect(stdout).toMatch(/no\srun\smeasures/);
+  expect(stdout).not.toContain("fixes");
 });
 
 it("prices a stricter objective with fixes, and leaves them out of the answer", async () => {

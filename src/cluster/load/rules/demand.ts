@@ -8,6 +8,8 @@ export interface RatePattern {
    * first is 1.
    */
   readonly steps?: readonly DemandStep[];
+  /** From this time on, the daily cycle and the steps no longer change the rate. */
+  readonly heldFromUs?: number;
   /** Periods of increased demand. The factors of overlapping bursts are multiplied. */
   readonly bursts?: readonly { readonly fromUs: number; readonly toUs: number; readonly times: number }[];
 }
@@ -19,12 +21,26 @@ export interface DemandStep {
 
 const DAY_US = 86_400_000_000;
 
-export function demandAt({ daily, steps, bursts }: RatePattern, atUs: number): number {
+export function demandAt({ daily, steps, bursts, heldFromUs = Infinity }: RatePattern, atUs: number): number {
+  const shapeUs = Math.min(atUs, heldFromUs);
   let factor = 1;
-  if (daily !== undefined) factor *= 1 + (daily.peak - 1) * dayShape(atUs - daily.atUs);
-  if (steps !== undefined && steps.length > 0) factor *= stepAt(steps, atUs);
+  if (daily !== undefined) factor *= 1 + (daily.peak - 1) * dayShape(shapeUs - daily.atUs);
+  if (steps !== undefined && steps.length > 0) factor *= stepAt(steps, shapeUs);
   for (const { fromUs, toUs, times } of bursts ?? []) if (atUs >= fromUs && atUs < toUs) factor *= times;
   return factor;
+}
+
+/** Returns the first time before `untilUs` at which the daily cycle and the steps give their highest rate. */
+export function peakUs(pattern: RatePattern, untilUs: number): number {
+  const { daily, steps = [], heldFromUs = 0 } = pattern;
+  // The rate is monotonic between these times.
+  const timesUs = [heldFromUs, untilUs - 1, ...steps.flatMap(({ atUs }) => [atUs - 1, atUs])];
+  if (daily)
+    for (let atUs = daily.atUs % (DAY_US / 2); atUs < untilUs; atUs += DAY_US / 2) timesUs.push(atUs);
+  return timesUs
+    .filter((atUs) => atUs > 0 && atUs < untilUs)
+    .sort((a, b) => a - b)
+    .reduce((bestUs, atUs) => (demandAt(pattern, atUs) > demandAt(pattern, bestUs) ? atUs : bestUs), 0);
 }
 
 /**
