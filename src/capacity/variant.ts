@@ -137,6 +137,18 @@ function isPlannedDrain({ name, onlyWith, do: steps }: ActorInput, { metadata }:
   return isOfPlan && isDeepEqual(steps, [{ drain: { node } }]);
 }
 
+/** Returns the scenario with a warm-up that lasts until the peak of its traffic, which then stays. */
+export async function atPeakTraffic<Opened extends OpenedScenario>(opened: Opened): Promise<Opened> {
+  const { scenario } = opened.parsed;
+  if (!scenario.spec.workload?.traffic?.some(({ shape }) => shape)) return opened;
+  const { model } = (await compileAndValidate(opened)).compiled;
+  const delayUs = Math.max(0, lastPeakUs(model) - model.warmUpUs);
+  const [warmUp, horizon] = [model.warmUpUs + delayUs, model.horizonUs + delayUs];
+  const options = { ...opened.options, warmUp, ...(opened.options.horizon !== undefined && { horizon }) };
+  const spec = { ...withHeldPeaks(scenario.spec, model), horizon: formatDuration(horizon) };
+  return withScenario({ ...opened, options }, { ...scenario, spec });
+}
+
 /** The whole second by which the traffic of every Service has reached its peak. */
 function lastPeakUs({ load, horizonUs }: Model): Micros {
   const peaksUs = Array.from(load?.users.values() ?? [], ({ demand }) => peakUs(demand, horizonUs));

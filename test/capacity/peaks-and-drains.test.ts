@@ -4,6 +4,7 @@ import { present } from "../../src/base/assert.js";
 import { HOUR, MINUTE } from "../../src/base/units/time.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { atPeakTraffic } from "../../src/capacity/variant.js";
 import { demandAt } from "../../src/cluster/load/rules/demand.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
@@ -98,4 +99,11 @@ describe("a plan", () => {
       /losses, only pods that may wait lack a node.* The drain is not confirmed/,
     );
   });
+});
+
+it("starts the trials of designs at the peak of the traffic", async () => {
+  const opened = await openScenario(shopOf(SPIKE, { warmUp: "1m", horizon: "10m" }), {}, "first");
+  const { load, warmUpUs } = (await compileAndValidate(await atPeakTraffic(opened))).compiled.model;
+  expect(warmUpUs).toBe(3 * MINUTE);
+  expect(demandAt(load?.users.get("default/web")?.demand ?? {}, HOUR)).toBe(3);
 });

@@ -23,6 +23,7 @@ import {
   SEARCH_OPTIONS,
 } from "../plan-options.js";
 import { challengePlanned, type PlanRisks } from "../risks.js";
+import { atPeakTraffic } from "../variant.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
 import { challengedChoice } from "./challenged-choice.js";
@@ -108,7 +109,7 @@ export async function findDesign(
     throw new BadInput([
       `${refused.join(", ")}: expected no --layouts; choose the design first, and then plan the nodes of its planned.yaml`,
     ]);
-  const basis = await basisOf(await openScenario(file, options, "first"));
+  const basis = await basisOf(await atPeakTraffic(await openScenario(file, options, "first")));
   const objectives = await objectivesOf(basis);
   return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
