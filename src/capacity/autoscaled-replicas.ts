@@ -3,11 +3,12 @@
  * and then show only minReplicas. Measured pods and the CPU cost of the requests say more.
  */
 import { quantileSorted } from "../base/metrics/quantiles.js";
-import { groupedBy } from "../base/units/lists.js";
+import { groupedBy, sumOf } from "../base/units/lists.js";
 import { milliValue } from "../base/units/quantity.js";
 import { coresUsed } from "../cluster/load/rules/cost.js";
 import { demandAt } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
+import { requestRates } from "../cluster/model/request-rates.js";
 import type { HorizontalPodAutoscalerSpec } from "../kube/api/autoscaling.js";
 import { type PodSpec, sidecarsOf } from "../kube/api/pods.js";
 import type { WorkloadObject } from "../kube/api/workloads.js";
@@ -30,6 +31,8 @@ export function replicasToday(
 ): Map<string, ReplicasToday> {
   const autoscalers = autoscalersOf(model.objects);
   const { measured } = usageByWorkload(model.objects, usage);
+  const { load, warmUpUs } = model;
+  const rates = load && requestRates(model, (name) => demandAt(load.users.get(name)?.demand ?? {}, warmUpUs));
   const found = new Map<string, ReplicasToday>();
   for (const workload of model.objects.filter(isScalable)) {
     const spec = autoscalers.get(keyOf(workload));
@@ -37,7 +40,10 @@ export function replicasToday(
     if (spec === undefined || replicas === 0 || replicas === spec.maxReplicas) continue;
     const known: ReplicasToday[] = [
       { source: "measured", replicas: podsAtOnce(measured.get(workload) ?? [], percentile) },
-      { source: "load", replicas: podsForLoad(workload, spec, model) },
+      {
+        source: "load",
+        replicas: podsForLoad(workload, spec, model, rates?.get(subjectOf(workload))?.total),
+      },
     ];
     const [most] = known.sort((a, b) => b.replicas - a.replicas);
     if (most !== undefined && most.replicas > replicas)
@@ -67,10 +73,11 @@ function podsForLoad(
   workload: WorkloadObject,
   { metrics }: HorizontalPodAutoscalerSpec,
   model: Model,
+  requestsPerSecond = 0,
 ): number {
   const cost = model.load?.costs.get(subjectOf(workload));
   if (cost === undefined) return 0;
-  const cores = coresUsed(cost, requestsPerSecond(subjectOf(workload), model, []));
+  const cores = coresUsed(cost, requestsPerSecond);
   const { spec } = workload.template;
   const counts = metrics.map((metric) => {
     if (!("resource" in metric) || metric.resource !== "cpu") return 0;
@@ -97,35 +104,5 @@ function coresRequested(spec: PodSpec, container: string | undefined): number {
   const requests = [...spec.containers, ...sidecarsOf(spec)]
     .filter(({ name }) => container === undefined || name === container)
     .map(({ resources }) => resources.requests.cpu);
-  return requests.every((cpu) => cpu !== undefined) ? sum(requests, milliValue) / 1000 : 0;
-}
-
-/** Counts users and calls at the end of the warm-up. `callees` ends a cycle of calls. */
-function requestsPerSecond(subject: string, model: Model, callees: readonly string[]): number {
-  if (callees.includes(subject)) return 0;
-  const workloads = model.objects.filter(isScalable);
-  const services = model.objects.filter((object) => object.kind === "Service");
-  return sum(services, ({ metadata: { namespace, name }, selector = {} }) => {
-    const wanted = Object.entries(selector);
-    const backends = workloads.filter(
-      ({ metadata, template }) =>
-        metadata.namespace === namespace && wanted.every(([key, value]) => template.labels[key] === value),
-    );
-    const own = backends.find((one) => subjectOf(one) === subject);
-    if (wanted.length === 0 || !own?.replicas) return 0;
-    const isTarget = (one: { readonly namespace: string; readonly service: string }): boolean =>
-      one.namespace === namespace && one.service === name;
-    const factor = demandAt(model.load?.users.get(`${namespace}/${name}`)?.demand ?? {}, model.warmUpUs);
-    const ofUsers =
-      factor * sum(model.traffic.filter(isTarget), ({ ratePerSecond }) => sum(ratePerSecond, Number));
-    const ofCalls = sum(
-      (model.discovery?.calls ?? []).filter(isTarget),
-      ({ from, fraction }) => fraction * requestsPerSecond(from, model, [...callees, subject]),
-    );
-    return ((ofUsers + ofCalls) * own.replicas) / sum(backends, ({ replicas }) => replicas);
-  });
-}
-
-function sum<Item>(items: readonly Item[], amountOf: (item: Item) => number): number {
-  return items.reduce((total, item) => total + amountOf(item), 0);
+  return requests.every((cpu) => cpu !== undefined) ? sumOf(requests, milliValue) / 1000 : 0;
 }

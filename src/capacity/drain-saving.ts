@@ -4,12 +4,13 @@
  * for a drain. Both plans are by placement, so that the nodes which a simulation added do not count as a saving.
  */
 import { namePattern } from "../base/name-pattern.js";
+import type { PlanClusterOptions } from "../snapshot/pools/plan-cluster.js";
 import type { Breakdown } from "./breakdown.js";
 import type { SupplyPool } from "./months/procurement.js";
 import { MONTHS_MAX } from "./months/projection.js";
 import { cheapestSchedule } from "./months/schedule.js";
 import { isOwned, leftOfToday } from "./months/supply.js";
-import { Timeline } from "./months/timeline.js";
+import type { Timeline } from "./months/timeline.js";
 import { poolsOfClass } from "./node-sets.js";
 import { Planner } from "./plan.js";
 import { type PlanTotals, totalsOfMonths, totalsOfSearch } from "./plan-totals.js";
@@ -26,6 +27,8 @@ export interface DrainSaving {
 interface Planned {
   readonly setup: PlanSetup;
   readonly planner: Planner;
+  /** True if the simulations had autoscalers, whose pods the first plan by placement may lack. */
+  readonly isAutoscaled: boolean;
   readonly timeline: Timeline | undefined;
   readonly supply: readonly SupplyPool[];
   readonly breakdown: Breakdown | undefined;
@@ -34,16 +37,19 @@ interface Planned {
 /** Returns undefined if no alternative is cheaper, or if the cluster is too large to be planned twice. */
 export async function drainSavingOf(
   plan: Planned,
-  planned: PlanTotals | undefined,
+  placed: PlanTotals | undefined,
 ): Promise<DrainSaving | undefined> {
   const { planner } = plan;
-  if (planned === undefined || planner.cluster.drained === 0 || planner.isLarge) return undefined;
+  if (planner.cluster.drained === 0 || planner.isLarge) return undefined;
+  const planned = plan.isAutoscaled ? await planWith(plan, {}) : placed;
+  if (planned === undefined) return undefined;
   const pools = reduciblePools(plan, planned);
   if (pools.length === 0) return undefined;
   const given = plan.setup.opened.parsed.scenario.spec.plan?.allowPendingIfEvicted ?? [];
   const waiting = [...new Set([...given, ...replicasThatCanWait(planner, pools)])];
   for (const allowPendingIfEvicted of waiting.length > given.length ? [waiting, []] : [[]]) {
-    const alternative = await planWith(plan, allowPendingIfEvicted);
+    const change = allowPendingIfEvicted.length === 0 ? { drained: 0 } : { allowPendingIfEvicted };
+    const alternative = await planWith(plan, change);
     // An interrupted search has not found its cheapest nodes.
     if ((await planner.task.proceed?.()) === false) return undefined;
     if (alternative !== undefined && isCheaper(alternative, planned))
@@ -85,15 +91,12 @@ function replicasThatCanWait({ demand }: Planner, pools: readonly string[]): str
 
 async function planWith(
   { setup, planner: { cluster, task }, timeline, supply }: Planned,
-  allowPendingIfEvicted: readonly string[],
+  change: Partial<PlanClusterOptions>,
 ): Promise<PlanTotals | undefined> {
-  const planner = new Planner(
-    cluster.with(allowPendingIfEvicted.length === 0 ? { drained: 0 } : { allowPendingIfEvicted }),
-    task,
-  );
+  const planner = new Planner(cluster.with(change), task);
   const length = timeline?.projection.months;
   if (timeline === undefined || length === undefined)
     return totalsOfSearch(setup.pools, await planner.search());
-  const months = { timeline: new Timeline(planner, setup.model, timeline.projection), pools: supply, length };
+  const months = { timeline: timeline.afterAutoscaling(planner), pools: supply, length };
   return totalsOfMonths(months, (await cheapestSchedule(months)).steps);
 }

@@ -251,8 +251,10 @@ export async function planMultiPool(
   const placed = isMonthly
     ? report.byMonth?.placed
     : totalsOfSearch(setup.pools, report.byPlacement ? first : search);
+  const isAutoscaled = scaled !== planner || report.byMonth?.scaledTo !== undefined;
   const drainSaving =
-    hasFile && (await drainSavingOf({ setup, planner, timeline, supply, breakdown }, placed));
+    hasFile &&
+    (await drainSavingOf({ setup, planner: scaled, isAutoscaled, timeline, supply, breakdown }, placed));
   const chosen = hasFile ? chosenOf(report, setup, timeline) : undefined;
   const found: MultiPoolPlan = {
     kind: "multiPool",

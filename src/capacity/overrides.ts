@@ -31,7 +31,11 @@ export function withPlannedLoad(spec: ScenarioSpec, before: Model, after: Model)
   const between = (from: Model | undefined, to: Model | undefined): OverrideInput[] =>
     from && to ? overridesBetween(from.objects, withAutoscalerLimits(from, to)) : [];
   if (before.clusters === undefined)
-    return withAdded(spec, [...between(before, after), ...trafficBetween(before, after)]);
+    return withAdded(spec, [
+      ...between(before, after),
+      ...trafficBetween(before, after),
+      ...workBetween(before, after),
+    ]);
   const clusters = spec.clusters?.map((one, index) =>
     withAdded(one, between(before.clusters?.[index]?.model, after.clusters?.[index]?.model)),
   );
@@ -67,6 +71,13 @@ function trafficBetween(before: Model, after: Model): OverrideInput[] {
     return from === to
       ? []
       : { of: `service/${namespace}/${service}`, traffic: Number((to / from).toPrecision(6)) };
+  });
+}
+
+function workBetween(before: Model, after: Model): OverrideInput[] {
+  return [...(after.load?.costs ?? [])].flatMap(([of, { tasks = 1 }]) => {
+    const work = Number((tasks / (before.load?.costs.get(of)?.tasks ?? 1)).toPrecision(6));
+    return work > 1 ? { of, work } : [];
   });
 }
 

@@ -1,6 +1,7 @@
 /** Scales workloads to a higher or lower load, for `--growth`, `--forecast` and `--scale-fixed`. */
+import { withMoreWork } from "../cluster/load/rules/cost.js";
 import type { Model } from "../cluster/model/model.js";
-import { workloadsBehind } from "../cluster/model/request-rates.js";
+import { requestRates, workloadsBehind } from "../cluster/model/request-rates.js";
 import type { ResourceList } from "../kube/api/metadata.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { PodSpec } from "../kube/api/pods.js";
@@ -76,6 +77,23 @@ export function scaleTraffic(model: Model, factorOf: (object: KubernetesObject) 
     const factor = factors.length > 0 ? Math.max(...factors) : 1;
     return { ...users, ratePerSecond: users.ratePerSecond.map((rate) => rate * factor) };
   });
+}
+
+/** A workload that grows faster than its callers does more work for each of their requests. */
+export function scaleWork(today: Model, grown: Model, factorOf: (object: KubernetesObject) => number): Model {
+  if (grown.load === undefined) return grown;
+  const [before, after] = [
+    requestRates(today, () => 1),
+    requestRates({ ...today, traffic: grown.traffic }, () => 1),
+  ];
+  const costs = Array.from(grown.load.costs, ([of, cost]) => {
+    const [from, to] = [before.get(of), after.get(of)];
+    return [
+      of,
+      from && to ? withMoreWork(cost, (factorOf(from.workload) * from.total) / to.total) : cost,
+    ] as const;
+  });
+  return { ...grown, load: { ...grown.load, costs: new Map(costs) } };
 }
 
 /** Gives the workloads at least these replicas, by subject. */

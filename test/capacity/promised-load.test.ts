@@ -20,6 +20,7 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const WEB = "deployment/default/web";
+const API = "deployment/default/api";
 const planOf = (file: string, options: PlanOptions) =>
   findPlan(file, { out: `${file}-plan`, ...options }, { workers: 0 });
 
@@ -45,7 +46,33 @@ function shopOf(maxReplicas?: number, users: object = {}): string {
   });
 }
 
+/** Each of the 100 requests per second of web makes `times` calls, which cost api 10 ms each. */
+function callerOf(times: number): string {
+  const objects = ["web", "api"].flatMap((name) => [sizedWorkload(name, 2, 1), serviceOf(name)]);
+  const workload = {
+    objects: [...objects, autoscalerOf("api", 20)],
+    traffic: [{ service: "default/web", from: { a: "100/s" } }],
+    calls: [{ from: WEB, to: "default/api", times }],
+    load: [{ of: API, cpu: "10ms" }],
+  };
+  return writeScenario(workspace, { a: [nodePool("app", 1)] }, [], { workload });
+}
+
 describe("planned.yaml", () => {
+  it("has the work of a workload that grows faster than its caller", async () => {
+    const { model } = await plannedOf(callerOf(1), {
+      growth: 0.2,
+      growthOf: { "default/api": 0.8 },
+      months: 1,
+    });
+    expect(model.load?.costs.get(API)).toMatchObject({ cpuUs: 15_000, serviceUs: 10_000 });
+  });
+
+  it("has the replicas that an HPA needs for repeated calls", async () => {
+    const { plan } = await plannedOf(callerOf(3), {});
+    expect(plan.report).toMatchObject({ autoscaled: [{ replicas: 5 }] });
+  });
+
   it("has the month's traffic, today's cost of a request, and an HPA that may follow", async () => {
     const { model } = await plannedOf(shopOf(3), { growth: 0.5, months: 2 });
     expect(model.traffic[0]?.ratePerSecond).toEqual([225]);
@@ -89,6 +116,25 @@ describe("a plan", () => {
     expect((await planOf(file, { horizon: 360e6 })).report).toMatchObject({
       plan: { now: { fits: false }, search: { counts: { "a/app": 2 } } },
       headroomAfterLoss: { requested: 6_000, capacity: 8_000 },
+    });
+  });
+
+  it.each([{}, { growth: 0, months: 1 }])("counts those pods without the drain too (%o)", async (growth) => {
+    const file = shopOf(6, { shape: { steps: [{ at: "61s", times: 4 }] } });
+    expect((await planOf(file, { drained: 1, ...growth })).report).toMatchObject({
+      drainSaving: { planned: { nodes: 3 }, alternative: { nodes: 2 } },
+    });
+  });
+
+  it("rejects nodes on which evenly spread pods leave no gap for a large one", async () => {
+    // Of the eight nodes that remain, one has a large pod, and the other pods can take three cores of each other one.
+    const objects = [sizedWorkload("web", 6, 1), sizedWorkload("medium", 8, 2), sizedWorkload("large", 2, 4)];
+    const poolOf = (count: number) => [nodePool("app", count, { allocatable: { cpu: "6", memory: "32Gi" } })];
+    const file = writeScenario(workspace, { a: poolOf(4), b: poolOf(5), c: poolOf(5) }, objects);
+    expect(
+      (await planOf(file, { survive: ["anyCentre"], drained: 1, simulate: false })).report,
+    ).toMatchObject({
+      plan: { now: { fits: false }, search: { counts: { "a/app": 5, "b/app": 5, "c/app": 5 } } },
     });
   });
 

@@ -79,7 +79,6 @@ async function simulate(
     ...(doubts.length > 0 && { doubts: distinctDoubts(doubts) }),
   });
   let failure: Confirmation["failure"];
-  const replicas = new Map<number | undefined, Replicas | undefined>();
   const passed = new Map<number, Counts>();
   const confirm: Confirm = async (month, given, most) => {
     if (isSame(given, passed.get(month))) return given;
@@ -109,7 +108,7 @@ async function simulate(
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
     excused.push(...(result.excused ?? []));
     doubts.push(...(result.doubts ?? []));
-    replicas.set(month, result.scaledTo);
+    timeline.scaledTo.set(month, result.scaledTo);
     passed.set(month, counts);
     return counts;
   };
@@ -128,12 +127,12 @@ async function simulate(
     return {
       steps,
       simulated,
-      scaledTo: replicas.get(peakMonth(timeline, simulated)),
+      scaledTo: timeline.scaledTo.get(peakMonth(timeline, simulated)),
       ...harms(),
       failure,
     };
   }
-  return { steps: placed, simulated: chosen, scaledTo: replicas.get(peak), ...harms() };
+  return { steps: placed, simulated: chosen, scaledTo: timeline.scaledTo.get(peak), ...harms() };
 }
 
 function isSame(counts: Counts, other: Counts | undefined): boolean {

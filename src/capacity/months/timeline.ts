@@ -6,7 +6,14 @@ import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import type { Counts } from "../../snapshot/pools/counts.js";
 import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
-import { scaleTraffic, scaleWorkloads, type Workloads } from "../scaling.js";
+import {
+  afterAutoscaling,
+  type Replicas,
+  scaleTraffic,
+  scaleWork,
+  scaleWorkloads,
+  type Workloads,
+} from "../scaling.js";
 import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
 
 /** The most pods that Kubernetes supports in one cluster. */
@@ -26,6 +33,8 @@ export interface Growth {
 export class Timeline {
   readonly projection: Projection;
   readonly today: Planner;
+  /** By simulated month: the most replicas that each autoscaled workload had at the end of a run. */
+  readonly scaledTo = new Map<number | undefined, Replicas | undefined>();
   readonly #workloads: Workloads;
   readonly #planners = new Map<number, Planner>();
 
@@ -55,8 +64,9 @@ export class Timeline {
 
   /** Grows a model that was compiled from the same manifests. */
   modelIn(month: number, model: Model): Model {
-    const traffic = scaleTraffic(model, (object) => factorsFor(this.projection, object)?.[month] ?? 1);
-    return { ...model, traffic, objects: this.objectsIn(month, model) };
+    const factorOf = (object: KubernetesObject) => factorsFor(this.projection, object)?.[month] ?? 1;
+    const grown = { ...model, traffic: scaleTraffic(model, factorOf), objects: this.objectsIn(month, model) };
+    return scaleWork(model, grown, factorOf);
   }
 
   plannerIn(month: number): Planner {
@@ -96,6 +106,17 @@ export class Timeline {
 
   with(projection: Projection): Timeline {
     return new Timeline(this.today, this.#workloads, projection);
+  }
+
+  /** Returns the months of `today` with the pods that autoscalers added. The first simulated month stands for the others. */
+  afterAutoscaling(today: Planner): Timeline {
+    const scaled = new Timeline(today, this.#workloads, this.projection);
+    const [first] = this.scaledTo.values();
+    for (let month = 1; first !== undefined && month <= (this.projection.months ?? 0); month++) {
+      const cluster = afterAutoscaling(scaled.plannerIn(month).cluster, this.scaledTo.get(month) ?? first);
+      scaled.#planners.set(month, new Planner(cluster, today.task));
+    }
+    return scaled;
   }
 
   withoutLosses(): Timeline {

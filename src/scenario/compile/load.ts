@@ -5,7 +5,7 @@
 
 import { wholeValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
-import type { RequestCost } from "../../cluster/load/rules/cost.js";
+import { type RequestCost, withMoreWork } from "../../cluster/load/rules/cost.js";
 import { type DemandStep, peakUs, type RatePattern } from "../../cluster/load/rules/demand.js";
 import type { LoadModel, MemoryUse, UsersModel } from "../../cluster/load/rules/model.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
@@ -15,7 +15,7 @@ import { readRateSeries } from "../../kube/read/rate-series.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { explicitEntries } from "../busy/calibration.js";
 import { pathBeside } from "../paths.js";
-import { durationUs, fractionOf, growthPerSecondOf, quantityOf } from "../scalars.js";
+import { durationUs, fractionOf, fullReference, growthPerSecondOf, quantityOf } from "../scalars.js";
 import type { RequestCostInput, ShapeInput } from "../schema/load.js";
 import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, type Place, placeBelow } from "../shape.js";
@@ -74,6 +74,10 @@ export function compileLoad(
       if (cost !== undefined) costs.set(of, cost);
       for (const run of [found, ...runsOf(found, jobs)]) memory.set(subjectOf(run), use);
     }
+  }
+  for (const { of, work = 1 } of input.overrides ?? []) {
+    const cost = costs.get(fullReference(of));
+    if (cost !== undefined) costs.set(fullReference(of), withMoreWork(cost, work));
   }
   const models = new Map<string, UsersModel>();
   for (const { service: name, input: entry, index, fraction } of usersWithSettings) {

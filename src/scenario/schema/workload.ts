@@ -277,6 +277,10 @@ const override = z.strictObject({
     z.number().min(0),
     "For a Service: the factor by which the requests of its users are multiplied. The factors of several entries are multiplied too.",
   ),
+  work: optional(
+    z.number().min(1),
+    "For a workload in `load`: the factor by which the `cpu` and the `tasks` of each request are multiplied. A plan sets it for a workload that grows faster than its callers.",
+  ),
   completions: optional(wholeNumber(0), "The completions of a Job."),
   containers: optional(
     z.record(z.string(), resources),

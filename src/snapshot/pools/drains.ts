@@ -41,9 +41,12 @@ export function drainSets(placed: PlacementCluster, count: number, lost: readonl
  * replace a pool share its label, and only the largest of them is drained.
  */
 export function drainable(nodes: readonly Node[]): boolean[] {
-  const poolOf = ({ metadata: { labels } }: Node): string => `${labels[LABEL_ZONE]}/${labels[LABEL_POOL]}`;
   const pools = groupedBy(nodes, poolOf);
   return nodes.map((node) => isWorker(node) && pools.get(poolOf(node))?.length === 1);
+}
+
+export function poolOf({ metadata: { labels } }: Node): string {
+  return `${labels[LABEL_ZONE]}/${labels[LABEL_POOL]}`;
 }
 
 export function isWorker({ metadata }: Pick<Node, "metadata">): boolean {

@@ -62,7 +62,7 @@ export function nodeLossCheck(
  * Returns the pods that got a replacement. The drain has ended when the nodes fail, so the budgets are checked
  * without the failure, in `drainOf`.
  */
-function displace(
+export function displace(
   cluster: PlacementCluster,
   objectAt: ObjectLookup,
   failed: readonly string[],

@@ -29,6 +29,7 @@ import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
 import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.js";
+import { EvenSpread, type LossShortfall } from "./even-spread.js";
 import {
   type Exposure,
   exposuresOf,
@@ -352,6 +353,7 @@ export class PlanCluster {
     const samples: Sample[] = [];
     const expanded = this.expand(counts);
     const unplaced = this.#unplaced(expanded, today?.rules);
+    const even = new EvenSpread(this.#objectAt, this.#pending);
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
       const placer = this.#place(unplaced, index);
       const placed = placer.cluster;
@@ -359,7 +361,7 @@ export class PlanCluster {
       const shortfall =
         index <= reshuffles &&
         (this.#shortfall(placed, expanded.objects, (after) => drained.push(placer.layout(after))) ??
-          this.#lossShortfall(counts, placed, first, index));
+          this.#lossShortfall(counts, placed, first, index > 0 ? even : undefined));
       if (shortfall) return shortfall;
       if (wanted === 0) continue;
       if (this.left(placed).length === 0) samples.push(this.#sampleOf(placer, drained));
@@ -401,26 +403,26 @@ export class PlanCluster {
     return undefined;
   }
 
+  /** With `even`, the lost pods are also replaced in the hard order. */
   #lossShortfall(
     counts: Counts,
     placed: PlacementCluster,
     first: string | undefined,
-    index: number,
+    even: EvenSpread | undefined,
   ): FitResult | undefined {
     const count = this.drained;
+    const shortfall = even?.shortfall(placed, this.losses(counts), count);
+    if (shortfall) return resultOf(shortfall);
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode =
       count === 0 && losses.length > COPIED_LOSSES_MAX
-        ? nodeLossCheck(placed, this.#objectAt, this.#pending, index > 0)
+        ? nodeLossCheck(placed, this.#objectAt, this.#pending, even !== undefined)
         : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
       for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
-        const left = this.left(this.lose(placed, loss.nodes, drained, index > 0 ? inHardOrder : undefined));
-        if (left.length === 0) continue;
-        if (drained.length === 0) return { fits: false, lost: loss.name, left };
-        const lost = `${loss.name} (${drained.join(", ")} drained)`;
-        return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
+        const left = this.left(this.lose(placed, loss.nodes, drained, even && inHardOrder));
+        if (left.length > 0) return resultOf({ loss, drained, left });
       }
     }
     return undefined;
@@ -434,4 +436,10 @@ export class PlanCluster {
   left(cluster: PlacementCluster, isIntact = false): PendingPod[] {
     return this.#pending.left(cluster, isIntact);
   }
+}
+
+function resultOf({ loss, drained, left }: LossShortfall): FitResult {
+  if (drained.length === 0) return { fits: false, lost: loss.name, left };
+  const lost = `${loss.name} (${drained.join(", ")} drained)`;
+  return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
 }

@@ -7,17 +7,21 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
 import { pendingPods } from "../explain.js";
 
-/** Returns the Pending pods in that order. A pod's size is the sum of its fractions of what all of them request. */
+/** Returns the Pending pods in that order. */
 export function inHardOrder(cluster: PlacementCluster, pods = pendingPods(cluster)): PlacedPod[] {
+  const alike = [...groupedBy(largestFirst(pods), ({ info }) => info.shape.id).values()];
+  return [
+    ...alike.flatMap((same) => same.slice(1)),
+    ...alike.toReversed().flatMap((same) => same.slice(0, 1)),
+  ];
+}
+
+/** A pod's size is the sum of its fractions of what all of them request. */
+export function largestFirst(pods: readonly PlacedPod[]): PlacedPod[] {
   const totals = new Map<number, number>();
   for (const { resource, amount } of pods.flatMap(({ info }) => info.shape.requests))
     totals.set(resource, (totals.get(resource) ?? 0) + amount);
   const sizeOf = ({ info }: PlacedPod): number =>
     info.shape.requests.reduce((sum, { resource, amount }) => sum + amount / (totals.get(resource) ?? 1), 0);
-  const sorted = pods.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  const alike = [...groupedBy(sorted, ({ info }) => info.shape.id).values()];
-  return [
-    ...alike.flatMap((same) => same.slice(1)),
-    ...alike.toReversed().flatMap((same) => same.slice(0, 1)),
-  ];
+  return pods.toSorted((a, b) => sizeOf(b) - sizeOf(a));
 }

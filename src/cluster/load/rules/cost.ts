@@ -38,6 +38,13 @@ export function capacityOf(cost: RequestCost, cores: number): PodCapacity {
   return { servers, perSecond: (servers * 1e6) / serviceUs };
 }
 
+/** Returns the cost of `factor` times as many tasks. Each takes as long as before. */
+export function withMoreWork(cost: RequestCost, factor: number): RequestCost {
+  return factor <= 1
+    ? cost
+    : { ...cost, cpuUs: Math.floor(cost.cpuUs * factor), tasks: (cost.tasks ?? 1) * factor };
+}
+
 /** Returns the cores in use at the given throughput. */
 export function coresUsed({ cpuUs }: RequestCost, servedPerSecond: number): number {
   return (servedPerSecond * cpuUs) / 1e6;
