@@ -191,7 +191,10 @@ function withRequest(spec: PodSpec, resource: Resource, amount: number): PodSpec
   const total =
     resource === "cpu" ? fromMilli(Math.ceil(amount * 1000 - 1e-6)) : fromWhole(Math.ceil(amount));
   const set = <Own extends Pick<Container, "resources">>(own: Own, request: Quantity): Own => {
-    const { [resource]: _, ...limits } = own.resources.limits;
+    const { [resource]: limit, ...others } = own.resources.limits;
+    // A CPU limit decides how much load a pod can take over. It cannot be below the request.
+    const limits =
+      resource === "cpu" && limit ? { ...others, cpu: limit > request ? limit : request } : others;
     return { ...own, resources: { limits, requests: { ...own.resources.requests, [resource]: request } } };
   };
   const { resources } = spec;

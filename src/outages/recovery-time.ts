@@ -235,7 +235,7 @@ export function manualActionFor(
 function isStuckWithoutHelp(
   run: OutageRun,
   service: string,
-  { graceUs = Number.POSITIVE_INFINITY }: TrialFacts,
+  { graceUs = Number.POSITIVE_INFINITY, hasFixedNodes }: TrialFacts,
 ): boolean {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   const objects = new Set([service, ...causes.map(({ object }) => object)]);
@@ -245,6 +245,7 @@ function isStuckWithoutHelp(
   return (
     (run.conditions ?? []).some((row) => isWithoutQuorum(row) && row.untilUs === null && isInvolved(row)) ||
     causes.some(({ kind }) => kind === "noCentreLeft") ||
+    causes.some(({ kind, facts }) => hasFixedNodes && kind === "unschedulable" && facts?.cpuShortage) ||
     causes.some(
       (row) => NETWORK_CAUSES.includes(row.kind) && row.untilUs - row.fromUs > graceUs + NOT_READY_OVERDUE_US,
     ) ||

@@ -148,6 +148,7 @@ export function scenarioResultsOf(
   question: string,
   { model, policies, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
   placements?: PlacementFindings,
+  hasBusyMargin = false,
 ): ScenarioResults {
   const { header, replications, summary } = result;
   const comparison = withConstantsSignificant(result.comparison);
@@ -155,7 +156,11 @@ export function scenarioResultsOf(
   const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
   const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
   const separateFailures = separateFailuresOf(model);
-  const trialFacts = trialFactsOf(model);
+  const own = trialFactsOf(model);
+  const trialFacts =
+    hasBusyMargin && own.simplifications
+      ? { ...own, simplifications: { ...own.simplifications, hasBusyMargin } }
+      : own;
   const sources = { ...trialFacts, runs: replications, verdicts, placements };
   const input = {
     ...header,

@@ -36,6 +36,8 @@ export interface TrialFacts {
   readonly caches?: readonly string[];
   /** Set if jobs arrive, whose end can free capacity for a Pending pod at any time. */
   readonly hasArrivals?: boolean;
+  /** True for a single cluster without node groups. */
+  readonly hasFixedNodes?: boolean;
   /** The workloads whose pods are meant to wait. */
   readonly placeholders?: readonly string[];
   /** The Services whose users have no timeout, each with the response time that only a backlog can explain. */
@@ -99,6 +101,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     graceUs: Math.max(...gracePeriodsOf(model)),
     applications: storeRulesOf(model).map(({ name }) => name),
     caches: cachesOf(model),
+    hasFixedNodes: model.clusters === undefined && model.autoscaling?.nodes === undefined,
     hasArrivals: model.arrivals.length > 0,
     placeholders: placeholdersOf(model),
     ...(model.load && { untimedServices: untimedServicesOf(model) }),

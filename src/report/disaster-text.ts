@@ -41,7 +41,7 @@ export function disasterCaveats({
     short?.carriedLoad &&
     (isInVerdict
       ? `${capitalised(fitText(short.carriedLoad, `the remaining nodes${under(short)}`))}.`
-      : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}. The pods may be at most that busy.`);
+      : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`);
   const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
   // In a comparison, it is about one policy, which need not be the chosen one.
   const named = isInVerdict ? undefined : assumed && withPolicy(worseRecovery?.policy ?? policy, assumed);

@@ -27,6 +27,16 @@ const CONDITIONS: Readonly<Record<InputKind, (limit: string, of: string) => stri
   traffic: (limit) => `traffic is at most ${limit} higher`,
 };
 
+/** The scenario's value of these can be a mean, of which the runs had only samples. */
+const RANDOM_TIMES: readonly InputKind[] = [
+  "nodeStart",
+  "nodeBoot",
+  "storeDetection",
+  "storeFailover",
+  "entryDetection",
+  "rerouting",
+];
+
 export interface MarginText extends Pick<Margin, "field" | "isAssumed" | "used"> {
   /** With the marks that {@link marginsNote} explains. */
   readonly condition: string;
@@ -64,7 +74,8 @@ export function marginsNote(shown: readonly MarginText[]): string {
 function marginText(margin: Margin): MarginText {
   const { input, of, unit, value, holdsAt, missedAt, failure, field, isAssumed, used } = margin;
   const isUnneeded = unit === "flag" && missedAt === null;
-  const limit = holdsAt === value && unit === "s" ? secondsText(value) : valueText(holdsAt, unit);
+  const unchanged = RANDOM_TIMES.includes(input) ? "the same time as now" : secondsText(value);
+  const limit = holdsAt === value && unit === "s" ? unchanged : valueText(holdsAt, unit);
   const condition = `${CONDITIONS[input](limit, nameText(of))}${missedAt === null ? " +" : ""}${isAssumed ? " *" : ""}`;
   const now = unit === "s" ? secondsText(value) : valueText(value, unit);
   return {

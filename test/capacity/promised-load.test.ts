@@ -1,10 +1,12 @@
 /** A plan simulates the traffic, the autoscalers and the drains that it promises. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { modelForRun } from "../../src/cluster/under-policy.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
+import { podSpecOf } from "../../src/kube/rules/workload-kinds.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
 import {
@@ -81,6 +83,23 @@ describe("planned.yaml", () => {
       enabled: true,
       autoscalers: [{ spec: { minReplicas: 2, maxReplicas: 5 } }],
     });
+  });
+
+  it.each([
+    [0.7, 1],
+    [1.5, 1.5],
+  ])("takes busy from a use of %s cores, with a CPU limit of %s", async (cores, limit) => {
+    const name = workspace.write(
+      "cpu.csv",
+      `Time,default/web-1,default/web-2\n2026-03-02 00:00:00,${cores},${cores}\n`,
+    );
+    const { model } = await plannedOf(shopOf(), {
+      usage: [`${workspace.folder}/${name}`],
+      busyFromUsage: true,
+    });
+    expect(model.load?.costs.get(WEB)?.cpuUs).toBeCloseTo(20_000 * cores);
+    const [container] = model.objects.flatMap((one) => podSpecOf(one)?.containers ?? []);
+    expect(container?.resources.limits.cpu).toBe(BigInt(limit * 1e9));
   });
 
   it("drains the largest node that each loss leaves, and the plan states the headroom", async () => {

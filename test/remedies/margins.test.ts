@@ -49,12 +49,12 @@ function run(text: string, ...flags: string[]) {
   return workspace.inProcess("run", "scenario.yaml", "--out", "out", ...flags);
 }
 
-async function marginsIn(text: string): Promise<(input: InputKind) => Margin> {
+async function marginsIn(text: string, runsMax = 8): Promise<(input: InputKind) => Margin> {
   const { stdout, stderr } = await run(text, "--margins", "--json");
   expect(stdout, stderr).not.toBe("");
   const { objectives, runs }: Margins = JSON.parse(stdout).answer.margins;
   const all = objectives.flatMap(({ margins }) => margins);
-  expect(runs).toBeLessThanOrEqual(8 * all.length);
+  expect(runs).toBeLessThanOrEqual(runsMax * all.length);
   return (input) =>
     present(
       all.find((one) => one.input === input),
@@ -124,6 +124,23 @@ ${CENTRE_LOST}
     await expectSweep(margin, file);
   });
 
+  it("of the load ends where a new overload begins, or where its backlog outlasts the run", async () => {
+    const marginAt = async (busy: string) => {
+      const workload = `load: [{ busy: ${busy} }]`;
+      return (await marginsIn(scenario(`  horizon: 15m\n${CENTRE_LOST}\n${rto("10m")}`, { workload }), 12))(
+        "busy",
+      );
+    };
+    expect((await marginAt("30%")).holdsAt).toBeLessThan(0.52);
+    expect((await marginAt("60%")).holdsAt).toBeLessThan(0.8);
+  });
+
+  it("of a random time is a constant", async () => {
+    const failure = "{ kind: power, scope: { nodeOf: deployment/default/web }, at: 1m, for: 30s }";
+    const text = scenario(`  horizon: 15m\n  failures: [${failure}]\n${rto("5m")}`, { replicas: 1 });
+    expectNear((await marginsIn(text))("nodeBoot").holdsAt, 270);
+  });
+
   it("of a start time is the time to spare, although the warm-up is shorter", async () => {
     const file = (later: number, at = "10m") =>
       scenario(
@@ -179,6 +196,21 @@ describe("seatrial run", () => {
     expect(workspace.read("out/margins.csv")).toContain("network.entryFailover,false,s,90,");
     expect((await run(file)).stdout).toContain("Time to spare: 30s of 2m");
     expect(() => workspace.read("out/margins.csv")).toThrow();
+  });
+
+  it("estimates how busy the pods may be at the peak, unless --margins simulates it", async () => {
+    const fileWith = (options: object) => scenario(`  horizon: 10m\n${CENTRE_LOST}\n${rto("2m")}`, options);
+    const textOf = async (text: string, ...flags: string[]) =>
+      (await run(text, ...flags)).stdout.replace(/\s+/g, " ");
+    expect(await textOf(fileWith({}))).toMatch(/^PASS.*pods are less than 50 % busy/);
+    const peak = fileWith({ cpu: 1 }).replace("100/s }", "$&, shape: { steps: [{ at: 90s, times: 2 }] }");
+    expect(await textOf(peak)).toMatch(/^WARN.*pods are less than 25 % busy/);
+    expect(await textOf(peak, "--margins")).not.toContain("less than");
+    // One of the two centres has two of the three pods.
+    const three = fileWith({ cpu: 2, replicas: 3 });
+    expect((await textOf(three)) + (await textOf(three.replace("centre: a", "centre: b")))).toContain(
+      "less than 33 %",
+    );
   });
 
   it("refuses --margins without objectives", async () => {

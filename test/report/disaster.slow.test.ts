@@ -105,7 +105,7 @@ describe("a disaster that a runbook ends", () => {
       /The way back to normal operation takes 1[0-3]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
     );
     expect(prose(screen)).toContain(
-      "at most 33 % busy, so that those that remain can carry the whole load (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
+      "less than 33 % busy, with headroom for timeouts and probes (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
     );
     expect(prose(screen)).toMatch(/RTO of web ≤ 20m 16m 0\ds met, in doubt RPO of pg ≤ 1m 5s met REQ/);
     expect(prose(screen)).toMatch(

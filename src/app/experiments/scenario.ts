@@ -136,8 +136,11 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       counted.summary,
       objectiveContext(scenario.model, result.replications),
     );
+    const hasBusyMargin = margins?.objectives.some((one) =>
+      one.margins.some(({ input }) => input === "busy"),
+    );
     const report = {
-      ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings),
+      ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings, hasBusyMargin),
       settingLines,
     };
     const summary = summaryOf(report, (run) =>

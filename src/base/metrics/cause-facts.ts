@@ -30,6 +30,8 @@ export interface CauseFacts {
   readonly eviction?: Eviction;
   readonly shortage?: Shortage;
   readonly cpuShortage?: CpuShortage;
+  /** Set if a queue of the object was growing, which it can also do on one pod while the others are idle. */
+  readonly isQueueGrowing?: true;
   /** When the NoExecute taint evicted a pod that kept running behind a network partition. */
   readonly evictedUs?: Micros;
   /** The HorizontalPodAutoscaler that sets the object's replicas, as `horizontalpodautoscaler/NAMESPACE/NAME`. */

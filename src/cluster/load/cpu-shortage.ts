@@ -38,9 +38,11 @@ export class CpuShortages {
     this.#services = services;
   }
 
-  addTo(cause: Cause): Cause {
+  /** `growing` is the workload whose queue grows. */
+  addTo(cause: Cause, growing: string | undefined): Cause {
     const cpuShortage = (cause.effect === "overload" || KINDS.includes(cause.kind)) && this.#of(cause.object);
-    return cpuShortage ? { ...cause, facts: { ...cause.facts, cpuShortage } } : cause;
+    if (cpuShortage) return { ...cause, facts: { ...cause.facts, cpuShortage } };
+    return cause.object === growing ? { ...cause, facts: { ...cause.facts, isQueueGrowing: true } } : cause;
   }
 
   /** Returns undefined if the workload has enough cores. */

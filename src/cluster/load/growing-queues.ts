@@ -26,12 +26,17 @@ const UNSTABLE_LOAD = 1 - 1e-9;
 /** However small the excess is, the success rate stays at this fraction of the threshold for a recovery. */
 const BELOW_THRESHOLD = 0.99;
 
-/** A full queue has stopped growing, and refuses the excess itself. */
-export function isGrowing({ queue, cost }: PodLoad): boolean {
+/** A queue that holds no more work than this delays no request for long, and fills up as soon as it is overloaded. */
+const SHORT_QUEUE_SECONDS = 5;
+
+/** A full or short queue refuses the excess itself. */
+export function isGrowing({ queue, cost, capacityPerSecond }: PodLoad): boolean {
+  const lengthMax = cost?.queue ?? 0;
   return (
     queue !== undefined &&
     queue.load >= UNSTABLE_LOAD &&
-    queue.inSystem < queue.curve.servers + (cost?.queue ?? 0)
+    lengthMax > SHORT_QUEUE_SECONDS * capacityPerSecond &&
+    queue.inSystem < queue.curve.servers + lengthMax
   );
 }
 

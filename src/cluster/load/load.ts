@@ -325,7 +325,9 @@ export class Load {
     const { offered, capacity } = target;
     const waiting = Math.max(0, inProgress - target.excess.queued);
     const step = { requests, waiting, succeeded, failed, excess, offered, capacity };
-    target.outcomes.finishStep(step, this.#stepUs, (cause) => this.#shortages.addTo(cause));
+    target.outcomes.finishStep(step, this.#stepUs, (cause) =>
+      this.#shortages.addTo(cause, growth?.at?.load.pod.workload),
+    );
     target.sumUs = 0;
     target.served = 0;
   }

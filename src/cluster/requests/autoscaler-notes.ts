@@ -83,13 +83,15 @@ export class AutoscalerNotes {
       const limit = steps.at(-1)?.to === spec.maxReplicas ? ", which is its maxReplicas" : "";
       return { text: `${name} raised the replicas from ${first.from} to ${texts.join(", then ")}${limit}` };
     }
-    const replicas = all.find(({ atUs }) => atUs > untilUs)?.from ?? this.#controller.replicasOf(scaled);
+    const next = all.find(({ atUs }) => atUs > untilUs);
+    const replicas = next?.from ?? this.#controller.replicasOf(scaled);
     const { maxReplicas } = spec;
     if (replicas >= maxReplicas)
       return { text: `${name} was already at its maxReplicas of ${maxReplicas}`, maxReplicas };
+    const until = next && next.to > next.from ? ` until ${durationText(next.atUs)}` : "";
     const isByMean = rows[0]?.kind === "hotZone" && scaled.status.conditions.ScalingActive?.status === true;
     return {
-      text: `${name} added no replica to the ${replicas}${isByMean ? ", because it looks at the mean of all pods" : ""}`,
+      text: `${name} added no replica to the ${replicas}${until}${isByMean ? ", because it looks at the mean of all pods" : ""}`,
     };
   }
 }

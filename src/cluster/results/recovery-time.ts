@@ -38,23 +38,25 @@ export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageR
   ];
   const level = levelBefore(history, atUs);
   const last = charges.at(-1);
+  const isOverloaded = staysOverloaded(blame, atUs, rules);
   if (last === undefined) {
     const heldUs = Math.max(1, rules.recoveryHoldUs);
     const staysDown =
       isDown(levelBefore(history, atUs, 1)) && isDown(levelBefore(history, atUs + heldUs, heldUs));
     const isHidden = blame.outages.some(({ hides }) => hides?.includes(suspect.failure));
-    if (isDown(level) || staysDown || isHidden) return NO_RECOVERY;
+    if (isDown(level) || staysDown || isHidden || isOverloaded) return NO_RECOVERY;
     const time = isOngoing({ untilUs: atUs }, rules) ? { censoredAtUs: 0 } : { rtoUs: 0 };
     return { ...NO_RECOVERY, ...time, preShare: level, minShare: level };
   }
   const lengthOf = ({ fromUs, untilUs }: Charge): Micros => untilUs - fromUs;
   const longest = charges.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
   const mayRelapse = (last.uncertainUntilUs ?? 0) > rules.horizonUs;
-  const shown = last.untilUs === rules.horizonUs || mayRelapse ? last : longest;
-  const isCensored = mayRelapse || isOngoing(shown, rules);
+  const shown = last.untilUs === rules.horizonUs || mayRelapse || isOverloaded ? last : longest;
+  const lastingUs = isOverloaded ? rules.horizonUs - last.fromUs : 0;
+  const isCensored = mayRelapse || isOverloaded || isOngoing(shown, rules);
   return {
     rtoUs: isCensored ? null : lengthOf(longest),
-    censoredAtUs: isCensored ? lengthOf(longest) : null,
+    censoredAtUs: isCensored ? Math.max(lastingUs, lengthOf(longest)) : null,
     ...(shown.fromUs > atUs && { outageAfterUs: shown.fromUs - atUs }),
     ...(shown.isUnattributed && { isUnattributed: true }),
     lostRequests: charges.reduce((sum, { lostRequests }) => sum + lostRequests, 0),
@@ -62,6 +64,15 @@ export function recoveryOf(blame: ServiceBlame, suspect: Suspect, rules: OutageR
     preShare: isDown(level) ? 1 : level,
     minShare: lowestRate(history, shown),
   };
+}
+
+/** An overload from before a failure to the end of the run is no level to return to, unless another failure caused it. */
+function staysOverloaded({ own, outages }: ServiceBlame, atUs: Micros, rules: OutageRules): boolean {
+  return (
+    outages.some((outage) => outage.fromUs < atUs && isOngoing(outage, rules)) &&
+    own.causes.some(({ ongoing, facts }) => ongoing && (facts?.cpuShortage || facts?.isQueueGrowing)) &&
+    own.causes.some(({ kind, failure, fromUs }) => kind === "overloaded" && !failure && fromUs < atUs)
+  );
 }
 
 /**

@@ -8,6 +8,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageRun } from "../recovery-time.js";
+import { busyLimit, busyText, isUnlimited, servingFractions } from "./busy-limit.js";
 import type { SimplificationFacts } from "./facts.js";
 import {
   conditionsOf,
@@ -32,12 +33,32 @@ export const unlimitedPods: Simplification = {
     // The measured capacity is that after one failure, and says nothing about those at other times.
     const isMeasured = measured?.carriedLoad && new Set(run.failures.map(({ atUs }) => atUs)).size === 1;
     const unreplaced = [...unreplacedPods(run, facts, isMeasured === true), ...smallerClusters(run, facts)];
-    if (measured?.carriedLoad?.isAssumed !== true) return unreplaced;
-    const { bottleneck, fraction } = measured.carriedLoad;
+    const { bottleneck, fraction = 1, isAssumed } = measured?.carriedLoad ?? {};
     const unlimited = new Set(run.facts?.remainingCapacity?.flatMap((one) => one.unlimited));
-    const text = busyText("the pods", fraction);
-    const short = (bottleneck?.workloads ?? []).filter((of) => unlimited.has(of));
-    return [...short.map((of) => ({ of, text })), ...unreplaced.filter(({ of }) => !short.includes(of))];
+    const short = (bottleneck?.workloads ?? []).filter((of) => isAssumed && unlimited.has(of));
+    if (short.length + unreplaced.length === 0) return [];
+    const serving = servingFractions(run, facts);
+    const limitOf = ({ of, kept = 1 }: Shortfall): number =>
+      busyLimit(of, Math.min(kept, serving.get(of) ?? 1), run, facts);
+    const all = [
+      ...short.map((of) => ({ of, kept: fraction })),
+      ...Array.from(serving.keys(), (of) => ({ of })),
+    ];
+    const common = Math.min(fraction, ...[...all, ...unreplaced].map(limitOf));
+    const useOf = (of: string, pods: string, limit: number): Use => ({
+      of,
+      limit,
+      text:
+        limit >= 1 || facts.hasBusyMargin
+          ? `${pods} that remain can carry the whole load`
+          : `${pods} are ${busyText(limit)}`,
+    });
+    return [
+      ...short.map((of) => useOf(of, "the pods", common)),
+      ...unreplaced
+        .filter(({ of }) => !short.includes(of))
+        .map((one) => useOf(one.of, `the pods of ${nameText(one.of)}`, limitOf(one))),
+    ];
   },
 };
 
@@ -141,28 +162,26 @@ function newNodeUsedUs({ conditions = [] }: OutageRun, afterUs: Micros): Micros 
     .reduce((first, us) => (us > afterUs ? Math.min(first, us) : first), Infinity);
 }
 
-function smallerClusters(run: OutageRun, { withLoad, stores }: SimplificationFacts): Use[] {
-  return Object.values(run.facts?.serviceUses ?? {})
-    .flatMap(({ short, keptFractions }) => short.map((of) => ({ of, kept: keptFractions?.[of] })))
-    .filter(({ of }) => !withLoad.includes(of) && !stores.some(({ workloads }) => workloads.includes(of)))
-    .map(({ of, kept }) => ({ of, text: busyText(`the pods of ${nameText(of)}`, kept) }));
+interface Shortfall {
+  readonly of: string;
+  /** The fraction of the capacity that remains. A stored result can lack it. */
+  readonly kept?: number | undefined;
 }
 
-/** `kept` is the fraction of the capacity that remains. A stored result can lack it. */
-function busyText(pods: string, kept: number | undefined): string {
-  if (kept === undefined) return `${pods} that remain can carry the whole load`;
-  return `${pods} are at most ${Math.floor(100 * kept + 1e-9)} % busy, so that those that remain can carry the whole load`;
+function smallerClusters(run: OutageRun, facts: SimplificationFacts): Shortfall[] {
+  return Object.values(run.facts?.serviceUses ?? {})
+    .flatMap(({ short, keptFractions }) => short.map((of) => ({ of, kept: keptFractions?.[of] })))
+    .filter(({ of }) => isUnlimited(of, facts));
 }
 
 /** `isMeasured` says that the capacity of the remaining nodes is known, as after the loss of a centre. */
-function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: boolean): Use[] {
+function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: boolean): Shortfall[] {
   const losses = groupedBy(
     run.failures.filter(({ lostClusters }) => !lostClusters),
     ({ workload }) => workload,
   );
   return (run.facts?.workloadPods ?? []).flatMap(({ of, countBefore }) => {
-    if (facts.withLoad.includes(of) || facts.stores.some(({ workloads }) => workloads.includes(of)))
-      return [];
+    if (!isUnlimited(of, facts)) return [];
     const rows = losses.get(of) ?? [];
     const isShort = (missing: number, waits: readonly ConditionRow[]): boolean => {
       const lacksNodes = waits.some((row) => row.facts?.pending && lacksCapacity(row.facts.pending));
@@ -185,7 +204,7 @@ function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: 
     const missing = shortAtRepairs.reduce((a, b) => Math.max(a, b), shortAtEnd);
     if (missing === 0) return [];
     const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
-    return isServing ? { of, text: busyText(`the pods of ${nameText(of)}`, 1 - missing / countBefore) } : [];
+    return isServing ? { of, kept: 1 - missing / countBefore } : [];
   });
 }
 

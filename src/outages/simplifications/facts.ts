@@ -1,4 +1,5 @@
 /** What the table of simplifications needs to know about a scenario. It is plain data, which a shard can store. */
+
 import type { Slowdown } from "../../base/failures/fault-injector.js";
 import type { LatencyBound } from "../../base/metrics/state-facts.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -6,6 +7,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { type ApplicationModel, instancesOf, ROLES } from "../../cluster/applications/rules/model.js";
 import { centresOf } from "../../cluster/failures/failure-targets.js";
 import { providerOutageAfter } from "../../cluster/failures/provider-api.js";
+import { demandAt, peakDemand } from "../../cluster/load/rules/demand.js";
 import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -28,6 +30,10 @@ export interface SimplificationFacts {
     readonly centres: readonly number[];
     readonly timeoutUs?: Micros;
   }[];
+  /** For each Service whose traffic has a shape: its highest rate, as a multiple of that to which `busy` refers. */
+  readonly peakFactors?: Readonly<Record<string, number>>;
+  /** Set if `--margins` has simulated how busy the pods may be, which replaces the estimate. */
+  readonly hasBusyMargin?: boolean;
   /** The most writes that one call makes for a request. */
   readonly callTimesMax?: number;
   readonly ingressConnectUs?: Micros | undefined;
@@ -111,6 +117,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
           timeoutUs === undefined ? [] : workloads.map((of) => ({ of, timeoutUs })),
         ),
     }),
+    ...(model.load && { peakFactors: peakFactorsOf(model) }),
     callTimesMax: made.reduce((most, { times = 1, reads = 0 }) => Math.max(most, times * (1 - reads)), 1),
     ingressConnectUs: model.network.entryPoints?.find((one) => one.kind === "ingress")?.connectTimeoutUs,
     withLoad: [...(model.load?.costs.keys() ?? [])],
@@ -125,6 +132,14 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
     }),
     latencyBounds: model.metrics.latencyBounds ?? [],
   };
+}
+
+function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, number> {
+  const entries = Array.from(load?.users ?? [], ([name, { demand = {}, isSeries }]) => {
+    const base = isSeries ? demandAt({ steps: demand.steps ?? [] }, warmUpUs) : 1;
+    return [`service/${name}`, peakDemand(demand, warmUpUs, horizonUs) / (base || 1)] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 function applicationStore(application: ApplicationModel): Store {

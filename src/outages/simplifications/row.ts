@@ -24,6 +24,8 @@ export interface Use {
   readonly of: string;
   /** Continues "This assumes that", without a full stop. */
   readonly text: string;
+  /** The upper limit that `text` states. The lowest is reported first. */
+  readonly limit?: number;
   /** Set if the row's remedy does not settle this use. */
   readonly lacksRemedy?: true;
   /** These two narrow down what it can flatter. */

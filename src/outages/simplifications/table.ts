@@ -101,6 +101,7 @@ export function reliancesIn(
   return SIMPLIFICATION_NAMES.filter((name) => !facts.accepted.includes(name)).flatMap((name) => {
     const { find, metrics, remedy } = SIMPLIFICATIONS[name];
     const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
+    uses.sort((a, b) => Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1));
     return Array.from(groupedBy(uses, (use) => `${use.text} ${use.metrics}`).values(), (alike) => {
       const { of, text, metrics, run, lacksRemedy } = present(alike[0], "a group is not empty");
       const field = remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;

@@ -101,8 +101,8 @@ export function withSlowerFailover(model: Model, of: string, factor: number): Mo
   return withStore(model, of, ({ detectionUs, promotionUs, heartbeat, replication }) => {
     const timeoutUs = Math.round(factor * (mean(detectionUs) + mean(promotionUs)));
     return {
-      detectionUs: scaled(detectionUs, factor),
-      promotionUs: scaled(promotionUs, factor),
+      detectionUs: constant(Math.round(factor * mean(detectionUs))),
+      promotionUs: constant(Math.round(factor * mean(promotionUs))),
       heartbeat: { ...heartbeat, timeoutUs },
       ...(replication.timeoutUs === heartbeat?.timeoutUs && { replication: { ...replication, timeoutUs } }),
     };
@@ -223,11 +223,9 @@ export function withMoreTraffic(model: Model, factor: number): Model {
   return { ...model, traffic };
 }
 
-/** Returns the distribution with a mean of at least `us`. */
+/** A margin promises that any time up to `us` is enough. A distribution with that mean could sample a shorter one. */
 function raised(variate: Variate, us: Micros): Variate {
-  const meanUs = mean(variate);
-  if (meanUs >= us) return variate;
-  return variate.kind === "constant" || meanUs === 0 ? constant(us) : scaled(variate, us / meanUs);
+  return mean(variate) > us ? variate : constant(us);
 }
 
 type Store = Pick<

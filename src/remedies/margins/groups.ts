@@ -20,7 +20,7 @@ import type { Reading } from "./limit.js";
 /** What is kept of a run. */
 export interface Sample extends Pick<CompactRun, "policy" | "replication" | "metrics"> {
   /** The Services whose metrics look better than they are. */
-  readonly doubts: readonly Reason[];
+  readonly doubts: readonly (Reason | { readonly kind: "backlog"; readonly of: string })[];
 }
 
 export function samplesOf(
@@ -38,6 +38,10 @@ export function samplesOf(
     ),
     doubts: [
       ...overloadsIn([run], facts),
+      // An overload that the scenario has too must still be over when the run ends.
+      ...(facts.untimedServices ?? []).flatMap(({ of, slowSeconds }) =>
+        lastResponseSeconds(run, of) > slowSeconds ? { kind: "backlog" as const, of } : [],
+      ),
       ...Object.keys(run.backends ?? {}).flatMap((of): Reason[] => {
         if (wasDownBefore(run, of)) return [{ kind: "wasDown", of }];
         return rowsOf(run, of).some((row) => recoveryIn(row, of).censored)
@@ -46,6 +50,10 @@ export function samplesOf(
       }),
     ],
   }));
+}
+
+function lastResponseSeconds({ series }: CompactRun, service: string): number {
+  return series.rows.at(-1)?.[series.columns.indexOf(service.replace("service/", "responseTime/"))] ?? 0;
 }
 
 /** With `over: worst`, each run is a group. Otherwise, the runs of each failure are. */
@@ -71,7 +79,7 @@ export interface Baseline {
 
 /**
  * A change does not meet an objective by leaving nothing to measure, by an outage that the end of the run cuts off, or by
- * overloading users who never give up. The RTO accounts for the last two by itself.
+ * overloading users who never give up. The RTO accounts for the second by itself.
  */
 export function readingOf(before: Baseline, samples: readonly Sample[]): Reading {
   const { objective, services } = before;
@@ -83,7 +91,7 @@ export function readingOf(before: Baseline, samples: readonly Sample[]): Reading
   const known = before.samples.flatMap(({ doubts }) => doubts);
   const hasNewDoubt = samples
     .flatMap(({ doubts }) => doubts)
-    .filter(({ kind, of }) => services.includes(of) && (kind === "wasDown" || objective.metric !== "rto"))
+    .filter(({ kind, of }) => services.includes(of) && (kind !== "openOutage" || objective.metric !== "rto"))
     .some(({ kind, of }) => !known.some((one) => one.kind === kind && one.of === of));
   if (isUnmeasured || hasNewDoubt) return { holds: false, used: Infinity };
   return {

@@ -99,7 +99,7 @@ function assumedCapacitySentences({ chosen: [best], ranked }: LayoutRanking): st
   return least === undefined
     ? []
     : [
-        `Under ${least.failure}, the RTO of ${best?.name} assumes that ${fractionText(least.fraction)} of the capacity can carry the load, which needs pods that are at most that busy.`,
+        `Under ${least.failure}, the RTO of ${best?.name} assumes that ${fractionText(least.fraction)} of the capacity can carry the load, which needs pods that are less busy than that.`,
       ];
 }
 

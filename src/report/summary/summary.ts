@@ -4,14 +4,14 @@ import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
-import { isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
+import { fails, isMissed, REQUEST_METRICS, reliesOn } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
 import { isChosen, reportedRisk } from "../../outages/risks.js";
 import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
-import { assumptionsOf } from "./assumptions.js";
+import { assumptionsOf, busyAssumptions } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import { missedRtoExpiry } from "./facts/expiry.js";
 import type { FactSources } from "./facts/fact.js";
@@ -95,7 +95,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     assumptions: assumptionsOf(
       input,
       policies.flatMap((own) => own.underFailures ?? own),
-    ),
+    ).concat(fails(judgement) || reliesOn(judgement, "unlimitedPods") ? [] : busyAssumptions(input)),
   };
   return withFailedRuns(withUnmodelled(summary, input.unmodelled), input);
 }

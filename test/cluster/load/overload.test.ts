@@ -2,9 +2,11 @@ import { expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { coresPerWeight } from "../../../src/cluster/load/rules/cpu-shares.js";
 import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
-import { wasDownBefore } from "../../../src/outages/recovery-time.js";
+import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
+import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { rankCauses } from "../../../src/report/causes.js";
 import { decidingCauses } from "../../../src/report/summary/prose.js";
+import { autoscalerOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
 import { busyScenario, USERS, workloadOf } from "./busy-scenarios.js";
 
@@ -50,7 +52,27 @@ it("names the cores of work, including those of workloads without requests", () 
 it("does not take an overload that was there before a failure for a recovery", () => {
   const failures = [{ ...LOSS, scope: { node: "b-app-0" }, for: "1s" }];
   const run = runOf(busyScenario({ load: [{ busy: "110%" }] }, { failures }));
-  expect(wasDownBefore(run, "service/default/web") || run.failures[0]?.censored).toBe(true);
+  expect(run.failures[0]?.rtoUs).toBeNull();
+});
+
+it("does not take the return to a slight overload for a recovery", () => {
+  const objects = workloadOf("web", 4, { resources: { limits: { cpu: "1" } } });
+  const pool = { allocatable: { cpu: "4", memory: "8Gi" } };
+  const run = runOf(busyScenario({ objects, load: [{ busy: "103%" }] }, { failures: [LOSS] }, pool));
+  expect(run.failures[0]?.censored).toBe(true);
+});
+
+it("needs no longer run to know that an overload lasts while pods fit on no node", () => {
+  const text = busyScenario({}, { failures: [LOSS] });
+  const time = recoveryTimeOf(runOf(text), "service/default/web", trialFactsOf(compiledOf(text).model));
+  expect(time.course).toBe("untilRepair");
+});
+
+it("says until when an autoscaler added no replica", () => {
+  const objects = [...workloadOf("web", 2, { resources: { limits: { cpu: "1" } } }), autoscalerOf("web", 6)];
+  const pool = { count: 1, allocatable: { cpu: "4", memory: "8Gi" } };
+  const { causes = [] } = runOf(busyScenario({ objects }, { failures: [LOSS] }, pool));
+  expect(causes.map(({ note }) => note).join()).toContain("added no replica to the 2 until");
 });
 
 it("fails no request of a short burst", () => {
