@@ -13,7 +13,11 @@ const BUILT = [
 ];
 
 /** Tests that mock a module, for example to inject a bug, and therefore need their own copies of the modules. */
-const MOCKING = ["test/raft/injected-bug-commit.test.ts", "test/app/upgraded-build.test.ts"];
+const MOCKING = [
+  "test/capacity/refuted-counts.test.ts",
+  "test/raft/injected-bug-commit.test.ts",
+  "test/app/upgraded-build.test.ts",
+];
 const SLOW_MOCKING = [
   "test/raft/injected-bug-reads.slow.test.ts",
   "test/cluster/autoscaling/elasticity-differential.slow.test.ts",

@@ -48,7 +48,7 @@ import {
   plannedPools,
   unlessInvalid,
 } from "./planned.js";
-import { challengePools } from "./pool-risks.js";
+import { challengePools, refuterOf } from "./pool-risks.js";
 import { type PlanPool, type PricedPools, workersIn } from "./pools.js";
 import { prove } from "./proof.js";
 import { answerQuestions, type PlanAnswers } from "./questions.js";
@@ -372,7 +372,8 @@ async function withRisks(
   context: ChallengeContext,
 ): Promise<MultiPoolPlan> {
   try {
-    return { ...plan, placements: await challengePools(promise, nodes, context) };
+    const placements = await challengePools(promise, nodes, context);
+    return { ...plan, placements, isFeasible: placements?.inNewCluster !== "missed" };
   } catch (error) {
     if (!(error instanceof PlanStopped)) throw error;
     return { ...plan, report: { ...plan.report, stopped: true }, planned: undefined };
@@ -434,7 +435,7 @@ async function overTime(
 async function verified(
   search: SearchResult,
   planner: Planner,
-  { pools }: PlanSetup,
+  setup: PlanSetup,
   input: SimulatorSetup | undefined,
 ): Promise<Verification & { readonly search: SearchResult }> {
   const unverified = { search, proofs: [], simulated: false, settled: true };
@@ -453,6 +454,7 @@ async function verified(
       search,
       planner,
       new Verifier(planner, input),
+      refuterOf({ ...setup, resize: input.resize }, input),
     );
     if (proof.hopeless !== undefined)
       return { ...proof, simulated: true, search: { ...search, counts: null, cost: 0 } };
@@ -466,7 +468,9 @@ async function verified(
       losses: planner.cluster.losses(counts).length,
       ...(setAside.length > 0 && setAsideFields(setAside)),
       ...(outagesAsToday.length > 0 && { outagesAsToday }),
-      ...(isRaised ? { byPlacement: { nodes: workersIn(pools, search.counts), cost: search.cost } } : {}),
+      ...(isRaised
+        ? { byPlacement: { nodes: workersIn(setup.pools, search.counts), cost: search.cost } }
+        : {}),
     };
   } catch (error) {
     if (error instanceof PlanStopped && isAborted(execution)) return unverified;

@@ -25,6 +25,7 @@ import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
 import { pathBeside } from "../scenario/paths.js";
 import { PlanJournal, planHead } from "./plan-journal.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import type { PlanRisks } from "./risks.js";
 
 export const PLAN_FILES = {
   json: "plan.json",
@@ -70,6 +71,8 @@ export class PlanFolder {
   readonly #converted = new Map<string, string>();
   /** Reads the user's files, and the converted cluster whether or not it has been written. */
   readonly from = withUnwritten(this.#converted);
+  /** The risks of each candidate for `planned.yaml`, because the search and its answer ask about the same ones. */
+  readonly challenged = new Map<string, PlanRisks>();
   readonly #waiting: Write[] = [];
   #held: ResultsFolder | undefined;
   #journal: Pick<PlanJournal<unknown>, "canResume" | "close"> | undefined;

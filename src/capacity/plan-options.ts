@@ -127,7 +127,7 @@ export interface PlanResult<Kind, Report> {
   readonly report: Report;
   readonly inputs: PlanInputs;
   readonly terms: TopologyTerms | undefined;
-  /** It is undefined if the plan is not feasible, or was interrupted. */
+  /** It is undefined if the plan found no nodes, or was interrupted. */
   readonly planned: PlannedFile | undefined;
   /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
   readonly placements?: PlanRisks | undefined;

@@ -1,14 +1,35 @@
 /** Challenges a plan for several pools. As in `baseline.ts`, it may keep a weakness of today that nodes do not cure. */
 
+import { qualifiedName } from "../base/metrics/subject.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { Miss, Risk } from "../outages/risks.js";
 import type { Counts } from "../snapshot/pools/counts.js";
 import { ampleCounts } from "./baseline.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
-import { type ChallengeContext, challengePlanned, decidingMisses, type PlanRisks } from "./risks.js";
+import {
+  type ChallengeContext,
+  challengePlanned,
+  decidingMisses,
+  type PlanRisks,
+  REFUTED_TEXT,
+} from "./risks.js";
 import { objectiveKey } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { sizingOf } from "./sizing.js";
+import type { Proof } from "./verifier.js";
+
+/** Returns a failed proof if a new cluster on these nodes can miss what the plan promises. */
+export type Refute = (counts: Counts, passed: Partial<PlannedCounts>) => Promise<Proof | undefined>;
+
+export function refuterOf(promise: PlanSetup & PlanPromise, context: ChallengeContext): Refute {
+  return async (counts, { setAside, excused = [] }) => {
+    const found = await challengePools(promise, { counts, setAside, excused }, context);
+    if (found?.inNewCluster !== "missed") return undefined;
+    const { needMoreNodes: workloads } = found;
+    const failed = { counts, lost: undefined, met: false, expected: true, replications: 1, left: [] };
+    return { ...failed, detail: REFUTED_TEXT, ...(workloads ? { workloads } : { hopeless: REFUTED_TEXT }) };
+  };
+}
 
 /** Returns undefined if the plan has simulated no loss. */
 export async function challengePools(
@@ -28,25 +49,25 @@ export async function challengePools(
     setAside.some(
       (one) => objectiveKey(one.objective) === objectiveKey(objective) && !one.metBy.includes(of),
     );
-  const missed = missKeys(found.risks, (miss) => !isSetAside(miss));
-  if (missed.length === 0) return { ...found, inNewCluster: "met" };
+  const missedIn = (risk: Risk): string[] => missKeys([risk], (miss) => !isSetAside(miss));
+  if (found.risks.flatMap(missedIn).length === 0) return { ...found, inNewCluster: "met" };
 
-  const isMissedOn = async (nodes: Counts, resize = promise.resize): Promise<boolean> => {
+  const curedOn = async (nodes: Counts, resize = promise.resize): Promise<readonly Risk[]> => {
     try {
       const { text, options } = await fileOf(nodes, resize);
       // The search skips the placements of a file's own runs, so there should be few of those.
       const file = { text, options: { ...options, replications: 1 } };
-      const others = missKeys((await challengePlanned(file, { ...context, skipsFixes: true })).risks);
-      return missed.every((key) => others.includes(key));
+      const others = missKeys((await challengePlanned(file, { ...context, isSideQuestion: true })).risks);
+      return found.risks.filter((risk) => missedIn(risk).some((key) => !others.includes(key)));
     } catch (error) {
-      if (error instanceof BadInput) return false;
+      if (error instanceof BadInput) return found.risks;
       throw error;
     }
   };
-  const isAsToday =
-    (await isMissedOn(task.now, sizingOf(model.objects, policy.profiles, {}).applyTo)) &&
-    (await isMissedOn(ampleCounts(task, counts)));
-  return { ...found, inNewCluster: isAsToday ? "missedAsToday" : "missed" };
+  const needMoreNodes = (await curedOn(ampleCounts(task, counts))).map(({ of }) => qualifiedName(of));
+  if (needMoreNodes.length > 0) return { ...found, needMoreNodes };
+  const fresh = await curedOn(task.now, sizingOf(model.objects, policy.profiles, {}).applyTo);
+  return { ...found, inNewCluster: fresh.length === 0 ? "missedAsToday" : "missed" };
 }
 
 /** The failure is no part of a key, because the placement decides which loss does the harm. */

@@ -5,11 +5,13 @@
  * with one node fewer, to see whether a pool can shrink.
  */
 
+import { isDeepEqual } from "../base/units/plain-data.js";
 import { lossName } from "../outages/survivals.js";
 import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
 import type { FitResult } from "../snapshot/pools/plan-cluster.js";
 import { type Bottleneck, bottlenecksText } from "./bottlenecks.js";
 import type { Planner } from "./plan.js";
+import type { Refute } from "./pool-risks.js";
 import { moved, movesOf } from "./search/candidates.js";
 import type { SearchResult } from "./search/search.js";
 import { admits, costOf, countsOf, groupsOf, pointOf, supplyOf } from "./search/space.js";
@@ -33,11 +35,38 @@ const EXACT_ROUNDS = 5;
 /** The budget for trying one node fewer, in simulations times pods, and at most in simulations. */
 const [SHRINK_WORK_MAX, SHRINK_SIMULATIONS_MAX] = [700, 60];
 
+type Checks = Pick<Verifier, "simulator" | "verify" | "bottlenecks">;
+
+/** `refute` is slow, so it joins the checks only if it rejects their answer. That answer stays if more nodes do not help. */
 export async function prove(
   answer: Counts,
   search: Pick<SearchResult, "proven">,
   planner: Planner,
   verifier: Verifier,
+  refute?: Refute,
+): Promise<ProofResult> {
+  const first = await raiseUntilMet(answer, search.proven, planner, verifier);
+  const refuted = !failureIn(first) && (await refute?.(first.counts, first));
+  if (!refuted || refuted.hopeless !== undefined) return first;
+  const verify: Checks["verify"] = async (counts, lost, isQuick) => {
+    const result = await verifier.verify(counts, lost, isQuick);
+    const isOpen = !failureIn(result) && (!isQuick || isDeepEqual(counts, first.counts));
+    const failed = isOpen && (await refute?.(counts, result));
+    return failed ? { ...result, proofs: [...result.proofs, failed] } : result;
+  };
+  const placed = planner.answer(first.counts);
+  const checks = { simulator: verifier.simulator, verify, bottlenecks: async () => [] };
+  const raised = await raiseUntilMet(first.counts, false, planner, checks);
+  if (!failureIn(raised)) return raised;
+  planner.correct(first.counts, placed);
+  return first;
+}
+
+async function raiseUntilMet(
+  answer: Counts,
+  isProven: boolean,
+  planner: Planner,
+  verifier: Checks,
 ): Promise<ProofResult> {
   const { now } = planner.task;
   let counts: Counts = { ...now, ...answer };
@@ -64,7 +93,7 @@ export async function prove(
     first = broken.lost;
     planner.correct(counts, shortfallOf(broken));
     const isExact =
-      search.proven &&
+      isProven &&
       !planner.isLarge &&
       broken.missed === undefined &&
       !broken.gathering &&
@@ -90,7 +119,7 @@ export function shortfallOf(proof: Proof | undefined): FitResult {
 }
 
 function failureIn({ proofs }: Verification): Proof | undefined {
-  return proofs.find(({ met }) => !met);
+  return proofs.find(({ met, expected }) => expected && !met);
 }
 
 /**
@@ -146,7 +175,7 @@ export function withMoreNodes(
 }
 
 /** Tries one node fewer in each pool that is not at its minimum or in a ratio. Smaller counts that pass are kept. */
-async function shrink(passed: ProofResult, planner: Planner, verifier: Verifier): Promise<ProofResult> {
+async function shrink(passed: ProofResult, planner: Planner, verifier: Checks): Promise<ProofResult> {
   const { pools, ratios } = planner.space;
   const { simulator } = verifier;
   const budget = Math.min(

@@ -18,6 +18,8 @@ export interface PlanRisks extends PlacementFindings {
    * do today's nodes, and more nodes do not help.
    */
   readonly inNewCluster: "met" | "missed" | "missedAsToday";
+  /** The workloads whose misses twice the nodes do not have. Only a plan of several pools sets it. */
+  readonly needMoreNodes?: readonly string[];
   /** The scenario from which the witnesses are made, by the name of the policy. */
   readonly bases: Readonly<Record<string, PortableScenario>>;
 }
@@ -33,14 +35,20 @@ export interface ChallengeContext {
   readonly opened: OpenedScenario;
   readonly folder: PlanFolder;
   readonly execution: PlanExecution;
-  readonly skipsFixes?: boolean;
+  /** If true, it looks neither at history nor for fixes. */
+  readonly isSideQuestion?: boolean;
 }
+
+export const REFUTED_TEXT = "the simulation fails on a placement that a new cluster can get";
 
 /** The file must satisfy {@link canChallenge}. Throws {@link PlanStopped} if it is aborted. */
 export async function challengePlanned(
   { text, options }: RunnableText,
-  { opened: given, folder, execution, skipsFixes = false }: ChallengeContext,
+  { opened: given, folder, execution, isSideQuestion = false }: ChallengeContext,
 ): Promise<PlanRisks> {
+  const key = JSON.stringify([text, options, isSideQuestion]);
+  const known = folder.challenged.get(key);
+  if (known !== undefined) return known;
   const file = join(folder.path, PLAN_FILES.planned);
   const opened = await openScenario(file, options, "first", folder.sourceWith(file, text));
   const version = await compileWithFailures(opened);
@@ -51,22 +59,26 @@ export async function challengePlanned(
     workers,
     ...(workerHeapMiB !== undefined && { workerHeapMiB }),
     ...(signal && { signal }),
-    skipsFixes,
+    skipsFixes: isSideQuestion,
+    skipsHistory: isSideQuestion,
   });
   if (challenge === undefined) throw new PlanStopped(folder.path);
   const { chosenRuns: _, risks, ...findings } = challenge;
   const [first] = risks;
-  return {
+  const found: PlanRisks = {
     ...findings,
     risks: risks.map((risk) => withEditsIn(given, opened, risk)),
     inNewCluster: risks.flatMap(decidingMisses).length > 0 ? "missed" : "met",
     bases: first ? { [first.policy]: portableScenario(opened, version.compiled.model.terms) } : {},
   };
+  folder.challenged.set(key, found);
+  return found;
 }
 
 /** The misses for which `run --each-failure` fails. One placement does not decide an objective on the mean. */
 export function decidingMisses({ history, misses }: Risk): Miss[] {
-  return misses.filter(({ objective }) => history === "new" && (!objective || objective.runsFraction === 1));
+  const inNewCluster = misses.filter(({ needsHistory }) => history === "new" && !needsHistory);
+  return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }
 
 /** Whether each failure has runs of its own, and all happen once at the same time, as with `--each-failure`. */

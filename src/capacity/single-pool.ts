@@ -56,7 +56,7 @@ import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
-import { canChallenge, challengePlanned } from "./risks.js";
+import { canChallenge, challengePlanned, REFUTED_TEXT } from "./risks.js";
 import { afterAutoscaling } from "./scaling.js";
 
 /** The result of simulating one node count. */
@@ -129,7 +129,7 @@ export async function planSinglePool(
 ): Promise<SinglePoolPlan> {
   const base = await compileWithFailures(opened);
   const range = rangeOf(opened, base.plan);
-  const { pool, min, max } = range;
+  const { pool, min } = range;
   if (base.objectives.length === 0 && base.compiled.model.requirements === undefined) {
     throw new BadInput([
       `${opened.file}: expected spec.objectives: plan looks for the fewest nodes that meet them`,
@@ -158,33 +158,24 @@ export async function planSinglePool(
   for (const line of base.warnings) execution.onWarning?.(line);
   execution.onSearch?.(range, base.compiled);
   const results = new Map<number, CountResults>();
-  const found = await findCapacity({
-    min,
-    max,
-    evaluate: (count) =>
-      evaluateCount({ opened, pool, planFolder, journal, claim, execution, results }, count),
-    onEvaluated: (evaluation) => execution.onEvaluated?.(evaluation),
-  });
+  const fileOf = ({ count, replications }: CountEvaluation) =>
+    plannedPool(withReplications(opened, replications), { pool, count }, folder);
+  const isChallenged = canChallenge(base.compiled.model) && opened.options.simulate !== false;
+  const challenge = async (one: CountEvaluation, isSideQuestion = false) =>
+    challengePlanned(await fileOf(one), { opened, folder: planFolder, execution, isSideQuestion });
+  const found = await findUnrefuted(
+    { opened, ...range, planFolder, journal, claim, execution, results },
+    async (one, isProbe) => isChallenged && (await challenge(one, isProbe)).inNewCluster === "missed",
+  );
   const { enough } = found;
   const doubts = distinctDoubts((enough && results.get(enough.count)?.judgement.reasons) ?? []);
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
-  const planned =
-    enough === null
-      ? undefined
-      : await plannedPool(
-          withReplications(opened, enough.replications),
-          { pool, count: enough.count },
-          folder,
-        );
-  const isChallenged =
-    planned !== undefined && canChallenge(base.compiled.model) && opened.options.simulate !== false;
+  const placements = enough && isChallenged ? await challenge(enough) : undefined;
   return {
     kind: "singlePool",
-    planned,
-    placements: isChallenged
-      ? await challengePlanned(planned, { opened, folder: planFolder, execution })
-      : undefined,
-    isFeasible: found.count !== null,
+    planned: enough ? await fileOf(enough) : undefined,
+    placements,
+    isFeasible: enough !== null && placements?.inNewCluster !== "missed",
     folder,
     report: {
       name,
@@ -202,6 +193,27 @@ export async function planSinglePool(
     replayCommand: ({ count, replications }) =>
       replayCommand(withReplications(opened, replications), run, [{ pool, count }]),
   };
+}
+
+/** Repeats the search without each answer that is refuted. The first stays if about twice its nodes do not help. */
+async function findUnrefuted(
+  { min, max, ...search }: Search & PlanRange,
+  isRefuted: (evaluation: CountEvaluation, isProbe?: boolean) => Promise<boolean>,
+): Promise<CapacityResult<CountVerdict>> {
+  const known = new Map<number, CountVerdict>();
+  const evaluate = async (count: number) => known.get(count) ?? evaluateCount(search, count);
+  const onEvaluated = (one: CountEvaluation) => search.execution.onEvaluated?.(one);
+  const first = await findCapacity({ min, max, evaluate, onEvaluated });
+  const ample = Math.min(max, 2 * (first.count ?? 0) + 1);
+  for (let found = first; found.enough !== null; found = await findCapacity({ min, max, evaluate })) {
+    const { enough, evaluations } = found;
+    if (!(await isRefuted(enough))) return found;
+    if (enough.count >= ample || (await isRefuted({ ...enough, count: ample }, true))) break;
+    const failed = { ...enough, met: false, detail: REFUTED_TEXT, headroomAfterLoss: undefined };
+    onEvaluated(failed);
+    for (const one of [...evaluations, failed]) known.set(one.count, one);
+  }
+  return first;
 }
 
 /** Checks the sub-folders of all counts in the range, because the search can reach any of them. */

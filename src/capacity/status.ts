@@ -11,8 +11,7 @@ export function planStatus(
 ): { readonly status: Status; readonly label?: string } {
   const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
   if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
-  if (!plan.isFeasible) return { status: "fail", label: "NOT ENOUGH" };
-  if (isRefuted(plan)) return { status: "fail", label: "NOT CONFIRMED" };
+  if (!plan.isFeasible) return { status: "fail", label: isRefuted(plan) ? "NOT CONFIRMED" : "NOT ENOUGH" };
   if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
   if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
   if (!isConfirmed) return { status: "warn", label: "NOT SIMULATED" };

@@ -10,7 +10,7 @@ import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
-import type { Challenge, ChosenRun, Risk } from "../outages/risks.js";
+import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
 import { failureFamilies } from "./failure-families.js";
 import { findFixes } from "./fixes.js";
@@ -30,6 +30,7 @@ export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */
   readonly isWanted?: (failure: FailureModel) => boolean;
   readonly skipsFixes?: boolean;
+  readonly skipsHistory?: boolean;
 }
 
 /** `version` is `opened`, compiled with `--each-failure`. Returns undefined if the search was interrupted. */
@@ -66,7 +67,7 @@ async function challengePolicy(
   trials: Trials,
   policy: string,
   witnessFiles: Set<string>,
-  { isWanted = () => true, skipsFixes }: ChallengeOptions,
+  { isWanted = () => true, skipsFixes, skipsHistory }: ChallengeOptions,
 ): Promise<Challenge> {
   const {
     compiled: { model },
@@ -81,7 +82,7 @@ async function challengePolicy(
 
   const findings: Finding[] = [];
   const untried = [];
-  for (const needsHistory of [false, true]) {
+  for (const needsHistory of skipsHistory ? [false] : [false, true]) {
     const offered = samples.filter(({ history }) => (history !== "new") === needsHistory);
     for (const search of searches) search.offer(offered, () => true);
     findings.push(...(await runPass(searches, trials, files, needsHistory)));
@@ -105,11 +106,6 @@ async function challengePolicy(
         place,
         placement: { history },
       } = finding;
-      const misses = new Map(
-        [finding, ...same.map((one) => one.finding)]
-          .flatMap((one) => one.misses)
-          .map((one) => [JSON.stringify(one), one]),
-      );
       risks.push({
         policy,
         of,
@@ -119,7 +115,7 @@ async function challengePolicy(
         size,
         place,
         dependent,
-        misses: [...misses.values()],
+        misses: distinctMisses([finding, ...same.map((one) => one.finding)]),
         witness: { file: witnessFile(of, place, witnessFiles), fields },
       });
       break;
@@ -155,6 +151,17 @@ async function challengePolicy(
     ),
     chosenRuns,
   };
+}
+
+/** The first finding is that of the witness, and those of new clusters precede the rest. */
+export function distinctMisses(findings: readonly Pick<Finding, "misses" | "placement">[]): Miss[] {
+  const distinct = new Map<string, Miss>();
+  for (const { misses, placement } of findings) {
+    const needsHistory = findings[0]?.placement.history === "new" && placement.history !== "new";
+    for (const miss of misses.filter((one) => !distinct.has(JSON.stringify(one))))
+      distinct.set(JSON.stringify(miss), needsHistory ? { ...miss, needsHistory } : miss);
+  }
+  return [...distinct.values()];
 }
 
 /** Whether the run misses an objective, or is clearly worse in some respect than all of the scenario's own. */

@@ -39,6 +39,8 @@ export interface Miss {
   readonly failure: string;
   readonly of: string;
   readonly objective?: Objective;
+  /** Set in the risk of a new cluster, if only placements with a history had this miss. */
+  readonly needsHistory?: true;
 }
 
 /** A placement of one workload or store on which a simulated failure has missed an objective. */

@@ -53,6 +53,7 @@ describe("the risks of a plan", () => {
     expect(stdout).toContain("The plan holds only with the fix for web.");
     expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
+    expect(JSON.parse(workspace.read("out/plan.json")).isFeasible).toBe(false);
     const [{ witness }] = JSON.parse(workspace.read("out/plan.json")).placements.risks;
     expect((await workspace.inFolder("run", `out/${witness.file}`)).code).toBe(1);
 
@@ -101,7 +102,7 @@ describe("the risks of a plan", () => {
         opened,
         folder,
         execution,
-        skipsFixes: true,
+        isSideQuestion: true,
       });
     });
     expect(found?.inNewCluster).toBe(expected);

@@ -55,9 +55,10 @@ export function writePlanFiles(
 }
 
 /** The content of `plan.json`. */
-export function planJson({ report, kubernetesVersion, placements }: CapacityPlan): string {
+export function planJson({ report, kubernetesVersion, isFeasible, placements }: CapacityPlan): string {
+  const head = { seatrial: VERSION, kubernetesVersion, isFeasible };
   return JSON.stringify(
-    { seatrial: VERSION, kubernetesVersion, ...report, placements: placements && placementsJson(placements) },
+    { ...head, ...report, placements: placements && placementsJson(placements) },
     omitReasons,
     2,
   );

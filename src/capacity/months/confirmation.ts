@@ -12,9 +12,11 @@ import { distinctDoubts } from "../doubts.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";
 import { distinct, type Excused } from "../plan-requirements.js";
+import { refuterOf } from "../pool-risks.js";
 import { prove, shortfallOf } from "../proof.js";
 import type { Replicas } from "../scaling.js";
 import { type SetAside, setAsideFields } from "../set-aside.js";
+import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { withBusiestMonths } from "./busiest-months.js";
 import { peakMonth } from "./resources.js";
@@ -51,8 +53,9 @@ export async function confirmMonths(
   months: Months,
   steps: readonly Step[],
   input: SimulatorSetup | undefined,
+  setup: PlanSetup,
 ): Promise<Confirmation> {
-  if (input !== undefined) return simulate(months, steps, input);
+  if (input !== undefined) return simulate(months, steps, input, setup);
   const counts = steps.at(-1)?.counts;
   const outagesAsToday = counts ? months.timeline.plannerIn(steps.length).cluster.outages(counts) : [];
   return { steps, simulated: [], unreachable: [], ...(outagesAsToday.length > 0 && { outagesAsToday }) };
@@ -62,6 +65,7 @@ async function simulate(
   months: Months,
   placed: readonly Step[],
   input: SimulatorSetup,
+  setup: PlanSetup,
 ): Promise<Confirmation> {
   const { timeline } = months;
   const supplied = suppliedMonths(placed);
@@ -93,11 +97,14 @@ async function simulate(
       accepted,
       month === peak ? 1 : OTHER_MONTH_EFFORT,
     );
+    const hasPeakLoad = peak !== undefined && timeline.isWithin(peak, month);
+    const refute = hasPeakLoad ? refuterOf({ ...setup, cluster: own.cluster, resize }, input) : undefined;
     const { counts, settled, hopeless, ...result } = await prove(
       given,
       { proven: false },
       plannerUpTo(most),
       verifier,
+      refute,
     );
     setAside.push(...result.setAside);
     for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
@@ -105,6 +112,10 @@ async function simulate(
     failure = hopeless ?? (settled ? undefined : shortfallOf(broken));
     if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
     if (failure !== undefined) return undefined;
+    // The caller tries again with higher limits.
+    const canGrow = months.pools.some(({ name, max }) => (most[name] ?? max) < max);
+    const refuted = canGrow && (await refute?.(counts, result));
+    if (refuted && refuted.hopeless === undefined) return undefined;
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
     excused.push(...(result.excused ?? []));
     doubts.push(...(result.doubts ?? []));

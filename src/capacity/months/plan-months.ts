@@ -77,14 +77,14 @@ export interface MonthlyPlan extends Omit<Confirmation, "steps" | "failure">, Sc
 /** `simulator` is undefined for a plan by placement only. */
 export async function planMonths(
   asked: Months,
-  { model, opened }: PlanSetup,
+  setup: PlanSetup,
   simulator?: SimulatorSetup,
 ): Promise<MonthlyPlan> {
   const { timeline, pools, length } = asked;
   const { today, projection } = timeline;
   const { now } = today.task;
   const { steps: placed, bound } = await cheapestSchedule(asked);
-  const { steps, failure, ...confirmation } = await confirmMonths(asked, placed, simulator);
+  const { steps, failure, ...confirmation } = await confirmMonths(asked, placed, simulator, setup);
   const costs = costsOf(pools, steps);
   const orders = ordersWithReasons(asked, steps);
   const scarce = scarceResources(asked, steps, orders);
@@ -107,7 +107,7 @@ export async function planMonths(
     length,
     start: projection.start,
     leadMonths: projection.leadMonths,
-    projection: projectionReport(timeline, model, opened.options, length),
+    projection: projectionReport(timeline, setup.model, setup.opened.options, length),
     procurement: Object.fromEntries(pools.map(({ name, procurement }) => [name, procurement])),
     lasts: Math.min(timeline.monthsLeft({}).months, (outgrown?.month ?? months.length) - 1),
     peak: peakMonth(timeline, suppliedMonths(steps)),

@@ -73,7 +73,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     question: isOfPools
       ? `Which nodes ${claimText(plan.report, 2, plan.terms)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
-    checks: [...(plan.isFeasible ? [check] : []), ...(plan.planned ? [plannedNote(plan, plan.planned)] : [])],
+    checks: plan.planned ? [check, plannedNote(plan, plan.planned)] : plan.isFeasible ? [check] : [],
     why: isOfPools ? breakdownAnswer(plan.report, plan.terms) : undefined,
     drain: isOfPools ? drainSavingText(plan.report) : undefined,
     usage: isOfPools && plan.report.usage ? usageTable(plan.report.usage) : undefined,
@@ -130,7 +130,7 @@ function searchAnswer(plan: CapacityPlan): SearchAnswer {
 /** The outages that today's nodes have too are among the warnings already. */
 function doubtWarnings(plan: CapacityPlan): string[] {
   const { outagesAsToday = [] } = plan.kind === "multiPool" ? (plan.report.byMonth ?? plan.report) : {};
-  return planDoubtSentences(plan.isFeasible ? planDoubts(plan) : [], ({ of }) =>
+  return planDoubtSentences(plan.isFeasible || plan.planned ? planDoubts(plan) : [], ({ of }) =>
     outagesAsToday.some((one) => one.of === of),
   );
 }

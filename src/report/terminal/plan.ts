@@ -50,16 +50,14 @@ export function planLines(plan: CapacityPlan, program?: string): Line[] {
 export function mainPlanLines(plan: CapacityPlan, program?: string): Line[] {
   const max = SCREEN_LINES - RANGE_LINES - rangeLines(plan, program).length;
   const answer = planAnswer(plan);
-  const checks = answer.checks.slice(0, plan.isFeasible ? 1 : 0);
+  const checks = answer.checks.slice(0, 1);
   return fittedLines(paragraphsOf({ ...answer, checks }, plan, program), max);
 }
 
 /** The second part, which also has the lines that name files, because those are written last. */
 export function rangeLines(plan: CapacityPlan, program?: string): Line[] {
   const { range, checks } = planAnswer(plan);
-  const notes = [range ? [range] : [], checks.slice(plan.isFeasible ? 1 : 0)].map((some) =>
-    paragraphLines(some, program),
-  );
+  const notes = [range ? [range] : [], checks.slice(1)].map((some) => paragraphLines(some, program));
   return ["", ...joinedSections([...notes, footerLines(plan)])];
 }
 
