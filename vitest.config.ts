@@ -13,17 +13,15 @@ const BUILT = [
 ];
 
 /** Tests that mock a module, for example to inject a bug, and therefore need their own copies of the modules. */
-const MOCKING = [
-  "test/capacity/refuted-counts.test.ts",
-  "test/raft/injected-bug-commit.test.ts",
-  "test/app/upgraded-build.test.ts",
-];
+const MOCKING = ["test/raft/injected-bug-commit.test.ts", "test/app/upgraded-build.test.ts"];
 const SLOW_MOCKING = [
+  "test/capacity/refuted-counts.slow.test.ts",
   "test/raft/injected-bug-reads.slow.test.ts",
   "test/cluster/autoscaling/elasticity-differential.slow.test.ts",
 ];
 /** A mock takes effect only if vitest loads every module between the test and the mocked one. */
 const ABOVE_SLOW_MOCKS = [
+  /\/build\/src\/(?:capacity\/|challenges\/challenge\.js)/,
   /\/build\/src\/raft\//,
   /\/build\/src\/cluster\/(?:simulate\.js|cluster\.js|load\/)/,
 ];

@@ -28,13 +28,14 @@ const RISK: Risk = {
   fix: null,
 };
 
-/** Two nodes pass the trials, and there are three today. */
-async function planWith(holds: (nodes: number) => boolean, options: PlanOptions) {
+/** Today's two nodes pass the trials. Today's cluster has no risk, so none is excused. */
+async function planWith(nodesNeeded: number, options: PlanOptions) {
   const challenged: number[] = [];
   vi.mocked(challengePlacements).mockImplementation(async (_, { compiled }, { skipsHistory }) => {
     const { length } = compiled.model.topology.nodes;
     if (!skipsHistory) challenged.push(length);
-    const risks = holds(length) ? [] : [RISK];
+    const isToday = skipsHistory && length === 2;
+    const risks = isToday || length >= nodesNeeded ? [] : [RISK];
     return { samples: 1, simulations: 1, risks, untried: [], chosenRuns: [] };
   });
   const ofPool = {
@@ -42,7 +43,7 @@ async function planWith(holds: (nodes: number) => boolean, options: PlanOptions)
     failures: [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }],
     requirements: { recoverFrom: ["anyNode"] },
   };
-  const pools = { a: [nodePool("app", 3, { price: 1 })] };
+  const pools = { a: [nodePool("app", 2, { price: 1 })] };
   const file = writeScenario(workspace, pools, [workloadOf("web", 2)], options.pool ? ofPool : {});
   const { isFeasible, planned } = await findPlan(file, { ...options, out: `${file}-plan` }, { workers: 0 });
   return { isFeasible, challenged, nodes: Number(/count: (\d+)/.exec(planned?.text ?? "")?.[1]) };
@@ -54,12 +55,12 @@ describe.each<[string, PlanOptions]>([
   ["of one pool", { pool: "a/app", min: 2, max: 5 }],
 ])("a refuted plan %s", (_, options) => {
   it("gets the fewest nodes that hold, and challenges each count once", async () => {
-    const plan = await planWith((nodes) => nodes >= 4, options);
+    const plan = await planWith(4, options);
     expect(plan).toEqual({ isFeasible: true, nodes: 4, challenged: [2, 3, 4] });
   });
 
   it("keeps its nodes and is not feasible if twice as many do not help", async () => {
-    const plan = await planWith((nodes) => nodes === 3, options);
+    const plan = await planWith(9, options);
     expect(plan).toEqual({ isFeasible: false, nodes: 2, challenged: [2] });
   });
 });
