@@ -101,6 +101,8 @@ export class ExcessRequests {
   readonly #metrics: MetricsModel;
   readonly #burstMaxUs: Micros;
   #stableUs: Micros = 0;
+  /** The wait for the first pods is no outage. */
+  #hasStarted = false;
   #outageUs = Number.NEGATIVE_INFINITY;
 
   constructor(metrics: MetricsModel, burstMaxUs: Micros) {
@@ -146,7 +148,9 @@ export class ExcessRequests {
       requests.failed += added;
       this.queued += Math.min(added, queued);
     }
-    if (requests.answered < recoveryThreshold * (requests.answered + requests.failed)) this.#outageUs = nowUs;
+    if (requests.answered >= recoveryThreshold * (requests.answered + requests.failed))
+      this.#hasStarted ||= requests.answered > 0;
+    else if (this.#hasStarted) this.#outageUs = nowUs;
     return added;
   }
 }

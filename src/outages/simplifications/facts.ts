@@ -7,7 +7,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { type ApplicationModel, instancesOf, ROLES } from "../../cluster/applications/rules/model.js";
 import { centresOf } from "../../cluster/failures/failure-targets.js";
 import { providerOutageAfter } from "../../cluster/failures/provider-api.js";
-import { demandAt, peakDemand } from "../../cluster/load/rules/demand.js";
+import { demandAt, peakUs } from "../../cluster/load/rules/demand.js";
 import type { DataModel } from "../../cluster/model/data.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -137,7 +137,9 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
 function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, number> {
   const entries = Array.from(load?.users ?? [], ([name, { demand = {}, isSeries }]) => {
     const base = isSeries ? demandAt({ steps: demand.steps ?? [] }, warmUpUs) : 1;
-    return [`service/${name}`, peakDemand(demand, warmUpUs, horizonUs) / (base || 1)] as const;
+    const timesUs = [peakUs(demand, horizonUs), ...(demand.bursts ?? []).map(({ fromUs }) => fromUs)];
+    const peak = Math.max(...timesUs.map((us) => (us < horizonUs ? demandAt(demand, us) : 0)));
+    return [`service/${name}`, peak / (base || 1)] as const;
   });
   return Object.fromEntries(entries);
 }
