@@ -134,7 +134,8 @@ export class TransitionLog {
   }
 
   successRate(service: number, successRate: number, now: Micros): void {
-    this.#mix(now, "share", service, successRate);
+    // The last bits of a steady queue keep changing, so they depend on how many load steps were fast-forwarded.
+    this.#mix(now, "share", service, this.#model.load ? Math.fround(successRate) : successRate);
     this.#events?.push(eventRow(now, "Availability", this.#serviceName(service), successRate.toFixed(4)));
   }
 
