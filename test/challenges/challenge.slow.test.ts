@@ -212,3 +212,21 @@ describe("a fix", () => {
     ]);
   });
 });
+
+it.each([
+  "ReplicaSet",
+  "StatefulSet",
+])("moves the pods of a snapshot's %s only through history", async (kind) => {
+  const ownerReferences = [{ apiVersion: "apps/v1", kind, name: "web", uid: "1", controller: true }];
+  const pods = ["a-w-0", "b-w-0"].map((nodeName, index) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `web-${index}`, labels: { app: "web" }, ownerReferences },
+    spec: { nodeName, containers: [{ name: "main", image: "web:1" }] },
+  }));
+  const spec = specOf([...app("web", 2, { kind }), ...pods], { objectives: [rto("*")] }, {}, { a: 1, b: 1 });
+  expect(await challengeOf(spec)).toMatchObject({
+    chosenRuns: [],
+    risks: [{ history: "upgrade", count: 2 }],
+  });
+});

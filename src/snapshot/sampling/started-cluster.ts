@@ -124,7 +124,7 @@ function workloadsOf(
     const replicas = own.map((record): Replica => {
       const key = keyOfRecord(record);
       const pod = present(pods.get(key), "a live pod has an object");
-      const pending = beforeKubeletAdmission({ ...asCreated(pod), spec: record.template.spec });
+      const pending = beforeKubeletAdmission({ ...asCreated(pod), spec: replacementSpec(record, store) });
       return {
         key,
         workload: name,
@@ -146,6 +146,13 @@ function workloadsOf(
         : deployment && rollingLimits(deployment),
     };
   });
+}
+
+/** A snapshot's pod names the node that it has now. Its replacement names one only if the controller's template does. */
+function replacementSpec({ owner, template }: PodRecord, store: Cluster["store"]): Pod["spec"] {
+  if (owner.kind === "ReplicaSet") return store.replicaSet(owner.id).template.spec;
+  const { nodeName, ...unbound } = template.spec;
+  return nodeName === store.statefulSet(owner.id).template.spec.nodeName ? template.spec : unbound;
 }
 
 const NEXT = "next";
