@@ -108,7 +108,7 @@ describe("a disaster that a runbook ends", () => {
       "less than 33 % busy, with headroom for timeouts and probes (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
     );
     expect(prose(screen)).toMatch(
-      /RTO of web ≤ 20m 16m 0\ds met, in doubt RPO of pg ≤ 1m 5s met Time to spare/,
+      /RTO of web ≤ 20m 16m 0\ds met, in doubt RPO of pg ≤ 1m 5s met Time to spare: 3m 5\ds of 20m/,
     );
     expect(prose(screen)).toMatch(
       /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,

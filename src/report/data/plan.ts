@@ -18,6 +18,8 @@ export interface PlanReport extends ReportBase {
   readonly checks: readonly Note[];
   readonly risks: readonly Note[];
   readonly charts: readonly AnyChart[];
+  /** How many charts after the first are those of other pools. Two printed pages have no space for them. */
+  readonly otherPoolCharts?: number;
   readonly blocks: readonly PlanBlock[];
   readonly inputs: readonly Note[];
   /** For a plan of layouts: the designs that it compares. */
@@ -53,6 +55,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     ...heading
   } = planAnswer(plan);
   const { numbers, charts } = figuresOf(plan);
+  const otherPools = plan.kind === "multiPool" && plan.report.byMonth?.otherResources;
   const [headline = "", ...details] = verdict;
   const top = [
     ...warnings.map((text): Note => ({ text, health: "degraded" })),
@@ -81,6 +84,7 @@ export function planReport(plan: CapacityPlan): PlanReport {
     checks: top,
     risks: riskNotes(plan),
     charts,
+    ...(otherPools && { otherPoolCharts: otherPools.length }),
     blocks,
     inputs: inputNotes(plan),
   };

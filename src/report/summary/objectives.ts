@@ -116,7 +116,11 @@ function resultOf(
     : measured;
   const title = `${metric}${of === "cluster" ? "" : ` of ${nameText(of)}`} ${bound}${under ? ` for ${selectorsText(under, terms)}` : ""}`;
   const { atMost = 0 } = worst.objective;
-  const hasSpare = judgement.result === "met" && definition?.onlyAfterFailure && unit === "s" && atMost > 0;
+  // The summary states a simplification beside the verdict, but a risk leaves no time to spare.
+  const isMet =
+    judgement.result === "met" ||
+    (judgement.result === "warn" && judgement.reasons.every(({ kind }) => kind === "simplification"));
+  const hasSpare = isMet && definition?.onlyAfterFailure && unit === "s" && atMost > 0;
   return [
     {
       objective: worst.objective,

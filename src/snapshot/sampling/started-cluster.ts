@@ -1,6 +1,6 @@
 /** Reads from a simulated cluster what is needed to place its pods again without time. */
 
-import { present } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
 import type { Application } from "../../cluster/applications/application.js";
 import { ROLES } from "../../cluster/applications/rules/model.js";
@@ -151,6 +151,7 @@ function workloadsOf(
 /** A snapshot's pod names the node that it has now. Its replacement names one only if the controller's template does. */
 function replacementSpec({ owner, template }: PodRecord, store: Cluster["store"]): Pod["spec"] {
   if (owner.kind === "ReplicaSet") return store.replicaSet(owner.id).template.spec;
+  assert(owner.kind === "StatefulSet", "a replica has one of two controllers");
   const { nodeName, ...unbound } = template.spec;
   return nodeName === store.statefulSet(owner.id).template.spec.nodeName ? template.spec : unbound;
 }

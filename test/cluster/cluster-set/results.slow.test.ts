@@ -257,7 +257,7 @@ describe("the price of a layout", () => {
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
     const text = await output("compare", small, grown, "--out", "layouts");
     expect(text).toMatch(
-      /^Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* 25 % of the capacity/,
+      /^Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* less than 25 % busy/,
     );
     expect(text).toContain("Avoid small: under lost, too few replicas are left");
     expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
@@ -367,7 +367,7 @@ describe("the advice on writes that a standby cluster lacks", () => {
 });
 
 describe("the summary", () => {
-  it("warns of a standby whose slow responses succeed only for want of a timeout", async () => {
+  it("fails a standby whose queue grows without end, whatever the timeout", async () => {
     const containers = [{ name: "web", image: "web", resources: { limits: { cpu: "1" } } }];
     const summaryWith = (users: object): Promise<string> => {
       const workload = {
@@ -378,10 +378,8 @@ describe("the summary", () => {
       const objectives = [{ metric: "rto", of: WEB, atMost: "5m" }];
       return output("run", write("slow", { ...WARM, workload, objectives }));
     };
-    expect(await summaryWith({})).toMatch(
-      /^WARN The objective is met, but a Service is overloaded\. web was overloaded: responses took up to 2\ds, .* no timeout/,
-    );
-    expect(await summaryWith({ timeout: "2m" })).toMatch(/^PASS/);
+    expect(await summaryWith({})).toMatch(/^FAIL .* web had not recovered/);
+    expect(await summaryWith({ timeout: "2m" })).toMatch(/^FAIL/);
     expect(await summaryWith({ from: { city: "90/s" } })).toMatch(/^PASS/);
   });
 

@@ -52,7 +52,7 @@ export function PlanPage({ data }: { readonly data: PlanReport }) {
         <RisksCard risks={risks} />
         <div class="plan-main">
           <FixedChartWidth.Provider value={isPrinting ? PRINTED_CHART_WIDTH : undefined}>
-            <ChartGrid charts={charts} />
+            <ChartGrid charts={isPrinting ? charts.toSpliced(1, data.otherPoolCharts ?? 0) : charts} />
           </FixedChartWidth.Provider>
           <div class="plan-tables">{withTables.map(card)}</div>
         </div>
