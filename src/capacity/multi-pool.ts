@@ -36,6 +36,7 @@ import { type GrowthCase, type MonthlyPlan, planMonths, rangePlanner } from "./m
 import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
+import { peakAssumptions } from "./peak-traffic.js";
 import { type CheckedCounts, Planner, type StaticPlan } from "./plan.js";
 import type { PlanFolder } from "./plan-folder.js";
 import { type PlanExecution, type PlanOptions, type PlanResult, PlanStopped } from "./plan-options.js";
@@ -551,6 +552,7 @@ function assumptionsOf(setup: PlanSetup, { counts }: SearchResult, proofs: reado
       ? ["the traffic is today's (--load raises it)"]
       : []),
     ...clusterAssumptions(setup, proofs),
+    ...(cluster.survive.length > 0 ? peakAssumptions(sizing.applyTo(setup.model)) : []),
     ...new Set(cluster.parts.flatMap(kueueAssumptions)),
     ...podAssumptions(setup),
     ...sizing.assumptions,

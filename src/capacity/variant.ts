@@ -6,19 +6,20 @@ import { type ClassifiedFailure, type FailureSelector, selects } from "../base/f
 import { METRICS } from "../base/metrics/metric-table.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { formatDuration, type Micros, SECOND } from "../base/units/time.js";
-import { peakUs } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { isOnLatency, selectorsOf } from "../scenario/objectives.js";
+import { durationUs } from "../scenario/scalars.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { Counts } from "../snapshot/pools/counts.js";
+import { busiestUs } from "./peak-traffic.js";
 
 type ObjectiveInput = NonNullable<ScenarioSpec["objectives"]>[number];
 type Place = Exclude<FailureSelector, { name: string }>;
@@ -95,7 +96,7 @@ export async function plannedScenario(
     ...drain,
   }));
   const drainedUs = drains.length === 0 ? 0 : lossUs(model) + settlingUs(model);
-  const atUs = Math.max(lossUs(model), drainedUs, lastPeakUs(model) + BEFORE_FAILURE_US);
+  const atUs = Math.max(lossUs(model), drainedUs, peakReachedUs(model) + BEFORE_FAILURE_US);
   const losses = SURVIVALS.toReversed().filter((kind) => survive.includes(kind));
   const failures = losses
     .flatMap((kind) => failuresOf(kind, model))
@@ -115,7 +116,7 @@ export async function plannedScenario(
   return {
     ...scenario,
     spec: {
-      ...(settledUs > 0 ? withHeldPeaks(spec, model) : spec),
+      ...(settledUs > 0 ? withHeldPeak(spec, model) : spec),
       horizon: formatDuration(Math.max(model.horizonUs + delayUs, settledUs)),
       ...((opened.options.warmUp !== undefined || delayUs > 0) && {
         warmUp: formatDuration(model.warmUpUs + delayUs),
@@ -142,24 +143,25 @@ export async function atPeakTraffic<Opened extends OpenedScenario>(opened: Opene
   const { scenario } = opened.parsed;
   if (!scenario.spec.workload?.traffic?.some(({ shape }) => shape)) return opened;
   const { model } = (await compileAndValidate(opened)).compiled;
-  const delayUs = Math.max(0, lastPeakUs(model) - model.warmUpUs);
+  const delayUs = Math.max(0, peakReachedUs(model) - model.warmUpUs);
   const [warmUp, horizon] = [model.warmUpUs + delayUs, model.horizonUs + delayUs];
   const options = { ...opened.options, warmUp, ...(opened.options.horizon !== undefined && { horizon }) };
-  const spec = { ...withHeldPeaks(scenario.spec, model), horizon: formatDuration(horizon) };
+  const spec = { ...withHeldPeak(scenario.spec, model), horizon: formatDuration(horizon) };
   return withScenario({ ...opened, options }, { ...scenario, spec });
 }
 
-/** The whole second by which the traffic of every Service has reached its peak. */
-function lastPeakUs({ load, horizonUs }: Model): Micros {
-  const peaksUs = Array.from(load?.users.values() ?? [], ({ demand }) => peakUs(demand, horizonUs));
-  return Math.ceil(Math.max(0, ...peaksUs) / SECOND) * SECOND;
+/** The whole second by which the traffic has reached its peak. */
+function peakReachedUs(model: Model): Micros {
+  return Math.ceil(busiestUs(model) / SECOND) * SECOND;
 }
 
-function withHeldPeaks(spec: ScenarioSpec, { horizonUs }: Model): ScenarioSpec {
+function withHeldPeak(spec: ScenarioSpec, model: Model): ScenarioSpec {
   if (!spec.workload?.traffic?.some(({ shape }) => shape)) return spec;
-  const traffic = spec.workload.traffic.map((one) =>
-    one.shape ? { ...one, shape: { holdPeakWithin: formatDuration(horizonUs), ...one.shape } } : one,
-  );
+  const atUs = busiestUs(model);
+  const traffic = spec.workload.traffic.map((one) => {
+    const isHeld = one.shape?.holdFrom !== undefined && durationUs(one.shape.holdFrom) <= atUs;
+    return one.shape && !isHeld ? { ...one, shape: { ...one.shape, holdFrom: formatDuration(atUs) } } : one;
+  });
   return { ...spec, workload: { ...spec.workload, traffic } };
 }
 

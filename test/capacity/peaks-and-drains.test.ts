@@ -59,6 +59,28 @@ describe("planned.yaml", () => {
     }
   });
 
+  it("holds all traffic at the moment with the most CPU work", async () => {
+    const objects = ["day", "night"].flatMap((name) => [
+      sizedWorkload(name, 2, 1, { cpu: "1" }),
+      serviceOf(name),
+    ]);
+    const traffic = [
+      { service: "default/day", from: { a: "10/s" }, shape: SPIKE },
+      { service: "default/night", from: { a: "20/s" }, shape: { steps: [{ at: "8m", times: 3 }] } },
+    ];
+    const load = [
+      { of: "deployment/default/day", cpu: "9ms" },
+      { of: "deployment/default/night", cpu: "1ms" },
+    ];
+    const model = await plannedOf(
+      shopOf({}, { horizon: "12m", workload: { objects, traffic, load } }),
+      DRAINED,
+    );
+    expect(Array.from(model.load?.users.values() ?? [], ({ demand }) => demandAt(demand, HOUR))).toEqual([
+      3, 1,
+    ]);
+  });
+
   it.each([0, 1])("measures availability for the same time with %d nodes drained", async (drained) => {
     const objectives = [{ metric: "availability", of: "service/default/web", atLeast: "90%" }];
     const { horizonUs, warmUpUs } = await plannedOf(shopOf({}, { objectives }), {

@@ -14,6 +14,7 @@ import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { unmetHarms } from "../findings.js";
+import { peakAssumptions } from "../peak-traffic.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
@@ -109,7 +110,10 @@ export async function findDesign(
     throw new BadInput([
       `${refused.join(", ")}: expected no --layouts; choose the design first, and then plan the nodes of its planned.yaml`,
     ]);
-  const basis = await basisOf(await atPeakTraffic(await openScenario(file, options, "first")));
+  const given = await openScenario(file, options, "first");
+  const held = await atPeakTraffic(given);
+  const peaks = held === given ? [] : peakAssumptions((await compileAndValidate(given)).compiled.model);
+  const basis = await basisOf(held);
   const objectives = await objectivesOf(basis);
   return withPlanFolder({ file, options, execution, isOfDesigns: true }, async (folder) => {
     folder.claim(basis.model.name, basis.opened.read);
@@ -118,6 +122,7 @@ export async function findDesign(
       (await compileAndValidate(basis.opened)).compiled,
     );
     for (const line of basis.warnings) execution.onWarning?.(line);
+    for (const line of peaks) execution.onWarning?.(`warning: ${line}`);
     const runner = new TrialRunner(basis, execution, folder.path, journal);
     const proceed = async (): Promise<true> => {
       await execution.onSearching?.(undefined);

@@ -100,7 +100,7 @@ export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
     ...autoscalerWarnings(report),
     ...outages,
     setAside.length > 0 &&
-      `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; seatrial run --each-failure shows why.`,
+      `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; a run of planned.yaml shows what happens.`,
     blocked !== undefined &&
       `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}.`,
   ].filter((line) => line !== false);

@@ -6,7 +6,7 @@
 import { wholeValue } from "../../base/units/quantity.js";
 import { SECOND } from "../../base/units/time.js";
 import { type RequestCost, withMoreWork } from "../../cluster/load/rules/cost.js";
-import { type DemandStep, peakUs, type RatePattern } from "../../cluster/load/rules/demand.js";
+import type { DemandStep, RatePattern } from "../../cluster/load/rules/demand.js";
 import type { LoadModel, MemoryUse, UsersModel } from "../../cluster/load/rules/model.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
 import type { Job } from "../../kube/api/workloads.js";
@@ -156,7 +156,7 @@ function demandOf(
   place: Place,
   context: ObjectContext,
 ): RatePattern {
-  const { daily, steps, series, holdPeakWithin } = shape;
+  const { daily, steps, series, holdFrom } = shape;
   const input = (steps ?? []).map(({ at, times }) => ({ atUs: durationUs(at), times }));
   checkOrder(input, placeBelow(place, "steps"), context);
   const recorded =
@@ -165,13 +165,11 @@ function demandOf(
     addProblem(place, ["series"], { message: "expected either steps or series, not both" }, context.problems);
   }
   const all = series === undefined ? input : recorded;
-  const pattern = {
+  return {
     ...(daily === undefined ? {} : { daily: { peak: daily.peak, atUs: durationUs(daily.at) } }),
     ...(all.length === 0 ? {} : { steps: all }),
+    ...(holdFrom !== undefined && { heldFromUs: durationUs(holdFrom) }),
   };
-  return holdPeakWithin === undefined
-    ? pattern
-    : { ...pattern, heldFromUs: peakUs(pattern, durationUs(holdPeakWithin)) };
 }
 
 function checkOrder(steps: readonly DemandStep[], place: Place, { problems }: ObjectContext): void {

@@ -50,9 +50,9 @@ export const shape = z.strictObject({
     path,
     "A CSV file with the columns `seconds` and `requests`. Each row gives the requests per second from that second of the run on. The series replaces the rates in `from`, which then only determine how the requests are divided among the centres.",
   ),
-  holdPeakWithin: optional(
-    positiveDuration,
-    "Once `daily`, `steps` and `series` reach their highest rate within this time from the start of the run, that rate stays. `seatrial plan` sets it in `planned.yaml`.",
+  holdFrom: optional(
+    duration,
+    "From this time of the run on, `daily`, `steps` and `series` no longer change the rate. `seatrial plan` sets it in `planned.yaml`.",
   ),
   bursts: optional(
     z.strictObject({

@@ -1,0 +1,44 @@
+/** Chooses the one moment whose traffic a plan holds. The peaks of different times together are a load that never occurs. */
+import { greatest, range, sum } from "d3-array";
+import { formatDuration, MILLISECOND, MINUTE, type Micros } from "../base/units/time.js";
+import { listText } from "../base/words.js";
+import { demandAt, peakUs } from "../cluster/load/rules/demand.js";
+import type { Model } from "../cluster/model/model.js";
+import { requestRates } from "../cluster/model/request-rates.js";
+
+/** The first time with the most CPU work, and among those the most requests. A file holds whole milliseconds. */
+export function busiestUs(model: Model): Micros {
+  const { load, horizonUs } = model;
+  const shaped = [...(load?.users ?? [])].flatMap(([service, { demand }]) => {
+    if (!demand.daily && !demand.steps) return [];
+    const rates = requestRates(model, (other) => Number(other === service));
+    const work = sum(rates, ([of, { total }]) => total * (load?.costs.get(of)?.cpuUs ?? 0));
+    return { demand, work, requests: sum(rates.values(), ({ total }) => total) };
+  });
+  const changesUs = shaped.flatMap(({ demand }) => [
+    peakUs(demand, horizonUs),
+    ...(demand.steps ?? []).flatMap(({ atUs }) => [atUs - 1, atUs]),
+    // The sum of daily cycles can be highest between their peaks.
+    ...(demand.daily ? range(0, horizonUs, 5 * MINUTE) : []),
+  ]);
+  const timesUs = [...new Set([0, ...changesUs])]
+    .filter((atUs) => atUs >= 0 && atUs < horizonUs)
+    .map((atUs) => atUs - (atUs % MILLISECOND));
+  const excess = (of: "work" | "requests", aUs: Micros, bUs: Micros): number =>
+    sum(shaped, (one) => one[of] * (demandAt(one.demand, aUs) - demandAt(one.demand, bUs)));
+  return greatest(timesUs, (a, b) => excess("work", a, b) || excess("requests", a, b) || b - a) ?? 0;
+}
+
+/** A smaller ratio of two rates can come from rounding the time. */
+const SAME_RATE_RATIO = 1.000_001;
+
+export function peakAssumptions(model: Model): string[] {
+  const atUs = busiestUs(model);
+  const others = [...(model.load?.users ?? [])].flatMap(([service, { demand }]) =>
+    demandAt(demand, peakUs(demand, model.horizonUs)) > SAME_RATE_RATIO * demandAt(demand, atUs)
+      ? service
+      : [],
+  );
+  const held = `the traffic stays as at ${formatDuration(atUs)}, when the total load is highest`;
+  return others.length === 0 ? [] : [`${held}, so no loss is tested at the peak of ${listText(others)}`];
+}
