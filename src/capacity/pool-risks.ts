@@ -55,7 +55,7 @@ export async function challengePools(
   const curedOn = async (nodes: Counts, resize = promise.resize): Promise<readonly Risk[]> => {
     try {
       const { text, options } = await fileOf(nodes, resize);
-      // The search skips the placements of a file's own runs, so there should be few of those.
+      // The search chooses the placements, so more runs of the file itself would add nothing.
       const file = { text, options: { ...options, replications: 1 } };
       const others = missKeys((await challengePlanned(file, { ...context, isSideQuestion: true })).risks);
       return found.risks.filter((risk) => missedIn(risk).some((key) => !others.includes(key)));

@@ -1,6 +1,7 @@
 /** Challenges the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
 import { join, resolve } from "node:path";
+import { failureFamilies, separateTimeUs } from "../challenges/failure-families.js";
 import type { Model } from "../cluster/model/model.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
@@ -35,7 +36,7 @@ export interface ChallengeContext {
   readonly opened: OpenedScenario;
   readonly folder: PlanFolder;
   readonly execution: PlanExecution;
-  /** If true, it looks neither at history nor for fixes. */
+  /** If true, it looks neither at history nor for fixes, and the misses of the file's own runs count too. */
   readonly isSideQuestion?: boolean;
 }
 
@@ -61,6 +62,7 @@ export async function challengePlanned(
     ...(signal && { signal }),
     skipsFixes: isSideQuestion,
     skipsHistory: isSideQuestion,
+    countsOwnMisses: isSideQuestion,
   });
   if (challenge === undefined) throw new PlanStopped(folder.path);
   const { chosenRuns: _, risks, ...findings } = challenge;
@@ -81,12 +83,10 @@ export function decidingMisses({ history, misses }: Risk): Miss[] {
   return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }
 
-/** Whether each failure has runs of its own, and all happen once at the same time, as with `--each-failure`. */
-export function canChallenge({ failures }: Model): boolean {
-  const times = failures.flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []));
-  return (
-    new Set(times).size === 1 && failures.every((one) => one.separateRuns && one.occurrence.kind === "at")
-  );
+/** Whether each failure has runs of its own and happens once, and the search covers some of them. */
+export function canChallenge(model: Model): boolean {
+  const isSeparate = model.failures.every((one) => separateTimeUs(one, model) !== undefined);
+  return isSeparate && failureFamilies(model).length > 0;
 }
 
 /** Makes the paths relative to the user's scenario. The lines of `planned.yaml` are left out, because the next plan replaces it. */

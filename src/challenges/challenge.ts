@@ -6,13 +6,15 @@
  * repeats it (witness.ts), and with the change that removes it (fixes.ts). The result depends only on the files.
  */
 
+import { cross } from "d3-array";
+import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
-import { failureFamilies } from "./failure-families.js";
+import { failureFamilies, separateTimeUs } from "./failure-families.js";
 import { findFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, type Finding, runPass } from "./search.js";
@@ -41,10 +43,13 @@ export async function challengePlacements(
 ): Promise<Challenge | undefined> {
   const parts: Challenge[] = [];
   const witnessFiles = new Set<string>();
+  const timesUs = new Set(
+    compiled.model.failures.flatMap((one) => separateTimeUs(one, compiled.model) ?? []),
+  );
   try {
-    for (const policy of compiled.model.failures.length > 0 ? compiled.policies : []) {
+    for (const [policy, atUs] of cross(compiled.policies, timesUs)) {
       const files = { ...opened, policies: opened.policies.filter(({ name }) => name === policy.name) };
-      const trials = new Trials({ compiled: { ...compiled, policies: [policy] }, objectives }, options);
+      const trials = new Trials({ compiled: { ...compiled, policies: [policy] }, objectives }, atUs, options);
       parts.push(
         await keepingWorkers(() => challengePolicy(files, trials, policy.name, witnessFiles, options)),
       );
@@ -56,7 +61,7 @@ export async function challengePlacements(
   return {
     samples: parts.reduce((sum, { samples }) => sum + samples, 0),
     simulations: parts.reduce((sum, { simulations }) => sum + simulations, 0),
-    risks: parts.flatMap(({ risks }) => risks),
+    risks: mergedRisks(parts.flatMap(({ risks }) => risks)),
     untried: parts.flatMap(({ untried }) => untried),
     chosenRuns: parts.flatMap(({ chosenRuns }) => chosenRuns),
   };
@@ -67,23 +72,28 @@ async function challengePolicy(
   trials: Trials,
   policy: string,
   witnessFiles: Set<string>,
-  { isWanted = () => true, skipsFixes, skipsHistory }: ChallengeOptions,
+  { isWanted = () => true, skipsFixes, skipsHistory, countsOwnMisses }: ChallengeOptions,
 ): Promise<Challenge> {
   const {
     compiled: { model },
     objectives,
   } = trials.original;
   const { own, samples, screening } = await screenedSamples(trials.original, trials.atUs, trials.rounds);
-  const searches = failureFamilies({ ...model, failures: model.failures.filter(isWanted) }).map(
+  const failures = model.failures.filter(
+    (one) => isWanted(one) && separateTimeUs(one, model) === trials.atUs,
+  );
+  const searches = failureFamilies({ ...model, failures }).map(
     (family) => new FamilySearch(family, screening),
   );
   // Under an objective on the mean, a placement that only some runs had can still be a risk.
-  for (const search of searches) search.clear(own, !objectives.every(isOnEveryRun));
+  if (!countsOwnMisses) for (const search of searches) search.clear(own, !objectives.every(isOnEveryRun));
 
   const findings: Finding[] = [];
   const untried = [];
   for (const needsHistory of skipsHistory ? [false] : [false, true]) {
-    const offered = samples.filter(({ history }) => (history !== "new") === needsHistory);
+    const offered = [...samples, ...(countsOwnMisses ? own : [])].filter(
+      ({ history }) => (history !== "new") === needsHistory,
+    );
     for (const search of searches) search.offer(offered, () => true);
     findings.push(...(await runPass(searches, trials, files, needsHistory)));
     untried.push(...searches.flatMap((search) => search.untried()));
@@ -153,8 +163,20 @@ async function challengePolicy(
   };
 }
 
+/** Failures at different times can find a risk of the same subject. */
+function mergedRisks(risks: readonly Risk[]): Risk[] {
+  return Array.from(groupedBy(risks, ({ policy, of }) => `${policy} ${of}`).values(), (same) => {
+    const sorted = same.toSorted((a, b) => Number(b.history === "new") - Number(a.history === "new"));
+    const first = present(sorted[0], "a group has a risk");
+    const misses = distinctMisses(sorted.map((one) => ({ misses: one.misses, placement: one })));
+    return { ...first, misses, fix: same.every(({ fix }) => fix !== null) ? first.fix : null };
+  });
+}
+
 /** The first finding is that of the witness, and those of new clusters precede the rest. */
-export function distinctMisses(findings: readonly Pick<Finding, "misses" | "placement">[]): Miss[] {
+export function distinctMisses(
+  findings: readonly { misses: readonly Miss[]; placement: Pick<Risk, "history"> }[],
+): Miss[] {
   const distinct = new Map<string, Miss>();
   for (const { misses, placement } of findings) {
     const needsHistory = findings[0]?.placement.history === "new" && placement.history !== "new";

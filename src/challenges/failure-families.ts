@@ -6,6 +6,7 @@
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { placeText, termFor } from "../base/topology-terms.js";
+import type { Micros } from "../base/units/time.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
@@ -25,13 +26,21 @@ export interface FailureFamily extends Division {
   aimedAt(place: string): AimedFailure;
 }
 
+/** Returns undefined unless the failure happens once, in runs of its own. */
+export function separateTimeUs(
+  { occurrence, separateRuns }: FailureModel,
+  { failures }: Model,
+): Micros | undefined {
+  const isAlone = separateRuns || failures.length === 1;
+  return isAlone && occurrence.kind === "at" && occurrence.timesUs.length === 1
+    ? occurrence.timesUs[0]
+    : undefined;
+}
+
+/** Each failure of the model must have runs of its own. */
 export function failureFamilies(model: Model): FailureFamily[] {
-  const failures = model.failures.filter(
-    ({ kind, targets, separateRuns }) =>
-      separateRuns &&
-      (kind === "linkDown"
-        ? targets.length === 2
-        : ["power", "isolate"].includes(kind) && targets.length === 1),
+  const failures = model.failures.filter(({ kind, targets }) =>
+    kind === "linkDown" ? targets.length === 2 : ["power", "isolate"].includes(kind) && targets.length === 1,
   );
   return [
     ...failures.flatMap((failure) => ofPlace(failure, model) ?? []),

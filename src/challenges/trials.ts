@@ -33,6 +33,8 @@ export type Version = Pick<ValidatedScenario, "compiled" | "objectives">;
 export interface TrialOptions extends RunnerOptions {
   /** Returns a run of the scenario itself, if it has been simulated. That saves time, and changes no result. */
   readonly known?: (policy: string, replication: number) => CompactRun | undefined;
+  /** Set if nothing else evaluates the scenario's own runs. Their placements and misses then count like any other. */
+  readonly countsOwnMisses?: boolean;
 }
 
 export interface TrialResult {
@@ -66,15 +68,11 @@ export class Trials {
   readonly #options: TrialOptions;
   readonly #baselines = new Map<FailureModel, Baseline>();
 
-  /** `original` has one policy, and failures that take turns and begin at the same time. */
-  constructor(original: Version, options: TrialOptions) {
+  /** `original` has one policy, and failures that take turns. The trials are for those that begin at `atUs`. */
+  constructor(original: Version, atUs: Micros, options: TrialOptions) {
     const { model, replications } = original.compiled;
-    const { occurrence } = present(model.failures[0], "there is a failure to challenge");
     this.original = original;
-    this.atUs = present(
-      occurrence.kind === "at" ? occurrence.timesUs[0] : undefined,
-      "the failure has a time",
-    );
+    this.atUs = atUs;
     this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / model.failures.length));
     this.#options = options;
   }
@@ -102,7 +100,7 @@ export class Trials {
     }
     const results = runs.map((run) => resultsOf(version, run));
     const misses = groupedBy(
-      results.flatMap((one) => missesIn(one, failure.name)),
+      this.#options.countsOwnMisses ? [] : results.flatMap((one) => missesIn(one, failure.name)),
       (one) => keyOf(one, objectives),
     );
     // A single run does not decide an objective on the mean, or on a fraction of the runs.

@@ -1,8 +1,11 @@
 /** A plan challenges the placements on the nodes that it recommends. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { withPlanFolder } from "../../src/capacity/plan-folder.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { plannedPool } from "../../src/capacity/planned.js";
 import { challengePools } from "../../src/capacity/pool-risks.js";
+import { challengePlanned } from "../../src/capacity/risks.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
@@ -50,7 +53,7 @@ function planPool(nodes: number, ...flags: string[]) {
 describe("the risks of a plan", () => {
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);
-    expect(stdout).toContain("The plan holds only with the fix for web.");
+    expect(stdout).toMatch(/^2 nodes in a\/app are enough only with the fix for web\./);
     expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
     expect(JSON.parse(workspace.read("out/plan.json")).isFeasible).toBe(false);
@@ -59,6 +62,31 @@ describe("the risks of a plan", () => {
 
     await planPool(2, "--no-simulate");
     expect(workspace.has(`out/${witness.file}`)).toBe(false);
+  });
+
+  const loss = { kind: "power", scope: { centre: "a" }, at: "2m" };
+  it.each([
+    ["a lone failure", [loss]],
+    [
+      "failures at different times",
+      [loss, { ...loss, scope: { centre: "b" }, at: "3m" }].map((one) => ({ ...one, separateRuns: true })),
+    ],
+  ])("challenges %s", async (_, failures) => {
+    const file = scenarioOf(2, { ...LOSSES, failures, plan: { pool: "a/app", min: 2, max: 2 } });
+    expect((await workspace.inFolder("plan", file)).stdout).toContain("only with the fix for web.");
+  });
+
+  it("does not take a miss for cured because the file's own run has it", async () => {
+    const objectives = [{ metric: "rto", of: "deployment/default/web", atMost: "1s", over: "worst" }];
+    const file = scenarioOf(1, { ...LOSSES, objectives });
+    const [options, execution] = [{ out: `${file}-plan` }, { workers: 0 }];
+    const opened = await openScenario(file, options, "first");
+    const found = await withPlanFolder({ file, options, execution }, async (folder) => {
+      folder.claim("small");
+      const planned = await plannedPool(opened, { pool: "a/app", count: 1 }, folder.path);
+      return challengePlanned(planned, { opened, folder, execution, isSideQuestion: true });
+    });
+    expect(found.inNewCluster).toBe("missed");
   });
 
   it("keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {

@@ -83,7 +83,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
 }
 
 /** A plan is not confirmed if a new cluster can miss what it promises. */
-function withCondition(answer: SearchAnswer, { placements }: CapacityPlan): SearchAnswer {
+function withCondition(answer: SearchAnswer, { kind, placements }: CapacityPlan): SearchAnswer {
   const condition = conditionText(placements);
   if (condition === undefined) return answer;
   const asToday =
@@ -92,7 +92,8 @@ function withCondition(answer: SearchAnswer, { placements }: CapacityPlan): Sear
       : "";
   return {
     ...answer,
-    verdict: [...answer.verdict, `The plan holds ${condition}.`],
+    // The first sentence for one pool has the condition already.
+    verdict: kind === "singlePool" ? answer.verdict : [...answer.verdict, `The plan holds ${condition}.`],
     confirmation: `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`,
   };
 }

@@ -9,7 +9,7 @@ import { reasonSentence } from "../summary/reason-text.js";
 export function conditionText(placements: PlanRisks | undefined): string | undefined {
   if (placements === undefined || placements.inNewCluster === "met") return undefined;
   const deciding = placements.risks.filter((risk) => decidingMisses(risk).length > 0);
-  const names = listText(deciding.map(({ of }) => nameText(of) || "the pods"));
+  const names = listText([...new Set(deciding.map(({ of }) => nameText(of) || "the pods"))]);
   return deciding.every(({ fix }) => fix !== null)
     ? `only with the fix for ${names}`
     : `only on some placements of ${names}`;

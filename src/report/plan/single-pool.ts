@@ -17,6 +17,7 @@ import { worstVerdict } from "../summary/objectives.js";
 import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { costSentence } from "./money.js";
+import { conditionText } from "./risks.js";
 import { shortfallText } from "./words.js";
 
 /** The result of one objective at one count. For a wildcard, it is that of the subject that is furthest from it. */
@@ -137,6 +138,8 @@ function headlineOf(plan: SinglePoolPlan): string {
     return `No node count from ${min} to ${max} in ${pool} meets every objective${doubt}.`;
   }
   const nodes = `${counted(enough.count, "node")} in ${pool} ${enough.count === 1 ? "is" : "are"}`;
+  const condition = conditionText(plan.placements);
+  if (condition !== undefined) return `${nodes} enough ${condition}.`;
   const fewer = tooFew !== null && isOpen(tooFew) ? `to rule out ${tooFew.count}` : undefined;
   if (isOpen(enough))
     return `${nodes} probably enough, but ${tooFewRuns(enough)} to be sure${fewer ? ` or ${fewer}` : ""}.`;
