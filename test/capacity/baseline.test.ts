@@ -22,6 +22,8 @@ const LOSSES = ["a", "b", "c"].map(
   }),
 );
 const NOTHING: Findings = {
+  overloaded: undefined,
+  replicas: new Map(),
   replications: 1,
   steps: 1,
   left: [],

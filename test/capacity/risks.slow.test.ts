@@ -80,7 +80,7 @@ describe("the risks of a plan", () => {
     const objectives = [{ metric: "rto", of: "deployment/default/web", atMost: "1s", over: "worst" }];
     const file = scenarioOf(1, { ...LOSSES, objectives });
     const [options, execution] = [{ out: `${file}-plan` }, { workers: 0 }];
-    const opened = await openScenario(file, options, "first");
+    const opened = await openScenario(file, {}, "first");
     const found = await withPlanFolder({ file, options, execution }, async (folder) => {
       folder.claim("small");
       const planned = await plannedPool(opened, { pool: "a/app", count: 1 }, folder.path);

@@ -35,7 +35,11 @@ export class EvenSpread {
     this.#pending = pending;
   }
 
-  shortfall(placed: PlacementCluster, losses: readonly Loss[], drainCount: number): LossShortfall | undefined {
+  shortfall(
+    placed: PlacementCluster,
+    losses: readonly Loss[],
+    drainCount: number,
+  ): LossShortfall | undefined {
     const pools = new Map(placed.nodes.map((node) => [node.metadata.name, poolOf(node)]));
     const budget = Math.max(PLACEMENTS_MIN, PLACED_PODS_MAX / placed.podCount);
     for (const loss of losses.toSorted((a, b) => b.nodes.length - a.nodes.length)) {
@@ -59,7 +63,12 @@ export class EvenSpread {
     return undefined;
   }
 
-  #left(placed: PlacementCluster, loss: Loss, drained: readonly string[], last: ReadonlySet<string>): PendingPod[] {
+  #left(
+    placed: PlacementCluster,
+    loss: Loss,
+    drained: readonly string[],
+    last: ReadonlySet<string>,
+  ): PendingPod[] {
     const cluster = placed.copy(placed.podCount);
     const podsOf = (keys: Iterable<string>) => Array.from(keys, (key) => cluster.pod(key));
     const unplaced = (keys: Iterable<string>) => podsOf(keys).filter(({ node }) => node === undefined);
