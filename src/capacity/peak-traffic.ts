@@ -1,10 +1,13 @@
 /** Chooses the one moment whose traffic a plan holds. The peaks of different times together are a load that never occurs. */
-import { greatest, range, sum } from "d3-array";
+import { sumOf } from "../base/units/lists.js";
 import { formatDuration, MILLISECOND, MINUTE, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
 import { demandAt, peakUs } from "../cluster/load/rules/demand.js";
 import type { Model } from "../cluster/model/model.js";
 import { requestRates } from "../cluster/model/request-rates.js";
+
+/** A daily cycle hardly changes within this time of its peak. */
+const GRID_US = 5 * MINUTE;
 
 /** The first time with the most CPU work, and among those the most requests. A file holds whole milliseconds. */
 export function busiestUs(model: Model): Micros {
@@ -12,21 +15,27 @@ export function busiestUs(model: Model): Micros {
   const shaped = [...(load?.users ?? [])].flatMap(([service, { demand }]) => {
     if (!demand.daily && !demand.steps) return [];
     const rates = requestRates(model, (other) => Number(other === service));
-    const work = sum(rates, ([of, { total }]) => total * (load?.costs.get(of)?.cpuUs ?? 0));
-    return { demand, work, requests: sum(rates.values(), ({ total }) => total) };
+    const work = sumOf([...rates], ([of, { total }]) => total * (load?.costs.get(of)?.cpuUs ?? 0));
+    return { demand, work, requests: sumOf([...rates.values()], ({ total }) => total) };
   });
   const changesUs = shaped.flatMap(({ demand }) => [
     peakUs(demand, horizonUs),
     ...(demand.steps ?? []).flatMap(({ atUs }) => [atUs - 1, atUs]),
     // The sum of daily cycles can be highest between their peaks.
-    ...(demand.daily ? range(0, horizonUs, 5 * MINUTE) : []),
+    ...(demand.daily
+      ? Array.from({ length: Math.ceil(horizonUs / GRID_US) }, (_, index) => index * GRID_US)
+      : []),
   ]);
   const timesUs = [...new Set([0, ...changesUs])]
     .filter((atUs) => atUs >= 0 && atUs < horizonUs)
     .map((atUs) => atUs - (atUs % MILLISECOND));
   const excess = (of: "work" | "requests", aUs: Micros, bUs: Micros): number =>
-    sum(shaped, (one) => one[of] * (demandAt(one.demand, aUs) - demandAt(one.demand, bUs)));
-  return greatest(timesUs, (a, b) => excess("work", a, b) || excess("requests", a, b) || b - a) ?? 0;
+    sumOf(shaped, (one) => one[of] * (demandAt(one.demand, aUs) - demandAt(one.demand, bUs)));
+  return timesUs.reduce(
+    (best, atUs) =>
+      (excess("work", atUs, best) || excess("requests", atUs, best) || best - atUs) > 0 ? atUs : best,
+    0,
+  );
 }
 
 /** A smaller ratio of two rates can come from rounding the time. */
