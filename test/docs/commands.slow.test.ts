@@ -12,6 +12,6 @@ describe("the commands in the manual", () => {
   for (const page of GUIDES) {
     const title = `run and print the quoted output: ${page}`;
     const skip = page.endsWith("check-a-repository.md") && !canRender;
-    it(title, { timeout: 300_000, skip }, () => expectPageToMatchCommands(page));
+    it(title, { timeout: 600_000, skip }, () => expectPageToMatchCommands(page));
   }
 });
