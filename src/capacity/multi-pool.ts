@@ -78,7 +78,7 @@ interface Verification {
   readonly hopeless?: string;
   /** Set if too few replicas are that cause. */
   readonly bottlenecks?: readonly Bottleneck[];
-  /** The most replicas that each autoscaled workload had at the end of a simulation. */
+  /** The most replicas that each autoscaled workload had in a simulation. */
   readonly scaledTo?: Replicas | undefined;
   /** After the worst loss and drain. In a plan by month, it is that of the peak month. */
   readonly headroomAfterLoss?: Headroom | undefined;

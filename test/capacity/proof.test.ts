@@ -101,7 +101,12 @@ describe("the proof of a plan", () => {
     const verify: Verifier["verify"] = async (counts, _, isQuick) => {
       tried.push(`${textOf(counts)}${isQuick ? " quickly" : ""}`);
       const details = typeof failure === "function" ? failure(textOf(counts)) : failure;
-      const proof = partly<Proof>({ met: passes(textOf(counts)), left: [{ pod: "p" }], ...details });
+      const proof = partly<Proof>({
+        met: passes(textOf(counts)),
+        expected: true,
+        left: [{ pod: "p" }],
+        ...details,
+      });
       return { proofs: [proof], otherSeeds: 0, setAside: [], outagesAsToday: [] };
     };
     const result = await prove(

@@ -160,7 +160,7 @@ describe("measured use", () => {
     namespace?: string,
   ): PodUsage => ({ namespace, pod, resource, amount, samples: [amount], times: [0], file: "top.txt" });
 
-  it("gives the first container the peak of the workload with the longest matching name, and drops that limit", () => {
+  it("gives the first container the peak of the workload with the longest matching name, and keeps the CPU limits", () => {
     const sidecars = {
       containers: [container("main"), container("second")],
       initContainers: [container("init"), container("proxy", { restartPolicy: "Always" })],
@@ -182,7 +182,7 @@ describe("measured use", () => {
           .map((amount) => (amount === undefined ? "-" : formatQuantity(amount)))
           .join(" "),
       ),
-    ).toEqual(["301m 8 -", "0 0 -", "100m 1k 1", "0 0 -"]);
+    ).toEqual(["301m 8 1", "0 0 1", "100m 1k 1", "0 0 1"]);
     expect(unmeasured).toEqual(["shop/web"]);
   });
 

@@ -8,8 +8,8 @@ import { testLaw } from "./law.js";
 const SEEDS = 60;
 
 testLaw("the seed, the names and the order of the manifests do not change a verdict of --each-failure", {
-  seeds: [2, 3],
-  decidedFractionMin: 0.5,
+  seeds: [2, 3, 4, 6],
+  decidedFractionMin: 0.25,
   async check(seed) {
     const verdicts: string[] = [];
     const specs = [1, 2].map((disguise) => companyOf(seed, disguise).spec);

@@ -33,7 +33,7 @@ export interface Growth {
 export class Timeline {
   readonly projection: Projection;
   readonly today: Planner;
-  /** By simulated month: the most replicas that each autoscaled workload had at the end of a run. */
+  /** By simulated month: the most replicas that each autoscaled workload had in a run. */
   readonly scaledTo = new Map<number | undefined, Replicas | undefined>();
   readonly #workloads: Workloads;
   readonly #planners = new Map<number, Planner>();
