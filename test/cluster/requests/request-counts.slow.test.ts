@@ -23,7 +23,9 @@ describe("request counts", () => {
       traffic: "from: { a: 400/s }",
       workload: [LOAD],
     });
-    expect(totalsOf(result).waiting).toBeCloseTo(400 * 60, 3);
+    // Only the 200/s that the pods can serve in the last minute still wait. The excess has failed.
+    expect(totalsOf(result).waiting).toBeCloseTo(200 * 60, -1);
+    expect(totalsOf(result).failed).toBeGreaterThanOrEqual(200 * 240);
     expect(result.causes).toMatchObject([{ kind: "overloaded", ongoing: true }]);
   });
 
