@@ -46,7 +46,8 @@ describe("the users of a lost cluster", () => {
     // For 2 minutes, 200 requests a second are too many. About 100 of them are still in the queue.
     expect(Math.abs((overloads?.[0]?.failedRequests ?? 0) - (200 * 120 - 100))).toBeLessThan(200);
     expect(rankCauses([run])[0]).toMatchObject({
-      clause: "in cluster dr, the pods of Deployment web got more requests than they could answer in time",
+      clause:
+        "in cluster dr, the pods of Deployment web got more requests than they could answer in time (3 cores of work on 1)",
       remedy:
         "Add a runbook step that scales up cluster dr (scaleUp), or raise its replicas in spec.clusters.",
     });
