@@ -5,12 +5,12 @@ import type { InputValue } from "./types.js";
 const TOLERANCE = 0.045;
 /** Aiming a little low leaves time for the other runs, whose timers have other phases. */
 export const AIM = 1 - TOLERANCE / 3;
-/** After so many values, the harm is evidently no straight line, and the interval is halved instead. */
+/** After this many interpolations, the result is taken to be nonlinear, and the search uses bisection. */
 const INTERPOLATIONS_MAX = 4;
 
 export interface Reading {
   readonly holds: boolean;
-  /** The fraction of the objective's bound that is used. It is Infinity if the harm did not end. */
+  /** The fraction of the objective's bound that is used. It is Infinity if the outage did not end. */
   readonly used: number;
 }
 
