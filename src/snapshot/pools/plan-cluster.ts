@@ -20,7 +20,7 @@ import {
   type Survival,
 } from "../../outages/survivals.js";
 import type { Topology } from "../../topology/topology.js";
-import { type ClusterOptions, PlacementCluster } from "../cluster.js";
+import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
 import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { pendingPods as pendingInCluster } from "../explain.js";
 import { isDrained } from "../nodes.js";
@@ -29,7 +29,7 @@ import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";
 import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.js";
-import { EvenSpread, type LossShortfall } from "./even-spread.js";
+import { EvenSpread } from "./even-spread.js";
 import {
   type Exposure,
   exposuresOf,
@@ -38,7 +38,9 @@ import {
   outagesOf,
   type Sample,
 } from "./gathering.js";
+import type { LossShortfall } from "./hard-cases.js";
 import { afterLoss, nodeLossCheck } from "./node-losses.js";
+import { searchOrders } from "./order-search.js";
 import {
   keepingBarePods,
   type PendingPod,
@@ -290,14 +292,14 @@ export class PlanCluster {
   }
 
   /** From the index 1, ties between nodes fall at random. */
-  #place(unplaced: Placer, index = 0): Placer {
+  #place(unplaced: Placer, index = 0, order = (pods: PlacedPod[]) => pods): Placer {
     const { profiles, seed } = this.#options;
     const reshuffled = index > 0 && {
       profiles: profiles.map((profile) => ({ ...profile, tieBreak: "random" as const })),
       seed: `${seed}/${index - 1}`,
     };
     const placer = unplaced.fork(reshuffled || {}, unplaced.cluster.podCount);
-    placer.enqueue(pendingInCluster(placer.cluster));
+    placer.enqueue(order(pendingInCluster(placer.cluster)));
     keepingBarePods(placer.cluster, () => placer.schedule());
     return placer;
   }
@@ -353,7 +355,14 @@ export class PlanCluster {
     const samples: Sample[] = [];
     const expanded = this.expand(counts);
     const unplaced = this.#unplaced(expanded, today?.rules);
-    const even = new EvenSpread(this.#objectAt, this.#pending);
+    const rules = {
+      losses: this.losses(counts),
+      drainCount: this.drained,
+      objectAt: this.#objectAt,
+      pending: this.#pending,
+    };
+    const even = new EvenSpread(rules);
+    let usual: PlacementCluster | undefined;
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
       const placer = this.#place(unplaced, index);
       const placed = placer.cluster;
@@ -363,6 +372,7 @@ export class PlanCluster {
         (this.#shortfall(placed, expanded.objects, (after) => drained.push(placer.layout(after))) ??
           this.#lossShortfall(counts, placed, first, index > 0 ? even : undefined));
       if (shortfall) return shortfall;
+      usual ??= placed;
       if (wanted === 0) continue;
       if (this.left(placed).length === 0) samples.push(this.#sampleOf(placer, drained));
       // Most counts that gather replicas do so in the first placement.
@@ -370,7 +380,13 @@ export class PlanCluster {
       const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
       if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
     }
-    return { fits: true, lost: undefined, left: [] };
+    // A small cluster has few orders that differ, and it has had all its placements.
+    const unlucky =
+      reshuffles > 0 &&
+      reshuffles < RESHUFFLES_MAX &&
+      usual &&
+      searchOrders(usual, (index, order) => this.#place(unplaced, index, order).cluster, rules);
+    return unlucky ? resultOf(unlucky) : { fits: true, lost: undefined, left: [] };
   }
 
   /** `known` has the outcomes of the drains, if the caller has computed them anyway. */
@@ -411,7 +427,7 @@ export class PlanCluster {
     even: EvenSpread | undefined,
   ): FitResult | undefined {
     const count = this.drained;
-    const shortfall = even?.shortfall(placed, this.losses(counts), count);
+    const shortfall = even?.shortfall(placed);
     if (shortfall) return resultOf(shortfall);
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode =

@@ -5,7 +5,7 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-kn
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
 import { pendingPods } from "../explain.js";
-import { afterLoss } from "../pools/node-losses.js";
+import { afterLoss, slotsOn } from "../pools/node-losses.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 export interface Shortage {
@@ -98,18 +98,12 @@ function missingSlots(
   );
   const largest = Array.from(requests, ([resource, own]) => ({
     resource,
-    amount: max(own, (one) => one.amount) || 1,
+    amount: max(own, (one) => one.amount) ?? 0,
   }));
-  const { cache } = cluster;
   let missing = pods.length;
   for (const name of pool) {
     if (lost.includes(name)) continue;
-    const node = cluster.nodeId(name);
-    missing -= Math.min(
-      ...largest.map(({ resource, amount }) =>
-        Math.floor((cache.allocatable(node, resource) - cache.requested(node, resource)) / amount),
-      ),
-    );
+    missing -= slotsOn(cluster, name, largest);
     if (missing <= 0) return 0;
   }
   return missing;

@@ -1,0 +1,71 @@
+/** After a loss, the pods that are hardest to replace are the largest of each pool, while their largest nodes are drained. */
+import { groupedBy } from "../../base/units/lists.js";
+import type { Loss } from "../../outages/survivals.js";
+import type { PlacedPod, PlacementCluster } from "../cluster.js";
+import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import { poolOf } from "./drains.js";
+import type { PendingPod, PendingRules } from "./pending-pods.js";
+import { largestFirst } from "./replacement-order.js";
+
+export interface LossRules {
+  readonly losses: readonly Loss[];
+  readonly drainCount: number;
+  readonly objectAt: ObjectLookup;
+  readonly pending: PendingRules;
+}
+
+export interface LossShortfall {
+  readonly loss: Loss;
+  readonly drained: readonly string[];
+  readonly left: readonly PendingPod[];
+}
+
+export interface HardCase {
+  readonly loss: Loss;
+  readonly largest: PlacedPod;
+  /** The lost pods of the same shape, including `largest`. */
+  readonly alike: readonly PlacedPod[];
+  /** It is the same for a loss of the same kinds of nodes and pods. */
+  readonly kind: string;
+}
+
+/** The largest losses come first. */
+export function* hardCases(
+  placed: PlacementCluster,
+  { losses, objectAt, pending }: LossRules,
+): Generator<HardCase> {
+  const pools = new Map(placed.nodes.map((node) => [node.metadata.name, poolOf(node)]));
+  for (const loss of losses.toSorted((a, b) => b.nodes.length - a.nodes.length)) {
+    const lost = largestFirst(replacedOn(placed, loss.nodes, objectAt)).filter(
+      ({ key, object }) => !pending.mayStayPending(key, object),
+    );
+    const byPool = groupedBy(lost, ({ node = "" }) => pools.get(node));
+    for (const largest of [...byPool.values()].flatMap((pods) => pods.slice(0, 1))) {
+      const { id } = largest.info.shape;
+      const alike = lost.filter(({ info }) => info.shape.id === id);
+      yield { loss, largest, alike, kind: JSON.stringify([loss.nodes.map((name) => pools.get(name)), id]) };
+    }
+  }
+}
+
+export function replacedOn(
+  cluster: PlacementCluster,
+  nodes: readonly string[],
+  objectAt: ObjectLookup,
+): PlacedPod[] {
+  return nodes
+    .flatMap((name) => (cluster.node(name) ? cluster.podsOn(name) : []))
+    .filter(({ object }) => fateOnFailedNode(object, objectAt) === "replaced");
+}
+
+/** Returns the nodes outside the loss on which the pod could run. */
+export function nodesFor({ info }: PlacedPod, placed: PlacementCluster, loss: Loss): string[] {
+  const ids = placed.framework(info)?.possibleNodes(info) ?? [];
+  return Array.from(ids, (id) => placed.cache.node(id).name).filter((name) => !loss.nodes.includes(name));
+}
+
+/** The nodes with the most CPU come first. */
+export function byCpu(nodes: readonly string[], placed: PlacementCluster): string[] {
+  const cpuOf = (name: string): number => Number(placed.node(name)?.allocatable.cpu ?? 0n);
+  return nodes.toSorted((a, b) => cpuOf(b) - cpuOf(a));
+}
