@@ -187,6 +187,15 @@ describe.each(["0s", "2m"])("the first roles, with a warm-up of %s,", (warmUp) =
     expect(stateAt(150, compiled).roles).toEqual([B, A, B]);
   });
 
+  it("warn of a node without a standby", () => {
+    const placement = [exact(DB, [A, A, B], { primaryOn: [B], synchronousOn: [B] })];
+    const { warnings } = stateAt(
+      60,
+      company(1, [SPREAD], { warmUp, ...ruled("patroni", SYNC) }, { placement }),
+    );
+    expect(warnings).toEqual([expect.stringMatching(/no member on b-w-0 .* synchronous standby/)]);
+  });
+
   it("warn of a node without a member", () => {
     const placement = [exact(DB, [A, A, B], { primaryOn: [C] })];
     const { warnings } = stateAt(60, company(1, [SPREAD], { warmUp, ...ruled("etcd") }, { placement }));

@@ -77,7 +77,9 @@ export class Application {
   /** Without a leader: the member that last stood for those that accept the writes. */
   #writer: Member | undefined;
 
-  /** `onLabelled` is called when the API has answered a write of the leader's label. */
+  /** `onLabelled` is called when the API has answered a write of the leader's label. */ /** The nodes of `synchronousOn` that had no standby when the first failure began. */
+  #nodesWithoutStandby: string[] | undefined;
+
   constructor(
     core: ClusterCore,
     model: ApplicationModel,
@@ -168,18 +170,30 @@ export class Application {
   }
 
   failureBegan(): void {
+    this.#nodesWithoutStandby ??= this.#findNodesWithoutStandby();
     this.members.hasFailureBegun = true;
     this.#replication.failureBegan();
     for (const leadership of this.#leaderships) leadership.failureBegan();
   }
 
   get warnings(): string[] {
-    return this.#leaderships
-      .flatMap(({ awaitedNode }) => awaitedNode ?? [])
-      .map(
-        (node) =>
-          `workload.placement: ${this.model.name} has no member on ${node} that can start as its primary`,
-      );
+    const lacks = (node: string, role: string): string =>
+      `workload.placement: ${this.model.name} has no member on ${node} that can start as its ${role}`;
+    return [
+      ...this.#leaderships.flatMap(({ awaitedNode }) =>
+        awaitedNode === undefined ? [] : lacks(awaitedNode, "primary"),
+      ),
+      ...(this.#nodesWithoutStandby ?? this.#findNodesWithoutStandby()).map((node) =>
+        lacks(node, "synchronous standby"),
+      ),
+    ];
+  }
+
+  #findNodesWithoutStandby(): string[] {
+    const { members, model } = this;
+    return (model.synchronousOn ?? []).filter(
+      (node) => !members.running.some((one) => one !== this.#leadership.leader && members.isOn(one, node)),
+    );
   }
 
   get #leaderships(): Leadership[] {
