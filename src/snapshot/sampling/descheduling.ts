@@ -15,7 +15,7 @@ export function settleDescheduler(rehearsal: Rehearsal): void {
   const { cluster, started } = rehearsal;
   const { descheduler } = started.model;
   if (descheduler === undefined) return;
-  for (let round = 0; round < ROUNDS_MAX && rehearsal.isComplete; round++) {
+  for (let round = 0; round < ROUNDS_MAX; round++) {
     const replicas = new Map(
       Array.from(cluster.pods, ({ key, info }) => [info.id, started.replicas.get(key)]),
     );

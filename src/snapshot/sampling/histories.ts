@@ -32,7 +32,7 @@ export const HISTORIES: Readonly<Record<History, (rehearsal: Rehearsal) => void>
   centreLoss: (rehearsal) => loseOneOf(rehearsal, centresThatEvict(rehearsal)),
   several: (rehearsal) => {
     for (const event of shuffled(YEAR_OF_EVENTS, rehearsal.random))
-      if (rehearsal.isComplete) HISTORIES[event](rehearsal);
+      if (!rehearsal.isStuck) HISTORIES[event](rehearsal);
   },
 };
 

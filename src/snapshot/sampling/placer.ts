@@ -12,7 +12,6 @@ export class Placer {
   readonly cluster: PlacementCluster;
   /** The pods that a sample is about, by their keys. A replacement keeps the key of its pod. */
   readonly tracked: ReadonlyMap<string, { readonly workload: string }>;
-  /** The keys of the pods that have no node. */
   #pending: string[] = [];
 
   constructor(cluster: PlacementCluster, tracked: Placer["tracked"]) {
@@ -25,9 +24,9 @@ export class Placer {
     return new Placer(this.cluster.copy(attempts, variation), this.tracked);
   }
 
-  /** Whether every pod that was queued has a node. */
-  get isComplete(): boolean {
-    return this.#pending.length === 0;
+  /** The keys of the pods that were queued and have no node. */
+  get pending(): readonly string[] {
+    return this.#pending;
   }
 
   /** Queues Pending pods of the cluster. Their order decides between those that the scheduler ranks alike. */

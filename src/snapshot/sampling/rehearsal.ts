@@ -1,6 +1,6 @@
 /** A cluster whose replicas and roles are moved by events, while no time passes. */
 
-import { assert, present } from "../../base/assert.js";
+import { present } from "../../base/assert.js";
 import { type RandomStream, RandomStreams } from "../../engine/random.js";
 import { mean } from "../../engine/variates.js";
 import type { Pod } from "../../kube/api/pods.js";
@@ -16,6 +16,7 @@ export class Rehearsal extends Placer {
   roles: readonly Roles[];
   /** The current pod of each replica, by the replica's key. */
   readonly #pods: Map<string, Pod>;
+  readonly #pendingAtFirst: number;
 
   private constructor(started: StartedCluster, cluster: PlacementCluster, seed = "", from?: Rehearsal) {
     super(cluster, started.replicas);
@@ -23,6 +24,8 @@ export class Rehearsal extends Placer {
     this.random = new RandomStreams(seed).stream("history");
     this.roles = (from ?? started).roles;
     this.#pods = new Map(from ? from.#pods : []);
+    this.#pendingAtFirst = from?.pending.length ?? 0;
+    this.enqueue(from?.pending.map((key) => cluster.pod(key)) ?? []);
   }
 
   /** Returns the cluster before any replica is created. */
@@ -31,8 +34,12 @@ export class Rehearsal extends Placer {
   }
 
   override fork(variation: Partial<ClusterOptions>, attempts?: number): Rehearsal {
-    assert(this.isComplete, "only a cluster at rest is copied");
     return new Rehearsal(this.started, this.cluster.copy(attempts, variation), variation.seed, this);
+  }
+
+  /** Whether more pods are Pending than in the original of this copy. A real rollout or upgrade would not end like that. */
+  get isStuck(): boolean {
+    return this.pending.length > this.#pendingAtFirst;
   }
 
   podOf({ key }: Pick<Replica, "key">): Pod {

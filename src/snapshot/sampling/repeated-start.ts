@@ -30,7 +30,7 @@ export function repeatedStart(cluster: Cluster, rows: readonly PodRow[]): Repeat
     for (const pod of pods) {
       placer.enqueue([placer.cluster.addPod(pod)]);
       placer.schedule();
-      if (!placer.isComplete) return undefined;
+      if (placer.pending.length > 0) return undefined;
     }
     return placer.layout();
   };

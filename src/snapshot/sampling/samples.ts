@@ -1,6 +1,5 @@
 /** Samples the placements that a scenario's clusters can have when a failure begins. */
 import { range } from "d3-array";
-import { present } from "../../base/assert.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
@@ -11,7 +10,7 @@ import { HISTORIES } from "./histories.js";
 import type { Layout } from "./placer.js";
 import { Rehearsal } from "./rehearsal.js";
 import type { Roles } from "./roles.js";
-import { type Shortage, shortagesOf } from "./shortages.js";
+import { type Drains, drainsWithLosses, type Shortage, shortagesOf } from "./shortages.js";
 import { type Replica, type StartedCluster, startedClusters } from "./started-cluster.js";
 
 export interface ClusterPlacement {
@@ -79,8 +78,8 @@ export function actualPlacement(started: readonly StartedCluster[]): SampledPlac
 }
 
 /**
- * Returns the samples in which every replica has a node, those with the simplest history first. Their random numbers do
- * not depend on the scenario's seed, so that the seed does not decide a verdict.
+ * Returns the samples, those with the simplest history first. Their random numbers do not depend on the scenario's seed,
+ * so that the seed does not decide a verdict.
  */
 export function samplePlacements(
   started: readonly StartedCluster[],
@@ -97,6 +96,7 @@ export function samplePlacements(
     );
     return Math.max(SAMPLES_MIN, Math.ceil(fraction * (SAMPLE_COUNTS.get(history) ?? 0)));
   };
+  const drains = drainsWithLosses(model);
   const samples: SampledPlacement[] = [];
   const after = (history: History, index: number, before: readonly Rehearsal[]): Rehearsal[] | undefined => {
     const rehearsals = before.map((one) => one.fork({ seed: `${history}/${index}` }));
@@ -104,8 +104,8 @@ export function samplePlacements(
       HISTORIES[history](one);
       settleDescheduler(one);
     }
-    if (!rehearsals.every(({ isComplete }) => isComplete)) return undefined;
-    samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsPods)) });
+    if (history !== "new" && rehearsals.some(({ isStuck }) => isStuck)) return undefined;
+    samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsPods, drains)) });
     return rehearsals;
   };
 
@@ -152,27 +152,28 @@ function asSimulated(empty: Rehearsal): Rehearsal {
   return rehearsal;
 }
 
-function rehearsedPlacement(rehearsal: Rehearsal, countsPods: boolean): ClusterPlacement {
+function rehearsedPlacement(rehearsal: Rehearsal, countsPods: boolean, drains: Drains): ClusterPlacement {
   const { started, roles } = rehearsal;
   const placement = placementOf(started, roles, (replica) => rehearsal.nodeOf(replica));
-  return { ...placement, shortages: shortagesOf(rehearsal, countsPods) };
+  return { ...placement, shortages: shortagesOf(rehearsal, countsPods, drains) };
 }
 
 function placementOf(
   { workloads }: StartedCluster,
   roles: readonly Roles[],
-  find: (replica: Pick<Replica, "key">) => string | undefined,
+  nodeOf: (replica: Pick<Replica, "key">) => string | undefined,
 ): ClusterPlacement {
-  const nodeOf = (replica: Pick<Replica, "key">): string =>
-    present(find(replica), "every replica has a node");
   return {
     layout: workloads.flatMap(({ name, replicas }) =>
-      replicas.map((one) => ({ pod: one.revisions[0].metadata.name, workload: name, node: nodeOf(one) })),
+      replicas.flatMap((one) => {
+        const node = nodeOf(one);
+        return node === undefined ? [] : { pod: one.revisions[0].metadata.name, workload: name, node };
+      }),
     ),
-    roles: roles.map(({ group, primary, synchronous }) => ({
-      of: group.application.name,
-      primary: nodeOf(primary),
-      synchronous: synchronous.map(nodeOf),
-    })),
+    roles: roles.flatMap(({ group, primary, synchronous }) => {
+      const node = nodeOf(primary);
+      const standbys = synchronous.flatMap((one) => nodeOf(one) ?? []);
+      return node === undefined ? [] : { of: group.application.name, primary: node, synchronous: standbys };
+    }),
   };
 }

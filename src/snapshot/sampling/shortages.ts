@@ -1,6 +1,9 @@
 /** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
 import { max, sum } from "d3-array";
-import { groupedBy } from "../../base/units/lists.js";
+import type { FailureTarget } from "../../base/failures/targets.js";
+import { groupedBy, sortTexts } from "../../base/units/lists.js";
+import { nodesOf } from "../../cluster/failures/failure-targets.js";
+import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
@@ -17,16 +20,24 @@ export interface Shortage {
   readonly stopped: readonly string[];
 }
 
+/** The nodes that are drained when others are lost, by the sorted names of those. */
+export type Drains = ReadonlyMap<string, readonly string[]>;
+
 /** Each loss takes a copy of the cluster, so only the nodes and racks with the least free capacity around them are tried. */
 const MACHINES_MAX = 3;
 
 /** Without `countsPods`, only the losses that take every pod of a Deployment matter. */
-export function shortagesOf(rehearsal: Rehearsal, countsPods: boolean): Shortage[] {
+export function shortagesOf(rehearsal: Rehearsal, countsPods: boolean, drains: Drains): Shortage[] {
   const { cluster, started } = rehearsal;
   const keysOf = new Map(
-    started.workloads.flatMap(({ name, replicas, rollout }) =>
-      rollout ? [[name, replicas.map((one) => podKey(rehearsal.podOf(one)))]] : [],
-    ),
+    started.workloads.flatMap(({ name, replicas, rollout }) => {
+      const running = replicas.filter((one) => rollout && rehearsal.nodeOf(one) !== undefined);
+      return running.length > 0 ? [[name, running.map((one) => podKey(rehearsal.podOf(one)))]] : [];
+    }),
+  );
+  const pendingAnyway = sum(
+    started.workloads,
+    ({ replicas }) => replicas.filter(({ node }) => node === undefined).length,
   );
   return [LABEL_REGION, LABEL_ZONE, LABEL_RACK, LABEL_HOSTNAME].flatMap((topologyKey) => {
     const domainOf = (node = ""): string | undefined => cluster.node(node)?.metadata.labels[topologyKey];
@@ -44,11 +55,14 @@ export function shortagesOf(rehearsal: Rehearsal, countsPods: boolean): Shortage
       domain !== undefined && domains.size > 1 && (countsPods || gathered.has(domain)) ? [nodes] : [],
     );
     const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
-    return (isMachine ? tightest(rehearsal, losses) : losses).flatMap((nodes): Shortage | [] => {
+    return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): Shortage | [] => {
+      const drained = drainedWith(nodes, drains);
       const leftIn = (order: typeof pendingPods): Set<string> =>
-        new Set(pendingPods(afterLoss(cluster, () => undefined, nodes, [], order)).map(({ key }) => key));
+        new Set(
+          pendingPods(afterLoss(cluster, () => undefined, nodes, drained, order)).map(({ key }) => key),
+        );
       const first = leftIn(pendingPods);
-      if (first.size === 0) return [];
+      if (first.size <= Math.min(pendingAnyway, rehearsal.pending.length)) return [];
       const both = gathered.has(domainOf(nodes[0]))
         ? [first, leftIn((one) => pendingPods(one).reverse())]
         : [];
@@ -60,10 +74,32 @@ export function shortagesOf(rehearsal: Rehearsal, countsPods: boolean): Shortage
   });
 }
 
+/** A sample has no failure, so it lacks the drains that come only with one, as those of a plan do. */
+export function drainsWithLosses({ actors, topology }: Model): Drains {
+  const namesOf = (target: FailureTarget): string[] =>
+    nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
+  const drains = new Map<string, string[]>();
+  for (const { onlyWith = [], steps } of actors) {
+    const targets = steps.flatMap((step) =>
+      step.kind === "drain" && step.nodes !== "observed" ? step.nodes : [],
+    );
+    for (const loss of onlyWith) {
+      const key = sortTexts(namesOf(loss)).join();
+      drains.set(key, [...(drains.get(key) ?? []), ...targets.flatMap(namesOf)]);
+    }
+  }
+  return drains;
+}
+
+function drainedWith(lost: readonly string[], drains: Drains): readonly string[] {
+  return drains.size === 0 ? [] : (drains.get(sortTexts([...lost]).join()) ?? []);
+}
+
 /** Leaves out the losses whose pods fit into their own pool even if each were as large as the largest. */
 function tightest(
   { cluster, started }: Rehearsal,
   losses: readonly (readonly string[])[],
+  drains: Drains,
 ): (readonly string[])[] {
   const poolOf = (name = ""): string =>
     JSON.stringify([cluster.node(name)?.metadata.labels[LABEL_POOL], cluster.node(name)?.taints]);
@@ -72,11 +108,14 @@ function tightest(
     poolOf,
   );
   const ranked = losses.map((nodes) => {
-    const pods = nodes.flatMap((node) => cluster.podsOn(node)).filter(({ key }) => started.replicas.has(key));
+    const emptied = [...nodes, ...drainedWith(nodes, drains).filter((name) => cluster.node(name))];
+    const pods = emptied
+      .flatMap((node) => cluster.podsOn(node))
+      .filter(({ key }) => started.replicas.has(key));
     const byPool = groupedBy(pods, ({ node }) => poolOf(node));
     return {
       nodes,
-      missing: sum(byPool, ([pool, own]) => missingSlots(cluster, own, pools.get(pool) ?? [], nodes)),
+      missing: sum(byPool, ([pool, own]) => missingSlots(cluster, own, pools.get(pool) ?? [], emptied)),
     };
   });
   return ranked

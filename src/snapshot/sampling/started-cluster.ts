@@ -28,8 +28,8 @@ export interface Replica {
   readonly workload: string;
   /** The Pending pod of two revisions, between which rollouts alternate. They are the same unless it is a Deployment's. */
   readonly revisions: readonly [Pod, Pod];
-  /** Where it runs in the simulated cluster. */
-  readonly node: string;
+  /** Where it runs in the simulated cluster, unless it is Pending. */
+  readonly node: string | undefined;
   /** False if a PodDisruptionBudget never lets it go. */
   readonly isEvictable: boolean;
 }
@@ -98,7 +98,7 @@ export function objectsBeforeStart(objects: readonly KubernetesObject[], model: 
 }
 
 function isMovable(pod: PodRecord): boolean {
-  return pod.node >= 0 && isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind);
+  return isActive(pod) && ["ReplicaSet", "StatefulSet"].includes(pod.owner.kind);
 }
 
 export function keyOfRecord({ namespace, name }: Pick<PodRecord, "namespace" | "name">): string {
@@ -129,7 +129,7 @@ function workloadsOf(
         key,
         workload: name,
         revisions: [pending, deployment ? nextPod(pending) : pending],
-        node: present(pod.spec.nodeName, "a replica is bound"),
+        node: record.node < 0 ? undefined : pod.spec.nodeName,
         isEvictable: budgets.refusal(pod) === undefined,
       };
     });
@@ -188,7 +188,9 @@ function rolesOf(
   const { shards, partitions, election, firstPrimary } = application;
   if (running.primary.instance.cluster !== cluster) return [];
   const all = application.members.flatMap(({ workload, role }) =>
-    records.flatMap((pod) => (pod.workload === workload ? { pod, traits: ROLES[role] } : [])),
+    records.flatMap((pod) =>
+      pod.workload === workload && pod.node >= 0 ? { pod, traits: ROLES[role] } : [],
+    ),
   );
   const holders = officeHolders.map(keyOfRecord);
   const groups = shards?.pods.map((names) => all.filter(({ pod }) => names.includes(pod.name))) ?? [all];

@@ -1,0 +1,59 @@
+/** On many nodes, a plan must also hold in the orders of pods that no fixed rule produces. */
+import { afterAll, expect, it } from "vitest";
+import type { PlanOptions } from "../../src/capacity/plan-options.js";
+import { setUpPlan } from "../../src/capacity/setup.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import { Workspace } from "../app/cli/harness.js";
+import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** `sizes` has the replicas and the CPUs of each workload. */
+async function answersFor(sizes: readonly (readonly [number, number])[], cpu: number) {
+  const pools = [
+    nodePool("app", 1, { allocatable: { cpu: `${cpu}`, memory: "64Gi" } }),
+    nodePool("large", 1, { allocatable: { cpu: "31", memory: "128Gi" } }),
+  ];
+  const objects = sizes.map(([replicas, cores], index) => sizedWorkload(`w${index}`, replicas, cores));
+  const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, objects);
+  const options: PlanOptions = { survive: ["anyCentre"], drained: 1 };
+  const { cluster } = await setUpPlan(await openScenario(file, options, "first"));
+  return (count: number, large = 0) =>
+    cluster.inHardOrder().answer({
+      "a/app": count,
+      "b/app": count,
+      "c/app": count,
+      "a/large": large,
+      "b/large": large,
+      "c/large": large,
+    });
+}
+
+it("rejects counts that pass every fixed order, and accepts one more node in each centre", async () => {
+  const answer = await answersFor(
+    [
+      [14, 1],
+      [12, 2],
+      [40, 4],
+      [18, 6],
+    ],
+    15,
+  );
+  expect(answer(7, 3).left[0]).toMatchObject({
+    pod: expect.stringContaining("w3"),
+    message: expect.stringContaining("Insufficient cpu"),
+  });
+  expect(answer(8, 3).fits).toBe(true);
+});
+
+it("lets pods of one size fill the nodes", async () => {
+  const answer = await answersFor(
+    [
+      [30, 4],
+      [30, 4],
+    ],
+    16,
+  );
+  expect(answer(8).fits).toBe(true);
+});
