@@ -30,7 +30,7 @@ export type {
   Evaluation,
 } from "./capacity/bisection.js";
 export { findCapacity } from "./capacity/bisection.js";
-export type { MultiPoolPlan, MultiPoolReport } from "./capacity/multi-pool.js";
+export type { MultiPoolPlan, MultiPoolReport } from "./capacity/multi-pool-report.js";
 export type { CapacityPlan } from "./capacity/plan-capacity.js";
 export { type PlanOptions, PlanStopped } from "./capacity/plan-options.js";
 export type { SinglePoolPlan, SinglePoolReport } from "./capacity/single-pool.js";

@@ -1,12 +1,21 @@
 /** Challenges the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
 import { join, resolve } from "node:path";
-import { failureFamilies, separateTimeUs } from "../challenges/failure-families.js";
+import { present } from "../base/assert.js";
+import { commandLine } from "../base/command-line.js";
+import { failureFamilies } from "../challenges/failure-families.js";
+import { firstFailureUs, turnsOf } from "../challenges/failure-runs.js";
+import { withFields } from "../challenges/witness.js";
 import type { Model } from "../cluster/model/model.js";
-import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
+import {
+  type OpenedScenario,
+  openScenario,
+  type ValidatedScenario,
+} from "../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
-import type { PortableScenario } from "../experiments/results/portable-scenario.js";
+import { type PortableScenario, portableText } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
+import type { Reason } from "../outages/judgement/reasons.js";
 import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
 import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
@@ -38,6 +47,7 @@ export interface ChallengeContext {
   readonly execution: PlanExecution;
   /** If true, it looks neither at history nor for fixes, and the misses of the file's own runs count too. */
   readonly isSideQuestion?: boolean;
+  readonly skipsHistory?: boolean;
 }
 
 export const REFUTED_TEXT = "the simulation fails on a placement that a new cluster can get";
@@ -45,9 +55,9 @@ export const REFUTED_TEXT = "the simulation fails on a placement that a new clus
 /** The file must satisfy {@link canChallenge}. Throws {@link PlanStopped} if it is aborted. */
 export async function challengePlanned(
   { text, options }: RunnableText,
-  { opened: given, folder, execution, isSideQuestion = false }: ChallengeContext,
+  { opened: given, folder, execution, isSideQuestion = false, skipsHistory = false }: ChallengeContext,
 ): Promise<PlanRisks> {
-  const key = JSON.stringify([text, options, isSideQuestion]);
+  const key = JSON.stringify([text, options, isSideQuestion, skipsHistory]);
   const known = folder.challenged.get(key);
   if (known !== undefined) return known;
   const file = join(folder.path, PLAN_FILES.planned);
@@ -61,7 +71,7 @@ export async function challengePlanned(
     ...(workerHeapMiB !== undefined && { workerHeapMiB }),
     ...(signal && { signal }),
     skipsFixes: isSideQuestion,
-    skipsHistory: isSideQuestion,
+    skipsHistory: skipsHistory || isSideQuestion,
     countsOwnMisses: isSideQuestion,
   });
   if (challenge === undefined) throw new PlanStopped(folder.path);
@@ -83,10 +93,33 @@ export function decidingMisses({ history, misses }: Risk): Miss[] {
   return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }
 
-/** Whether each failure has runs of its own and happens once, and the search covers some of them. */
+/** Whether a placement can decide one of the runs whose failures have fixed times. */
 export function canChallenge(model: Model): boolean {
-  const isSeparate = model.failures.every((one) => separateTimeUs(one, model) !== undefined);
-  return isSeparate && failureFamilies(model).length > 0;
+  const fixed = turnsOf(model).filter((one) => firstFailureUs(one, model) !== undefined);
+  return failureFamilies(fixed, model, false).length > 0;
+}
+
+/** On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss. */
+export function unchallengedDoubts({ compiled: { model }, objectives }: ValidatedScenario): Reason[] {
+  const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
+  const coversEveryRun =
+    model.requirements !== undefined || objectives.some(({ runsFraction }) => runsFraction === 1);
+  return coversEveryRun && failureFamilies(random, model, false).length > 0
+    ? [{ kind: "unchallenged", of: "cluster" }]
+    : [];
+}
+
+/** Writes the witness that has refuted some node counts, and returns the command that runs it. */
+export function saveRefutation({ risks, bases }: PlanRisks, nodeCount: number, folder: PlanFolder): string {
+  const risk = present(
+    risks.find((one) => decidingMisses(one).length > 0),
+    "a refutation has a risk",
+  );
+  const base = present(bases[risk.policy], "a risk has a scenario");
+  const path = `counter-example-${nodeCount}.yaml`;
+  const scenario = withFields(base.scenario, risk.witness.fields);
+  folder.writeCounterExample({ path, text: portableText({ ...base, scenario }, folder.path) });
+  return commandLine(["run", join(folder.path, path)]);
 }
 
 /** Makes the paths relative to the user's scenario. The lines of `planned.yaml` are left out, because the next plan replaces it. */

@@ -56,7 +56,14 @@ import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
-import { canChallenge, challengePlanned, REFUTED_TEXT } from "./risks.js";
+import {
+  canChallenge,
+  challengePlanned,
+  type PlanRisks,
+  REFUTED_TEXT,
+  saveRefutation,
+  unchallengedDoubts,
+} from "./risks.js";
 import { afterAutoscaling } from "./scaling.js";
 
 /** The result of simulating one node count. */
@@ -74,6 +81,8 @@ interface CountVerdict extends CountCheck {
   readonly binding?: BindingConstraint;
   /** Set if the runs passed, but pods stay Pending if they are replaced in another order. */
   readonly unplaced?: FitResult;
+  /** Set if the runs passed, but another placement fails. It is the command that shows this. */
+  readonly replay?: string;
   /** It is set only if the count is enough. */
   readonly headroomAfterLoss?: Headroom | undefined;
 }
@@ -165,10 +174,12 @@ export async function planSinglePool(
     challengePlanned(await fileOf(one), { opened, folder: planFolder, execution, isSideQuestion });
   const found = await findUnrefuted(
     { opened, ...range, planFolder, journal, claim, execution, results },
-    async (one, isProbe) => isChallenged && (await challenge(one, isProbe)).inNewCluster === "missed",
+    isChallenged ? challenge : undefined,
   );
   const { enough } = found;
-  const doubts = distinctDoubts((enough && results.get(enough.count)?.judgement.reasons) ?? []);
+  const doubts = distinctDoubts(
+    enough ? [...(results.get(enough.count)?.judgement.reasons ?? []), ...unchallengedDoubts(base)] : [],
+  );
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
   const placements = enough && isChallenged ? await challenge(enough) : undefined;
   return {
@@ -190,15 +201,15 @@ export async function planSinglePool(
     priced,
     results,
     scenario: opened,
-    replayCommand: ({ count, replications }) =>
-      replayCommand(withReplications(opened, replications), run, [{ pool, count }]),
+    replayCommand: ({ count, replications, replay }) =>
+      replay ?? replayCommand(withReplications(opened, replications), run, [{ pool, count }]),
   };
 }
 
 /** Repeats the search without each answer that is refuted. The first stays if about twice its nodes do not help. */
 async function findUnrefuted(
   { min, max, ...search }: Search & PlanRange,
-  isRefuted: (evaluation: CountEvaluation, isProbe?: boolean) => Promise<boolean>,
+  challenge?: (evaluation: CountEvaluation, isProbe?: boolean) => Promise<PlanRisks>,
 ): Promise<CapacityResult<CountVerdict>> {
   const known = new Map<number, CountVerdict>();
   const evaluate = async (count: number) => known.get(count) ?? evaluateCount(search, count);
@@ -207,9 +218,15 @@ async function findUnrefuted(
   const ample = Math.min(max, 2 * (first.count ?? 0) + 1);
   for (let found = first; found.enough !== null; found = await findCapacity({ min, max, evaluate })) {
     const { enough, evaluations } = found;
-    if (!(await isRefuted(enough))) return found;
-    if (enough.count >= ample || (await isRefuted({ ...enough, count: ample }, true))) break;
-    const failed = { ...enough, met: false, detail: REFUTED_TEXT, headroomAfterLoss: undefined };
+    const risks = await challenge?.(enough);
+    if (risks?.inNewCluster !== "missed") return found;
+    if (
+      enough.count >= ample ||
+      (await challenge?.({ ...enough, count: ample }, true))?.inNewCluster === "missed"
+    )
+      break;
+    const replay = saveRefutation(risks, enough.count, search.planFolder);
+    const failed = { ...enough, met: false, detail: REFUTED_TEXT, replay, headroomAfterLoss: undefined };
     onEvaluated(failed);
     for (const one of [...evaluations, failed]) known.set(one.count, one);
   }

@@ -14,7 +14,8 @@ import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
-import { failureFamilies, separateTimeUs } from "./failure-families.js";
+import { failureFamilies } from "./failure-families.js";
+import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { findFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, type Finding, runPass } from "./search.js";
@@ -35,7 +36,7 @@ export interface ChallengeOptions extends TrialOptions {
   readonly skipsHistory?: boolean;
 }
 
-/** `version` is `opened`, compiled with `--each-failure`. Returns undefined if the search was interrupted. */
+/** `version` is `opened`, compiled with its failures. Returns undefined if the search was interrupted. */
 export async function challengePlacements(
   opened: OpenedScenario,
   { compiled, objectives }: Version,
@@ -43,9 +44,8 @@ export async function challengePlacements(
 ): Promise<Challenge | undefined> {
   const parts: Challenge[] = [];
   const witnessFiles = new Set<string>();
-  const timesUs = new Set(
-    compiled.model.failures.flatMap((one) => separateTimeUs(one, compiled.model) ?? []),
-  );
+  const { model } = compiled;
+  const timesUs = new Set(turnsOf(model).flatMap((one) => firstFailureUs(one, model) ?? []));
   try {
     for (const [policy, atUs] of cross(compiled.policies, timesUs)) {
       const files = { ...opened, policies: opened.policies.filter(({ name }) => name === policy.name) };
@@ -79,10 +79,8 @@ async function challengePolicy(
     objectives,
   } = trials.original;
   const { own, samples, screening } = await screenedSamples(trials.original, trials.atUs, trials.rounds);
-  const failures = model.failures.filter(
-    (one) => isWanted(one) && separateTimeUs(one, model) === trials.atUs,
-  );
-  const searches = failureFamilies({ ...model, failures }).map(
+  const turns = turnsOf(model).filter((one) => isWanted(one) && firstFailureUs(one, model) === trials.atUs);
+  const searches = failureFamilies(turns, model, files.options.eachFailure === true).map(
     (family) => new FamilySearch(family, screening),
   );
   // Under an objective on the mean, a placement that only some runs had can still be a risk.
@@ -111,7 +109,7 @@ async function challengePolicy(
       culprit: { kind, count, size, dependent },
     } of same) {
       const fields = fieldsOf(finding, finding.misses);
-      if (!(await trials.fails(files, fields))) continue;
+      if (!(await trials.fails(files, fields, finding.failure))) continue;
       const {
         place,
         placement: { history },

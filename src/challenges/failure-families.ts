@@ -1,12 +1,13 @@
 /**
- * Groups the failures that one search covers. A centre, site or link has its own. All nodes share one, and so do all
- * racks, because a placement decides which of them is the worst to lose.
+ * Groups the failures that one search covers. Like failures of single nodes share one, and so do those of racks, because
+ * a placement decides which of them is the worst to lose. Every other kind of run has its own.
  */
 
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { placeText, termFor } from "../base/topology-terms.js";
-import type { Micros } from "../base/units/time.js";
+import { groupedBy } from "../base/units/lists.js";
+import { listText } from "../base/words.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
@@ -14,84 +15,141 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../kube/api/well-known
 import type { FailureInput } from "../scenario/schema/failures.js";
 import { LABEL_RACK } from "../topology/topology.js";
 import type { Division } from "./exposures.js";
+import { failuresWith } from "./failure-runs.js";
 
 /** A failure of the scenario, with the target that a placement calls for. */
 export interface AimedFailure {
   readonly own: FailureModel;
   readonly targets: readonly FailureTarget[];
-  readonly scope: FailureInput["scope"];
+  /** Set if a witness can have this one failure instead of all that the file has. */
+  readonly scope: FailureInput["scope"] | undefined;
 }
 
 export interface FailureFamily extends Division {
   aimedAt(place: string): AimedFailure;
 }
 
-/** Returns undefined unless the failure happens once, in runs of its own. */
-export function separateTimeUs(
-  { occurrence, separateRuns }: FailureModel,
-  { failures }: Model,
-): Micros | undefined {
-  const isAlone = separateRuns || failures.length === 1;
-  return isAlone && occurrence.kind === "at" && occurrence.timesUs.length === 1
-    ? occurrence.timesUs[0]
-    : undefined;
+interface Place {
+  readonly name: string;
+  readonly nodes: readonly number[];
+  readonly topologyKey: string;
+  readonly scope?: FailureInput["scope"];
 }
 
-/** Each failure of the model must have runs of its own. */
-export function failureFamilies(model: Model): FailureFamily[] {
-  const failures = model.failures.filter(({ kind, targets }) =>
-    kind === "linkDown" ? targets.length === 2 : ["power", "isolate"].includes(kind) && targets.length === 1,
-  );
+/** `areStandard` is set for the failures of `--each-failure`, in which a few machines stand for all. */
+export function failureFamilies(
+  turns: readonly FailureModel[],
+  model: Model,
+  areStandard: boolean,
+): FailureFamily[] {
+  const isAlone = (own: FailureModel): boolean => failuresWith(own, model).length === 1;
+  const machineOf = (own: FailureModel) =>
+    MACHINES.find((kind) => isAlone(own) && own.targets.length === 1 && own.targets[0]?.kind === kind);
+  const effectOf = ({ name, targets, expected, ...effect }: FailureModel): string =>
+    areStandard ? effect.kind : JSON.stringify(effect);
   return [
-    ...failures.flatMap((failure) => ofPlace(failure, model) ?? []),
-    ...(["rack", "node"] as const).flatMap((kind) => {
-      const own = failures.filter((one) => one.kind === "power" && one.targets[0]?.kind === kind);
-      return own.length === 0 ? [] : ofMachines(kind, own, model);
+    ...turns.flatMap((own) => (machineOf(own) ? [] : ofRun(own, model, areStandard))),
+    ...MACHINES.flatMap((kind) => {
+      const alike = groupedBy(
+        turns.filter((own) => machineOf(own) === kind),
+        effectOf,
+      );
+      return Array.from(alike.values(), (own) => ofMachines(kind, own, model, areStandard));
     }),
   ];
 }
 
-function ofPlace(own: FailureModel, { topology, terms }: Model): FailureFamily | undefined {
-  const { kind, targets } = own;
-  const [target] = targets;
-  const centreName = (id: number): string => topology.centres[id]?.name ?? "";
-  const centre = (id: number) =>
-    [placeText(termFor("centre", terms), centreName(id)), { kind: "centre", centre: id }] as const;
-  const family = (
-    scope: FailureInput["scope"],
-    topologyKey: string,
-    ...sides: (readonly [string, FailureTarget])[]
-  ): FailureFamily => {
-    const places = new Map(
-      sides.flatMap(([place, side]) =>
-        nodesOf(topology, side).map((id) => [topology.nodes[id]?.name, place]),
-      ),
+const MACHINES = ["rack", "node"] as const;
+
+/** Whether its kind, its scope, one time and a duration describe the failure. */
+function isPlain({ kind, occurrence, repairUs, targets }: FailureModel): boolean {
+  return (
+    ["power", "isolate", "linkDown"].includes(kind) &&
+    occurrence.kind === "at" &&
+    occurrence.timesUs.length === 1 &&
+    (repairUs?.kind ?? "constant") === "constant" &&
+    !targets.some((one) => one.kind === "link" && one.losesCarrier)
+  );
+}
+
+/** What the places of a run hold together matters too, because they can be down at the same time. */
+function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFamily[] {
+  const failures = failuresWith(own, model);
+  const placesIn = (some: readonly FailureModel[]): Place[] => {
+    const all = some.flatMap(({ targets }) => targets).flatMap((target) => placesOf(target, model));
+    return [...groupedBy(all, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1));
+  };
+  const places = placesIn(failures);
+  const isLink = own.kind === "linkDown" && places.length === 2;
+  const isSingle = failures.length === 1 && own.targets.length === (isLink ? 2 : 1);
+  const scope = isSingle && (isStandard || isPlain(own)) ? places[0]?.scope : undefined;
+  const cutOff = placesIn(failures.filter(({ kind }) => kind !== "power")).map(({ name }) => name);
+  const family = (topologyKey: string, sides: readonly Pick<Place, "name" | "nodes">[]): FailureFamily => {
+    const names = new Map(
+      sides.flatMap(({ name, nodes }) => nodes.map((id) => [model.topology.nodes[id]?.name, name])),
     );
     return {
       topologyKey,
       isInterchangeable: false,
-      placeOf: (node) => places.get(node),
-      cutOff: kind === "power" ? [] : sides.map(([place]) => place),
-      aimedAt: () => ({ own, targets, scope }),
+      placeOf: (node) => names.get(node),
+      cutOff: cutOff.filter((place) => sides.some(({ name }) => name === place)),
+      aimedAt: () => ({ own, targets: own.targets, scope }),
     };
   };
-  switch (target?.kind) {
+  const together = {
+    name: listText(
+      places.map(({ name }) => name),
+      3,
+    ),
+    nodes: places.flatMap(({ nodes }) => nodes),
+  };
+  return [
+    ...Array.from(
+      groupedBy(places, ({ topologyKey }) => topologyKey),
+      ([key, sides]) => family(key, sides),
+    ),
+    ...(isSingle ? [] : places.slice(1, 2).map(({ topologyKey }) => family(topologyKey, [together]))),
+  ];
+}
+
+/** A link has two places. A cluster has none, because it takes all its pods wherever they run. */
+function placesOf(target: FailureTarget, model: Model): Place[] {
+  const { topology, terms } = model;
+  const place = (
+    kind: string,
+    topologyKey: string,
+    { name = "" }: { readonly name?: string } = {},
+  ): Place[] => [
+    {
+      name: placeText(termFor(kind, terms), name),
+      nodes: nodesOf(topology, target),
+      topologyKey,
+      scope: { [kind]: name },
+    },
+  ];
+  switch (target.kind) {
+    case "node":
+      return place("node", LABEL_HOSTNAME, topology.nodes[target.node]);
+    case "rack":
+      return place("rack", LABEL_RACK, topology.racks[target.rack]);
     case "centre":
-      return family({ centre: centreName(target.centre) }, LABEL_ZONE, centre(target.centre));
-    case "site": {
-      const site = topology.sites[target.site]?.name ?? "";
-      return family({ site }, LABEL_REGION, [placeText(termFor("site", terms), site), target]);
+      return place("centre", LABEL_ZONE, topology.centres[target.centre]);
+    case "site":
+      return place("site", LABEL_REGION, topology.sites[target.site]);
+    case "link": {
+      const [from = "", to = ""] = [target.from, target.to].map((id) => topology.centres[id]?.name);
+      return [target.from, target.to]
+        .flatMap((centre) => placesOf({ kind: "centre", centre }, model))
+        .map((side) => ({ ...side, scope: { between: [from, to] } }));
     }
-    case "link":
-      return family(
-        { between: [centreName(target.from), centreName(target.to)] },
-        LABEL_ZONE,
-        centre(target.from),
-        centre(target.to),
-      );
+    case "nodeOf":
+      return topology.nodes.map(({ name, id }) => ({
+        name: placeText("node", name),
+        nodes: [id],
+        topologyKey: LABEL_HOSTNAME,
+      }));
     default:
-      // A lost cluster takes all its pods, wherever they run.
-      return undefined;
+      return [];
   }
 }
 
@@ -99,16 +157,20 @@ function ofMachines(
   kind: "rack" | "node",
   failures: readonly FailureModel[],
   { topology }: Model,
+  standForAll: boolean,
 ): FailureFamily {
   const machines = kind === "rack" ? topology.racks : topology.nodes;
-  const ids = new Map(machines.map(({ name, id }) => [placeText(kind, name), id]));
-  const names = [...ids.keys()];
+  const idOf = ({ targets: [target] }: FailureModel): number =>
+    target?.kind === "rack" ? target.rack : target?.kind === "node" ? target.node : -1;
+  const failing = new Set(standForAll ? machines.keys() : failures.map(idOf));
+  const names = machines.map(({ name, id }) => (failing.has(id) ? placeText(kind, name) : undefined));
+  const ids = new Map(Array.from(failing, (id) => [names[id], id]));
   const places = new Map(
     topology.nodes.map(({ name, id, rack }) => [name, names[kind === "rack" ? rack : id]]),
   );
   /** The run counts in the row of the most similar machine. */
-  const similarity = ({ targets: [target] }: FailureModel, id: number): number => {
-    const other = target?.kind === "rack" ? target.rack : target?.kind === "node" ? target.node : -1;
+  const similarity = (failure: FailureModel, id: number): number => {
+    const other = idOf(failure);
     const samePool = kind === "node" && topology.nodes[other]?.pool === topology.nodes[id]?.pool;
     return (
       4 * Number(other === id) +
@@ -124,9 +186,8 @@ function ofMachines(
     aimedAt(place) {
       const { id, name } = present(machines[ids.get(place) ?? -1], "a place is a machine");
       const own = failures.reduce((best, one) => (similarity(one, id) > similarity(best, id) ? one : best));
-      return kind === "rack"
-        ? { own, targets: [{ kind, rack: id }], scope: { rack: name } }
-        : { own, targets: [{ kind, node: id }], scope: { node: name } };
+      const target = kind === "rack" ? { kind, rack: id } : { kind, node: id };
+      return { own, targets: [target], scope: standForAll || isPlain(own) ? { [kind]: name } : undefined };
     },
   };
 }

@@ -26,6 +26,7 @@ import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import type { SampledPlacement } from "../snapshot/sampling/samples.js";
 import type { AimedFailure } from "./failure-families.js";
+import { failuresWith, turnsOf } from "./failure-runs.js";
 import { withFields } from "./witness.js";
 
 export type Version = Pick<ValidatedScenario, "compiled" | "objectives">;
@@ -68,12 +69,12 @@ export class Trials {
   readonly #options: TrialOptions;
   readonly #baselines = new Map<FailureModel, Baseline>();
 
-  /** `original` has one policy, and failures that take turns. The trials are for those that begin at `atUs`. */
+  /** `original` has one policy. The trials are for the runs whose first failure begins at `atUs`. */
   constructor(original: Version, atUs: Micros, options: TrialOptions) {
     const { model, replications } = original.compiled;
     this.original = original;
     this.atUs = atUs;
-    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / model.failures.length));
+    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / turnsOf(model).length));
     this.#options = options;
   }
 
@@ -130,12 +131,12 @@ export class Trials {
     files: OpenedScenario,
     trials: readonly { readonly failure: AimedFailure; readonly placement?: SampledPlacement }[],
   ): Promise<TrialResult[]> {
-    const { horizonUs, earlyEnd } = this.original.compiled.model;
+    const { horizonUs, earlyEnd, failures } = this.original.compiled.model;
     const versions = trials.map(({ failure: { own, targets }, placement }) => {
       const { compiled } = compileWith(files, placement ? placementFields(files, placement) : {}, horizonUs);
       const { targetByRound: _, ...failure } = own;
       return withFailure(
-        { ...this.original, compiled: { ...compiled, model: { ...compiled.model, earlyEnd } } },
+        { ...this.original, compiled: { ...compiled, model: { ...compiled.model, earlyEnd, failures } } },
         { ...failure, targets },
       );
     });
@@ -160,8 +161,9 @@ export class Trials {
   }
 
   /** Whether `seatrial run` misses an objective with these fields. */
-  async fails(files: OpenedScenario, fields: ScenarioFields): Promise<boolean> {
-    const version = compileWith(files, fields);
+  async fails(files: OpenedScenario, fields: ScenarioFields, { own, scope }: AimedFailure): Promise<boolean> {
+    const whole = compileWith(files, fields);
+    const version = scope === undefined ? withFailure(whole, own) : whole;
     this.simulations++;
     const ended = await this.#simulate([version.compiled]);
     return ended.some(({ run }) => missesIn(resultsOf(version, run), "").length > 0);
@@ -255,7 +257,11 @@ export function isOnEveryRun(objective: Objective | undefined): boolean {
 function withFailure({ compiled, objectives }: Version, failure: FailureModel): Version {
   return {
     objectives,
-    compiled: { ...compiled, replications: 1, model: { ...compiled.model, failures: [failure] } },
+    compiled: {
+      ...compiled,
+      replications: 1,
+      model: { ...compiled.model, failures: failuresWith(failure, compiled.model) },
+    },
   };
 }
 

@@ -3,7 +3,7 @@
 import { parseSubject } from "../base/metrics/subject.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { Miss } from "../outages/risks.js";
+import type { Miss, Risk } from "../outages/risks.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { Scenario, ScenarioFields } from "../scenario/schema/scenario.js";
 import type { Finding } from "./search.js";
@@ -17,6 +17,7 @@ export function withFields({ spec, ...head }: Scenario, fields: ScenarioFields):
     spec: {
       ...spec,
       ...fields,
+      ...(fields.horizon !== undefined && { endWithTraces: undefined }),
       ...(fields.workload && { workload: { ...spec.workload, ...fields.workload } }),
     },
   };
@@ -30,6 +31,7 @@ export function failureFields(
   wanted: readonly Pick<Miss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
+  if (scope === undefined) return { replications: 1 };
   const objectives = (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
     wanted.some(({ objective }) => objective === compiled[index]) ? written : [],
   );
@@ -37,10 +39,15 @@ export function failureFields(
   return {
     replications: 1,
     horizon: formatDuration(run.endUs ?? results.model.horizonUs),
-    endWithTraces: undefined,
     failures: [{ kind: own.kind, scope, at: formatDuration(atUs), ...repair }],
     objectives,
   };
+}
+
+/** Marks the risk as that of one of several layouts, variants or months, whose witnesses share a folder. */
+export function ofCandidate({ witness, ...risk }: Risk, candidate: string, filePrefix: string): Risk {
+  const file = witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
+  return { ...risk, candidate, witness: { ...witness, file } };
 }
 
 const NAME_MAX = 80;

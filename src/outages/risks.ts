@@ -46,8 +46,8 @@ export interface Miss {
 /** A placement of one workload or store on which a simulated failure has missed an objective. */
 export interface Risk {
   readonly policy: string;
-  /** Set in a comparison of layouts. */
-  readonly layout?: string;
+  /** The layout, variant or month, if there are several. */
+  readonly candidate?: string;
   readonly of: string;
   readonly history: History;
   /** The witness has `count` of `size` in `place`, such as `centre a`. */

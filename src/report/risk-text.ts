@@ -86,12 +86,15 @@ export interface RiskGroup {
 
 /** Risks with one remedy form one group. `namesPolicy` is set in a comparison of policies. */
 export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): RiskGroup[] {
-  const groups = groupedBy(all, ({ layout, policy, of, fix }) => `${layout ?? policy} ${fix?.changes ?? of}`);
+  const groups = groupedBy(
+    all,
+    ({ candidate, policy, of, fix }) => `${candidate ?? policy} ${fix?.changes ?? of}`,
+  );
   return [...groups.values()].flatMap(([first, ...others]): RiskGroup | [] => {
     if (first === undefined) return [];
     const alike =
       others.length === 0 ? "" : `; ${namesOf(others)} ${others.length === 1 ? "is" : "are"} at risk too`;
-    const candidate = first.layout ?? (namesPolicy ? first.policy : undefined);
+    const candidate = first.candidate ?? (namesPolicy ? first.policy : undefined);
     const clause = `${candidate === undefined ? "" : `with ${candidate}, `}${riskClause(first)}`;
     return {
       risks: [first, ...others],

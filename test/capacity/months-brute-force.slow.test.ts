@@ -5,7 +5,7 @@
 import { range, sum } from "d3-array";
 import { afterAll, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";
 

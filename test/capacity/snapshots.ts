@@ -1,6 +1,6 @@
 /** Builds small snapshots whose pods differ from their templates, and plans them. */
 import { join } from "node:path";
-import type { MultiPoolReport } from "../../src/capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planLines } from "../../src/report/terminal/plan.js";

@@ -62,16 +62,21 @@ export function isCentreLoss({ kind, targets }: FailureModel): boolean {
   return kind === "power" && targets[0]?.kind === "centre";
 }
 
+export async function openedOf(spec: object, eachFailure: boolean) {
+  const opened = await openScenario(FILE, { eachFailure, replications: 1 }, "first", filesOf(spec));
+  return { opened, version: await compileWithFailures(opened) };
+}
+
 /** By default, it challenges only the loss of the first centre, and looks for no fix. */
-export async function challengeOf(spec: object, options: Partial<ChallengeOptions> = {}) {
-  const opened = await openScenario(FILE, { eachFailure: true, replications: 1 }, "first", filesOf(spec));
+export async function challengeOf(spec: object, options: Partial<ChallengeOptions> = {}, eachFailure = true) {
+  const { opened, version } = await openedOf(spec, eachFailure);
   const defaults = {
     workers: 0,
     skipsFixes: true,
     isWanted: ({ name }: FailureModel) => name === "centre a lost",
   };
   return present(
-    await challengePlacements(opened, await compileWithFailures(opened), { ...defaults, ...options }),
+    await challengePlacements(opened, version, { ...defaults, ...options }),
     "nothing interrupts it",
   );
 }

@@ -19,6 +19,7 @@ import { isExactRun } from "../../experiments/statistics/summary.js";
 import { formatPath } from "../../kube/read/field.js";
 import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { isTuningPath } from "../../scenario/tuning-paths.js";
+import type { ChallengedVariant } from "./study-challenges.js";
 import type { JudgedHead } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 
@@ -36,9 +37,10 @@ export async function confirmWinner(
   head: StudyHead,
   extend: ExtendStudy,
   ended: readonly EndedRun<StudyRun>[],
+  challenged: readonly ChallengedVariant[],
   { progressOf, ...runner }: FollowUpOptions,
 ): Promise<Tuning | undefined> {
-  const entrants = entrantsOf(head, ended);
+  const entrants = entrantsOf(head, summariseStudy(head, ended, challenged));
   if (entrants === undefined) return { outcome: "noWinner" };
   const [baseline, winner] = entrants;
   const turnsIn = ({ separateFailures }: StudyHead, { variant }: Entrant): number =>
@@ -139,8 +141,10 @@ export async function confirmWinner(
 }
 
 /** Returns the baseline and the winner, or undefined if the study has no other winner than the baseline. */
-function entrantsOf(head: StudyHead, ended: readonly EndedRun<StudyRun>[]): [Entrant, Entrant] | undefined {
-  const { summary, choice } = summariseStudy(head, ended);
+function entrantsOf(
+  head: StudyHead,
+  { summary, choice }: ReturnType<typeof summariseStudy>,
+): [Entrant, Entrant] | undefined {
   const nameOf = variantNamer(head);
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   if (best === undefined || !choice.passes) return undefined;

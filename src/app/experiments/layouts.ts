@@ -51,8 +51,9 @@ import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
+import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
 import type { ChallengedScenario } from "./challenge.js";
-import { layoutFindings, layoutWitnesses, nextToChallenge } from "./layout-challenges.js";
+import { layoutCandidates, nextToChallenge } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
 
@@ -111,9 +112,10 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       ]),
       unmodelledDoubts([...unmodelled.values()]),
     );
+    const challenged = layoutCandidates(challenges, view);
     const answer = {
       ...withUnmodelled(layoutsAnswer(view, judgement), [...unmodelled.values()]),
-      ...(challenges.size > 0 && { placements: layoutFindings(challenges, view) }),
+      ...(challenges.size > 0 && { placements: candidateFindings(challenged) }),
     };
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
     return {
@@ -123,7 +125,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       write: (folder) =>
         writeLayoutResults(folder, all, complete, verdicts, [
           reportFile(layoutsReport(details)),
-          ...layoutWitnesses(challenges, folder),
+          ...candidateWitnesses(challenged, folder),
         ]),
     };
   },
@@ -240,7 +242,7 @@ function withChallenges(
 ): LayoutsExperiment {
   return {
     ...experiment,
-    followsUpInShard: true,
+    followsUpInShard: "first",
     async followUp(outcomes, runner) {
       const challenged: Record<number, ChallengedScenario> = {};
       const setup = { ...experiment.setup, challenged };

@@ -65,7 +65,8 @@ export function mergeShards(
     return stored;
   };
   const stored = new Map(shards.map((shard) => [shard.index, read(shard.folder)]));
-  const experiment = { kind, head, setup: stored.get(0)?.setup };
+  const setups = Array.from(stored.values(), ({ setup }) => setup);
+  const experiment = { kind, head, setup: kind.tables?.merge(setups) ?? stored.get(0)?.setup };
   makeFolder(out);
   const claim = { files: resultFiles(experiment), onSetAside: options.onSetAside };
   const execution = withResultsFolder(out, claim, (folder) => {

@@ -65,11 +65,7 @@ export async function openFile(
   }
   if (kind === "Study" && options.variant === undefined) {
     const expected = "applies only to a scenario, or to one variant of a study (--variant)";
-    refuseOptions(
-      options,
-      ["policy", "primary", "until", "nodes", "replication", "events", "failOnRisk"],
-      expected,
-    );
+    refuseOptions(options, ["policy", "primary", "until", "nodes", "replication", "events"], expected);
     return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
   }
   if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);

@@ -297,7 +297,7 @@ export async function openScenarioExperiment(
       ...(options.tryFixes ? [IMPROVEMENTS_FILE] : []),
       ...(options.margins ? [MARGINS_FILE] : []),
     ],
-    followsUpInShard: !options.tryFixes && !options.margins,
+    ...(!options.tryFixes && !options.margins && { followsUpInShard: "first" }),
     followUp: async (outcomes, runner) => {
       const given = [opened, { compiled, objectives }, outcomes, runner] as const;
       const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));

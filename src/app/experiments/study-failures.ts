@@ -2,12 +2,14 @@
 import { present } from "../../base/assert.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { Problems } from "../../kube/read/problems.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { withDerivedScenario } from "../../scenario/scenario.js";
 
 /** What the flag changes in a variant. The rest is compiled again when it is needed, because a model can be large. */
 interface Changes extends Pick<ScenarioModel, "replications" | "wantedReplications" | "assumptions"> {
@@ -59,6 +61,7 @@ export async function withStandardFailures(
       separateFailures: contexts.map(({ separateFailures }) => separateFailures),
       eachFailure,
     },
+    openedVariant: (variant) => withAppliedObjectives(opened, variant),
     compiledVariant(variant) {
       const { model, ...rest } = present(changes.get(variant), "the variant has its failures");
       const compiled = opened.compiledVariant(variant, model.horizonUs);
@@ -68,14 +71,17 @@ export async function withStandardFailures(
 }
 
 /** An objective that names a failure of the file applies to the standard failure that replaces it. */
-function ownObjectives({ study, openedVariant, compiledVariant }: OpenedStudy, variant: number): Objective[] {
-  const { parsed } = openedVariant(variant);
-  const spec = { ...parsed.scenario.spec, objectives: study.written.spec.objectives };
-  const place = { document: study.document, at: ["spec"] };
-  return resolveObjectives(
-    { ...parsed, scenario: { ...parsed.scenario, spec } },
-    compiledVariant(variant).model,
-    place,
-    new Problems(),
-  );
+function ownObjectives(opened: OpenedStudy, variant: number): Objective[] {
+  const place = { document: opened.study.document, at: ["spec"] };
+  const { parsed } = withAppliedObjectives(opened, variant);
+  return resolveObjectives(parsed, opened.compiledVariant(variant).model, place, new Problems());
+}
+
+/** If the study has objectives, they replace those of its scenario. */
+function withAppliedObjectives({ study, plan, openedVariant }: OpenedStudy, variant: number): OpenedScenario {
+  const opened = openedVariant(variant);
+  if (plan.objectives === undefined) return opened;
+  const { spec, ...head } = opened.parsed.scenario;
+  const scenario = { ...head, spec: { ...spec, objectives: study.written.spec.objectives } };
+  return { ...opened, parsed: withDerivedScenario(opened.parsed, scenario) };
 }

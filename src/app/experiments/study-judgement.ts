@@ -1,4 +1,5 @@
 /** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
+import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, objectivesOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
@@ -7,6 +8,7 @@ import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { RunSummary } from "../../experiments/runner/task.js";
 import { type Judgement, type Measurement, type Outcome, withDoubts } from "../../outages/judgement/judge.js";
 import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../outages/judgement/outcomes.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
 import { areObjectivesAssumed } from "../../outages/scenario-results.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
@@ -31,7 +33,7 @@ export function variantRequirements(
   return { requirements };
 }
 
-export function outcomeJsonOf({ series: _, ...run }: RunSummary, facts: TrialFacts): string {
+export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, facts: TrialFacts): string {
   const outcomes = outcomesOf({ ...facts, runs: [run], verdicts: [] }, run.policy);
   return JSON.stringify(outcomes.map(({ verdicts: _none, ...outcome }) => outcome));
 }
@@ -45,10 +47,14 @@ export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): 
 export function judgeVariant(
   head: JudgedHead,
   variant: number,
-  runs: readonly StudyRun[],
+  runs: readonly Pick<StudyRun, "outcomeJson">[],
   verdicts: readonly Measurement[],
+  doubtsUnder: (failure: string) => Reason[],
 ): Judgement {
-  const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? []));
+  const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? [])).map((one) => ({
+    ...one,
+    doubts: [...(one.doubts ?? []), ...doubtsUnder(one.failure ?? "")],
+  }));
   const { result, reasons } = withDoubts(
     judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
     head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
@@ -61,7 +67,11 @@ export function judgeVariant(
 }
 
 export function hasRequirements(head: JudgedHead): boolean {
-  return valueIndicesOf(head).some((_, variant) => requiresAnything(requiredOf(head, variant)));
+  return valueIndicesOf(head).some((_, variant) => requiresAnythingOf(head, variant));
+}
+
+export function requiresAnythingOf(head: JudgedHead, variant: number): boolean {
+  return requiresAnything(requiredOf(head, variant));
 }
 
 function requiredOf(head: JudgedHead, variant: number): Requirements {

@@ -23,8 +23,10 @@ import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
 import { studyRankings } from "../../experiments/results/rankings.js";
+import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import {
+  PLACEMENTS_FILE,
   policyFileOf,
   readStudyResults,
   STUDY_TABLES,
@@ -47,8 +49,17 @@ import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
+import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
+import {
+  type ChallengedVariant,
+  challengeFiles,
+  challengeVariants,
+  partOf,
+  readChallenges,
+  variantCandidates,
+} from "./study-challenges.js";
 import { withStandardFailures } from "./study-failures.js";
 import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
@@ -59,6 +70,7 @@ interface Setup {
   /** The file of each policy that has one. */
   readonly filesOfPolicies?: readonly (string | undefined)[];
   readonly tuning?: Tuning | undefined;
+  readonly challenged?: readonly ChallengedVariant[];
 }
 
 const NOT_RUN: Tuning = { outcome: "notRun" };
@@ -67,7 +79,12 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
     const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, verdicts, judgements, choice, warnings } = summariseStudy(head, ended);
+    const { summary, runs, verdicts, judgements, choice, warnings, challenged } = summariseStudy(
+      head,
+      ended,
+      setup.challenged,
+    );
+    const candidates = variantCandidates(head, challenged, choice.chosen);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
     const judgement = withDoubts(
       combined([...judgements.values()]),
@@ -85,24 +102,31 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const details: StudyDetails = {
       kind: "Study",
       head,
-      answer,
+      answer: { ...answer, ...(candidates.length > 0 && { placements: candidateFindings(candidates) }) },
       summary,
       runs,
       verdicts,
       ...(tuning && { tuning }),
     };
-    const pages = () =>
-      head.shard === undefined ? [...tuningFiles(tuning), reportFile(studyReport(details))] : [];
+    const extra = (folder: ResultsFolder) =>
+      head.shard === undefined
+        ? [
+            ...tuningFiles(tuning),
+            reportFile(studyReport(details)),
+            ...candidateWitnesses(candidates, folder),
+          ]
+        : challengeFiles(setup.challenged ?? []);
     return {
       details,
       verdicts,
       warnings,
-      write: (folder) => writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }, pages()),
+      write: (folder) =>
+        writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }, extra(folder)),
     };
   },
   files(_, head) {
     const { shard, objectives = [], eachFailure = [{ objectives }] } = head as StudyHead;
-    if (shard !== undefined) return STUDY_TABLES;
+    if (shard !== undefined) return [...STUDY_TABLES, ...("eachFailure" in head ? [PLACEMENTS_FILE] : [])];
     return [
       ...STUDY_TABLES,
       REPORT_FILE,
@@ -140,7 +164,11 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     return { ...failure, repeat: commandLine(words) };
   },
   tables: {
-    read: (folder, head) => ({ setup: {}, runs: readStudyResults(folder, head as StudyHead) }),
+    read: (folder, head) => ({
+      setup: { challenged: readChallenges(folder) },
+      runs: readStudyResults(folder, head as StudyHead),
+    }),
+    merge: (setups) => ({ challenged: setups.flatMap(({ challenged = [] }) => challenged) }),
   },
 };
 
@@ -182,25 +210,33 @@ export async function openStudyExperiment(
   };
   const setup = { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) };
   const runPlan = studyRunPlan(opened);
+  const extended: ExtendStudy = async (variants, rounds) => {
+    if (!eachFailure) return { head, plan: runPlan };
+    // New seeds place the pods differently, so other machines are equivalent.
+    const longer = await withStandardFailures(written, { variants, rounds });
+    return {
+      head: { ...head, ...longer.plan, ...variantRequirements(longer, variants) },
+      plan: studyRunPlan(longer),
+    };
+  };
   return {
     kind: STUDY,
     head,
     setup,
     plan: runPlan,
-    ...(plan.tunedAxes && {
-      followUpFiles: [CONFIRMATION_FILE, TUNED_FILE],
-      followUp: async (outcomes, runner) => {
+    ...(plan.tunedAxes && { followUpFiles: [CONFIRMATION_FILE, TUNED_FILE] }),
+    ...(eachFailure && { followsUpInShard: "each" }),
+    ...((eachFailure || plan.tunedAxes) && {
+      followUp: async (outcomes, runner, shard) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");
-        const extended: ExtendStudy = async (variants, rounds) => {
-          if (!eachFailure) return { head, plan: runPlan };
-          // New seeds place the pods differently, so other machines are equivalent.
-          const longer = await withStandardFailures(written, { variants, rounds });
-          return {
-            head: { ...head, ...longer.plan, ...variantRequirements(longer, variants) },
-            plan: studyRunPlan(longer),
-          };
+        const wanted = shard ? partOf(head, shard) : summariseStudy(head, ended).unchallenged;
+        const challenged = await challengeVariants(opened, wanted, runner);
+        if (shard || !plan.tunedAxes) return { ...setup, challenged };
+        return {
+          ...setup,
+          challenged,
+          tuning: await confirmWinner(opened, head, extended, ended, challenged, runner),
         };
-        return { ...setup, tuning: await confirmWinner(opened, head, extended, ended, runner) };
       },
     }),
     source: {

@@ -1,5 +1,6 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
 
+import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
 import { studyChoice, type VariantChoice, variantNamer } from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
@@ -15,8 +16,12 @@ import {
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { fails, type Judgement, ofCandidate, withDoubts } from "../../outages/judgement/judge.js";
+import { type PlacementFindings, placementDoubts } from "../../outages/risks.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
-import { type JudgedHead, judgeVariant, storedOutcomes } from "./study-judgement.js";
+import type { ChallengedVariant, VariantPolicy } from "./study-challenges.js";
+import { type JudgedHead, judgeVariant, requiresAnythingOf, storedOutcomes } from "./study-judgement.js";
+
+type JudgedRun = ChallengedVariant["chosenRuns"][number];
 
 const NO_OUTCOME =
   "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
@@ -25,22 +30,29 @@ const NO_OUTCOME =
 export function summariseStudy(
   plan: JudgedHead,
   ended: readonly EndedRun<StudyRun>[],
+  available: readonly ChallengedVariant[] = [],
 ): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
   /** By the name of the variant and policy. It is empty for a shard, and if the study requires nothing. */
   readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;
   readonly warnings: readonly string[];
+  /** The variants that pass their own runs under `--each-failure`, by whether `available` has them. */
+  readonly challenged: readonly ChallengedVariant[];
+  readonly unchallenged: readonly VariantPolicy[];
 } {
   const summariser = new StudySummariser(plan);
   const warnings = new Set<string>();
   const runs: RunRow[] = [];
   const evaluated = new Map<number, Verdict[]>();
-  const verdictsOf = ({ variant, policy }: { variant: number; policy: string }): Verdict[] =>
+  const verdictsOf = ({ variant, policy }: VariantPolicy): Verdict[] =>
     (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy);
   const nameOf = variantNamer(plan);
   const recoveries = new Map<string, Recovery | undefined>();
   const judgements = new Map<string, Judgement>();
   const withErrors = new Set<string>();
+  const challenges = groupedBy(available, ({ variant }) => variant);
+  const challenged: ChallengedVariant[] = [];
+  const unchallenged: VariantPolicy[] = [];
   let ofVariant: (VariantRun & StudyRun)[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
@@ -57,16 +69,33 @@ export function summariseStudy(
     if (ended[index + 1]?.variant === variant) continue;
     summariser.add(variant, ofVariant);
     evaluated.set(variant, variantVerdicts(plan, variant, ofVariant));
+    const counted: JudgedRun[] = [...ofVariant];
     for (const policy of plan.policies) {
       const name = nameOf({ variant, policy });
-      const own = ofVariant.filter((one) => one.policy === policy);
-      recoveries.set(name, slowestRecovery(name, own));
+      const isOwn = (one: { readonly policy: string }): boolean => one.policy === policy;
+      recoveries.set(name, slowestRecovery(name, ofVariant.filter(isOwn)));
       if (!isJudged(plan) || plan.shard !== undefined) continue;
-      const judgement = judgeVariant(plan, variant, own, verdictsOf({ variant, policy }));
+      const judged = (findings?: PlacementFindings): Judgement => {
+        const verdicts = verdictsOf({ variant, policy });
+        return judgeVariant(plan, variant, counted.filter(isOwn), verdicts, (failure) =>
+          findings ? placementDoubts(findings, policy, failure, verdicts) : [],
+        );
+      };
+      let judgement = judged();
+      if (plan.eachFailure !== undefined && requiresAnythingOf(plan, variant) && !fails(judgement)) {
+        const challenge = challenges.get(variant)?.find(isOwn);
+        if (challenge === undefined) {
+          unchallenged.push({ variant, policy });
+          judgement = withDoubts(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
+        } else {
+          challenged.push(challenge);
+          counted.push(...challenge.chosenRuns);
+          evaluated.set(variant, variantVerdicts(plan, variant, counted));
+          judgement = judged(challenge.findings);
+        }
+      }
       const errors = withErrors.has(name) ? [{ kind: "runError", of: "cluster" } as const] : [];
-      const mayBeLucky = plan.eachFailure !== undefined && judgement.result !== "none" && !fails(judgement);
-      const luck = mayBeLucky ? [{ kind: "unchallenged", of: "cluster", variant } as const] : [];
-      judgements.set(name, ofCandidate(withDoubts(judgement, [...errors, ...luck]), name));
+      judgements.set(name, ofCandidate(withDoubts(judgement, errors), name));
     }
     ofVariant = [];
   }
@@ -83,14 +112,19 @@ export function summariseStudy(
   );
   const baseline = recoveries.get(nameOf({ variant: 0, policy: plan.policies[0] ?? "" }));
   const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), baseline) ?? []);
-  return { summary, runs, verdicts, judgements, choice: { ...choice, slower }, warnings: [...warnings] };
+  return {
+    summary,
+    runs,
+    verdicts,
+    judgements,
+    choice: { ...choice, slower },
+    warnings: [...warnings],
+    challenged,
+    unchallenged,
+  };
 }
 
-function variantVerdicts(
-  plan: StudyHead,
-  variant: number,
-  runs: readonly (VariantRun & StudyRun)[],
-): Verdict[] {
+function variantVerdicts(plan: StudyHead, variant: number, runs: readonly JudgedRun[]): Verdict[] {
   const { policies, shard, separateFailures } = plan;
   const objectives = objectivesOf(plan, variant);
   // A shard has only some of the replications, so objectives are evaluated after the merge.

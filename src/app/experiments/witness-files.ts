@@ -19,7 +19,7 @@ export function witnessFiles(
     if (!risks.some(({ witness }) => witness.file === file))
       unlessSystemError(() => folder.removeEarlier(file));
   return risks.map((risk) => {
-    const base = present(bases[risk.layout ?? risk.policy], "a risk is of a policy that has run");
+    const base = present(bases[risk.candidate ?? risk.policy], "a risk is of a policy that has run");
     const { spec, ...head } = withFields(base.scenario, risk.witness.fields);
     // With the same name, its run would replace the results that it belongs to.
     const scenario = {
@@ -35,5 +35,5 @@ export function witnessFiles(
   });
 }
 
-/** The user's scenario with the command's options, by the name of the policy or layout. */
+/** The user's scenario with the command's options, by the name of the policy or candidate. */
 export type WitnessBases = Readonly<Record<string, PortableScenario>>;

@@ -5,13 +5,15 @@ import { decidingMisses, type PlanRisks } from "../risks.js";
 import type { Assessment, DesignSearch, SearchResult } from "./search.js";
 import { LAST_STAGE } from "./trial-runner.js";
 
+export type ChallengeDesign = (design: Assessment) => Promise<PlanRisks>;
+
 /** Each needs all stages of its trials, and a weakness of the manifests is often common to all designs. */
 const CHALLENGED_MAX = 4;
 
 /** If none of the challenged designs holds, the cheapest is the answer, with its risks. */
 export async function challengedChoice(
   search: DesignSearch,
-  challenge: (best: Assessment) => Promise<PlanRisks>,
+  challenge: ChallengeDesign,
 ): Promise<SearchResult & { readonly placements?: PlanRisks }> {
   let first: { readonly best: Assessment; readonly placements: PlanRisks } | undefined;
   let all: SearchResult["all"] = [];
@@ -30,4 +32,17 @@ export async function challengedChoice(
   const { best, placements } = present(first, "a design was challenged");
   search.refuted.delete(best.design);
   return { best, placements, all: all.map((one) => (one.design === best.design ? best : one)) };
+}
+
+/** A design that is shown beside the answer must not pass by a lucky placement either. */
+export async function challenged(
+  one: Assessment,
+  search: DesignSearch,
+  challenge: ChallengeDesign,
+): Promise<Assessment> {
+  if (one.result === "passes" && !search.refuted.has(one.design)) {
+    const risk = (await challenge(one)).risks.find((found) => decidingMisses(found).length > 0);
+    if (risk !== undefined) search.refuted.set(one.design, risk);
+  }
+  return search.unlessRefuted(one);
 }

@@ -27,7 +27,7 @@ import { challengePlanned, type PlanRisks } from "../risks.js";
 import { atPeakTraffic } from "../variant.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
-import { challengedChoice } from "./challenged-choice.js";
+import { type ChallengeDesign, challenged, challengedChoice } from "./challenged-choice.js";
 import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
@@ -191,7 +191,22 @@ async function planFor(
   const found = best ? [] : await conflictIn(search, searchWithout);
   const stricter = tradeOffs.flatMap((one) => one.stricter?.assessment ?? []);
   onPhase?.("Comparing the layouts");
-  const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter]);
+  const { designs, shown } = await comparedByLayout(
+    search,
+    basis,
+    best,
+    [...all, ...stricter],
+    async (one) => {
+      const { text, options } = present(
+        await fileOf(one, PLAN_FILES.planned),
+        "a design that passes has nodes",
+      );
+      return challengePlanned(
+        { text, options: { ...options, replications: 1 } },
+        { ...context, isSideQuestion: true },
+      );
+    },
+  );
   const conflict = best ? [] : await explained(found, search, { designs, shown });
   onPhase?.(best ? "Improving the answer" : "Improving the nearest design");
   const failed = [
@@ -245,6 +260,7 @@ async function comparedByLayout(
   basis: Basis,
   best: Assessment | undefined,
   assessed: readonly Assessment[],
+  challenge: ChallengeDesign,
 ): Promise<Pick<DesignPlan, "designs" | "shown">> {
   const { goal } = search;
   const known = new Map<Design, Assessment>();
@@ -263,7 +279,11 @@ async function comparedByLayout(
     const assessment =
       chosen.design === best?.design
         ? best
-        : await search.completed(chosen, goal.places.length > 0 ? "sites" : COMPARED_STAGE);
+        : await challenged(
+            await search.completed(chosen, goal.places.length > 0 ? "sites" : COMPARED_STAGE),
+            search,
+            challenge,
+          );
     known.set(assessment.design, assessment);
     shown.push({ assessment, model: await modelOf(assessment, basis, goal) });
   }

@@ -1,7 +1,8 @@
 /**
  * Confirms a schedule by simulation. Placement checks every month against every loss. Simulating them all would take too
  * long, so only the first, the last and the peak month are simulated, unless one of those needs more nodes. A month with
- * the nodes of the peak and no more load is left out, unless a Service or a workload is busiest in it.
+ * the nodes of the peak and no more load is left out, unless a Service or a workload is busiest in it, or a workload has
+ * its fewest replicas in it.
  */
 import type { Model } from "../../cluster/model/model.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
@@ -19,6 +20,7 @@ import { type SetAside, setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { withBusiestMonths } from "./busiest-months.js";
+import { challengeContextIn, extremeMonths } from "./month-risks.js";
 import { peakMonth } from "./resources.js";
 import { type Confirm, follow, type Months, poolsFrom, type Step } from "./schedule.js";
 
@@ -97,8 +99,8 @@ async function simulate(
       accepted,
       month === peak ? 1 : OTHER_MONTH_EFFORT,
     );
-    const hasPeakLoad = peak !== undefined && timeline.isWithin(peak, month);
-    const refute = hasPeakLoad ? refuterOf({ ...setup, cluster: own.cluster, resize }, input) : undefined;
+    const context = challengeContextIn(month, supplied, timeline, input);
+    const refute = refuterOf({ ...setup, cluster: own.cluster, resize }, context);
     const { counts, settled, hopeless, ...result } = await prove(
       given,
       { proven: false },
@@ -114,7 +116,7 @@ async function simulate(
     if (failure !== undefined) return undefined;
     // The caller tries again with higher limits.
     const canGrow = months.pools.some(({ name, max }) => (most[name] ?? max) < max);
-    const refuted = canGrow && (await refute?.(counts, result));
+    const refuted = canGrow && (await refute(counts, result));
     if (refuted && refuted.hopeless === undefined) return undefined;
     if (!isSame(given, counts)) own.correct(given, { ...shortfallOf(broken), left: [] });
     excused.push(...(result.excused ?? []));
@@ -128,7 +130,8 @@ async function simulate(
   const ends = supplied.filter(
     (month) => month === peak || ([supplied[0], supplied.at(-1)].includes(month) && !isLikePeak(month)),
   );
-  const chosen = withBusiestMonths(ends, supplied, timeline, input.resize(input.model));
+  const extreme = setup.cluster.survive.length > 0 ? extremeMonths(supplied, timeline) : [];
+  const chosen = withBusiestMonths([...ends, ...extreme], supplied, timeline, input.resize(input.model));
   for (const month of chosen) {
     if (await confirm(month, countsIn(month), countsIn(month))) continue;
     failure = undefined;

@@ -142,12 +142,16 @@ async function executeIn<Details, Setup, Result>(
     file?.close();
   }
 
-  const { onProgress: _, shard: _shard, ...followUpOptions } = options;
+  const { onProgress: _, shard, ...followUpOptions } = options;
+  const { followsUpInShard } = experiment;
   const isComplete =
-    (head.shard === undefined || (options.shard?.index === 0 && experiment.followsUpInShard === true)) &&
+    (head.shard === undefined ||
+      followsUpInShard === "each" ||
+      (shard?.index === 0 && followsUpInShard === "first")) &&
     outcomes.every(({ status }) => status === "done");
   const setup =
-    (isComplete ? await experiment.followUp?.(outcomes, followUpOptions) : undefined) ?? experiment.setup;
+    (isComplete ? await experiment.followUp?.(outcomes, followUpOptions, shard) : undefined) ??
+    experiment.setup;
   const isFollowUpStopped =
     isComplete && experiment.followUp !== undefined && options.signal?.aborted === true;
   const execution = finishExperiment({ kind, head, setup }, outcomes, folder, isFollowUpStopped);

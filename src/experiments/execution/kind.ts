@@ -8,7 +8,7 @@ import type { ExperimentInputs } from "../results/csv.js";
 import type { ResultsFolder } from "../results/results-folder.js";
 import type { Verdict } from "../runner/objectives.js";
 import type { RunnerOptions, RunPlan, RunProgress } from "../runner/runner.js";
-import type { EndedRun, FailedRun, RunOutcome } from "../runner/runs.js";
+import type { EndedRun, FailedRun, RunOutcome, Shard } from "../runner/runs.js";
 import type { SimulationKind } from "../runner/task.js";
 
 /**
@@ -50,10 +50,10 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
   readonly sideFolder?: string;
   /** The files that the follow-up adds to the results. */
   readonly followUpFiles?: readonly string[];
-  /** Set if the follow-up can do without the runs of other shards. The first shard then has it. */
-  readonly followsUpInShard?: boolean;
+  /** Set if the follow-up can do without the runs of other shards. Either the first shard has it, or each has a part. */
+  readonly followsUpInShard?: "first" | "each";
   /** Further simulations that depend on the results. It is called if all runs completed, and returns the setup to evaluate. */
-  followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions): Promise<Setup>;
+  followUp?(outcomes: readonly RunOutcome<Result>[], options: FollowUpOptions, shard?: Shard): Promise<Setup>;
 }
 
 export interface FollowUpOptions extends RunnerOptions {
@@ -87,6 +87,8 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
    */
   readonly tables?: {
     read(folder: string, head: ExperimentHead): { readonly setup: Setup; readonly runs: EndedRun<Result>[] };
+    /** Joins the setups of all shards. */
+    merge(setups: readonly Setup[]): Setup;
   };
 }
 

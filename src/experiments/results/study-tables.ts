@@ -35,6 +35,9 @@ export const STUDY_TABLES = [
   "tornado.csv",
 ];
 
+/** What a shard has found on other placements. */
+export const PLACEMENTS_FILE = "placements.json";
+
 /** The first fields of a study's manifest.json, which identify the study and describe its design. */
 export interface StudyHead extends StudyPlan, ExperimentHead {
   readonly kind: "Study";
@@ -89,7 +92,12 @@ export function writeStudyResults(
       ...policyFileOf(head, run),
     })),
   });
-  return writeTables(destination, tables, manifest, extra, [OBJECTIVES_FILE, CONFIRMATION_FILE, TUNED_FILE]);
+  return writeTables(destination, tables, manifest, extra, [
+    OBJECTIVES_FILE,
+    CONFIRMATION_FILE,
+    TUNED_FILE,
+    PLACEMENTS_FILE,
+  ]);
 }
 
 /** Names the policy file that threw a run's error, relative to the study's folder. */

@@ -86,7 +86,8 @@ interface Details {
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
-  unchallenged: { readonly variant: number };
+  /** Without `variant`, the failures have random times. */
+  unchallenged: { readonly variant?: number };
   overload: { readonly seconds: number };
   badState: { readonly condition: ConditionName };
   obstacle: { readonly condition: ConditionName };

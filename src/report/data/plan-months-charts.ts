@@ -4,7 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { ResourceSeries } from "../../capacity/months/scarcity.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costToday, type Money } from "../plan/money.js";
 import { monthName } from "../plan/months.js";

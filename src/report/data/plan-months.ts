@@ -4,7 +4,7 @@ import { greatest, sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import type { Commitment } from "../../capacity/months/costs.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import { runningCostOf } from "../plan/budget.js";
 import { type Money, moneyOf } from "../plan/money.js";

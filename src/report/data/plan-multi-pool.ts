@@ -2,7 +2,7 @@
 
 import { counted } from "../../base/text-table.js";
 import { capitalised } from "../../base/words.js";
-import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import type { CheckedCounts } from "../../capacity/plan.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";

@@ -2,7 +2,7 @@
 
 import { isoMonthText } from "../../base/units/calendar.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolPlan } from "../../capacity/multi-pool.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import { moneyOf } from "../plan/money.js";
 import { neededFor } from "../plan/month-tables.js";
 import { type CsvCell, csvText } from "./csv.js";

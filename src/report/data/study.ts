@@ -11,13 +11,15 @@ import type { StudyDetails } from "../experiment-details.js";
 import type { AnyChart } from "./chart-types.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.js";
-import type { LargeNumber, ReportBase } from "./report.js";
+import type { LargeNumber, Note, ReportBase } from "./report.js";
+import { riskNotes } from "./risks.js";
 import { interactionChart, isOrdered, responseCharts, tornadoChart } from "./study-charts.js";
 import { verdictOf } from "./verdict.js";
 
 export interface StudyReport extends ReportBase {
   readonly kind: "study";
   readonly sections: readonly { readonly title: string; readonly charts: readonly AnyChart[] }[];
+  readonly risks?: readonly Note[];
   readonly warnings: readonly string[];
   /** How the study was run, and how far its results can be trusted. */
   readonly method: readonly string[];
@@ -49,6 +51,7 @@ export function studyReport(details: StudyDetails): StudyReport {
     name: head.name,
     verdict: verdictOf(answer, numbers, head.caveats?.assumptions),
     text: method,
+    risks: riskNotes(answer),
     warnings: head.caveats?.warnings ?? [],
     sections: [
       ...sectionsOf(details, sources, hasNewSeeds ? "In the study's own runs, without the new seeds" : ""),

@@ -60,9 +60,15 @@ const NOT_SIMULATED = "This result is based on placement only; no objective was 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
   const answer = withCondition(searchAnswer(plan), plan);
   const { confirmation } = answer;
+  const setAside = (plan.kind === "multiPool" && (plan.report.byMonth ?? plan.report).setAside) || [];
+  const isConfirmed = confirmation !== undefined && conditionText(plan.placements) === undefined;
+  const exception =
+    isConfirmed && setAside.length > 0
+      ? ` That leaves out the missed ${setAside.length === 1 ? "objective" : "objectives"}.`
+      : "";
   const check: Note = {
-    text: (confirmation ?? NOT_SIMULATED) + headroomText(plan),
-    health: confirmation && !conditionText(plan.placements) ? "ok" : "degraded",
+    text: (confirmation ?? NOT_SIMULATED) + exception + headroomText(plan),
+    health: isConfirmed && exception === "" ? "ok" : "degraded",
   };
   const isOfPools = plan.kind === "multiPool";
   return {
@@ -111,7 +117,7 @@ function headroomText(plan: CapacityPlan): string {
   const isEverywhere = pools.every(
     ({ name, isControlPlane }) => isControlPlane || headroom.pools.includes(name),
   );
-  const where = isEverywhere ? "" : ` in ${listText(poolNames(pools, headroom.pools), 2)}`;
+  const where = isEverywhere ? "" : ` in ${listText(poolNames(pools, headroom.pools), 3)}`;
   const month = isOfPools && plan.report.byMonth ? " at the peak" : "";
   const loss = lost === undefined ? "" : ` after the loss of ${lossText(lost, plan.terms)}`;
   return ` Headroom${month}${loss}: ${amount(free)} of ${amount(capacity)} ${what}${where} (${Math.floor((100 * free) / capacity)} %).`;
@@ -120,7 +126,9 @@ function headroomText(plan: CapacityPlan): string {
 function searchAnswer(plan: CapacityPlan): SearchAnswer {
   if (plan.kind === "singlePool") return singlePoolAnswer(plan);
   const { report, terms } = plan;
-  const answer = report.byMonth ? monthsAnswer(report, report.byMonth, terms) : todayAnswer(report, terms);
+  const answer = report.byMonth
+    ? monthsAnswer(report, report.byMonth, terms)
+    : todayAnswer(report, terms, conditionText(plan.placements) !== undefined);
   if (report.usage === undefined) return answer;
   return {
     ...answer,

@@ -3,7 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import type { ReplicasToday } from "../../capacity/autoscaled-replicas.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { monthName } from "./months.js";
 
 export function autoscalerWarnings(report: MultiPoolReport): string[] {

@@ -3,7 +3,7 @@
 import { counted, type TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import type { SetBreakdown, StepName } from "../../capacity/breakdown.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { monthName } from "./months.js";
 import { poolNames, unitOf } from "./resources.js";
 import { lossesText, type Terms } from "./words.js";

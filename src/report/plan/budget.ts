@@ -7,7 +7,7 @@ import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import type { Commitment } from "../../capacity/months/costs.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanPool } from "../../capacity/pools.js";
 import { costOf, EPSILON, pointOf } from "../../capacity/search/space.js";

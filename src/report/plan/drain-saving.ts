@@ -4,7 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { DrainSaving } from "../../capacity/drain-saving.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import { moneyOf } from "./money.js";
 import { periodText } from "./months.js";

@@ -4,7 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
 import type { Growth } from "../../capacity/months/timeline.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { autoscalerAssumptions } from "./autoscalers.js";
 import { procurementAssumptions } from "./procurement.js";
 import { percent } from "./words.js";

@@ -5,7 +5,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Order } from "../../capacity/months/orders.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { type PlanPool, workersIn } from "../../capacity/pools.js";
 import { costOf, pointOf } from "../../capacity/search/space.js";
 import type { Counts } from "../../snapshot/pools/counts.js";

@@ -5,7 +5,7 @@ import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { costToday, moneyOf } from "./money.js";
 import { monthName } from "./months.js";
 import { shortfallText, type Terms } from "./words.js";

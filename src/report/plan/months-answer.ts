@@ -3,7 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { boundsText, listText, rangeText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { SearchAnswer } from "./answer.js";
 import { commitmentLines, costLines, gapLines, savingLines } from "./budget.js";

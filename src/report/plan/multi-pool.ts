@@ -9,7 +9,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
-import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { SetAside } from "../../capacity/set-aside.js";
 import type { Proof } from "../../capacity/verifier.js";
@@ -25,14 +25,12 @@ import { growthText, lastingText } from "./growth.js";
 import { costSentence, costToday, type Money, moneyOf } from "./money.js";
 import { gapText, inTerms, lossesText, percent, shortfallText, type Terms } from "./words.js";
 
-export function todayAnswer(report: MultiPoolReport, terms: Terms): SearchAnswer {
+export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: boolean): SearchAnswer {
   const { plan, proofs, settled } = report;
   const { counts } = plan.search;
   const money = moneyOf(report);
   const failed = proofs.filter(({ met }) => !met).map((proof) => failedProofNote(proof, terms));
-  const today = {
-    text: `The current nodes are ${plan.now.fits ? "enough" : `not enough: ${shortfallText(plan.now, terms)}`}.`,
-  };
+  const today = todayNotes(report, terms, isRefuted);
   if (counts === null || !settled) {
     const { verdict, advice = [] } = noAnswer(report, terms);
     const reasons = [...advice.map((text) => ({ text })), ...failed];
@@ -42,7 +40,7 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms): SearchAnswer
       table: undefined,
       confirmation: undefined,
       reasons,
-      context: plan.now.fits ? [] : [today],
+      context: plan.now.fits ? [] : today,
     };
   }
   const context = [...alternativeLines(report, money, terms), ...certaintyLines(report, money)];
@@ -52,8 +50,18 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms): SearchAnswer
     table: poolTable(report, counts, money),
     confirmation: report.simulated ? confirmationOf(report) : undefined,
     reasons: oneLessNotes(report, terms),
-    context: [today, ...context.map((text) => ({ text })), ...onePoolNotes(report)],
+    context: [...today, ...context.map((text) => ({ text })), ...onePoolNotes(report)],
   };
+}
+
+/** Only placement has checked today's nodes. That says nothing if a simulation has rejected as many. */
+function todayNotes({ plan, proofs, now }: MultiPoolReport, terms: Terms, isRefuted: boolean): Note[] {
+  if (!plan.now.fits)
+    return [{ text: `The current nodes are not enough: ${shortfallText(plan.now, terms)}.` }];
+  const hasMore = (counts: Counts): boolean =>
+    Object.entries(now).some(([pool, count]) => count > (counts[pool] ?? 0));
+  const isInDoubt = isRefuted || proofs.some(({ met, counts }) => !met && !hasMore(counts));
+  return isInDoubt ? [] : [{ text: "The current nodes are enough." }];
 }
 
 function verdictOf(report: MultiPoolReport, counts: Counts, terms: Terms): string[] {

@@ -5,7 +5,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { Procurement } from "../../capacity/months/procurement.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { kindsOf } from "./months.js";
 import { purchasesOf } from "./purchases.js";
 import { poolNames } from "./resources.js";

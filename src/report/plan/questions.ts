@@ -4,7 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { GrowthAnswer } from "../../capacity/months/growth.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import type { ReplicaPrice } from "../../capacity/replicas.js";
 import type { SizeAnswer } from "../../capacity/sizes.js";
 import type { Note } from "../data/report.js";

@@ -4,7 +4,7 @@ import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import { boundsText, listText, rangeText } from "../../base/words.js";
 import type { GrowthCase, MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { Note } from "../data/report.js";
 import type { Money } from "./money.js";

@@ -35,7 +35,7 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
   const runsOf = ({ count }: CountEvaluation): number => plan.results.get(count)?.replications ?? 0;
   const grid = evaluations.flatMap((evaluation) => objectivesAt(plan, evaluation));
   const replay = missed && {
-    text: `To repeat the runs with ${counted(missed.count, "node")}:`,
+    text: `To ${missed.replay ? "see the miss" : "repeat the runs"} with ${counted(missed.count, "node")}:`,
     command: plan.replayCommand(missed),
   };
   const footnotes = [

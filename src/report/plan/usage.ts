@@ -10,7 +10,7 @@ import {
   type WorkloadUsage,
 } from "../../capacity/measured-use.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
-import type { MultiPoolReport } from "../../capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { samplesNeeded, USUAL_PERCENTILE } from "../../capacity/percentile.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import { workersIn } from "../../capacity/pools.js";

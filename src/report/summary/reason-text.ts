@@ -129,7 +129,9 @@ function clauseOf(reason: Reason): string {
     case "untriedPlacement":
       return `${name} can have a worse placement than was simulated${when}; require its spread`;
     case "unchallenged":
-      return `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
+      return reason.variant === undefined
+        ? "No worse placement was tried under the failures with random times; add --each-failure"
+        : `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
     case "missedRuns":
       return `${objective} is missed in some runs${when}`;
     case "pendingRunbook":

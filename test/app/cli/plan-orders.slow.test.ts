@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
-import type { MultiPoolReport } from "../../../src/capacity/multi-pool.js";
+import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.js";
 import { ROOT, Workspace } from "./harness.js";
 
 /** 48 pods of 1 CPU on 12 nodes of 8 CPUs in three zones, at 292 a month for each node. N nodes a zone hold 16 N pods. */

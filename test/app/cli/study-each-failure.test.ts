@@ -74,11 +74,6 @@ describe("a study with --each-failure", () => {
     expect(whole.stdout).toMatch(/^4m +centre . lost +1 +4m/m);
   });
 
-  it("says how to challenge the placements of its best variant", async () => {
-    expect(prose(whole.stdout)).toContain("not challenged; add --variant 0");
-    expect((await each("--fail-on-risk")).stderr).toContain("--fail-on-risk: applies only to");
-  });
-
   it("has the same files from shards, and after --resume", async () => {
     for (const part of [1, 2]) await each("--shard", `${part}/2`, "--out", `parts/shard-${part}-of-2`);
     await workspace.inProcess("merge", "parts", "--out", "merged");

@@ -292,7 +292,7 @@ async function planNodes(
   if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
   if (options.failOnRisk === true && found.planned && !found.placements)
     terminal.err(
-      "warning: --fail-on-risk has no effect, because no placements were challenged; that needs simulated losses, each at one fixed time and in runs of its own (separateRuns or --survive)",
+      "warning: --fail-on-risk has no effect, because no placements were challenged; that needs simulated losses at fixed times (separateRuns or --survive)",
     );
   if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
   await openReport(options, join(found.folder, REPORT_FILE), terminal);

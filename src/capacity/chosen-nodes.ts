@@ -1,0 +1,97 @@
+/** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
+import type { Model } from "../cluster/model/model.js";
+import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
+import type { MonthlyPlan } from "./months/plan-months.js";
+import type { Timeline } from "./months/timeline.js";
+import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
+import { PlanStopped } from "./plan-options.js";
+import { type PlannedCounts, type PlannedFile, type PlanPromise, plannedPools } from "./planned.js";
+import { challengePools } from "./pool-risks.js";
+import type { ChallengeContext, PlanRisks } from "./risks.js";
+import type { PlanSetup } from "./setup.js";
+
+export interface ChosenNodes {
+  readonly promise: PlanSetup & PlanPromise;
+  readonly nodes: PlannedCounts;
+  readonly month?: number;
+}
+
+/** Returns the nodes and the load of `planned.yaml`. In a plan by month, they are those of the peak. */
+export function chosenOf(
+  { plan, byMonth, setAside, simulated, excused = [] }: MultiPoolReport,
+  setup: PlanSetup,
+  timeline: Timeline | undefined,
+): ChosenNodes | undefined {
+  if (byMonth !== undefined && timeline !== undefined)
+    return byMonth.peak === undefined ? undefined : chosenIn(byMonth.peak, byMonth, setup, timeline);
+  const { counts } = plan.search;
+  if (counts === null) return undefined;
+  return {
+    promise: { ...setup, resize: setup.sizing.applyTo },
+    nodes: { counts, setAside, excused: simulated ? excused : undefined },
+  };
+}
+
+export async function plannedOf(
+  { promise, nodes, month }: ChosenNodes,
+  folder: string,
+): Promise<PlannedFile> {
+  return { ...(await plannedPools(promise, nodes, folder)), ...(month !== undefined && { month }) };
+}
+
+/** If it is interrupted, the counts remain as a partial result. */
+export async function withRisks(
+  plan: MultiPoolPlan,
+  { promise, nodes }: ChosenNodes,
+  timeline: Timeline | undefined,
+  context: ChallengeContext,
+): Promise<MultiPoolPlan> {
+  const { byMonth } = plan.report;
+  try {
+    const placements =
+      byMonth && timeline
+        ? await challengeMonths(byMonth, promise, timeline, context)
+        : await challengePools(promise, nodes, context);
+    return { ...plan, placements, isFeasible: placements?.inNewCluster !== "missed" };
+  } catch (error) {
+    if (!(error instanceof PlanStopped)) throw error;
+    return { ...plan, report: { ...plan.report, stopped: true }, planned: undefined };
+  }
+}
+
+async function challengeMonths(
+  plan: MonthlyPlan,
+  setup: PlanSetup,
+  timeline: Timeline,
+  context: ChallengeContext,
+): Promise<PlanRisks | undefined> {
+  const byMonth = new Map<number, PlanRisks>();
+  for (const month of plan.simulated) {
+    const { promise, nodes } = chosenIn(month, plan, setup, timeline);
+    const found = await challengePools(
+      promise,
+      nodes,
+      challengeContextIn(month, plan.simulated, timeline, context),
+    );
+    if (found !== undefined) byMonth.set(month, found);
+  }
+  return byMonth.size === 0 ? undefined : monthlyRisks(byMonth, plan);
+}
+
+function chosenIn(
+  month: number,
+  { months, simulated, setAside, excused = [] }: MonthlyPlan,
+  setup: PlanSetup,
+  timeline: Timeline,
+): ChosenNodes {
+  const resize = (model: Model): Model => timeline.modelIn(month, setup.sizing.applyTo(model));
+  return {
+    promise: { ...setup, cluster: timeline.plannerIn(month).cluster, resize },
+    nodes: {
+      counts: months[month]?.counts ?? {},
+      setAside,
+      excused: simulated.length > 0 ? excused : undefined,
+    },
+    month,
+  };
+}

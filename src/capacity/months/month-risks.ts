@@ -1,0 +1,79 @@
+/** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
+import { least } from "d3-array";
+import { present } from "../../base/assert.js";
+import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { ofCandidate } from "../../challenges/witness.js";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
+import { type ChallengeContext, decidingMisses, type PlanRisks } from "../risks.js";
+import { peakMonth } from "./resources.js";
+import type { Timeline } from "./timeline.js";
+
+/** Returns the peak, and further months until each workload has its fewest replicas in one of them. */
+export function extremeMonths(months: readonly number[], timeline: Timeline): number[] {
+  const peak = peakMonth(timeline, months);
+  const chosen = peak === undefined ? [] : [peak];
+  const sizes = months.flatMap((month) =>
+    timeline
+      .plannerIn(month)
+      .cluster.objects.filter(isWorkload)
+      .map((one) => ({ month, of: subjectOf(one), size: workloadSize(one) ?? 0 })),
+  );
+  for (const own of groupedBy(
+    sizes.filter(({ size }) => size > 0),
+    ({ of }) => of,
+  ).values()) {
+    const fewest = present(
+      least(own, ({ size }) => size),
+      "a group has a member",
+    );
+    if (!own.some(({ month, size }) => size === fewest.size && chosen.includes(month)))
+      chosen.push(fewest.month);
+  }
+  return chosen;
+}
+
+/** History takes most of the time and adds no nodes, so only the extreme months get it. */
+export function challengeContextIn(
+  month: number,
+  months: readonly number[],
+  timeline: Timeline,
+  context: ChallengeContext,
+): ChallengeContext {
+  return { ...context, skipsHistory: !extremeMonths(months, timeline).includes(month) };
+}
+
+const WORST_FIRST: readonly PlanRisks["inNewCluster"][] = ["missed", "missedAsToday", "met"];
+
+/** Keeps one risk of each subject: the one that decides most, and of equal ones that of the peak. */
+export function monthlyRisks(
+  byMonth: ReadonlyMap<number, PlanRisks>,
+  { peak, start }: { readonly peak: number | undefined; readonly start: CalendarMonth | undefined },
+): PlanRisks {
+  const parts = [...byMonth]
+    .sort(([a], [b]) => Number(b === peak) - Number(a === peak))
+    .map(([month, found]): PlanRisks => {
+      if (month === peak) return found;
+      const name = `the load of ${start === undefined ? `month ${month}` : monthText(start + month - 1)}`;
+      return {
+        ...found,
+        risks: found.risks.map((risk) => ofCandidate(risk, name, `month-${month}`)),
+        bases: Object.fromEntries(Object.values(found.bases).map((base) => [name, base])),
+      };
+    })
+    .sort((a, b) => WORST_FIRST.indexOf(a.inNewCluster) - WORST_FIRST.indexOf(b.inNewCluster));
+  const bySubject = groupedBy(
+    parts.flatMap(({ risks }) => risks),
+    ({ of }) => of,
+  );
+  return {
+    ...present(parts[0], "a month was challenged"),
+    samples: sumOf(parts, ({ samples }) => samples),
+    simulations: sumOf(parts, ({ simulations }) => simulations),
+    risks: [...bySubject.values()].flatMap(
+      (own) => own.find((risk) => decidingMisses(risk).length > 0) ?? own.slice(0, 1),
+    ),
+    untried: parts.flatMap(({ untried }) => untried),
+    bases: Object.fromEntries(parts.flatMap(({ bases }) => Object.entries(bases))),
+  };
+}

@@ -1,0 +1,99 @@
+/** The result of a plan for several pools. The report is the content of plan.json. */
+
+import type { Reason } from "../outages/judgement/reasons.js";
+import type { KnownOutage, Survival } from "../outages/survivals.js";
+import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import type { Bottleneck } from "./bottlenecks.js";
+import type { Breakdown } from "./breakdown.js";
+import type { DrainSaving } from "./drain-saving.js";
+import type { Headroom } from "./headroom.js";
+import type { UsageReport } from "./measured-use.js";
+import type { GrowthAnswer } from "./months/growth.js";
+import type { MonthlyPlan } from "./months/plan-months.js";
+import type { CheckedCounts, StaticPlan } from "./plan.js";
+import type { PlanResult } from "./plan-options.js";
+import type { Excused } from "./plan-requirements.js";
+import type { PricedPools } from "./pools.js";
+import type { PlanAnswers } from "./questions.js";
+import type { Replicas } from "./scaling.js";
+import type { SetAside } from "./set-aside.js";
+import type { SizeAnswer } from "./sizes.js";
+import type { Autoscaled } from "./sizing.js";
+import type { Proof } from "./verifier.js";
+
+/** The cheapest nodes for a variation of the question, by placement only. */
+export interface Alternative {
+  readonly nodes: number;
+  readonly cost: number;
+}
+
+export interface Verification {
+  readonly proofs: readonly Proof[];
+  readonly simulated: boolean;
+  /** False if no counts passed the simulation within its limit of attempts. It is true if nothing was simulated. */
+  readonly settled: boolean;
+  /** Set if simulation found a failure that more nodes would not fix. The text gives the cause. */
+  readonly hopeless?: string;
+  /** Set if too few replicas are that cause. */
+  readonly bottlenecks?: readonly Bottleneck[];
+  /** The most replicas that each autoscaled workload had in a simulation. */
+  readonly scaledTo?: Replicas | undefined;
+  /** After the worst loss and drain. In a plan by month, it is that of the peak month. */
+  readonly headroomAfterLoss?: Headroom | undefined;
+  /** The number of losses that placement checked for the chosen counts. */
+  readonly losses?: number;
+  /** The objectives that today's nodes miss, and twice the planned nodes too. */
+  readonly unreachable?: readonly string[];
+  readonly setAside?: readonly SetAside[];
+  /** What does not survive a loss on the planned nodes, and does not today either. */
+  readonly outagesAsToday?: readonly KnownOutage[];
+  /** The exceptions in the requirements of `planned.yaml`. */
+  readonly excused?: readonly Excused[];
+  /** What keeps the simulations from a plain PASS. */
+  readonly doubts?: readonly Reason[];
+  /** The number of other seeds with which the simulations were repeated. */
+  readonly otherSeeds?: number;
+  /** The result of placement alone, if simulation needed more nodes. */
+  readonly byPlacement?: Alternative;
+}
+
+export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification {
+  readonly name: string;
+  readonly policy: string;
+  readonly survive: readonly Survival[];
+  /** The load that the plan is for, as a multiple of today's, if it is not today's. */
+  readonly load?: number | "hpaMax" | undefined;
+  readonly drained?: number;
+  /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
+  readonly blockedDrains?: readonly string[];
+  readonly plan: StaticPlan;
+  /** If no counts are enough: the cause that the requirements show, or else the failure of the largest counts. */
+  readonly obstacle?: string | FitResult;
+  readonly sizes?: readonly SizeAnswer[];
+  readonly autoscaled: readonly Autoscaled[];
+  readonly withoutLosses?: Alternative;
+  readonly atHpaMax?: Alternative;
+  /** The nodes that the requests need, if the plan is for measured use. */
+  readonly byRequests?: Alternative;
+  /** The same for a plan by month, by placement only. */
+  readonly monthsByRequests?: MonthlyPlan;
+  readonly usage?: UsageReport;
+  readonly growth?: GrowthAnswer;
+  /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
+  readonly byMonth?: MonthlyPlan;
+  /** The steps from the sum of the requests to the planned nodes. */
+  readonly breakdown?: Breakdown;
+  readonly drainSaving?: DrainSaving;
+  readonly assumptions: readonly string[];
+  /** The assumptions on which the verdict rests. It is absent if there are none. */
+  readonly decidingAssumptions?: readonly string[];
+  /** What will need capacity, but is not counted. It is absent if there is nothing. */
+  readonly uncounted?: readonly string[];
+  /** True if the plan was interrupted. It then holds the best counts found until then. */
+  readonly stopped?: boolean;
+}
+
+export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> {
+  /** They are drawn in the report, and are not part of plan.json. */
+  readonly trials: readonly CheckedCounts[];
+}

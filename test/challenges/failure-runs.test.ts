@@ -1,0 +1,99 @@
+/** The search covers the failures of a file as they are written, and no others. */
+import { describe, expect, it } from "vitest";
+import { MINUTE } from "../../src/base/units/time.js";
+import { unchallengedDoubts } from "../../src/capacity/risks.js";
+import { screenedSamples } from "../../src/challenges/screened-samples.js";
+import { withFields } from "../../src/challenges/witness.js";
+import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
+import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+
+const objectives = [rto("deployment/default/web", { under: undefined })];
+const webWith = (pod: object) => [workloadOf("web", 2, pod), serviceOf("web")];
+const power = (scope: object, more: object = {}) => ({ kind: "power", scope, at: "3m", ...more });
+const alone = { separateRuns: true };
+
+/** The scenario's own runs count too, so that the seed does not matter. */
+async function risksOf(spec: object) {
+  const options = { isWanted: () => true, skipsHistory: true, countsOwnMisses: true };
+  return (await challengeOf(spec, options, false)).risks;
+}
+
+describe("two pods that can share a centre are at risk", () => {
+  it.each([
+    [
+      "if it fails after another in the same run",
+      [power({ centre: "b" }, { for: "30s" }), power({ centre: "c" }, { at: "5m" })],
+    ],
+    [
+      "beside a failure with two times",
+      [power({ node: "a-w-0" }, { ...alone, at: ["3m", "6m"], for: "30s" }), power({ centre: "b" }, alone)],
+    ],
+    ["if its nodes are named one by one", [power({ all: [{ node: "b-w-0" }, { node: "b-w-1" }] })]],
+  ])("%s, and the witness fails", async (_, failures) => {
+    const spec = specOf(webWith(spread("web", HOST, "DoNotSchedule")), { failures, objectives });
+    const [risk] = await risksOf(spec);
+    expect(risk).toMatchObject({ count: 2, size: 2 });
+    const witness = withFields(
+      (await openedOf(spec, false)).opened.parsed.scenario,
+      risk?.witness.fields ?? {},
+    );
+    expect((await resultOf(witness.spec)).answer.judgement.result).toBe("missed");
+  });
+});
+
+describe("two pods that can share a node", () => {
+  const objects = [
+    ...webWith({ ...spread("web", ZONE, "ScheduleAnyway"), nodeSelector: { [ZONE]: "a" } }),
+    sizedWorkload("large", 2, 5),
+  ];
+  const risksUnder = (...failures: object[]) =>
+    risksOf(specOf(objects, { failures, objectives }, {}, { a: 2, b: 1 }));
+
+  it("are at risk under a lasting loss that follows a reboot in the list", async () => {
+    const lasting = power({ eachNode: true }, alone);
+    expect(await risksUnder({ ...lasting, for: "30s" }, lasting)).toHaveLength(1);
+  });
+
+  it("are at risk if it is isolated", async () => {
+    expect(await risksUnder(power({ eachNode: true }, { ...alone, kind: "isolate" }))).toHaveLength(1);
+  });
+
+  it("are not at risk if only a node fails on which they cannot run", async () => {
+    expect(await risksUnder(power({ node: "b-w-0" }))).toEqual([]);
+  });
+});
+
+it.each([
+  ["worst", 1],
+  ["mean", 0],
+])("random failures under an objective on the %s run leave %i doubts", async (over, count) => {
+  const failures = [{ kind: "power", scope: { eachNode: true }, timeToFailure: "1h", timeToRepair: "5m" }];
+  const { version } = await openedOf(
+    specOf(webWith({}), { failures, objectives: [{ ...objectives[0], over }] }),
+    false,
+  );
+  expect(unchallengedDoubts(version)).toHaveLength(count);
+});
+
+describe("the samples", () => {
+  const samplesOf = async (spec: object) =>
+    (await screenedSamples((await openedOf(spec, false)).version, 3 * MINUTE, 1)).samples;
+
+  it("give a node to a pod that is Pending in the scenario's own run, and leave another Pending", async () => {
+    const samples = await samplesOf(
+      specOf([sizedWorkload("one", 1, 6), sizedWorkload("two", 1, 6)], {}, {}, { a: 1 }),
+    );
+    const running = samples.map(({ clusters }) => clusters[0]?.layout.map(({ workload }) => workload).join());
+    expect(new Set(running)).toEqual(new Set(["deployment/default/one", "deployment/default/two"]));
+  });
+
+  it("lack capacity only under the loss that comes with a drain", async () => {
+    const actors = [
+      { name: "drain", at: "2m", do: [{ drain: { node: "b-w-0" } }], onlyWith: [{ centre: "a" }] },
+    ];
+    const more = { actors, failures: [power({ eachCentre: true }, alone)], requirements: {} };
+    const samples = await samplesOf(specOf([sizedWorkload("web", 3, 3)], more, {}, { a: 1, b: 1, c: 1 }));
+    const lost = samples.flatMap(({ clusters }) => clusters[0]?.shortages ?? []).map(({ node }) => node);
+    expect(new Set(lost)).toEqual(new Set(["a-w-0"]));
+  });
+});
