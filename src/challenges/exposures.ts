@@ -54,10 +54,12 @@ export class Screening {
   readonly #model: Model;
   /** For each cluster. */
   readonly #groups: readonly (readonly PodGroup[])[];
+  readonly #workloads: readonly StartedCluster["workloads"][];
   readonly #isLocal: boolean;
 
   constructor(model: Model, objectives: readonly Objective[], started: readonly StartedCluster[]) {
     this.#model = model;
+    this.#workloads = started.map(({ workloads }) => workloads);
     this.#isLocal = hasLocalRouting(model);
     this.countsPods =
       (model.load ?? model.requirements) !== undefined ||
@@ -74,12 +76,16 @@ export class Screening {
       const podsOf = (workloads: readonly string[]): Layout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
       const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
+      const pending = this.#ofPending(cluster, podsOf, division, keyOf);
+      // A Service that is down already has no recovery to miss, so such a run must not clear anything else.
+      if (pending.some(([, { weight }]) => weight === WEIGHTS.fatal)) return pending;
       const ofGroups = (this.#groups[cluster] ?? []).map((group) => ({
         group,
         found: this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
       }));
       return [
         ...this.#ofShortages(placement, podsOf, division, keyOf),
+        ...pending,
         ...ofGroups.flatMap(({ found }) => found),
         ...ofDependencies(ofGroups, keyOf),
         ...this.#ofRoles(placement, podsOf, division, keyOf),
@@ -94,7 +100,7 @@ export class Screening {
   }
 
   #ofGroup(
-    { id, of, workloads, kind, pods, needed, isUsed }: PodGroup,
+    { id, of, workloads, kind, pods, needed, isUsed, replicas = 0 }: PodGroup,
     all: Layout,
     { placeOf, cutOff }: Division,
     keyOf: KeyOf,
@@ -108,7 +114,8 @@ export class Screening {
       if (place === undefined || !(isFatal || isUsed)) continue;
       const amount = isFatal || this.countsPods || kind !== "pods" ? count / size : Number.EPSILON;
       const weight = isFatal && isUsed ? WEIGHTS.fatal : WEIGHTS.partial;
-      found.push([place, { key: keyOf(id, place), of, workloads, kind, count, size, amount, weight }]);
+      const shown = size < replicas ? "running" : kind;
+      found.push([place, { key: keyOf(id, place), of, workloads, kind: shown, count, size, amount, weight }]);
     }
     // Requests that would stay in their centre must leave one that has no pod.
     for (const place of this.#isLocal && isUsed && kind === "pods" ? cutOff : [])
@@ -127,6 +134,26 @@ export class Screening {
           },
         ]);
     return found;
+  }
+
+  /** More Pending pods than in the scenario's first run are an exposure of any place, so the first stands for all. */
+  #ofPending(
+    cluster: number,
+    podsOf: (workloads: readonly string[]) => Layout,
+    { placeOf }: Division,
+    keyOf: KeyOf,
+  ): Placed[] {
+    return (this.#workloads[cluster] ?? []).flatMap(({ name: of, replicas, services }): Placed[] => {
+      const size = replicas.length;
+      const pendingAnyway = replicas.filter(({ node }) => node === undefined).length;
+      const count = size - podsOf([of]).length;
+      if (count <= pendingAnyway || (count < size && !this.countsPods)) return [];
+      const place = this.#model.topology.nodes.map(({ name }) => placeOf(name)).find(Boolean);
+      if (place === undefined) return [];
+      const weight = count === size && services.length > 0 ? WEIGHTS.fatal : WEIGHTS.partial;
+      const key = keyOf(`${of} pending`, place);
+      return [[place, { key, of, workloads: [of], kind: "pending", count, size, amount: count, weight }]];
+    });
   }
 
   #ofRoles(

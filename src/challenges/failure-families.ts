@@ -15,7 +15,7 @@ import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../kube/api/well-known
 import type { FailureInput } from "../scenario/schema/failures.js";
 import { LABEL_RACK } from "../topology/topology.js";
 import type { Division } from "./exposures.js";
-import { failuresWith } from "./failure-runs.js";
+import { failuresWith, overlapping } from "./failure-runs.js";
 
 /** A failure of the scenario, with the target that a placement calls for. */
 export interface AimedFailure {
@@ -72,7 +72,7 @@ function isPlain({ kind, occurrence, repairUs, targets }: FailureModel): boolean
   );
 }
 
-/** What the places of a run hold together matters too, because they can be down at the same time. */
+/** Places that are down at the same time also count as one. */
 function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFamily[] {
   const failures = failuresWith(own, model);
   const placesIn = (some: readonly FailureModel[]): Place[] => {
@@ -96,19 +96,25 @@ function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFam
       aimedAt: () => ({ own, targets: own.targets, scope }),
     };
   };
-  const together = {
-    name: listText(
-      places.map(({ name }) => name),
-      3,
-    ),
-    nodes: places.flatMap(({ nodes }) => nodes),
-  };
+  const sets = (isSingle ? [] : overlapping(failures)).map(placesIn);
+  const together = [...groupedBy(sets, (set) => set.map(({ name }) => name).join()).values()].flatMap(
+    ([set = []]) => {
+      const place = {
+        name: listText(
+          set.map(({ name }) => name),
+          3,
+        ),
+        nodes: set.flatMap(({ nodes }) => nodes),
+      };
+      return set[1] === undefined ? [] : family(set[1].topologyKey, [place]);
+    },
+  );
   return [
     ...Array.from(
       groupedBy(places, ({ topologyKey }) => topologyKey),
       ([key, sides]) => family(key, sides),
     ),
-    ...(isSingle ? [] : places.slice(1, 2).map(({ topologyKey }) => family(topologyKey, [together]))),
+    ...together,
   ];
 }
 

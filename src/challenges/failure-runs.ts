@@ -1,6 +1,6 @@
 /** The search challenges each kind of run that a scenario has: the failure whose turn it is, with those that are in every run. */
-import { min } from "d3-array";
-import type { Micros } from "../base/units/time.js";
+import { cross, min } from "d3-array";
+import { MINUTE, type Micros } from "../base/units/time.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 
@@ -19,4 +19,18 @@ export function failuresWith(turn: FailureModel, { failures }: Model): FailureMo
 export function firstFailureUs(turn: FailureModel, model: Model): Micros | undefined {
   const all = failuresWith(turn, model).map(({ occurrence }) => occurrence);
   return all.every((one) => one.kind === "at") ? min(all.flatMap(({ timesUs }) => timesUs)) : undefined;
+}
+
+/** Pods need time to return after a repair, so a failure that begins within this time can add to the harm. */
+const RETURN_US = 5 * MINUTE;
+
+/** Returns the failures that are in effect whenever one begins, both without and with those that were just repaired. */
+export function overlapping(failures: readonly FailureModel[]): FailureModel[][] {
+  const timesOf = ({ occurrence }: FailureModel) => (occurrence.kind === "at" ? occurrence.timesUs : []);
+  return cross(new Set(failures.flatMap(timesOf)), [0, RETURN_US], (nowUs, afterUs) =>
+    failures.filter((one) => {
+      const lastsUs = one.repairUs?.kind === "constant" ? one.repairUs.value + afterUs : Infinity;
+      return timesOf(one).some((us) => us <= nowUs && nowUs < us + lastsUs);
+    }),
+  );
 }

@@ -14,6 +14,8 @@ export interface PodGroup {
   readonly workloads: readonly string[];
   /** The names of the pods, if it has only some of the workloads' pods. */
   readonly pods?: readonly string[] | undefined;
+  /** Set for the pods of one workload. It includes those that are Pending. */
+  readonly replicas?: number;
   /** How many must survive. */
   readonly needed: number;
   /** False if no Service or objective is about them. */
@@ -41,9 +43,10 @@ export function podGroups(
     ...[...endpoints.keys()].flatMap((service) =>
       backendsOf(service).length > 1 ? group(`service/${service}`, backendsOf(service), true) : [],
     ),
-    ...workloads.map(({ name, services }) =>
-      group(name, [name], services.length > 0 || patterns.some((one) => one.test(name))),
-    ),
+    ...workloads.map(({ name, services, replicas }) => ({
+      ...group(name, [name], services.length > 0 || patterns.some((one) => one.test(name))),
+      replicas: replicas.length,
+    })),
   ];
   const webhooks = model.objects
     .flatMap((one) => ("webhooks" in one ? one.webhooks : []))

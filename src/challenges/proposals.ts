@@ -28,7 +28,9 @@ export function* proposalsFor(
   const gathered = findings.flatMap(({ culprits, family: { topologyKey } }) =>
     culprits.flatMap((one) => {
       const isAlone =
-        one.kind === "standby" || one.of === "cluster" || (one.kind === "primary" && one.amount === 1);
+        ["standby", "pending"].includes(one.kind) ||
+        one.of === "cluster" ||
+        (one.kind === "primary" && one.amount === 1);
       return one.of !== of || isAlone
         ? []
         : { ...one, topologyKey, workloads: one.kind === "operator" ? operators : one.workloads };

@@ -15,6 +15,7 @@ export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" 
 /**
  * What a place holds:
  * - `pods`: pods of a workload, and `absent`: none of them
+ * - `running`: pods of a workload whose others are Pending, and `pending`: those others, whatever the place
  * - `members`: members of a store, and `shard`: those of one of its shards
  * - `dependency`: a workload, and a `dependent` one that calls it or needs its webhook
  * - `primary`: the primary of a store, or those of its shards
@@ -25,6 +26,8 @@ export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" 
 export type ExposureKind =
   | "pods"
   | "absent"
+  | "running"
+  | "pending"
   | "members"
   | "shard"
   | "dependency"

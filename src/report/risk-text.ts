@@ -33,6 +33,10 @@ function placementClause({ of, kind, count, size, place, dependent = "" }: RiskP
   switch (kind) {
     case "pods":
       return `${part("only pod", "pods")} of ${name} ${where}`;
+    case "running":
+      return `${part("only running pod", "running pods")} of ${name} ${where}`;
+    case "pending":
+      return `${part("only pod", "pods")} of ${name} can be Pending`;
     case "members":
       return `${part("only member", "members")} of ${name} ${where}`;
     case "shard":
@@ -51,7 +55,7 @@ function placementClause({ of, kind, count, size, place, dependent = "" }: RiskP
       return `${place} can have no pod of ${name}`;
     case "unplaced":
       if (of !== "cluster")
-        return `${part("only pod", "pods")} of ${name} ${where}, and fit on no other node`;
+        return `${part("only running pod", "running pods")} of ${name} ${where}, and fit on no other node`;
       return `${counted(count, "pod")} of ${place} can find no other node`;
     default:
       return unreachable(kind);

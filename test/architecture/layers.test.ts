@@ -107,6 +107,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "d3-array": [
     "challenges",
     "snapshot/sampling",
+    "snapshot/pools/order-search.ts",
     "cluster/applications/commit.ts",
     "cluster/applications/partitions.ts",
     "cluster/applications/rules/partition-writes.ts",

@@ -45,12 +45,12 @@ it("adds it before the peak month", async () => {
   expect(text).toContain("due by the start of month 1");
 });
 
-it("gives a command that fails for the count of one pool that was refuted", async () => {
+it("writes a scenario that fails for the count of one pool that was refuted", async () => {
   const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
   const file = threeNodes({ horizon: "12m", failures });
-  const report = JSON.parse(await plan(file, "--pool", "a/app", "--min", "3", "--max", "4", "--json"));
-  expect(report.count).toBe(4);
-  expect((await workspace.inFolder("run", report.tooFew.replay.split(" ").at(-1))).code).toBe(1);
+  const text = await plan(file, "--pool", "a/app", "--min", "3", "--max", "4");
+  expect(text).toMatch(/^4 nodes .* 3 MISSED\* /);
+  expect((await workspace.inFolder("run", `${file}-plan/counter-example-3.yaml`)).code).toBe(1);
 });
 
 function threeCentres(spec: object = {}): string {
@@ -67,6 +67,19 @@ it("challenges the month with the fewest replicas, although it has the nodes of 
   const text = await plan(threeCentres(), "--survive", "anyCentre", "--months", "3", "--growth", "20%");
   expect(text).toContain("With the load of month 1, in a new cluster, both pods of web can be in centre");
   expect(text).toContain("That leaves out the missed objective");
+});
+
+it("names the workload that a quiet month leaves with one replica", async () => {
+  const pools = [nodePool("app", 1, { price: 1 })];
+  const objects = [workloadOf("web", 2), serviceOf("web")];
+  const file = writeScenario(workspace, { a: pools, b: pools }, [], {
+    workload: { objects, traffic },
+    objectives: [rto(WEB)],
+  });
+  const forecast = workspace.write("forecast.csv", "month,load\n0,100\n1,50\n2,100\n");
+  expect(await plan(file, "--survive", "anyCentre", "--forecast", forecast)).toContain(
+    "leaves one replica of web",
+  );
 });
 
 it("challenges today's design, although a cheaper one is the answer", async () => {

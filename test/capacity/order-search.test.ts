@@ -10,18 +10,18 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 /** `sizes` has the replicas and the CPUs of each workload. */
-async function answersFor(sizes: readonly (readonly [number, number])[], cpu: number) {
+async function answersFor(sizes: readonly (readonly [number, number])[], cpu: number, drained = 1) {
   const pools = [
     nodePool("app", 1, { allocatable: { cpu: `${cpu}`, memory: "64Gi" } }),
     nodePool("large", 1, { allocatable: { cpu: "31", memory: "128Gi" } }),
   ];
   const objects = sizes.map(([replicas, cores], index) => sizedWorkload(`w${index}`, replicas, cores));
   const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, objects);
-  const options: PlanOptions = { survive: ["anyCentre"], drained: 1 };
+  const options: PlanOptions = { survive: ["anyCentre"], drained };
   const { cluster } = await setUpPlan(await openScenario(file, options, "first"));
-  return (count: number, large = 0) =>
+  return (count: number, large = 0, inFirst = count) =>
     cluster.inHardOrder().answer({
-      "a/app": count,
+      "a/app": inFirst,
       "b/app": count,
       "c/app": count,
       "a/large": large,
@@ -45,6 +45,19 @@ it("rejects counts that pass every fixed order, and accepts one more node in eac
     message: expect.stringContaining("Insufficient cpu"),
   });
   expect(answer(8, 3).fits).toBe(true);
+});
+
+it("tries further placements if no slot is left in any order", async () => {
+  const answer = await answersFor(
+    [
+      [30, 0.5],
+      [20, 1.1],
+      [12, 1.9],
+    ],
+    4,
+    0,
+  );
+  expect([7, 8].map((inFirst) => answer(10, 0, inFirst).fits)).toEqual([false, true]);
 });
 
 it("lets pods of one size fill the nodes", async () => {

@@ -2,8 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../src/base/units/time.js";
 import { unchallengedDoubts } from "../../src/capacity/risks.js";
+import { failureFamilies } from "../../src/challenges/failure-families.js";
+import { turnsOf } from "../../src/challenges/failure-runs.js";
 import { screenedSamples } from "../../src/challenges/screened-samples.js";
 import { withFields } from "../../src/challenges/witness.js";
+import { riskClause } from "../../src/report/risk-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
 import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
 
@@ -39,6 +42,34 @@ describe("two pods that can share a centre are at risk", () => {
     );
     expect((await resultOf(witness.spec)).answer.judgement.result).toBe("missed");
   });
+});
+
+it("joins the places that fail together, apart from one that fails later", async () => {
+  const failures = [
+    power({ centre: "a" }, { for: "5m" }),
+    power({ centre: "c" }, { for: "5m" }),
+    power({ centre: "b" }, { at: "9m", for: "10s" }),
+  ];
+  const { model } = (await openedOf(specOf(webWith({}), { failures }), false)).version.compiled;
+  const places = failureFamilies(turnsOf(model), model, false).map(({ placeOf }) => placeOf("a-w-0"));
+  expect(places).toEqual(["centre a", "centre a and centre c", "centre a, centre c and centre b"]);
+});
+
+it("finds that all pods of a Service can be Pending in a full cluster", async () => {
+  const objects = [sizedWorkload("web", 3, 2), serviceOf("web"), sizedWorkload("worker", 12, 2)];
+  const requirements = { recoverFrom: ["anyCentre"], allowPending: ["default/*"] };
+  const { risks } = await challengeOf(specOf(objects, { requirements }, {}, { a: 1, b: 1, c: 1 }), {
+    skipsHistory: true,
+  });
+  expect(risks.map(riskClause)).toContain("in a new cluster, all 3 pods of web can be Pending");
+});
+
+it("counts only the running pods of a workload in a full cluster", async () => {
+  const objects = [sizedWorkload("web", 3, 2), serviceOf("web"), sizedWorkload("worker", 11, 2)];
+  const { risks } = await challengeOf(specOf(objects, { objectives }, {}, { a: 1, b: 1, c: 1 }), {
+    skipsHistory: true,
+  });
+  expect(risks.map(riskClause).join()).toContain("the only running pod of web");
 });
 
 describe("two pods that can share a node", () => {
@@ -85,6 +116,25 @@ describe("the samples", () => {
     );
     const running = samples.map(({ clusters }) => clusters[0]?.layout.map(({ workload }) => workload).join());
     expect(new Set(running)).toEqual(new Set(["deployment/default/one", "deployment/default/two"]));
+  });
+
+  it("in which a Service has no pod expose nothing else", async () => {
+    const objects = [sizedWorkload("web", 1, 6), serviceOf("web"), sizedWorkload("worker", 2, 6)];
+    const { version } = await openedOf(
+      specOf(objects, { failures: [power({ site: "city" })] }, {}, { a: 2 }),
+      false,
+    );
+    const { model } = version.compiled;
+    const { samples, screening } = await screenedSamples(version, 3 * MINUTE, 1);
+    const kinds = failureFamilies(turnsOf(model), model, false).flatMap((family) =>
+      samples.map((one) =>
+        [...screening.of(one, family).values()]
+          .flat()
+          .map(({ kind }) => kind)
+          .join(),
+      ),
+    );
+    expect(new Set(kinds)).toEqual(new Set(["pending", "pods,running"]));
   });
 
   it("lack capacity only under the loss that comes with a drain", async () => {

@@ -20,7 +20,7 @@ import { type SetAside, setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { withBusiestMonths } from "./busiest-months.js";
-import { challengeContextIn, extremeMonths } from "./month-risks.js";
+import { challengeContextIn, extremeMonths, shrunkText } from "./month-risks.js";
 import { peakMonth } from "./resources.js";
 import { type Confirm, follow, type Months, poolsFrom, type Step } from "./schedule.js";
 
@@ -111,7 +111,8 @@ async function simulate(
     setAside.push(...result.setAside);
     for (const outage of result.outagesAsToday) outages.set(`${outage.kind} ${outage.of}`, outage);
     const broken = result.proofs.find(({ met }) => !met);
-    failure = hopeless ?? (settled ? undefined : shortfallOf(broken));
+    failure =
+      hopeless ?? (settled ? undefined : (shrunkText(broken, month, timeline) ?? shortfallOf(broken)));
     if (failure === undefined && !own.fits(counts)) failure = own.answer(counts);
     if (failure !== undefined) return undefined;
     // The caller tries again with higher limits.

@@ -3,9 +3,11 @@ import { least } from "d3-array";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { listText, nameText } from "../../base/words.js";
 import { ofCandidate } from "../../challenges/witness.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { type ChallengeContext, decidingMisses, type PlanRisks } from "../risks.js";
+import type { Proof } from "../verifier.js";
 import { peakMonth } from "./resources.js";
 import type { Timeline } from "./timeline.js";
 
@@ -13,12 +15,7 @@ import type { Timeline } from "./timeline.js";
 export function extremeMonths(months: readonly number[], timeline: Timeline): number[] {
   const peak = peakMonth(timeline, months);
   const chosen = peak === undefined ? [] : [peak];
-  const sizes = months.flatMap((month) =>
-    timeline
-      .plannerIn(month)
-      .cluster.objects.filter(isWorkload)
-      .map((one) => ({ month, of: subjectOf(one), size: workloadSize(one) ?? 0 })),
-  );
+  const sizes = months.flatMap((month) => sizesIn(month, timeline));
   for (const own of groupedBy(
     sizes.filter(({ size }) => size > 0),
     ({ of }) => of,
@@ -41,6 +38,26 @@ export function challengeContextIn(
   context: ChallengeContext,
 ): ChallengeContext {
   return { ...context, skipsHistory: !extremeMonths(months, timeline).includes(month) };
+}
+
+/** Explains a missed objective in a month whose low load leaves a workload with a single replica. */
+export function shrunkText(failed: Proof | undefined, month: number, timeline: Timeline): string | undefined {
+  const singleIn = (one: number): string[] =>
+    sizesIn(one, timeline).flatMap(({ of, size }) => (size === 1 ? of : []));
+  const today = singleIn(0);
+  const names = listText(
+    singleIn(month)
+      .filter((of) => !today.includes(of))
+      .map((of) => nameText(of)),
+    3,
+  );
+  if (!failed?.missed?.length || names === "") return undefined;
+  return `the lower load leaves one replica of ${names}, and the simulation misses an objective (${failed.detail}); keep two replicas with minReplicas, or with a column of the forecast`;
+}
+
+function sizesIn(month: number, timeline: Timeline): { month: number; of: string; size: number }[] {
+  const workloads = timeline.plannerIn(month).cluster.objects.filter(isWorkload);
+  return workloads.map((one) => ({ month, of: subjectOf(one), size: workloadSize(one) ?? 0 }));
 }
 
 const WORST_FIRST: readonly PlanRisks["inNewCluster"][] = ["missed", "missedAsToday", "met"];

@@ -76,10 +76,10 @@ export class Application {
   #hasServed = false;
   /** Without a leader: the member that last stood for those that accept the writes. */
   #writer: Member | undefined;
-
-  /** `onLabelled` is called when the API has answered a write of the leader's label. */ /** The nodes of `synchronousOn` that had no standby when the first failure began. */
+  /** The nodes of `synchronousOn` that had no standby when the first failure began. */
   #nodesWithoutStandby: string[] | undefined;
 
+  /** `onLabelled` is called when the API has answered a write of the leader's label. */
   constructor(
     core: ClusterCore,
     model: ApplicationModel,

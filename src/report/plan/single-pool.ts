@@ -39,6 +39,7 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
     command: plan.replayCommand(missed),
   };
   const footnotes = [
+    evaluations.some((one) => one.replay) && "* on another placement than those of these runs",
     grid.some(({ verdict }) => verdict.failure) && "Each value is that of the worst failure.",
     grid.some(({ isUndecided }) => isUndecided) &&
       "? inconclusive: the 95 % confidence interval of the mean contains the target",
@@ -170,9 +171,9 @@ function countTable(plan: SinglePoolPlan): Omit<PlanTable, "kept"> {
       ...(unmet.includes(true) ? ["REQUIREMENTS"] : []),
     ],
     labelColumns: 2,
-    rows: evaluations.map(({ count, met }, index) => [
+    rows: evaluations.map(({ count, met, replay }, index) => [
       String(count),
-      `${met ? "met" : "MISSED"}${grid[index]?.some(({ isUndecided }) => isUndecided) ? "?" : ""}`,
+      `${met ? "met" : "MISSED"}${replay ? "*" : ""}${grid[index]?.some(({ isUndecided }) => isUndecided) ? "?" : ""}`,
       String(plan.results.get(count)?.replications),
       ...(grid[index] ?? []).map(
         ({ verdict, isUndecided }) => `${isUndecided ? "? " : ""}${verdictValueText(verdict)}`,

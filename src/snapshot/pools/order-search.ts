@@ -64,25 +64,35 @@ export function searchOrders(
     const drained = byCpu(shuffled(one.nodes, random), placed).slice(0, rules.drainCount);
     return attempt(one, { placed, drained }, rules, random);
   };
-  // Most counts are far from failing, which one order shows.
-  const close = casesOf(first, rules, budget / PLACEMENTS).flatMap((one) => {
-    const initial = attemptOn(one, first);
-    return initial.spareSlots > 3 * reachOf(one) ? [] : { one, initial };
-  });
-  const placements = range(close.length > 0 ? PLACEMENTS : 0)
-    .map((index) => place(index + 1, (pods) => creationOrder(pods, index, random)))
-    .filter((placed) => rules.pending.left(placed, true).length === 0);
-  const started = close.map(({ one, initial }) => {
-    const attempts = [initial, ...placements.map((placed) => attemptOn(one, placed))];
-    return { one, worst: least(attempts, slackOf) ?? initial };
-  });
-  for (let { one, worst } of started.sort((a, b) => slackOf(a.worst) - slackOf(b.worst))) {
+  const climb = (one: Case, start: Attempt): Attempt => {
+    let worst = start;
     for (let step = 0; step < STEPS_MAX && budget > 0; step++, budget--) {
       if (worst.left.length > 0 || worst.spareSlots > reachOf(one) * (1 - step / STEPS_MAX)) break;
       const next = attempt(one, { ...worst, order: varied(worst.order, random) }, rules, random);
       if (slackOf(next) <= slackOf(worst)) worst = next;
     }
-    if (worst.left.length > 0) return { loss: one.loss, drained: worst.drained, left: worst.left };
+    return worst;
+  };
+  // Most counts are far from failing, which one order shows.
+  let open = casesOf(first, rules, budget / PLACEMENTS)
+    .map((one) => ({ one, worst: attemptOn(one, first) }))
+    .filter(({ one, worst }) => worst.spareSlots <= 3 * reachOf(one));
+  for (let round = 0; open.length > 0 && budget > 0; round++) {
+    const placements = range(round * PLACEMENTS, (round + 1) * PLACEMENTS)
+      .map((index) => place(index + 1, (pods) => creationOrder(pods, index, random)))
+      .filter((placed) => rules.pending.left(placed, true).length === 0);
+    for (const entry of open) {
+      const attempts = placements.map((placed) => attemptOn(entry.one, placed));
+      entry.worst = least([...attempts, entry.worst], slackOf) ?? entry.worst;
+    }
+    for (const entry of open.sort((a, b) => slackOf(a.worst) - slackOf(b.worst))) {
+      if (round === 0) entry.worst = climb(entry.one, entry.worst);
+      const { drained, left } = entry.worst;
+      if (left.length > 0) return { loss: entry.one.loss, drained, left };
+    }
+    budget -= PLACEMENTS * (1 + open.length);
+    // If no order takes the last slot, another placement of the surviving pods still can.
+    open = open.filter(({ worst }) => worst.spareSlots === 0);
   }
   return undefined;
 }

@@ -77,9 +77,9 @@ describe("a study with --each-failure", () => {
   it("has the same files from shards, and after --resume", async () => {
     for (const part of [1, 2]) await each("--shard", `${part}/2`, "--out", `parts/shard-${part}-of-2`);
     await workspace.inProcess("merge", "parts", "--out", "merged");
-    expect(workspace.texts("merged")).toEqual(workspace.texts("whole"));
+    expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
     await each("--out", "merged", "--resume");
-    expect(workspace.texts("merged")).toEqual(workspace.texts("whole"));
+    expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
     const plain = await run("timers.yaml", "--shard", "2/2", "--out", "parts/shard-2-of-2", "--resume");
     expect(plain.code).toBe(0);
     expect(workspace.read("parts/shard-2-of-2/cells.csv").trim().split("\n")).toHaveLength(2);
