@@ -220,6 +220,20 @@ describe("seatrial run", () => {
 });
 
 describe("the search for a limit", () => {
+  it("does not try a load far above the limit", async () => {
+    const tried: number[] = [];
+    const start = { value: 0, holds: true, used: 0.5 };
+    const { holdsAt } = await findLimit(
+      { unit: "share", start, missed: undefined, estimate: 0.4, max: 1 },
+      async (value) => {
+        tried.push(value);
+        return value <= 0.6 ? start : { holds: false, used: Infinity };
+      },
+    );
+    expectNear(holdsAt, 0.6);
+    expect(Math.max(...tried)).toBeLessThan(0.75);
+  });
+
   it.each([
     ["a straight line", (value: number) => value / 400, 2],
     ["a masked delay", (value: number) => Math.max(0.8, value / 400), 8],

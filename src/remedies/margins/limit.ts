@@ -7,6 +7,8 @@ const TOLERANCE = 0.045;
 export const AIM = 1 - TOLERANCE / 3;
 /** After this many interpolations, the result is taken to be nonlinear, and the search uses bisection. */
 const INTERPOLATIONS_MAX = 4;
+/** A lasting overload takes about ten times as long to simulate, so a load rises by at most this factor in one step. */
+const LOAD_STEP_MAX = 1.25;
 
 export interface Reading {
   readonly holds: boolean;
@@ -44,7 +46,9 @@ export async function findLimit(
       return { holdsAt: low.value, missedAt: high?.value ?? null };
     const next = nextGuess(start, low, high, count < INTERPOLATIONS_MAX);
     const guess = count === 0 && !high ? estimate : start.value + AIM * (next - start.value);
-    const most = high ? high.value - 0.75 * gapAt(high.value) : max;
+    const most = high
+      ? high.value - 0.75 * gapAt(high.value)
+      : Math.min(max, count > 0 && range.unit === "share" ? LOAD_STEP_MAX * low.value : max);
     const value = Math.max(least, rounded(Math.min(guess, most), range));
     const point = { ...(await read(value)), value };
     if (point.holds) low = point;
