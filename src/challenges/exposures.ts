@@ -76,16 +76,13 @@ export class Screening {
       const podsOf = (workloads: readonly string[]): Layout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
       const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
-      const pending = this.#ofPending(cluster, podsOf, division, keyOf);
-      // A Service that is down already has no recovery to miss, so such a run must not clear anything else.
-      if (pending.some(([, { weight }]) => weight === WEIGHTS.fatal)) return pending;
       const ofGroups = (this.#groups[cluster] ?? []).map((group) => ({
         group,
         found: this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
       }));
       return [
         ...this.#ofShortages(placement, podsOf, division, keyOf),
-        ...pending,
+        ...this.#ofPending(cluster, podsOf, division, keyOf),
         ...ofGroups.flatMap(({ found }) => found),
         ...ofDependencies(ofGroups, keyOf),
         ...this.#ofRoles(placement, podsOf, division, keyOf),

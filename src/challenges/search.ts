@@ -11,6 +11,7 @@ import { type Micros, SECOND } from "../base/units/time.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { REQUEST_METRICS } from "../outages/judgement/judge.js";
+import { wasDownBefore } from "../outages/recovery-time.js";
 import type { SampledPlacement } from "../snapshot/sampling/samples.js";
 import { type Exposure, type Screening, WEIGHTS } from "./exposures.js";
 import type { AimedFailure, FailureFamily } from "./failure-families.js";
@@ -102,11 +103,15 @@ export class FamilySearch {
   record(candidate: SuspectPlacement, result: TrialResult, actual: SampledPlacement, atUs: Micros): Finding {
     this.#tried.add(candidate);
     for (const { key } of this.#open(candidate)) this.#attempts.set(key, (this.#attempts.get(key) ?? 0) + 1);
-    const suspects = (this.#exposures(actual).get(candidate.place) ?? []).filter((one) =>
-      exceeds(one, this.#harmless),
-    );
+    const byPlace = this.#exposures(actual);
+    const exposures = [...byPlace.values()].flat();
+    const suspects = (byPlace.get(candidate.place) ?? []).filter((one) => exceeds(one, this.#harmless));
     const culprits = result.misses.length === 0 ? [] : culpritsOf(suspects, result, atUs);
-    raised(result.misses.length === 0 ? this.#harmless : this.#masked, suspects);
+    const tested =
+      exposures.some(({ kind }) => kind === "pending") && hidesRecovery(result)
+        ? suspects.filter(({ kind }) => kind === "pending")
+        : suspects;
+    raised(result.misses.length === 0 ? this.#harmless : this.#masked, tested);
     raised(this.#blamed, culprits);
     return { ...candidate, ...result, family: this.family, culprits };
   }
@@ -204,6 +209,14 @@ function actualOf(
     };
   });
   return { ...placement, clusters };
+}
+
+/** A Service that was down before the failure has no recovery to miss, whatever else the failure took. */
+function hidesRecovery({ run, results: { verdicts } }: TrialResult): boolean {
+  return Object.entries(run.backends ?? {}).some(
+    ([service, workloads]) =>
+      verdicts.some(({ of }) => of === service || workloads.includes(of)) && wasDownBefore(run, service),
+  );
 }
 
 function culpritsOf(suspects: readonly Exposure[], { run, misses }: TrialResult, atUs: Micros): Exposure[] {

@@ -17,6 +17,8 @@ const HISTORIES: Readonly<Record<History, string>> = {
 };
 
 const NAMED_MAX = 3;
+const PENDING_HINT =
+  "Try a higher priority or more nodes, or a longer warmUp if an autoscaler is still adding them.";
 
 /** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
 export function riskClause(risk: RiskPlacement): string {
@@ -110,7 +112,8 @@ export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): R
 
 function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[]): string {
   const names = namesOf([first, ...others]);
-  if (first.fix === null) return `No change that was simulated removes the risk of ${names}.`;
+  const hint = first.kind === "pending" ? ` ${PENDING_HINT}` : "";
+  if (first.fix === null) return `No change that was simulated removes the risk of ${names}.${hint}`;
   const lines = [
     ...new Set(
       [first, ...others]

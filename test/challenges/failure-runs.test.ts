@@ -6,7 +6,7 @@ import { failureFamilies } from "../../src/challenges/failure-families.js";
 import { turnsOf } from "../../src/challenges/failure-runs.js";
 import { screenedSamples } from "../../src/challenges/screened-samples.js";
 import { withFields } from "../../src/challenges/witness.js";
-import { riskClause } from "../../src/report/risk-text.js";
+import { riskClause, riskGroups } from "../../src/report/risk-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
 import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
 
@@ -62,6 +62,27 @@ it("finds that all pods of a Service can be Pending in a full cluster", async ()
     skipsHistory: true,
   });
   expect(risks.map(riskClause)).toContain("in a new cluster, all 3 pods of web can be Pending");
+  expect(
+    riskGroups(risks)
+      .map(({ fix }) => fix)
+      .join(),
+  ).toContain("a longer warmUp");
+});
+
+it("finds gathered pods beside unrelated Services that are Pending, and blames only them", async () => {
+  const high = {
+    apiVersion: "scheduling.k8s.io/v1",
+    kind: "PriorityClass",
+    metadata: { name: "high" },
+    value: 10,
+  };
+  const objects = [
+    high,
+    ...webWith({ ...spread("web", HOST, "DoNotSchedule"), priorityClassName: "high" }),
+    ...Array.from("abcdefghijkl", (name) => [sizedWorkload(name, 1, 6), serviceOf(name)]).flat(),
+  ];
+  const risks = await risksOf(specOf(objects, { objectives, failures: [power({ centre: "a" })] }));
+  expect(risks.map(riskClause)).toEqual(["in a new cluster, both pods of web can be in centre a"]);
 });
 
 it("counts only the running pods of a workload in a full cluster", async () => {
@@ -118,23 +139,12 @@ describe("the samples", () => {
     expect(new Set(running)).toEqual(new Set(["deployment/default/one", "deployment/default/two"]));
   });
 
-  it("in which a Service has no pod expose nothing else", async () => {
-    const objects = [sizedWorkload("web", 1, 6), serviceOf("web"), sizedWorkload("worker", 2, 6)];
-    const { version } = await openedOf(
-      specOf(objects, { failures: [power({ site: "city" })] }, {}, { a: 2 }),
-      false,
+  it("leave no pod Pending in place of one that waits for a node autoscaler", async () => {
+    const objects = [sizedWorkload("one", 1, 6), sizedWorkload("two", 1, 6)];
+    const samples = await samplesOf(
+      specOf(objects, { autoscaling: { nodes: { groups: [{ name: "w", max: 1 }] } } }, {}, { a: 1 }),
     );
-    const { model } = version.compiled;
-    const { samples, screening } = await screenedSamples(version, 3 * MINUTE, 1);
-    const kinds = failureFamilies(turnsOf(model), model, false).flatMap((family) =>
-      samples.map((one) =>
-        [...screening.of(one, family).values()]
-          .flat()
-          .map(({ kind }) => kind)
-          .join(),
-      ),
-    );
-    expect(new Set(kinds)).toEqual(new Set(["pending", "pods,running"]));
+    expect(new Set(samples.map(({ clusters }) => clusters[0]?.layout[0]?.workload)).size).toBe(1);
   });
 
   it("lack capacity only under the loss that comes with a drain", async () => {

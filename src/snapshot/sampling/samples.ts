@@ -104,7 +104,8 @@ export function samplePlacements(
       HISTORIES[history](one);
       settleDescheduler(one);
     }
-    if (history !== "new" && rehearsals.some(({ isStuck }) => isStuck)) return undefined;
+    if (rehearsals.some((one) => one.isStuck && (history !== "new" || one.started.scalesUp)))
+      return undefined;
     samples.push({ history, clusters: rehearsals.map((one) => rehearsedPlacement(one, countsPods, drains)) });
     return rehearsals;
   };

@@ -50,6 +50,8 @@ export interface MovableWorkload {
 
 export interface StartedCluster {
   readonly model: Model;
+  /** Whether a node autoscaler adds nodes for Pending pods. */
+  readonly scalesUp: boolean;
   /** Everything but the replicas. */
   readonly objects: readonly KubernetesObject[];
   /** By name, so that the order of the manifests changes no sample. */
@@ -65,7 +67,11 @@ export function startedClusters(simulated: Simulated): StartedCluster[] {
   return clustersIn(simulated).map((cluster) => {
     const { model } = cluster.core;
     const all = objectsOf(cluster);
-    const records = [...cluster.store.livePods].filter(isMovable);
+    // A pod that waits for a new node is left out, because no sample has that node.
+    const scalesUp = model.autoscaling?.nodes?.autoscaler !== undefined;
+    const records = [...cluster.store.livePods].filter(
+      (pod) => isMovable(pod) && !(scalesUp && pod.node < 0),
+    );
     const keys = new Set(records.map(keyOfRecord));
     const staying = all.filter(
       (one) =>
@@ -79,6 +85,7 @@ export function startedClusters(simulated: Simulated): StartedCluster[] {
     const replicas = workloads.flatMap((one) => one.replicas);
     return {
       model,
+      scalesUp,
       objects: [...objectsBeforeStart(all, model), ...staying, ...next],
       workloads,
       replicas: new Map(replicas.flatMap((one) => one.revisions.map((pod) => [podKey(pod), one]))),
