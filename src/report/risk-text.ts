@@ -96,12 +96,17 @@ export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): R
     all,
     ({ candidate, policy, of, fix }) => `${candidate ?? policy} ${fix?.changes ?? of}`,
   );
-  return [...groups.values()].flatMap(([first, ...others]): RiskGroup | [] => {
+  // The variants of a study usually share their manifests, and so their risks.
+  const repeated = groupedBy([...groups.values()], (own) =>
+    JSON.stringify(own.map((one) => [one.candidate === undefined && one.policy, riskClause(one), one.fix])),
+  );
+  return [...repeated.values()].flatMap((same): RiskGroup | [] => {
+    const [first, ...others] = same[0] ?? [];
     if (first === undefined) return [];
     const alike =
       others.length === 0 ? "" : `; ${namesOf(others)} ${others.length === 1 ? "is" : "are"} at risk too`;
-    const candidate = first.candidate ?? (namesPolicy ? first.policy : undefined);
-    const clause = `${candidate === undefined ? "" : `with ${candidate}, `}${riskClause(first)}`;
+    const names = same.flatMap(([one]) => one?.candidate ?? (namesPolicy ? first.policy : []));
+    const clause = `${names.length === 0 ? "" : `with ${listText(names, NAMED_MAX)}, `}${riskClause(first)}`;
     return {
       risks: [first, ...others],
       sentence: `${capitalised(clause)}${alike}.`,

@@ -83,6 +83,10 @@ it("finds gathered pods beside unrelated Services that are Pending, and blames o
   ];
   const risks = await risksOf(specOf(objects, { objectives, failures: [power({ centre: "a" })] }));
   expect(risks.map(riskClause)).toEqual(["in a new cluster, both pods of web can be in centre a"]);
+  const ofVariants = ["x", "y"].flatMap((candidate) => risks.map((risk) => ({ ...risk, candidate })));
+  expect(riskGroups(ofVariants).map(({ sentence }) => sentence)).toEqual([
+    expect.stringMatching(/^With x and y, in a new/),
+  ]);
 });
 
 it("counts only the running pods of a workload in a full cluster", async () => {
