@@ -107,7 +107,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "d3-array": [
     "challenges",
     "snapshot/sampling",
-    "snapshot/pools/order-search.ts",
+    "snapshot/pools/spare-slots.ts",
     "cluster/applications/commit.ts",
     "cluster/applications/partitions.ts",
     "cluster/applications/rules/partition-writes.ts",

@@ -37,7 +37,10 @@ export function shortfallText(answer: FitResult, terms: Terms): string {
   const why = reason === undefined ? "" : ` (${reason})`;
   const where =
     cluster === undefined ? "" : ` in cluster ${cluster}${isScaledUp ? " after its scale-up" : ""}`;
-  return `${counted(left.length, "pod stays", "pods stay")} Pending${where}${when}${why}${held}`;
+  const pods = answer.isRare
+    ? "in an unlucky order, a pod can stay"
+    : counted(left.length, "pod stays", "pods stay");
+  return `${pods} Pending${where}${when}${why}${held}`;
 }
 
 const LOSSES: Readonly<Record<Survival, string>> = {

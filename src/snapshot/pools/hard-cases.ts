@@ -18,6 +18,7 @@ export interface LossShortfall {
   readonly loss: Loss;
   readonly drained: readonly string[];
   readonly left: readonly PendingPod[];
+  readonly isRare?: true;
 }
 
 export interface HardCase {

@@ -40,7 +40,6 @@ import {
 } from "./gathering.js";
 import type { LossShortfall } from "./hard-cases.js";
 import { afterLoss, nodeLossCheck } from "./node-losses.js";
-import { searchOrders } from "./order-search.js";
 import {
   keepingBarePods,
   type PendingPod,
@@ -52,6 +51,7 @@ import {
 import { type Pools, poolNodes, poolsOf } from "./pool-nodes.js";
 import { inHardOrder } from "./replacement-order.js";
 import type { ReplicaRule } from "./replica-rules.js";
+import { rareShortfall } from "./spare-slots.js";
 import { withVolumeLimits } from "./volume-limits.js";
 
 /** One of several clusters, at its usual size or at the one that the runbooks give it. */
@@ -77,6 +77,8 @@ export interface FitResult extends Partial<ClusterPart> {
   readonly drain?: { readonly nodes: readonly string[]; readonly isHeld: boolean };
   /** The Pending pods that make the check fail. Batch jobs and pods that match `plan.allowPending` are excluded. */
   readonly left: readonly PendingPod[];
+  /** Set if `left` found a node in the orders that were tried, but with too little to spare (spare-slots.ts). */
+  readonly isRare?: true;
   /** Set if all pods fit, but the counts break a rule of the plan, such as the target utilisation. */
   readonly rule?: string;
   /** Set if all pods fit, but a loss would take more replicas of an application than it does today. */
@@ -385,7 +387,7 @@ export class PlanCluster {
       reshuffles > 0 &&
       reshuffles < RESHUFFLES_MAX &&
       usual &&
-      searchOrders(usual, (index, order) => this.#place(unplaced, index, order).cluster, rules);
+      rareShortfall(usual, (index, order) => this.#place(unplaced, index, order).cluster, rules);
     return unlucky ? resultOf(unlucky) : { fits: true, lost: undefined, left: [] };
   }
 
@@ -454,8 +456,8 @@ export class PlanCluster {
   }
 }
 
-function resultOf({ loss, drained, left }: LossShortfall): FitResult {
-  if (drained.length === 0) return { fits: false, lost: loss.name, left };
+function resultOf({ loss, drained, ...pods }: LossShortfall): FitResult {
+  if (drained.length === 0) return { fits: false, lost: loss.name, ...pods };
   const lost = `${loss.name} (${drained.join(", ")} drained)`;
-  return { fits: false, lost, left, duringDrain: { lost: loss.name, drained } };
+  return { fits: false, lost, ...pods, duringDrain: { lost: loss.name, drained } };
 }

@@ -47,7 +47,7 @@ it("rejects counts that pass every fixed order, and accepts one more node in eac
   expect(answer(8, 3).fits).toBe(true);
 });
 
-it("tries further placements if no slot is left in any order", async () => {
+it("needs spare slots in proportion to their deviation", async () => {
   const answer = await answersFor(
     [
       [30, 0.5],
@@ -57,7 +57,11 @@ it("tries further placements if no slot is left in any order", async () => {
     4,
     0,
   );
-  expect([7, 8].map((inFirst) => answer(10, 0, inFirst).fits)).toEqual([false, true]);
+  expect([7, 8, 10].map((inFirst) => answer(10, 0, inFirst))).toMatchObject([
+    { fits: false },
+    { fits: false, isRare: true },
+    { fits: true },
+  ]);
 });
 
 it("lets pods of one size fill the nodes", async () => {

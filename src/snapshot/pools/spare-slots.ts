@@ -1,0 +1,158 @@
+/**
+ * Checks that a large pod finds a node after a loss in nearly every order of the pods.
+ *
+ * On many nodes, no fixed order is the hardest. What is left of each node is partly random, so the number of large pods that
+ * would still fit, the spare slots, varies by a few. The cheapest counts that pass some orders therefore fail in a few
+ * percent of all others, which takes hundreds of placements to observe. The mean and the deviation of the spare slots show
+ * it after a few, because a sum over many nodes is about normally distributed.
+ */
+import { deviation, least, mean, range } from "d3-array";
+import { present } from "../../base/assert.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.js";
+import type { PlacedPod, PlacementCluster } from "../cluster.js";
+import { asCreated } from "../displacement.js";
+import { pendingPods } from "../explain.js";
+import { schedulePending } from "../schedule.js";
+import {
+  byCpu,
+  type HardCase,
+  hardCases,
+  type LossRules,
+  type LossShortfall,
+  nodesFor,
+  replacedOn,
+} from "./hard-cases.js";
+import { afterLoss, slotsOn } from "./node-losses.js";
+import type { PendingPod } from "./pending-pods.js";
+
+/** The orders for each case. They get fewer above a budget of orders times pods. */
+const [ORDERS_MIN, ORDERS_MAX, ORDERED_PODS_MAX] = [4, 16, 8_000];
+const CASES_MAX = 12;
+/** With a mean this many standard deviations above a lack, fewer than 1 in 1,000 orders fail. */
+const DEVIATIONS_MIN = 3.2;
+/** A case needs no further order once its mean is this many standard errors above that. */
+const ERRORS_MIN = 2;
+
+interface Case extends HardCase {
+  /** The nodes outside the loss on which the largest pod could run. */
+  readonly nodes: readonly string[];
+}
+
+interface Attempt {
+  readonly after: PlacementCluster;
+  readonly drained: readonly string[];
+  /** How many more of the largest pods would fit. */
+  readonly spareSlots: number;
+  readonly left: readonly PendingPod[];
+}
+
+/** Returns a new placement of the same pods on the same nodes. */
+export type Place = (index: number, order: (pods: PlacedPod[]) => PlacedPod[]) => PlacementCluster;
+
+/** `first` is a placement in which the pods fit. */
+export function rareShortfall(
+  first: PlacementCluster,
+  place: Place,
+  rules: LossRules,
+): LossShortfall | undefined {
+  const random = new RandomStreams("orders").stream("pods");
+  const orders = Math.max(ORDERS_MIN, Math.min(ORDERS_MAX, ORDERED_PODS_MAX / first.podCount));
+  let open = casesOf(first, rules).map((one) => ({ one, attempts: [] as Attempt[] }));
+  for (let index = 0; index < orders && open.length > 0; index++) {
+    const placed = index === 0 ? first : place(index, (pods) => creationOrder(pods, index, random));
+    if (index > 0 && rules.pending.left(placed, true).length > 0) continue;
+    for (const { one, attempts } of open) {
+      const next = attempt(one, placed, rules, random);
+      if (next.left.length > 0) return { loss: one.loss, drained: next.drained, left: next.left };
+      attempts.push(next);
+    }
+    open = open.filter(
+      ({ one, attempts }) =>
+        marginOf(attempts) <
+        (DEVIATIONS_MIN + ERRORS_MIN / Math.sqrt(attempts.length)) * roundingDeviation(one),
+    );
+  }
+  for (const { one, attempts } of open) {
+    // Sizes that divide a node evenly vary less than rounding would.
+    const spread = Math.min(roundingDeviation(one), deviation(attempts, ({ spareSlots }) => spareSlots) ?? 0);
+    if (marginOf(attempts) >= DEVIATIONS_MIN * spread) continue;
+    const worst = present(
+      least(attempts, ({ spareSlots }) => spareSlots),
+      "a case has an attempt",
+    );
+    const left = leftWithoutSlots(one.largest, worst, rules);
+    if (left.length > 0) return { loss: one.loss, drained: worst.drained, left, isRare: true };
+  }
+  return undefined;
+}
+
+/** Slots are whole numbers, so a lack begins half a slot below 0. */
+function marginOf(attempts: readonly Attempt[]): number {
+  return (mean(attempts, ({ spareSlots }) => spareSlots) ?? 0) + 0.5;
+}
+
+/** Each node rounds its slots down, which has a variance of 1/12. */
+function roundingDeviation({ nodes }: Case): number {
+  return Math.sqrt(nodes.length / 12);
+}
+
+/** Uses up the spare slots, and asks the scheduler about one more pod. It may still preempt pods that are allowed to wait. */
+function leftWithoutSlots(
+  { key, object }: PlacedPod,
+  { after, spareSlots }: Attempt,
+  { pending }: LossRules,
+): PendingPod[] {
+  const { metadata, ...pod } = asCreated(object);
+  const copies = range(spareSlots + 1).map((index) =>
+    after.addPod({ ...pod, metadata: { ...metadata, name: `${metadata.name}.${index}` } }),
+  );
+  schedulePending(after, copies);
+  return pending
+    .left(after)
+    .slice(-1)
+    .map((one) => ({ ...one, pod: key }));
+}
+
+/** The workloads are applied either all at once, or one after the other. */
+function creationOrder(pods: readonly PlacedPod[], index: number, random: RandomStream): PlacedPod[] {
+  if (index % 2 === 0) return shuffled(pods, random);
+  return shuffled([...groupedBy(pods, ({ info }) => info.shape.id).values()], random).flat();
+}
+
+/** Leaves out the cases whose pods all have one size, because their order changes nothing. */
+function casesOf(placed: PlacementCluster, rules: LossRules): Case[] {
+  const cases: Case[] = [];
+  for (const [one] of groupedBy([...hardCases(placed, rules)], ({ kind }) => kind).values()) {
+    if (one === undefined || cases.length >= CASES_MAX) break;
+    const nodes = nodesFor(one.largest, placed, one.loss);
+    const pods = [one.largest, ...replacedOn(placed, nodes, rules.objectAt)];
+    const shapes = new Set(pods.map(({ info }) => info.shape));
+    if (new Set(Array.from(shapes, ({ requests }) => JSON.stringify(requests))).size > 1)
+      cases.push({ ...one, nodes });
+  }
+  return cases;
+}
+
+/** Replaces the lost pods in a random order, but one of the largest last. */
+function attempt(
+  { loss, nodes, largest }: Case,
+  placed: PlacementCluster,
+  { objectAt, pending, drainCount }: LossRules,
+  random: RandomStream,
+): Attempt {
+  const { id, requests } = largest.info.shape;
+  const drained = byCpu(shuffled(nodes, random), placed).slice(0, drainCount);
+  const after = afterLoss(placed, objectAt, loss.nodes, drained, (cluster) => {
+    const pods = shuffled(pendingPods(cluster), random);
+    const last = pods.findLastIndex(({ info }) => info.shape.id === id);
+    pods.push(...pods.splice(last, 1));
+    return pods;
+  });
+  const spareSlots = sumOf(nodes, (name) => (drained.includes(name) ? 0 : slotsOn(after, name, requests)));
+  // A pod that waits for another reason, such as its volume, is not a matter of the order.
+  const left = pending
+    .left(after)
+    .filter(({ pod }) => spareSlots === 0 && after.pod(pod).info.shape.id === id);
+  return { after, drained, spareSlots, left };
+}
