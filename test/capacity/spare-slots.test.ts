@@ -4,19 +4,24 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
-import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 /** `sizes` has the replicas and the CPUs of each workload. */
-async function answersFor(sizes: readonly (readonly [number, number])[], cpu: number, drained = 1) {
+async function answersFor(
+  sizes: readonly (readonly [number, number])[],
+  cpu: number,
+  drained = 1,
+  others: readonly object[] = [],
+) {
   const pools = [
     nodePool("app", 1, { allocatable: { cpu: `${cpu}`, memory: "64Gi" } }),
     nodePool("large", 1, { allocatable: { cpu: "31", memory: "128Gi" } }),
   ];
   const objects = sizes.map(([replicas, cores], index) => sizedWorkload(`w${index}`, replicas, cores));
-  const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, objects);
+  const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, [...objects, ...others]);
   const options: PlanOptions = { survive: ["anyCentre"], drained };
   const { cluster } = await setUpPlan(await openScenario(file, options, "first"));
   return (count: number, large = 0, inFirst = count) =>
@@ -62,6 +67,45 @@ it("needs spare slots in proportion to their deviation", async () => {
     { fits: false, isRare: true },
     { fits: true },
   ]);
+});
+
+const requesting = (requests: object) => ({
+  containers: [{ name: "main", image: "main", resources: { requests } }],
+});
+const claim = {
+  storageClassName: "disk",
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: "1Gi" } },
+};
+const volumes = [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claim } } }];
+const disk = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "disk" },
+  provisioner: "ebs.csi.aws.com",
+  volumeBindingMode: "WaitForFirstConsumer",
+};
+
+it.each([
+  [
+    "that have ephemeral volumes",
+    [disk, workloadOf("large", 12, { ...requesting({ cpu: "1.9" }), volumes })],
+  ],
+  [
+    "beside the only pods that request memory",
+    [sizedWorkload("large", 12, 1.9), workloadOf("tiny", 6, requesting({ memory: "64Mi" }))],
+  ],
+])("keeps spare slots for large pods %s", async (_, others) => {
+  const answer = await answersFor(
+    [
+      [30, 0.5],
+      [20, 1.1],
+    ],
+    4,
+    0,
+    others,
+  );
+  expect([answer(10, 0, 8).left[0]?.pod, answer(11).fits]).toEqual([expect.stringContaining("large"), true]);
 });
 
 it("lets pods of one size fill the nodes", async () => {

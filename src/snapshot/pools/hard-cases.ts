@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/units/lists.js";
 import type { Loss } from "../../outages/survivals.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
+import { asCreated, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { poolOf } from "./drains.js";
 import type { PendingPod, PendingRules } from "./pending-pods.js";
 import { largestFirst } from "./replacement-order.js";
@@ -30,10 +30,11 @@ export interface HardCase {
   readonly kind: string;
 }
 
-/** The largest losses come first. */
+/** The largest losses come first. `choose` gets the lost pods of one pool, the largest first. */
 export function* hardCases(
   placed: PlacementCluster,
   { losses, objectAt, pending }: LossRules,
+  choose = (pods: readonly PlacedPod[]) => pods.slice(0, 1),
 ): Generator<HardCase> {
   const pools = new Map(placed.nodes.map((node) => [node.metadata.name, poolOf(node)]));
   for (const loss of losses.toSorted((a, b) => b.nodes.length - a.nodes.length)) {
@@ -41,7 +42,7 @@ export function* hardCases(
       ({ key, object }) => !pending.mayStayPending(key, object),
     );
     const byPool = groupedBy(lost, ({ node = "" }) => pools.get(node));
-    for (const largest of [...byPool.values()].flatMap((pods) => pods.slice(0, 1))) {
+    for (const largest of [...byPool.values()].flatMap((pods) => choose(pods))) {
       const { id } = largest.info.shape;
       const alike = lost.filter(({ info }) => info.shape.id === id);
       yield { loss, largest, alike, kind: JSON.stringify([loss.nodes.map((name) => pools.get(name)), id]) };
@@ -59,9 +60,18 @@ export function replacedOn(
     .filter(({ object }) => fateOnFailedNode(object, objectAt) === "replaced");
 }
 
-/** Returns the nodes outside the loss on which the pod could run. */
-export function nodesFor({ info }: PlacedPod, placed: PlacementCluster, loss: Loss): string[] {
-  const ids = placed.framework(info)?.possibleNodes(info) ?? [];
+/** Adds a Pending pod like this one. It gets ephemeral volumes of its own. */
+export function addCopy({ object }: PlacedPod, index: number, cluster: PlacementCluster): PlacedPod {
+  const { metadata, ...pod } = asCreated(object);
+  return cluster.addPod({ ...pod, metadata: { ...metadata, name: `${metadata.name}.${index}` } });
+}
+
+/** Returns the nodes outside the loss on which the pod's replacement could run. */
+export function nodesFor(pod: PlacedPod, placed: PlacementCluster, loss: Loss): string[] {
+  // An ephemeral volume ties the pod to its zone, but not its replacement.
+  const cluster = pod.object.spec.volumes.some(({ ephemeral }) => ephemeral) ? placed.copy(1) : placed;
+  const { info } = cluster === placed ? pod : addCopy(pod, 0, cluster);
+  const ids = cluster.framework(info)?.possibleNodes(info) ?? [];
   return Array.from(ids, (id) => placed.cache.node(id).name).filter((name) => !loss.nodes.includes(name));
 }
 

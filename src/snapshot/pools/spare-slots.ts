@@ -6,15 +6,16 @@
  * percent of all others, which takes hundreds of placements to observe. The mean and the deviation of the spare slots show
  * it after a few, because a sum over many nodes is about normally distributed.
  */
-import { deviation, least, mean, range } from "d3-array";
+import { deviation, greatest, least, mean, range } from "d3-array";
 import { present } from "../../base/assert.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.js";
+import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { asCreated } from "../displacement.js";
 import { pendingPods } from "../explain.js";
 import { schedulePending } from "../schedule.js";
 import {
+  addCopy,
   byCpu,
   type HardCase,
   hardCases,
@@ -28,7 +29,7 @@ import type { PendingPod } from "./pending-pods.js";
 
 /** The orders for each case. They get fewer above a budget of orders times pods. */
 const [ORDERS_MIN, ORDERS_MAX, ORDERED_PODS_MAX] = [4, 16, 8_000];
-const CASES_MAX = 12;
+const CASES_MAX = 24;
 /** With a mean this many standard deviations above a lack, fewer than 1 in 1,000 orders fail. */
 const DEVIATIONS_MIN = 3.2;
 /** A case needs no further order once its mean is this many standard errors above that. */
@@ -99,19 +100,16 @@ function roundingDeviation({ nodes }: Case): number {
 
 /** Uses up the spare slots, and asks the scheduler about one more pod. It may still preempt pods that are allowed to wait. */
 function leftWithoutSlots(
-  { key, object }: PlacedPod,
+  largest: PlacedPod,
   { after, spareSlots }: Attempt,
   { pending }: LossRules,
 ): PendingPod[] {
-  const { metadata, ...pod } = asCreated(object);
-  const copies = range(spareSlots + 1).map((index) =>
-    after.addPod({ ...pod, metadata: { ...metadata, name: `${metadata.name}.${index}` } }),
-  );
+  const copies = range(spareSlots + 1).map((index) => addCopy(largest, index, after));
   schedulePending(after, copies);
   return pending
     .left(after)
     .slice(-1)
-    .map((one) => ({ ...one, pod: key }));
+    .map((one) => ({ ...one, pod: largest.key }));
 }
 
 /** The workloads are applied either all at once, or one after the other. */
@@ -120,10 +118,21 @@ function creationOrder(pods: readonly PlacedPod[], index: number, random: Random
   return shuffled([...groupedBy(pods, ({ info }) => info.shape.id).values()], random).flat();
 }
 
+/** Any resource can be the one that runs out, so the overall size of a pod does not tell which is hardest to place. */
+function largestInEachResource(pods: readonly PlacedPod[]): PlacedPod[] {
+  const requests = pods.flatMap((pod) => pod.info.shape.requests.map((one) => ({ ...one, pod })));
+  const byResource = [...groupedBy(requests, ({ resource }) => resource).values()];
+  const largest = byResource.flatMap((own) => greatest(own, ({ amount }) => amount)?.pod ?? []);
+  return [...new Set([...pods.slice(0, 1), ...largest])];
+}
+
 /** Leaves out the cases whose pods all have one size, because their order changes nothing. */
 function casesOf(placed: PlacementCluster, rules: LossRules): Case[] {
   const cases: Case[] = [];
-  for (const [one] of groupedBy([...hardCases(placed, rules)], ({ kind }) => kind).values()) {
+  for (const [one] of groupedBy(
+    [...hardCases(placed, rules, largestInEachResource)],
+    ({ kind }) => kind,
+  ).values()) {
     if (one === undefined || cases.length >= CASES_MAX) break;
     const nodes = nodesFor(one.largest, placed, one.loss);
     const pods = [one.largest, ...replacedOn(placed, nodes, rules.objectAt)];
@@ -141,18 +150,19 @@ function attempt(
   { objectAt, pending, drainCount }: LossRules,
   random: RandomStream,
 ): Attempt {
-  const { id, requests } = largest.info.shape;
+  const { requests } = largest.info.shape;
+  // Pods with volumes each have a shape of their own.
+  const isAlike = ({ object }: PlacedPod): boolean =>
+    controllerKeyOf(object.metadata) === controllerKeyOf(largest.object.metadata);
   const drained = byCpu(shuffled(nodes, random), placed).slice(0, drainCount);
   const after = afterLoss(placed, objectAt, loss.nodes, drained, (cluster) => {
     const pods = shuffled(pendingPods(cluster), random);
-    const last = pods.findLastIndex(({ info }) => info.shape.id === id);
+    const last = pods.findLastIndex(isAlike);
     pods.push(...pods.splice(last, 1));
     return pods;
   });
   const spareSlots = sumOf(nodes, (name) => (drained.includes(name) ? 0 : slotsOn(after, name, requests)));
   // A pod that waits for another reason, such as its volume, is not a matter of the order.
-  const left = pending
-    .left(after)
-    .filter(({ pod }) => spareSlots === 0 && after.pod(pod).info.shape.id === id);
+  const left = pending.left(after).filter(({ pod }) => spareSlots === 0 && isAlike(after.pod(pod)));
   return { after, drained, spareSlots, left };
 }
