@@ -132,8 +132,8 @@ it.each([
 });
 
 describe("the samples", () => {
-  const samplesOf = async (spec: object) =>
-    (await screenedSamples((await openedOf(spec, false)).version, 3 * MINUTE, 1)).samples;
+  const samplesOf = async (spec: object, atUs = 3 * MINUTE) =>
+    (await screenedSamples((await openedOf(spec, false)).version, atUs, 1)).samples;
 
   it("give a node to a pod that is Pending in the scenario's own run, and leave another Pending", async () => {
     const samples = await samplesOf(
@@ -143,12 +143,14 @@ describe("the samples", () => {
     expect(new Set(running)).toEqual(new Set(["deployment/default/one", "deployment/default/two"]));
   });
 
-  it("leave no pod Pending in place of one that waits for a node autoscaler", async () => {
+  it.each([
+    [2, 1],
+    [1, 2],
+  ])("with an autoscaler of up to %i nodes give the only node to %i of the pods", async (max, count) => {
     const objects = [sizedWorkload("one", 1, 6), sizedWorkload("two", 1, 6)];
-    const samples = await samplesOf(
-      specOf(objects, { autoscaling: { nodes: { groups: [{ name: "w", max: 1 }] } } }, {}, { a: 1 }),
-    );
-    expect(new Set(samples.map(({ clusters }) => clusters[0]?.layout[0]?.workload)).size).toBe(1);
+    const autoscaling = { nodes: { groups: [{ name: "w", max }] } };
+    const samples = await samplesOf(specOf(objects, { autoscaling }, {}, { a: 1 }), MINUTE / 4);
+    expect(new Set(samples.map(({ clusters }) => clusters[0]?.layout[0]?.workload)).size).toBe(count);
   });
 
   it("lack capacity only under the loss that comes with a drain", async () => {

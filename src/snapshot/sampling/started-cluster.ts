@@ -50,7 +50,7 @@ export interface MovableWorkload {
 
 export interface StartedCluster {
   readonly model: Model;
-  /** Whether a node autoscaler adds nodes for Pending pods. */
+  /** Whether a node autoscaler can still add nodes for Pending pods. */
   readonly scalesUp: boolean;
   /** Everything but the replicas. */
   readonly objects: readonly KubernetesObject[];
@@ -68,7 +68,7 @@ export function startedClusters(simulated: Simulated): StartedCluster[] {
     const { model } = cluster.core;
     const all = objectsOf(cluster);
     // A pod that waits for a new node is left out, because no sample has that node.
-    const scalesUp = model.autoscaling?.nodes?.autoscaler !== undefined;
+    const scalesUp = canScaleUp(model, all);
     const records = [...cluster.store.livePods].filter(
       (pod) => isMovable(pod) && !(scalesUp && pod.node < 0),
     );
@@ -102,6 +102,20 @@ export function objectsBeforeStart(objects: readonly KubernetesObject[], model: 
     return { ...one, selector: { matchLabels: one.template.labels, matchExpressions: [] } };
   });
   return [...kept, ...model.objects.filter(({ kind }) => BOUND_KINDS.includes(kind))];
+}
+
+function canScaleUp({ autoscaling, topology }: Model, objects: readonly KubernetesObject[]): boolean {
+  if (autoscaling?.nodes?.autoscaler === undefined) return false;
+  const joined = new Set(objects.flatMap(({ kind, metadata }) => (kind === "Node" ? metadata.name : [])));
+  const { groups } = autoscaling.nodes;
+  const sizeOf = (some: typeof groups): number =>
+    some.flatMap(({ nodes }) => nodes).filter((id) => joined.has(topology.nodes[id]?.name ?? "")).length;
+  return groups.some(
+    (group) =>
+      sizeOf([group]) < group.maxSize &&
+      sizeOf(groups.filter(({ parent }) => parent?.name === group.parent?.name)) <
+        (group.parent?.maxSize ?? Infinity),
+  );
 }
 
 function isMovable(pod: PodRecord): boolean {
