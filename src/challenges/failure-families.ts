@@ -1,5 +1,5 @@
 /**
- * Groups the failures that one search covers. Like failures of single nodes share one, and so do those of racks, because
+ * Groups the failures that one search covers. Similar failures of single nodes share one, and so do those of racks, because
  * a placement decides which of them is the worst to lose. Every other kind of run has its own.
  */
 

@@ -21,7 +21,7 @@ export function firstFailureUs(turn: FailureModel, model: Model): Micros | undef
   return all.every((one) => one.kind === "at") ? min(all.flatMap(({ timesUs }) => timesUs)) : undefined;
 }
 
-/** Pods need time to return after a repair, so a failure that begins within this time can add to the harm. */
+/** An estimate of the time that pods need to return after a repair. A failure within it can add to the harm. */
 const RETURN_US = 5 * MINUTE;
 
 /** Returns the failures that are in effect whenever one begins, both without and with those that were just repaired. */

@@ -382,7 +382,7 @@ export class PlanCluster {
       const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
       if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
     }
-    // A small cluster has few orders that differ, and it has had all its placements.
+    // A small cluster has already had the most reshuffles, and its simulation uses further seeds.
     const unlucky =
       reshuffles > 0 &&
       reshuffles < RESHUFFLES_MAX &&

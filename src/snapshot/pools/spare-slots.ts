@@ -30,7 +30,7 @@ import type { PendingPod } from "./pending-pods.js";
 /** The orders for each case. They get fewer above a budget of orders times pods. */
 const [ORDERS_MIN, ORDERS_MAX, ORDERED_PODS_MAX] = [4, 16, 8_000];
 const CASES_MAX = 24;
-/** With a mean this many standard deviations above a lack, fewer than 1 in 1,000 orders fail. */
+/** The spare slots to keep, in standard deviations. Under a normal distribution, fewer than 1 in 1,000 orders then fail. */
 const DEVIATIONS_MIN = 3.2;
 /** A case needs no further order once its mean is this many standard errors above that. */
 const ERRORS_MIN = 2;
