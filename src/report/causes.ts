@@ -259,7 +259,7 @@ function reasonText({ chain, cause }: Diagnosis): string {
 export function locationText(field: BlamedField | undefined, lines: ObjectLines): string {
   const object = field && lines[placeOfSetting(field.setting) ? field.object : storeKey(field.object)];
   const line = field && object?.lines[field.setting];
-  return line === undefined ? "" : `${object?.file}:${line}`;
+  return line === undefined ? "" : `${(field && object?.files?.[field.setting]) ?? object?.file}:${line}`;
 }
 
 function sentencesOf(clauses: readonly string[]): string {

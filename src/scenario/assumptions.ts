@@ -61,8 +61,10 @@ export function locationOf(
   below: YamlPath,
 ): { file: string; line?: number } {
   const here = [...at, ...below];
-  const { line } = document.positionOf(pathAsWritten(document.data, writtenAt?.(here) ?? here));
-  return { file: document.file, ...(line === undefined ? {} : { line }) };
+  const { file = document.file, line } = document.positionOf(
+    pathAsWritten(document.data, writtenAt?.(here) ?? here),
+  );
+  return { file, ...(line === undefined ? {} : { line }) };
 }
 
 /** Splits a path such as `workload.traffic[0].rate`. */

@@ -38,6 +38,12 @@ export function checkScenario(
   const { spec } = scenario;
   const report: Report = (path, message, details = {}) =>
     addProblem({ ...source, at: ["spec"] }, path, { message, ...details }, problems);
+  // The reader of a file has resolved and removed the field, so a study or a program has set it.
+  if (spec.extends !== undefined)
+    report(
+      ["extends"],
+      "expected this field only in a scenario file; to compare such files, use seatrial compare",
+    );
   checkNames(spec, report);
   checkNodeCount(spec, limits, report);
   checkTimes(spec, report);

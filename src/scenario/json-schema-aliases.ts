@@ -74,7 +74,7 @@ function withValueAliases(node: JsonSchema, key?: string): JsonSchema {
 }
 
 /** Applies `change` to the schema and all its subschemas, innermost first. A property comes with its key. */
-function mapSchemas(
+export function mapSchemas(
   schema: JsonSchema,
   change: (node: JsonSchema, key?: string) => JsonSchema,
   key?: string,

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { SCENARIO_API_VERSION } from "./api-version.js";
 import { etcdStudySchema } from "./etcd-study/schema.js";
+import { withExtensions } from "./extends/json-schema.js";
 import { documentedSchema, type JsonSchema, schemaWithAliases } from "./json-schema-aliases.js";
 import { scenarioSchema } from "./schema/scenario.js";
 import { studySchema } from "./schema/study.js";
@@ -11,7 +12,7 @@ import { studySchema } from "./schema/study.js";
  * between them.
  */
 export function scenarioJsonSchema(): Readonly<Record<string, unknown>> {
-  return jsonSchemaOf(scenarioSchema, "scenario", "Seatrial scenario");
+  return withExtensions(jsonSchemaOf(scenarioSchema, "scenario", "Seatrial scenario"));
 }
 
 /** Returns the JSON Schema of a Study. */

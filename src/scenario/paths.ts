@@ -3,16 +3,18 @@
  * Windows paths are accepted too.
  */
 
-import { posix, win32 } from "node:path";
+import { dirname, posix, relative, win32 } from "node:path";
 import { z } from "zod";
+import { withSlashes } from "../kube/read/files.js";
+import type { YamlDocument } from "../kube/read/yaml-document.js";
 import { FILE_PATH_TITLE } from "./scalars.js";
 import { mapData } from "./schema-walk.js";
 
 /** Resolves `path` against the folder that contains `file`. */
 export function pathBeside(file: string, path: string): string {
   if (posix.isAbsolute(path) || WINDOWS_ABSOLUTE_PATH.test(path)) return path;
-  const { dirname, join } = lastSeparator(file) === "\\" ? win32 : posix;
-  return join(dirname(file), path);
+  const system = lastSeparator(file) === "\\" ? win32 : posix;
+  return system.join(system.dirname(file), path);
 }
 
 /** The reverse of {@link pathBeside}. A path outside the folder of `file` is reduced to its name. */
@@ -21,6 +23,14 @@ export function pathFrom(file: string, path: string): string {
   return path.startsWith(folder) && !posix.isAbsolute(path.slice(folder.length))
     ? path.slice(folder.length)
     : win32.basename(path);
+}
+
+/** Like {@link pathFrom}, but a base keeps its folder, because it often has the same name as the file that extends it. */
+export function shownPath(
+  { file, baseFiles }: Pick<YamlDocument, "file" | "baseFiles">,
+  path: string,
+): string {
+  return baseFiles?.includes(path) ? withSlashes(relative(dirname(file), path)) : pathFrom(file, path);
 }
 
 /** Matches an absolute Windows path, such as `C:\…` or `\\server\…`. */

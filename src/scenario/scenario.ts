@@ -5,8 +5,9 @@
 import type { FileSource } from "../kube/read/files.js";
 import { Problems } from "../kube/read/problems.js";
 import type { YamlDocument } from "../kube/read/yaml-document.js";
-import { readYaml } from "../kube/read/yaml-reader.js";
 import { checkScenario } from "./checks.js";
+import { withBases } from "./extends/resolve.js";
+import { readOnlyDocument } from "./only-document.js";
 import { type Scenario, scenarioSchema } from "./schema/scenario.js";
 import { checkShape } from "./shape.js";
 
@@ -36,13 +37,14 @@ export interface ParsedScenario {
 }
 
 /**
- * Reads a scenario file and checks it against the schema. It then applies the rules that need only this file,
+ * Reads a scenario file and those that it extends, and checks the schema. It then applies the rules that need no other file,
  * such as unique names and consistent durations. `compile` checks the references to centres, Services,
  * plugins and other files.
  */
 export function parseScenario(file: string, from: FileSource): ParsedScenario {
   const problems = new Problems();
-  const document = readOnlyDocument(file, "scenario", from, problems);
+  const own = readOnlyDocument(file, "scenario", from, problems);
+  const document = own && withBases(own, from, problems);
   if (document === undefined) return { problems };
   return validateScenario(document.data, document, problems);
 }
@@ -54,27 +56,4 @@ export function validateScenario(data: unknown, document: YamlDocument, problems
   const parsed = { file: document.file, document, scenario, written: scenario };
   checkScenario(parsed, problems);
   return problems.hasErrors ? { problems, document } : { scenario: parsed, problems, document };
-}
-
-/** Reads a file that must hold exactly one YAML document. `kind` names the file in errors. */
-export function readOnlyDocument(
-  file: string,
-  kind: string,
-  from: FileSource,
-  problems: Problems,
-): YamlDocument | undefined {
-  const text = from.readFile(file);
-  if (text === undefined) {
-    problems.addFileError(file, `expected a ${kind} file, but it does not exist or cannot be read`);
-    return undefined;
-  }
-  const errorsBefore = problems.errorCount;
-  const [document, second] = readYaml(text, file, problems);
-  if (document === undefined && problems.errorCount === errorsBefore)
-    problems.addFileError(file, `expected a ${kind}, but the file is empty`);
-  if (second !== undefined) {
-    const message = `expected only one YAML document in a ${kind} file`;
-    problems.add({ file, ...second.positionOf([]), path: "", message, severity: "error" });
-  }
-  return document;
 }

@@ -14,7 +14,8 @@ import { currentSpellings, isSameStep, pathAsWritten } from "./spellings.js";
 
 /** A position in a YAML document, for error messages. `at` is the path from the document's root. */
 export interface Place {
-  readonly document: Pick<YamlDocument, "file" | "positionOf"> & Partial<Pick<YamlDocument, "data">>;
+  readonly document: Pick<YamlDocument, "file" | "positionOf" | "baseFiles"> &
+    Partial<Pick<YamlDocument, "data">>;
   readonly at: YamlPath;
   /**
    * Maps a path from the document's root to the path at which the user wrote that value. The two differ if a

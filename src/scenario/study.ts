@@ -182,7 +182,7 @@ export function relocateToStudy(
   settings: readonly Setting[],
   problem: Problem,
 ): Problem {
-  if (problem.file !== base.file) return problem;
+  if (problem.file !== base.file && !base.document.baseFiles?.includes(problem.file)) return problem;
   const steps = parsePath(problem.path) ?? [];
   const setting = settings.findLast(({ path }) =>
     path.every((step, index) => isSameStep(step, steps[index])),

@@ -29,6 +29,21 @@ describe("the JSON Schema of scenarios", () => {
   });
 
   it.each([
+    ["failures: null", true],
+    ["failures: [{ name: lost, for: 5m }, { name: other, $patch: delete }]", true],
+    ["topology: { regions: [{ name: metro, zones: [{ $patch: replace }] }] }", true],
+    ["controlPlane: { etcd: { members: { $patch: replace, a: 3, b: null } } }", true],
+    ["workload: { manifests: [{ $patch: merge }, more.yaml] }", true],
+    ["failures: [{ name: lost, fro: 5m }]", false],
+    ["failures: [{ name: lost, $patch: remove }]", false],
+    ["horizon: ten", false],
+  ])("checks %s in a scenario that extends another", (field, isValid) => {
+    expect(
+      accepts(SMALL_SCENARIO.replace(/^spec:.*/ms, () => `spec: { extends: base.yaml, ${field} }`)),
+    ).toBe(isValid);
+  });
+
+  it.each([
     ["horizon: 10m", "horizn: 10m"],
     ["horizon: 10m", "horizon: ten"],
     ["horizon: 10m", "horizon: 0s"],
@@ -83,7 +98,7 @@ describe("the JSON Schema of scenarios", () => {
   });
 });
 
-/** Calls `onField` for each property of each object schema. */
+/** Calls `onField` for each property of each object schema. `else` only repeats the fields, with stricter rules. */
 function visit(schema: unknown, path: string, onField: (field: object, path: string) => void): void {
   if (typeof schema !== "object" || schema === null) return;
   for (const [key, value] of Object.entries(schema)) {
@@ -92,6 +107,6 @@ function visit(schema: unknown, path: string, onField: (field: object, path: str
         onField(field, `${path}.${name}`);
         visit(field, `${path}.${name}`, onField);
       }
-    } else if (key !== "default") visit(value, path, onField);
+    } else if (key !== "default" && key !== "else") visit(value, path, onField);
   }
 }

@@ -1,8 +1,12 @@
 /** Writes the changes made on the page into the files, so that the command line can reproduce them. */
 
+import { valueAt } from "../../base/units/plain-data.js";
 import { parseDuration, SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { changedYaml, readFullYaml, type YamlChange } from "../../kube/read/yaml.js";
+import { NO_FILES, withTexts } from "../../kube/read/texts.js";
+import { changedYaml, readFullYaml, writeYaml, type YamlChange } from "../../kube/read/yaml.js";
+import { DIRECTIVE } from "../../scenario/extends/merge.js";
+import { parseScenario } from "../../scenario/scenario.js";
 import { type Change, TIMERS } from "./changes.js";
 import type { Folder } from "./messages.js";
 
@@ -12,21 +16,43 @@ export type ScenarioChange = Exclude<Change, Edit>;
 /** Applies the changes in order. Each one sees the files as the earlier ones left them. */
 export function changedFolder(folder: Folder, changes: readonly Change[]): Folder {
   const texts = new Map(folder.files.map(({ path, text }) => [path, text]));
+  const files = () => [...texts].map(([path, text]) => ({ path, text }));
   for (const change of changes) {
     const path = change.kind === "edit" ? change.path : folder.path;
     const text = texts.get(path);
     if (text === undefined) throw new BadInput([`expected a file to change, got "${path}"`]);
-    texts.set(path, change.kind === "edit" ? editedText(text, change) : changedScenario(text, change));
+    texts.set(
+      path,
+      change.kind === "edit"
+        ? editedText(text, change)
+        : changedScenario(text, change, mergedData(path, files())),
+    );
   }
-  return { ...folder, files: [...texts].map(([path, text]) => ({ path, text })) };
+  return { ...folder, files: files() };
+}
+
+/** Returns the scenario with all that it inherits, or undefined if it extends no other. */
+function mergedData(path: string, files: Folder["files"]): unknown {
+  const { document } = parseScenario(path, withTexts(NO_FILES, "", files));
+  return document?.baseFiles && document.data;
 }
 
 /** Returns the scenario's text with the change applied. Everything else is preserved, including comments. */
-export function changedScenario(text: string, change: ScenarioChange): string {
-  const taken = new Set([...text.matchAll(/\bmanual-(\d+)\b/g)].map(([, number]) => Number(number)));
+export function changedScenario(text: string, change: ScenarioChange, merged?: unknown): string {
+  const whole = merged === undefined ? text : writeYaml(merged);
+  const taken = new Set([...whole.matchAll(/\bmanual-(\d+)\b/g)].map(([, number]) => Number(number)));
   let number = 1;
   while (taken.has(number)) number++;
-  return changedYaml(text, [yamlChanges(change, `manual-${number}`, settingsPath(text, change))].flat());
+  const changes = [yamlChanges(change, `manual-${number}`, settingsPath(whole, change))].flat();
+  return changedYaml(text, [...changes.flatMap((one) => inheritedList(one, merged)), ...changes]);
+}
+
+/** A change refers to the items of a merged list, so the file first gets its own copy. Its base may serve other layouts. */
+function inheritedList(change: YamlChange, merged: unknown): YamlChange[] {
+  const depth = change.path.findIndex((step) => typeof step === "number");
+  const path = depth < 0 ? change.path : change.path.slice(0, depth);
+  const items = valueAt(merged, path);
+  return Array.isArray(items) ? [{ path, value: [...items, { [DIRECTIVE]: "replace" }] }] : [];
 }
 
 /** Returns where the workload and the control plane of the change's cluster are set. */

@@ -98,6 +98,22 @@ export function placeOfSetting(setting: Setting): FieldPlace | undefined {
 export interface SettingLines {
   readonly file: string;
   readonly lines: Partial<Record<Setting, number>>;
+  /** The settings that are not in `file`, but in a scenario that it extends. */
+  readonly files?: Partial<Record<Setting, string>>;
+}
+
+export function settingLinesOf(
+  file: string,
+  positions: readonly (readonly [Setting, { readonly file: string; readonly line?: number }])[],
+  shownName: (file: string) => string,
+): SettingLines {
+  const last = [...new Map(positions)];
+  const files = last.flatMap(([setting, at]) => (at.file === file ? [] : [[setting, shownName(at.file)]]));
+  return {
+    file: shownName(file),
+    lines: Object.fromEntries(last.map(([setting, { line }]) => [setting, line])),
+    ...(files.length > 0 && { files: Object.fromEntries(files) }),
+  };
 }
 
 /** The key of a store's settings in the scenario, which is usually another file than its manifest. */

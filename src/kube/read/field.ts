@@ -227,11 +227,11 @@ export class Field {
     } = {},
   ): void {
     const { document, path } = this.#location();
-    const { line, column } = document.positionOf(path);
+    const { file = document.file, line, column } = document.positionOf(path);
     const { severity = "error" } = options;
     const isHidden = this.value === undefined || options.hideValue || !(options.isPlain || this.#mayQuote());
     this.#source.problems.add({
-      file: document.file,
+      file,
       line,
       column,
       path: formatPath(path),
@@ -267,8 +267,14 @@ export class Field {
 
   /** Returns the field's line number, for messages that refer to it from elsewhere. */
   line(): number {
+    return this.position().line;
+  }
+
+  /** The file differs from `this.file` if a scenario has inherited the field. */
+  position(): { readonly file: string; readonly line: number } {
     const { document, path } = this.#location();
-    return document.positionOf(path).line;
+    const { file = document.file, line } = document.positionOf(path);
+    return { file, line };
   }
 
   get file(): string {

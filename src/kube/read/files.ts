@@ -68,7 +68,7 @@ export function candidatePaths(
   return paths.map((each) => (isAbsolute(each) ? each : join(base, each)));
 }
 
-function withSlashes(path: string): string {
+export function withSlashes(path: string): string {
   return path.replaceAll("\\", "/");
 }
 

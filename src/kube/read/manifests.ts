@@ -262,8 +262,8 @@ class ManifestReader {
       this.#seen.set(key, object.kind === "Namespace" ? { ...first, object } : read);
       noteUnmodelledFields(object.kind, field, this.#ignored);
     } else if (!isDeepEqual(first.object, object)) {
-      const place = `${first.field.file}:${first.field.in("metadata", "name").line()}`;
-      const conflict = `${describe(object.kind, namespace, name)} has a different definition at ${place}`;
+      const { file, line } = first.field.in("metadata", "name").position();
+      const conflict = `${describe(object.kind, namespace, name)} has a different definition at ${file}:${line}`;
       if (isMeshObject(object)) {
         this.#seen.set(key, { object: { flaw: "redefined", ...object }, field });
         const reason = "it has different definitions, and only the last one is simulated";

@@ -6,6 +6,7 @@ import {
   SETTINGS,
   type Setting,
   type SettingLines,
+  settingLinesOf,
 } from "../../base/metrics/settings.js";
 import type { KubernetesObject } from "../api/objects.js";
 import { subjectOf } from "../rules/workload-kinds.js";
@@ -64,7 +65,7 @@ export function addSettingLines(
   table: ObjectLines,
   object: KubernetesObject,
   field: Field,
-  file: string,
+  shownName: (file: string) => string,
 ): void {
   if (!BLAMED_KINDS.has(object.kind)) return;
   const get = (): SettingLines => {
@@ -72,9 +73,9 @@ export function addSettingLines(
       const path = pathOfSetting(field, setting);
       const applies =
         path !== undefined && (object.kind === "Service") === (placeOfSetting(setting)?.[0] === "service");
-      return applies ? [[setting, nearestField(field, path).line()] as const] : [];
+      return applies ? [[setting, nearestField(field, path).position()] as const] : [];
     });
-    return { file, lines: Object.fromEntries(lines) };
+    return settingLinesOf(field.file, lines, shownName);
   };
   Object.defineProperty(table, subjectOf(object), { get, enumerable: true, configurable: true });
 }

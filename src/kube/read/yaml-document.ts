@@ -3,6 +3,7 @@
  * the file.
  */
 import type { Generated } from "./generated-text.js";
+import type { Problem } from "./problems.js";
 import type { Position } from "./yaml-parts.js";
 
 /** The keys and 0-based list indices that lead from the document's root to a value. */
@@ -19,6 +20,10 @@ export interface YamlDocument {
    * only for messages.
    */
   positionOf(path: YamlPath): Position;
+  /** The files that a scenario extends, nearest first. Their content is part of `data`. */
+  readonly baseFiles?: readonly string[];
+  /** The warnings about the merge of those files, which are reported when the scenario is compiled. */
+  readonly warnings?: readonly Problem[];
   /** Set if this document is an item of a list that is too long to be read at once. */
   readonly itemOf?: ListItemContext;
   /** Set if a program has written the text, so that an edit would be overwritten. */

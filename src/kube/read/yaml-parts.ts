@@ -5,6 +5,8 @@
 
 /** A 1-based position, as editors show it. */
 export interface Position {
+  /** Set in a document that is merged from several files. It takes precedence over the document's `file`. */
+  readonly file?: string;
   readonly line: number;
   readonly column: number;
 }

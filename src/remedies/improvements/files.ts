@@ -13,7 +13,7 @@ import { pathInData } from "../../scenario/aliases.js";
 import { hasOwnObjects } from "../../scenario/compile/cluster-specs.js";
 import { inlineDocuments, manifestDocuments } from "../../scenario/compile/objects.js";
 import { clusterFacts } from "../../scenario/init/facts.js";
-import { pathFrom } from "../../scenario/paths.js";
+import { shownPath } from "../../scenario/paths.js";
 import { validateScenario } from "../../scenario/scenario.js";
 import { scenarioSchema } from "../../scenario/schema/scenario.js";
 import { applyEdits, type Edit, type WrittenObject, WrittenObjects } from "../manifests/edits.js";
@@ -115,7 +115,7 @@ export class EditedFiles {
       const { file, line } = present(before?.locate(edit), "an edited object has a position");
       return [
         {
-          file: pathFrom(parsed.file, file),
+          file: shownPath(parsed.document, file),
           line,
           object:
             manifest === parsed.document.data

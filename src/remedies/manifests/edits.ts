@@ -127,8 +127,10 @@ export class WrittenObjects {
     const object = this.get(editedObject(edit));
     if (object === undefined) return undefined;
     const { document, path } = object;
-    const { line } = document.positionOf(edit.op === "create" ? path : [...path, ...edit.path]);
-    return { file: document.file, line };
+    const { file = document.file, line } = document.positionOf(
+      edit.op === "create" ? path : [...path, ...edit.path],
+    );
+    return { file, line };
   }
 }
 

@@ -204,7 +204,7 @@ function annotationOf(
   const at = ["metadata", "annotations", ANNOTATION_APPLICATION];
   const field = configuration.manifestOf(object)?.in(...at);
   // The name of a file with inline objects has a marker after a null character.
-  const file = field?.file.split("\u0000")[0] ?? subject;
+  const file = field?.position().file.split("\u0000")[0] ?? subject;
   const syntax = new Problems();
   const [parsed] = readYaml(text, file, syntax);
   const isRule = applicationAnnotation.shape.serves.safeParse(parsed?.data).success;

@@ -120,7 +120,7 @@ export function clusterSpecs(
     const positionOf = (path: YamlPath) => document.positionOf(writtenAt(path));
     return {
       input,
-      place: { document: { file: document.file, data: document.data, positionOf }, at: ["spec"], writtenAt },
+      place: { document: { ...document, positionOf }, at: ["spec"], writtenAt },
       spec: {
         ...shared,
         topology: { ...withPoolsIn(own, spec), joining: joining.map(([, one]) => one) },

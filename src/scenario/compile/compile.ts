@@ -21,7 +21,6 @@ import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
 import type { Objective } from "../objectives.js";
-import { pathFrom } from "../paths.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
 import { defaultSchedulerConfiguration, type SchedulerConfiguration } from "../scheduler-configuration.js";
 import type { Scenario } from "../schema/scenario.js";
@@ -177,6 +176,7 @@ function compileOnce(
   const { spec } = scenario;
   const problems = new Problems();
   const place: Place = { document, at: ["spec"] };
+  for (const warning of document.warnings ?? []) problems.add(warning);
   addDeclaredAssumptions(spec, place, problems);
   const pluginNames = new Set([...POLICY_REGISTRY.map(({ name }) => name), ...(overrides.ownPlugins ?? [])]);
   const policyContext: PolicyContext = {
@@ -191,7 +191,7 @@ function compileOnce(
   const policies = compilePolicies(spec.policies ?? [DEFAULT_POLICY], clusterScheduler, place, policyContext);
   const policyOf: PolicyLookup = (name, at) =>
     policyNamed(name, policies, clusterScheduler, at, policyContext);
-  const settingLines = storeLines(spec, place, pathFrom(file, file));
+  const settingLines = storeLines(spec, place);
   const context = { file, from, place, problems, settingLines, calibration };
   const input = { parsed, clusterScheduler, overrides, policyOf };
   const sized = withMachineTypes(spec, context);

@@ -90,20 +90,27 @@ export function readDeschedulerPolicy(
 
 /**
  * Returns the policy that an object of the manifests holds: a DeschedulerPolicy, or the ConfigMap in which the
- * descheduler's Helm chart stores one. `file` is the name under which its errors are reported.
+ * descheduler's Helm chart stores one. `shownName` gives the file name under which its errors are reported.
  */
-export function policyIn(object: Field, kind: string, file: string): WrittenPolicy | undefined {
-  const written = (data: unknown, lineOf: (path: YamlPath) => number): WrittenPolicy => {
-    const positionOf = (path: YamlPath) => ({ line: lineOf(path), column: 1 });
+export function policyIn(
+  object: Field,
+  kind: string,
+  shownName = (file: string) => file,
+): WrittenPolicy | undefined {
+  const file = shownName(object.file);
+  const written = (data: unknown, fieldAt: (path: YamlPath) => Field): WrittenPolicy => {
+    const positionOf = (path: YamlPath) => {
+      const at = fieldAt(path).position();
+      return { file: shownName(at.file), line: at.line, column: 1 };
+    };
     return { data, place: { document: { file, data, positionOf }, at: [] } };
   };
-  if (kind === "DeschedulerPolicy")
-    return written(object.value, (path) => path.reduce(fieldBelow, object).line());
+  if (kind === "DeschedulerPolicy") return written(object.value, (path) => path.reduce(fieldBelow, object));
   const entry = kind === "ConfigMap" ? object.in("data", "policy.yaml") : undefined;
   if (typeof entry?.value !== "string" || !/^kind: *["']?DeschedulerPolicy\b/m.test(entry.value))
     return undefined;
   const [document] = readYaml(entry.value, file, new Problems());
-  return written(document?.data, () => entry.line());
+  return written(document?.data, () => entry);
 }
 
 function fieldBelow(field: Field, step: string | number): Field {

@@ -42,7 +42,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
 import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
-import { pathBeside, pathFrom } from "../paths.js";
+import { pathBeside, shownPath } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
 import type { AdmissionPlugin } from "../schema/control-plane.js";
 import type { ArrivalInput } from "../schema/workload.js";
@@ -234,9 +234,14 @@ function readTogether(
   const input = inlineDocuments(inline, place).map((one, index) => ({
     ...one,
     file: `${one.file}${INLINE}${index}`,
+    positionOf: (path: YamlPath) => {
+      const { file = one.file, ...position } = one.positionOf(path);
+      return { file: `${file}${INLINE}${index}`, ...position };
+    },
   }));
+  const unmarked = (file: string): string => file.split(INLINE)[0] ?? "";
   const claims = (object: Field, kind: string): boolean => {
-    const policy = policyIn(object, kind, object.file.split(INLINE)[0] ?? "");
+    const policy = policyIn(object, kind, unmarked);
     if (policy !== undefined) deschedulerPolicies.push(policy);
     return policy !== undefined;
   };
@@ -245,9 +250,10 @@ function readTogether(
     configuration,
     claims,
     onObject: (object, field) => {
-      const [path = ""] = field.file.split(INLINE);
       if (settingLines !== undefined)
-        addSettingLines(settingLines, object, field, pathFrom(scenarioFile, path));
+        addSettingLines(settingLines, object, field, (file) =>
+          shownPath({ ...place.document, file: scenarioFile }, unmarked(file)),
+        );
     },
   });
   for (const problem of localProblems.list()) {

@@ -32,7 +32,7 @@ function reducedObjects(object: Field): Mapping[] {
       .at("items")
       .list()
       .flatMap((item) => reducedObjects(asItem(item, kind, apiVersion)));
-  const policy = policyIn(object, kind, "")?.data;
+  const policy = policyIn(object, kind)?.data;
   if (isMapping(policy)) {
     const { metadata, metricsCollector, metricsProviders, ...simulated } = policy;
     return [simulated];

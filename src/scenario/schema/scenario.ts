@@ -274,6 +274,10 @@ const plan = z
 const DATE = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2})?Z$/;
 
 const spec = z.strictObject({
+  extends: optional(
+    path,
+    "A scenario file whose `spec` this one inherits. Mappings merge, and named items merge by name. `null` removes a key, and `$patch: delete` an item.",
+  ),
   kubernetesVersion: optional(
     z
       .union([z.string(), z.number()], { error: `expected ${KUBERNETES_VERSION_EXPECTED}` })

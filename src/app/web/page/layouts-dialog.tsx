@@ -21,8 +21,8 @@ export function LayoutsDialog({ scenarios, initial, onCompare, onClose }: Layout
       <section class="settings-section">
         {scenarios.length < 2 ? (
           <p>
-            Each layout is one scenario file, and only one is open. Copy it, change <code>metadata.name</code>{" "}
-            and the arrangement of the nodes or etcd members, and open both files together.
+            Each layout is one scenario file, and only one is open. Write another that names it in{" "}
+            <code>spec.extends</code> and has only the differences, and open both files together.
           </p>
         ) : (
           <>

@@ -1,0 +1,94 @@
+/**
+ * Resolves `spec.extends`. The result is one document that reads like a flat scenario in the extending file's folder,
+ * so no later step has to know about the bases. Only its positions name the other files.
+ */
+import { z } from "zod";
+import { mappingAt, valueAt } from "../../base/units/plain-data.js";
+import { type FileSource, withSlashes } from "../../kube/read/files.js";
+import { Problems } from "../../kube/read/problems.js";
+import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { readOnlyDocument } from "../only-document.js";
+import { mapPaths, pathBeside } from "../paths.js";
+import { scenarioSchema } from "../schema/scenario.js";
+import { addProblem, checkShape } from "../shape.js";
+import { withCurrentAssumptions } from "./inherited-assumptions.js";
+import { merged } from "./merge.js";
+import { dataOf, positionIn, type Tree, treeOf, withMember } from "./tree.js";
+
+const EXTENDS = ["spec", "extends"];
+/** A cycle through a linked folder has a new path each time, so only a limit ends it. */
+const FILES_MAX = 32;
+
+/** Returns undefined if a base cannot be read. Only the result has to be a complete scenario. */
+export function withBases(
+  document: YamlDocument,
+  from: FileSource,
+  problems: Problems,
+): YamlDocument | undefined {
+  if (!extendsAnother(document)) return document;
+  const chain = [document];
+  const found = new Problems();
+  const spec = mergedSpec(document, "", { chain, from, problems: found });
+  for (const problem of found.list()) if (problem.severity === "error") problems.add(problem);
+  if (spec === undefined) return undefined;
+  const tree = withMember(treeOf(document.data, { document, at: [] }), "spec", spec);
+  return {
+    ...document,
+    data: dataOf(tree),
+    baseFiles: chain.slice(1).map(({ file }) => file),
+    warnings: found.list().filter(({ severity }) => severity === "warning"),
+    positionOf: (path) => positionIn(tree, path),
+  };
+}
+
+interface Reading {
+  /** The files that have been read. Each extends the next. */
+  readonly chain: YamlDocument[];
+  readonly from: FileSource;
+  readonly problems: Problems;
+}
+
+/** `route` is the path of `document` as the first file of the chain would write it. */
+function mergedSpec(document: YamlDocument, route: string, reading: Reading): Tree | undefined {
+  const schema = scenarioSchema.shape.spec;
+  const { extends: name, ...fields } = mappingAt(document.data, "spec");
+  const rebased = route.includes("/")
+    ? mapPaths<unknown>(schema, fields, (path) => path && pathBeside(route, withSlashes(path)))
+    : fields;
+  const own = treeOf(rebased, { document, at: ["spec"] });
+  if (!extendsAnother(document)) return own;
+  const next = readBase(document, name, reading);
+  const base = next && mergedSpec(next, pathBeside(route, withSlashes(String(name))), reading);
+  return base && withCurrentAssumptions(base, merged(base, own, [schema], reading.problems));
+}
+
+function readBase(
+  document: YamlDocument,
+  value: unknown,
+  { chain, from, problems }: Reading,
+): YamlDocument | undefined {
+  const refuse = (message: string): undefined => {
+    addProblem({ document, at: [] }, EXTENDS, { message, value }, problems);
+  };
+  if (typeof value !== "string" || value === "" || value === "-")
+    return refuse("expected the path of one scenario file, relative to this file");
+  const file = pathBeside(document.file, withSlashes(value));
+  const files = chain.map((one) => pathBeside("", one.file));
+  if (files.includes(file))
+    return refuse(`expected a file that does not form a cycle (${[...files, file].join(" extends ")})`);
+  if (chain.length === FILES_MAX)
+    return refuse(`expected a chain of at most ${FILES_MAX} files, without a cycle`);
+  if (from.readFile(file) === undefined) return refuse("expected a scenario file that can be read");
+  const base = readOnlyDocument(file, "scenario", from, problems);
+  if (base === undefined) return undefined;
+  if (valueAt(base.data, ["kind"]) !== "Scenario") return refuse("expected a file of kind Scenario");
+  chain.push(base);
+  return checkShape(baseHeader, base.data, { document: base, at: [] }, problems) && base;
+}
+
+/** The `spec` of a base is validated after the merge. */
+const baseHeader = scenarioSchema.extend({ spec: z.looseObject({}) });
+
+function extendsAnother({ data }: YamlDocument): boolean {
+  return (valueAt(data, EXTENDS) ?? undefined) !== undefined;
+}

@@ -1,0 +1,286 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { isMapping, mappingAt } from "../../src/base/units/plain-data.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.js";
+import { locationText } from "../../src/report/causes.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { parseScenario } from "../../src/scenario/scenario.js";
+import { parseStudy, variantScenario } from "../../src/scenario/study.js";
+import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
+
+const DISASTER = readFileSync("docs/examples/disaster.yaml", "utf8");
+const HEADER = "apiVersion: seatrial.dev/v1alpha1\nkind: Scenario\nmetadata: { name: other }\n";
+
+/** The first of `fields` is on line 6. */
+function extending(base: string, ...fields: string[]): string {
+  return `${HEADER}spec:\n  ${[`extends: ${base}`, ...fields].join("\n  ")}\n`;
+}
+
+function filesOf(base: string, ...fields: string[]) {
+  return {
+    "base/s.yaml": base,
+    "base/web.yaml": WEB_MANIFEST,
+    "alt/s.yaml": extending("../base/s.yaml", ...fields),
+  };
+}
+
+function load(base: string, ...fields: string[]) {
+  return loadScenario("alt/s.yaml", memory(filesOf(base, ...fields)));
+}
+
+function specOf(base: string, ...fields: string[]) {
+  const { scenario, problems } = parseScenario("alt/s.yaml", memory(filesOf(base, ...fields)));
+  expect(
+    problems
+      .list()
+      .filter(({ severity }) => severity === "error")
+      .map(formatProblem),
+  ).toEqual([]);
+  return scenario?.scenario.spec;
+}
+
+function lineOf(text: string, part: string): number {
+  return text.split("\n").findIndex((line) => line.includes(part)) + 1;
+}
+
+const portal = (spec: string) =>
+  `workload: { objects: [{ kind: Deployment, metadata: { name: portal, namespace: shop }, spec: ${spec} }] }`;
+
+describe("a scenario that extends another", () => {
+  it.each([
+    ["{ a: 3 }", { a: 3, b: 1, far: 1 }],
+    ["{ far: null }", { a: 1, b: 1 }],
+    ["{ $patch: replace, b: 3 }", { b: 3 }],
+  ])("applies %s to a mapping", (members, expected) => {
+    expect(
+      specOf(DISASTER, `controlPlane: { etcd: { members: ${members} } }`)?.controlPlane?.etcd?.members,
+    ).toEqual(expected);
+  });
+
+  it("merges named items in any spelling, and leaves other uses of an anchor alone", () => {
+    const zones = "[{ name: c }, { name: b, nodePools: [{ name: app, count: 7 }] }]";
+    const spec = specOf(
+      DISASTER,
+      `topology: { regions: [{ name: remote, $patch: delete }, { name: city, zones: ${zones} }] }`,
+    );
+    const pool = (count: number) => [{ count, allocatable: { cpu: "8" } }];
+    expect(spec?.topology?.sites).toMatchObject([
+      { centres: [{ name: "a", nodePools: pool(3) }, { name: "b", nodePools: pool(7) }, { name: "c" }] },
+    ]);
+  });
+
+  it.each([
+    ["[{ between: [b, a], oneWay: 2ms }]", ["2ms"]],
+    ["[{ between: [b, a], oneWay: 2ms, $patch: merge }]", ["2ms", "7ms", "7ms"]],
+    ["[{ between: [a, far], $patch: delete }]", ["500us", "7ms"]],
+    ["[{ $patch: merge }, { from: a, to: b, oneWay: 2ms }]", ["500us", "7ms", "7ms", "2ms"]],
+  ])("applies %s to a list without names", (links, delays) => {
+    expect(
+      specOf(DISASTER, `topology: { links: ${links} }`)?.topology?.links?.map(({ oneWay }) => oneWay),
+    ).toEqual(delays);
+  });
+
+  it("warns if a list drops inherited links without a directive", () => {
+    const link = "{ between: [a, b], oneWay: 1ms, bandwidth: 1Gbit/s }";
+    expect(messages(load(DISASTER, `topology: { links: [${link}] }`))).toEqual([
+      expect.stringMatching(/^alt.s.yaml:6:.*warning.*drops 2 items, such as "a and far"/),
+    ]);
+    expect(messages(load(DISASTER, `topology: { links: [${link}, { $patch: replace }] }`))).toEqual([]);
+  });
+
+  it("replaces or empties a list of named items on request", () => {
+    const spec = specOf(
+      DISASTER,
+      "actors: []",
+      "failures: [{ $patch: replace }, { name: x, kind: power, scope: { centre: a }, at: 5m }]",
+    );
+    expect(spec).toMatchObject({ actors: [], failures: [{ name: "x" }] });
+  });
+
+  it("merges the settings of a workload by its reference", () => {
+    const base = `${SMALL_SCENARIO}  data: [{ of: deployment/web, writes: 5/s }, { of: etcd, writes: 1/s }]\n`;
+    expect(specOf(base, "data: [{ of: deployment/default/web, size: 1GB }]")?.data).toMatchObject([
+      { writes: "5/s", size: "1GB" },
+      { of: "etcd" },
+    ]);
+  });
+
+  it("tells inline objects apart by kind, namespace and name", () => {
+    const objects =
+      "[{ kind: Service, metadata: { name: pg, namespace: shop }, $patch: delete }, { kind: Service, metadata: { name: portal } }]";
+    expect(
+      specOf(DISASTER, `workload: { objects: ${objects} }`)?.workload?.objects?.map(({ kind }) => kind),
+    ).toEqual(["Deployment", "Service", "StatefulSet", "Service"]);
+  });
+
+  it("resolves each path of a chain against the file that has it", () => {
+    const files = {
+      ...filesOf(SMALL_SCENARIO, "workload: { manifests: [{ $patch: merge }, more.yaml] }"),
+      "a/b/s.yaml": extending("..\\..\\alt\\s.yaml", "topology: { prices: own.csv }"),
+    };
+    expect(parseScenario("a/b/s.yaml", memory(files)).scenario?.scenario.spec).toMatchObject({
+      workload: { manifests: ["../../base/web.yaml", "../../alt/more.yaml"] },
+      topology: { prices: "own.csv" },
+    });
+  });
+
+  it("keeps an inherited assumption with its field, until the value is replaced", () => {
+    const fields = ["topology.links[0]", "topology.links[2].oneWay", "actors[0].after", "data[0]"];
+    const base = `${DISASTER}  assumptions: ${JSON.stringify(fields.map((field) => ({ text: field, field })))}\n`;
+    const spec = specOf(
+      base,
+      "topology: { links: [{ between: [a, b], $patch: delete }] }",
+      "actors: [{ name: disaster, after: 5m }]",
+      "data: [{ of: statefulset/shop/pg, size: 1TB }]",
+      "assumptions: [{ text: own, field: horizon }]",
+    );
+    expect(spec?.assumptions?.map(({ field }) => field)).toEqual([
+      "topology.links[1].oneWay",
+      "data[0]",
+      "horizon",
+    ]);
+  });
+
+  it("locates each setting in the file that has it", () => {
+    const { settingLines = {} } = load(DISASTER, portal("{ replicas: 4 }"));
+    expect([
+      locationText({ object: "deployment/shop/portal", setting: "spec.replicas" }, settingLines),
+      locationText({ object: "deployment/shop/portal", setting: "readinessProbe" }, settingLines),
+      locationText({ object: "statefulset/shop/pg", setting: "primaryIn" }, settingLines),
+    ]).toEqual([
+      "s.yaml:6",
+      ...["readinessProbe", "primaryIn"].map((key) => `../base/s.yaml:${lineOf(DISASTER, key)}`),
+    ]);
+  });
+});
+
+describe("the errors of a scenario that extends another", () => {
+  const placesOf = (base: string, field: string) =>
+    load(base, field)
+      .problems.list()
+      .map(({ file, line }) => `${file}:${line}`);
+
+  it("point into both files", () => {
+    expect(placesOf(SMALL_SCENARIO.replace("count: 2", "count: two"), "horizon: soon")).toEqual([
+      "alt/s.yaml:6",
+      "base/s.yaml:19",
+    ]);
+  });
+
+  it("point into both parts of an inline object", () => {
+    const base = DISASTER.replace("memory: 4Gi", "memory: lots");
+    expect(placesOf(base, portal("{ replicas: -1 }"))).toEqual([
+      "alt/s.yaml:6",
+      `base/s.yaml:${lineOf(base, "lots")}`,
+    ]);
+  });
+
+  it.each([
+    ["actors: [{ name: disastr, $patch: delete }]", 'did you mean "disaster"?'],
+    ["controlPlane: { etcd: { members: { fra: null } } }", "expected an inherited key to remove (a, b, far)"],
+    ["actors: [{ name: disaster, $patch: remove }]", "expected a directive (merge, replace, delete)"],
+    ["topology: { $retainKeys: [sites] }", "the only supported directive"],
+    ["topology: { sites: [{ name: city }], regions: [] }", "they are the same field"],
+  ])("include %s", (field, message) => {
+    expect(messages(load(DISASTER, field))).toEqual([expect.stringContaining(message)]);
+  });
+
+  it("include a name that several inherited items have", () => {
+    const timings =
+      "timings: [{ of: deployment/default/web, start: 1s }, { of: deployment/default/web, start: 2s }]";
+    const base = SMALL_SCENARIO.replace("traffic:", `${timings}\n    traffic:`);
+    expect(
+      messages(load(base, "workload: { timings: [{ of: deployment/default/web, start: 9s }] }")),
+    ).toEqual([expect.stringContaining("expected all 2 inherited items")]);
+  });
+
+  it.each([
+    [
+      extending("../alt/s.yaml"),
+      /^base\/s.yaml:5:.*cycle \(alt\/s.yaml extends base\/s.yaml extends alt\/s.yaml\)/,
+    ],
+    [extending("gone.yaml"), /^base\/s.yaml:5:.*can be read, got "gone.yaml"/],
+    [extending("[a, b]"), /^base\/s.yaml:5:.*one scenario file/],
+    ["kind: Study", /^alt\/s.yaml:5:.*kind Scenario/],
+    [`${SMALL_SCENARIO}actors: []`, /^base\/s.yaml:37:.*unknown field/],
+  ])("include a base that cannot be used (%#)", (base, message) => {
+    expect(messages(load(base))).toEqual([expect.stringMatching(message)]);
+  });
+
+  it.each(["horizon", "extends"])("point into a study that gives %s an invalid value", (field) => {
+    const text = `${HEADER.replace("Scenario", "Study")}spec:\n  base: alt/s.yaml\n  vary: { spec.${field}: [soon] }\n  primary: { metric: evictions }\n`;
+    const problems = new Problems();
+    const study = parseStudy(
+      "study.yaml",
+      memory({ ...filesOf(SMALL_SCENARIO), "study.yaml": text }),
+      problems,
+    );
+    if (study?.variants[0]) variantScenario(study, study.variants[0], problems);
+    expect(problems.list()).toMatchObject([{ file: "study.yaml", line: 6 }]);
+  });
+});
+
+type Halves = readonly [base: unknown, patch: unknown];
+const IDENTITY = ["name", "namespace", "kind", "metadata"];
+
+/** Splits data at random. The base also gets wrong values, keys and items, which the patch corrects. */
+function split(key: string, value: unknown, choose: () => number): Halves {
+  const choice = choose() % 8;
+  if (choice === 0) return [value, undefined];
+  if (choice === 1) return [undefined, value];
+  // The order of etcd's members is part of the model, so the patch has to state it.
+  if (key === "members" && isMapping(value))
+    return [Object.fromEntries(Object.entries(value).reverse()), value];
+  if (isMapping(value)) return splitMapping(value, choose);
+  if (!Array.isArray(value) || !value.every((item) => item.name ?? item.metadata)) return ["wrong", value];
+  const count = 1 + (choose() % value.length);
+  const halves = value.slice(0, count).map((item) => splitMapping(item, choose));
+  const name = `extra-${choose()}`;
+  return [
+    [{ name }, ...halves.map(([base]) => base)],
+    [...halves.map(([, patch]) => patch).reverse(), { name, $patch: "delete" }, ...value.slice(count)],
+  ];
+}
+
+function splitMapping(value: object, choose: () => number): Halves {
+  const halves = Object.entries(value).map(([key, member]) => ({
+    key,
+    parts: IDENTITY.includes(key) ? [member, member] : split(key, member, choose),
+  }));
+  halves.push({ key: `extra${halves.length}x${choose()}`, parts: [1, null] });
+  const half = (side: number) =>
+    Object.fromEntries(
+      halves.flatMap(({ key, parts }) => (parts[side] === undefined ? [] : [[key, parts[side]]])),
+    );
+  return [half(0), half(1)];
+}
+
+it.each([
+  ["small", SMALL_SCENARIO],
+  ["disaster", DISASTER],
+])("gives the same model for %s, however it is split into three files", (_, text) => {
+  const flat = mappingAt(readFullYaml(text).data);
+  const modelOf = (files: Record<string, string>) => {
+    const loaded = loadScenario("s.yaml", memory({ ...files, "web.yaml": WEB_MANIFEST }));
+    expect(messages(loaded)).toEqual([]);
+    return [loaded.scenario?.scenario, loaded.compiled?.model, loaded.objectives];
+  };
+  const expected = modelOf({ "s.yaml": text });
+  const fileOf = (spec: unknown, base?: string) =>
+    writeYaml({ ...flat, spec: { extends: base, ...mappingAt(spec) } });
+  const property = fc.property(fc.infiniteStream(fc.noBias(fc.nat())), (numbers) => {
+    const choose = (): number => numbers.next().value;
+    const [rest, top] = splitMapping(mappingAt(flat, "spec"), choose);
+    const [bottom, middle] = splitMapping(mappingAt(rest), choose);
+    expect(
+      modelOf({
+        "s.yaml": fileOf(top, "m.yaml"),
+        "m.yaml": fileOf(middle, "b.yaml"),
+        "b.yaml": fileOf(bottom),
+      }),
+    ).toEqual(expected);
+  });
+  fc.assert(property, { seed: 1, numRuns: 15 });
+});
