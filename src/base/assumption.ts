@@ -15,6 +15,8 @@ export interface Assumption {
   readonly isKey?: true;
   /** Set if the result of a failure rests on it. The summary states it beside the verdict. */
   readonly decidesResult?: true;
+  /** Set for a value that the user has yet to replace. The summary counts those beside the verdict. */
+  readonly isPlaceholder?: true;
 }
 
 /** A default that the user did not change. It becomes an assumption if it decided the length of an outage or a loss of data. */

@@ -1,8 +1,9 @@
 /** Records assumptions: those that a scenario declares, and those that the compiler makes. */
+import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
-import type { Place } from "./shape.js";
+import { addProblem, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
 
 /**
@@ -35,12 +36,23 @@ export function addFieldAssumption(place: Place, field: string, text: string, pr
 }
 
 /** Records the entries of `spec.assumptions`. `place` is the position of `spec`. */
-export function addDeclaredAssumptions(
-  { assumptions = [] }: ScenarioSpec,
-  place: Place,
-  problems: Problems,
-): void {
-  for (const [index, { text, field, decidesResult, accepts }] of assumptions.entries()) {
+export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problems: Problems): void {
+  for (const [index, { text, field, decidesResult, accepts, placeholder }] of (
+    spec.assumptions ?? []
+  ).entries()) {
+    if (placeholder !== undefined) {
+      const path = placeholderPath(spec, field ?? "", placeholder);
+      if (field === undefined)
+        addProblem(
+          place,
+          ["assumptions", index],
+          { message: "expected the field that has the placeholder" },
+          problems,
+        );
+      else if (path !== undefined)
+        problems.assume({ text, ...locationOf(place, path), field, isKey: true, isPlaceholder: true });
+      continue;
+    }
     const isKey =
       decidesResult ||
       accepts !== undefined ||
@@ -54,6 +66,25 @@ export function addDeclaredAssumptions(
       ...(decidesResult && { decidesResult }),
     });
   }
+}
+
+/**
+ * Returns the first path that matches `field` and still has the placeholder. Items are matched by a pattern, so that
+ * adding or removing another item does not hide a placeholder.
+ */
+export function placeholderPath(spec: object, field: string, placeholder: unknown): YamlPath | undefined {
+  let paths: YamlPath[] = [[]];
+  for (const [name, key] of field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g))
+    paths = paths.flatMap((path) => {
+      if (key === undefined) return [pathAsWritten(spec, [...path, name])];
+      const list = valueAt(spec, path);
+      return (Array.isArray(list) ? list : []).flatMap((item: unknown, index) =>
+        ["", String(index), valueAt(item, ["name"])].includes(key) || valueAt(item, [key]) !== undefined
+          ? [[...path, index]]
+          : [],
+      );
+    });
+  return paths.find((path) => isDeepEqual(valueAt(spec, path), placeholder));
 }
 
 export function locationOf(

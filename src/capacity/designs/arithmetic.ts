@@ -1,11 +1,12 @@
 /** Discards a design without a simulation. A rule belongs here only if the design's trial would fail too. */
 import { namePattern } from "../../base/name-pattern.js";
 import { SECOND } from "../../base/units/time.js";
+import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
 import type { Basis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster } from "./design.js";
 import { type Goal, isAmong, type PlaceLoss } from "./goal.js";
 import type { Bounds, Miss } from "./misses.js";
-import { keepsQuorum, runbooksOf } from "./runbooks.js";
+import { runbooksOf } from "./runbooks.js";
 import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
 
 /** Counts the quorums and the copies that each lost centre or site leaves. */

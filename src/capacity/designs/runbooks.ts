@@ -5,10 +5,9 @@
 import { SECOND } from "../../base/units/time.js";
 import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import { promotesWithoutQuorum, refusedProcedures } from "../../cluster/applications/rules/procedures.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
+import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Basis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster } from "./design.js";
 import type { Goal, PlaceLoss } from "./goal.js";
@@ -88,12 +87,6 @@ export function actorsOf(
     if (design.layout === "backups") return actor(`${location}-lost`, [...nodes, ...steps]);
     return [...actor(`${location}-lost`, steps), ...actor(`${location}-nodes`, nodes)];
   });
-}
-
-export function keepsQuorum(etcd: Counts, lost: readonly string[]): boolean {
-  const sum = (isCounted: (centre: string) => boolean): number =>
-    Object.entries(etcd).reduce((total, [centre, members]) => total + (isCounted(centre) ? members : 0), 0);
-  return sum((centre) => !lost.includes(centre)) >= majorityOf(sum(() => true));
 }
 
 /** The steps with which the rest of the primary cluster continues. */

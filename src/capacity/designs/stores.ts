@@ -1,7 +1,7 @@
 /** The databases and brokers of a scenario, and what a design can decide about them. */
 import { termFor } from "../../base/topology-terms.js";
 import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/model.js";
-import { majorityOf } from "../../cluster/applications/rules/quorum.js";
+import { evenSpread, majorityOf } from "../../cluster/applications/rules/quorum.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -101,11 +101,7 @@ export function replicasIn(
   place: readonly string[],
 ): [least: number, most: number] {
   const inside = centres.filter((centre) => place.includes(centre)).length;
-  const [each, extra] = [Math.floor(replicas / centres.length), replicas % centres.length];
-  return [
-    inside * each + Math.max(0, extra - (centres.length - inside)),
-    inside * each + Math.min(extra, inside),
-  ];
+  return evenSpread(replicas, inside, centres.length);
 }
 
 /** Whether this number of members is a quorum. */

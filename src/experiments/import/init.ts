@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Assumption } from "../../base/assumption.js";
 import { generateScenario } from "../../scenario/init/generate.js";
 import { SCENARIO_FILE } from "../../scenario/init/starter.js";
+import { parseSites } from "../../scenario/init/study/sites.js";
 import { BadInput } from "../input/bad-input.js";
 import { refuseToOverwrite, userFiles, writeFiles } from "../input/files.js";
 import type { ExperimentOptions } from "../runner/experiment.js";
@@ -17,6 +18,8 @@ export interface InitOptions
   readonly out: string;
   /** Fails instead of warning if a file is left out, or has something that is not simulated. */
   readonly strict?: boolean;
+  /** Writes an outage study of these sites, each as `SITE=CENTRE,CENTRE`. Production runs in the first. */
+  readonly sites?: readonly string[] | undefined;
   /** Called with each warning about the input. */
   readonly warn: (line: string) => void;
   /** Called with the scenario's name once the input is read. */
@@ -41,8 +44,10 @@ export interface InitializedScenario extends ImportedScenario {
  */
 export async function initScenario(
   paths: readonly string[],
-  { out, strict = false, warn, onStart, onNodes }: InitOptions,
+  { out, strict = false, sites: written, warn, onStart, onNodes }: InitOptions,
 ): Promise<InitializedScenario> {
+  const sites = written && parseSites(written);
+  if (sites && "errors" in sites) throw new BadInput(sites.errors.map((error) => `--sites ${error}`));
   const refuse = (names: readonly string[]): void =>
     refuseToOverwrite(
       names.map((name) => join(out, name)),
@@ -50,7 +55,7 @@ export async function initScenario(
     );
   refuse([SCENARIO_FILE]);
   const name = projectName(paths, out);
-  const generated = generateScenario({ paths, name, out, strict }, userFiles(), {
+  const generated = generateScenario({ paths, name, out, strict, sites }, userFiles(), {
     warn,
     onSource: ({ files }) => {
       refuse(files.map(({ path }) => path));

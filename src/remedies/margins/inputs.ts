@@ -14,6 +14,7 @@ import { gracePeriodsOf } from "../../cluster/results/grace-periods.js";
 import { mean } from "../../engine/variates.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import { firstFailureUs } from "../../outages/recovery-time.js";
+import { placeholderPath } from "../../scenario/assumptions.js";
 import { fractionOf, fullReference } from "../../scenario/scalars.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import * as changes from "./changes.js";
@@ -59,7 +60,14 @@ const TABLE: readonly ((sources: InputSources) => Input[])[] = [
 
 /** Returns the inputs that took part in any of the outages. */
 export function inputsOf(sources: InputSources): Input[] {
-  const guessed = sources.spec.assumptions?.flatMap(({ field }) => field ?? []) ?? [];
+  const { spec } = sources;
+  const guessed = (spec.assumptions ?? []).flatMap(({ field, placeholder }) => {
+    if (field === undefined || placeholder === undefined) return field ?? [];
+    // One input can stand for a whole list, such as the times of all actors.
+    return placeholderPath(spec, field, placeholder)
+      ? field.replace(/^(actors|workload\.load)\[.*/, "$1")
+      : [];
+  });
   return TABLE.flatMap((row) => row(sources))
     .filter((input) => sources.outages.some(input.tookPart))
     .map((input) =>

@@ -116,9 +116,23 @@ export function dividedAssumptions({ assumptions }: Pick<Summary, "assumptions">
     ({ text, field }) => `that ${text}${field === undefined ? "" : ` (${field})`}.`,
   );
   return {
-    deciding: clauses.map((clause, index) => `${index === 0 ? "This assumes" : "It also assumes"} ${clause}`),
+    deciding: [
+      ...placeholderSentences(assumptions),
+      ...clauses.map((clause, index) => `${index === 0 ? "This assumes" : "It also assumes"} ${clause}`),
+    ],
     assumptions: assumptions.filter((one) => !deciding.includes(one)),
   };
+}
+
+/** Says how many values of a generated study the user has yet to replace, if there are any. */
+export function placeholderSentences(assumptions: Summary["assumptions"]): string[] {
+  const [first, ...others] = new Set(
+    assumptions.flatMap(({ text, isPlaceholder }) => (isPlaceholder ? text : [])),
+  );
+  if (first === undefined) return [];
+  return others.length === 0
+    ? [`This rests on an unchanged placeholder: ${first}.`]
+    : [`This rests on ${others.length + 1} unchanged placeholders, which are marked REPLACE.`];
 }
 
 export function statedSentences(facts: readonly RankedFact[]): string[] {

@@ -32,7 +32,7 @@ export function suspectedQuorums(
   );
 }
 
-function unrecognised(workloads: readonly Workload[], found: readonly FoundApplication[]): Workload[] {
+export function unrecognised(workloads: readonly Workload[], found: readonly FoundApplication[]): Workload[] {
   const known = new Set(found.flatMap(({ members }) => members.map(({ workload }) => workload)));
   return workloads.filter((one) => !known.has(one) && !hasImage(one, INDEPENDENT));
 }

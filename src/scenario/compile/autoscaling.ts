@@ -4,6 +4,7 @@
  */
 
 import { withNamespace } from "../../base/metrics/subject.js";
+import { listText } from "../../base/words.js";
 import { SCALE_DOWN_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-down.js";
 import { SCALE_UP_DEFAULTS } from "../../cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
 import type {
@@ -57,7 +58,8 @@ function compileHorizontal(
   context: ObjectContext,
 ): HorizontalModel | undefined {
   const found = objects.filter((object) => object.kind === "HorizontalPodAutoscaler");
-  const autoscalers = found.filter((one) => checkHasLoad(one, load, context));
+  warnOfMissingLoad(found, load, context);
+  const autoscalers = found.filter((one) => reportedMetrics(one, load) !== "none");
   if (load === undefined || autoscalers.length === 0) return undefined;
   const { enabled = true, ...given } = horizontal;
   const { resolution: _, ...defaults } = AUTOSCALING_DEFAULTS;
@@ -82,27 +84,53 @@ function compileHorizontal(
   };
 }
 
-/**
- * Returns true if `workload.load` defines the CPU cost of a request for the HPA's target workload, or the memory
- * use on which it scales. It adds a warning if the target's pods do not report all that the HPA needs.
- */
-function checkHasLoad(
-  { metadata, spec }: HorizontalPodAutoscaler,
+/** Which of an HPA's metrics the pods of its target report. That depends on the costs in `workload.load`. */
+function reportedMetrics(
+  autoscaler: HorizontalPodAutoscaler,
+  load: LoadModel | undefined,
+): "all" | "memory" | "none" {
+  const target = scaleTargetOf(autoscaler);
+  if (load?.costs.has(target) === true) return "all";
+  const { metrics } = autoscaler.spec;
+  const onMemory = metrics.filter((metric) => "resource" in metric && metric.resource === "memory");
+  if (load?.memory.has(target) !== true || onMemory.length === 0) return "none";
+  return onMemory.length === metrics.length ? "all" : "memory";
+}
+
+function scaleTargetOf({ metadata, spec }: HorizontalPodAutoscaler): string {
+  const { kind, name } = spec.scaleTargetRef;
+  return subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
+}
+
+/** What becomes of one HPA, and of several, that gets only these metrics. */
+const WITHOUT_LOAD = [
+  ["memory", "has only its memory metric", "have only their memory metrics"],
+  [
+    "none",
+    "only keeps its target between minReplicas and maxReplicas",
+    "only keep their targets between minReplicas and maxReplicas",
+  ],
+] as const;
+
+function warnOfMissingLoad(
+  all: readonly HorizontalPodAutoscaler[],
   load: LoadModel | undefined,
   { place, problems }: ObjectContext,
-): boolean {
-  const { kind, name } = spec.scaleTargetRef;
-  const target = subjectOf({ kind, metadata: { namespace: metadata.namespace, name } });
-  if (load?.costs.has(target) === true) return true;
-  const onMemory = spec.metrics.filter((metric) => "resource" in metric && metric.resource === "memory");
-  const seesMemory = load?.memory.has(target) === true && onMemory.length > 0;
-  if (seesMemory && onMemory.length === spec.metrics.length) return true;
-  const effect = seesMemory
-    ? "has only its memory metric"
-    : "only keeps its target between minReplicas and maxReplicas";
-  const message = `HorizontalPodAutoscaler ${metadata.namespace}/${metadata.name} ${effect}, because workload.load has no request cost for ${target}`;
-  addProblem(place, ["workload"], { message, severity: "warning" }, problems);
-  return seesMemory;
+): void {
+  for (const [reported, ofOne, ofSeveral] of WITHOUT_LOAD) {
+    const affected = all.filter((one) => reportedMetrics(one, load) === reported);
+    const [first, second] = affected;
+    if (first === undefined) continue;
+    const names = listText(
+      affected.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
+      5,
+    );
+    const effect = second
+      ? `HorizontalPodAutoscalers ${names} ${ofSeveral}`
+      : `HorizontalPodAutoscaler ${names} ${ofOne}`;
+    const message = `${effect}, because workload.load has no request cost for ${second ? "their targets" : scaleTargetOf(first)}`;
+    addProblem(place, ["workload"], { message, severity: "warning" }, problems);
+  }
 }
 
 function compileNodes(

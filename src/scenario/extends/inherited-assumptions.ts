@@ -9,6 +9,8 @@ export function withCurrentAssumptions(base: Tree | undefined, spec: Tree): Tree
   const assumptions = subtree(spec, "assumptions");
   if (assumptions?.type !== "list") return spec;
   const items = assumptions.items.flatMap((item) => {
+    // A placeholder is compared with the merged value.
+    if (subtree(item, "placeholder") !== undefined) return [item];
     const field = subtree(item, "field");
     const path = dataOf(field);
     if (field === undefined || typeof path !== "string" || isWrittenBeside(field, spec)) return [item];

@@ -7,6 +7,7 @@ import { formatProblem } from "../../kube/read/problems.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { type InitRequest, type InputErrors, readSource, type Source } from "./source.js";
 import { compileStarter, SCENARIO_FILE, type StarterScenario, starterScenario } from "./starter.js";
+import { studyScenario } from "./study/study.js";
 import { scenarioText } from "./text.js";
 
 export interface GeneratedScenario {
@@ -33,7 +34,10 @@ export function generateScenario(
   const source = readSource(request, from, warn);
   if ("errors" in source) return source;
   onSource(source);
-  const starter = starterScenario(source.objects, source);
+  const starter = request.sites
+    ? studyScenario(source, request.sites)
+    : starterScenario(source.objects, source);
+  if ("errors" in starter) return starter;
   const { compiled, problems } = compileStarter(starter, {}, join(request.out, SCENARIO_FILE));
   // The scenario's file does not exist yet, so a message cannot point into it.
   const input = request.paths.join(" ") || ".";
@@ -44,6 +48,10 @@ export function generateScenario(
     );
   if (compiled === undefined) return { errors: lines };
   for (const line of [...lines, ...starter.warnings]) warn(line);
-  const files = [{ path: SCENARIO_FILE, text: scenarioText(starter) }, ...source.files];
+  const files = [
+    { path: SCENARIO_FILE, text: scenarioText(starter) },
+    ...source.files,
+    ...(starter.alternatives ?? []),
+  ];
   return { files, source, starter, compiled };
 }

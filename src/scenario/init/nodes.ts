@@ -29,7 +29,7 @@ export interface NodePool {
 export interface ClusterLayout {
   readonly region: string;
   /**
-   * The names of at least three zones. Zone names that the manifests mention come first, and generated names
+   * The user's zones, or at least three. Zone names that the manifests mention come first, and generated names
    * fill the rest.
    */
   readonly zones: readonly string[];
@@ -56,13 +56,14 @@ const ZONES = 3;
 /**
  * Estimates the zones and node pools that the workloads need. `scale` multiplies the number of nodes; the
  * caller raises it if pods stayed Pending in a trial run. With `sharesPools`, pods that select no nodes share a pool
- * with those that do.
+ * with those that do. `zones` are those that the user has named.
  */
 export function estimateLayout(
   objects: readonly KubernetesObject[],
   scale = 1,
-  { sharesPools = false } = {},
+  { sharesPools = false, zones }: { sharesPools?: boolean; zones?: readonly string[] | undefined } = {},
 ): ClusterLayout {
+  const zonesLeft = Math.max(1, (zones?.length ?? ZONES) - 1);
   const all = objects.flatMap(groupOf);
   const daemonGroups = all.filter(({ replicas }) => replicas === 0);
   // A DaemonSet follows the nodes, so it must not decide which pools there are.
@@ -86,11 +87,11 @@ export function estimateLayout(
   const unused = names.filter((name) => !named.includes(name));
   return {
     region: namedValues(objects, LABEL_REGION).find(isName) ?? "region",
-    zones: zonesOf(objects),
+    zones: zones ?? zonesOf(objects),
     pools: [...byLabels.values()].map(({ labels, groups: poolGroups }) => ({
       name: labels[LABEL_POOL] ?? unused.shift() ?? "nodes",
       labels,
-      ...sizeOf(poolGroups, daemonGroups, scale),
+      ...sizeOf(poolGroups, daemonGroups, scale, zonesLeft),
       ...dedicatedTo(poolGroups, labels[LABEL_POOL] ?? (sharesPools ? undefined : Object.values(labels)[0])),
     })),
   };
@@ -161,6 +162,7 @@ function sizeOf(
   groups: readonly PodGroup[],
   daemonGroups: readonly PodGroup[],
   scale: number,
+  zonesLeft: number,
 ): Pick<NodePool, "count" | "allocatable"> {
   const daemons = sum(daemonGroups.map(({ spec }) => requests(spec)));
   const pods = groups.filter(({ replicas }) => replicas > 0);
@@ -176,7 +178,7 @@ function sizeOf(
     );
     // After one zone is lost, the remaining zones must hold all pods, including pods that each need a
     // separate node.
-    return Math.max(2, Math.ceil((scale * Math.max(nodes, ...pods.map(dedicatedNodeCount))) / (ZONES - 1)));
+    return Math.max(2, Math.ceil((scale * Math.max(nodes, ...pods.map(dedicatedNodeCount))) / zonesLeft));
   };
   const fitsLargestPod = (cores: number): boolean =>
     largest("cpu") <= cores * 1000 * TARGET_UTILISATION &&
@@ -199,7 +201,7 @@ function sizeOf(
       ...Object.fromEntries(
         others.map((name) => [
           name,
-          String(Math.max(largest(name), Math.ceil(amountOf(total, name) / count / (ZONES - 1)))),
+          String(Math.max(largest(name), Math.ceil(amountOf(total, name) / count / zonesLeft))),
         ]),
       ),
     },

@@ -11,7 +11,19 @@ export interface Guess {
   readonly field?:
     | keyof ScenarioFields
     | `workload.${keyof NonNullable<ScenarioFields["workload"]>}`
-    | `${"autoscaling" | "controlPlane" | "network" | "topology"}.${string}`;
+    | `${"applications" | "autoscaling" | "controlPlane" | "network" | "topology"}.${string}`
+    | `${"actors" | "data" | "objectives" | "workload.load"}[${string}`;
+  /** The value of `field` that the user must replace. */
+  readonly placeholder?: string | number | Readonly<Record<string, unknown>>;
+}
+
+/** How a value is written. */
+export interface Format {
+  readonly isOneLine?: true;
+  /** Equal values with the same anchor are written once, so that one edit changes them all. */
+  readonly anchor?: string;
+  /** Lines of comment below the value. */
+  readonly notes?: readonly string[];
 }
 
 /** What one concern adds to the scenario. */
@@ -20,6 +32,8 @@ export interface Contribution {
   /** A comment for each path below `spec`, such as `workload.timings` or `workload.calls[2]`. */
   readonly comments?: Readonly<Record<string, string>>;
   readonly assumptions?: readonly Guess[];
+  /** By the same paths as `comments`. */
+  readonly formats?: Readonly<Record<string, Format>>;
 }
 
 export type Part = (facts: ClusterFacts) => Contribution;
@@ -28,6 +42,7 @@ export function combined(contributions: readonly Contribution[]): Required<Contr
   return {
     spec: mergedFields(...contributions.map(({ spec = {} }) => spec)),
     comments: Object.assign({}, ...contributions.map(({ comments }) => comments)),
+    formats: Object.assign({}, ...contributions.map(({ formats }) => formats)),
     assumptions: contributions.flatMap(({ assumptions = [] }) => assumptions),
   };
 }

@@ -13,6 +13,7 @@ import { type FoundManifests, findManifests, shortestPaths } from "./manifests.j
 import type { Guess } from "./part.js";
 import { reducedCopy } from "./piped.js";
 import { MANIFESTS_FOLDER, snapshotFiles } from "./snapshot.js";
+import type { Site } from "./study/sites.js";
 import { tableManifests } from "./table/manifests.js";
 import { isTable, readTables } from "./table/table.js";
 import { unreadAssumptions } from "./unread.js";
@@ -44,6 +45,8 @@ export interface InitRequest {
   readonly out: string;
   /** Fails instead of warning if a file is left out, or has something that is not simulated. */
   readonly strict?: boolean;
+  /** Asks for an outage study of these sites. `parseSites` reads them. */
+  readonly sites?: readonly Site[] | undefined;
 }
 
 /**

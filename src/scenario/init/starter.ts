@@ -5,7 +5,7 @@
 
 import { formatDuration, MINUTE } from "../../base/units/time.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
-import { NO_FILES, withTexts } from "../../kube/read/texts.js";
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { initialPodCount } from "../../kube/rules/desired-pods.js";
 import { topControllers, topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
@@ -68,10 +68,16 @@ export interface StarterOptions extends Omit<ClusterInput, "objects"> {
   readonly assumptions?: readonly Guess[];
   /** The default is `CLUSTER_PARTS` followed by `QUESTION_PARTS`. */
   readonly parts?: readonly Part[];
+  /** The parts with which the pods' start is simulated. The default is `CLUSTER_PARTS`. */
+  readonly trialParts?: readonly Part[];
+  /** The zones of the estimated nodes. */
+  readonly zones?: readonly string[];
 }
 
 export interface StarterScenario extends ScenarioDraft {
   readonly facts: ClusterFacts;
+  /** Scenarios that extend this one. */
+  readonly alternatives?: readonly TextFile[];
   /** Messages about pods that stay Pending even without a failure. */
   readonly warnings: readonly string[];
 }
@@ -91,12 +97,13 @@ export function starterScenario(
   options: StarterOptions,
 ): StarterScenario {
   const { name, manifests = [], assumptions = [], parts = [...CLUSTER_PARTS, ...QUESTION_PARTS] } = options;
+  const { trialParts = CLUSTER_PARTS, zones } = options;
   const contributions = (facts: ClusterFacts, from: readonly Part[]): Contribution[] => [
     { spec: { workload: { manifests: [...manifests] } }, assumptions },
     ...from.map((part) => part(facts)),
   ];
   const compiledOf = (facts: ClusterFacts) => {
-    const spec = { ...combined(contributions(facts, CLUSTER_PARTS)).spec, horizon: formatDuration(TRIAL_US) };
+    const spec = { ...combined(contributions(facts, trialParts)).spec, horizon: formatDuration(TRIAL_US) };
     return compileFields(name, spec, objectsOf(facts)).compiled;
   };
   const starter = (known: ClusterFacts, warnings: readonly string[] = []): StarterScenario => {
@@ -104,7 +111,9 @@ export function starterScenario(
     const facts = model === undefined ? known : { ...known, settlingUs: settlingOf(model) };
     return { ...draftOf(name, contributions(facts, parts)), facts, warnings };
   };
-  let facts = clusterFacts({ ...options, objects: given });
+  let facts = clusterFacts({ ...options, objects: given }, undefined, (all) =>
+    estimateLayout(all, 1, { zones }),
+  );
   const { objects } = facts;
   // A snapshot has no trial, and a start-up can outlast one.
   const slowestUs = Math.max(0, ...(facts.table ?? []).map(({ startupUs = 0 }) => startupUs));
@@ -116,7 +125,7 @@ export function starterScenario(
       const warmUpUs = Math.max(leastUs, warmUpFor(trial.readyUs));
       return starter({ ...facts, warmUpUs }, trial.warnings);
     }
-    facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), growth) };
+    facts = { ...facts, layout: estimateLayout(topLevelObjects(objects), growth, { zones }) };
   }
 }
 

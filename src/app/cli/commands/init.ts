@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { counted } from "../../../base/text-table.js";
 import { initScenario } from "../../../experiments/import/init.js";
 import { EXIT } from "../exit.js";
-import { addWorkerOptions, strictOption } from "../options.js";
+import { addWorkerOptions, collect, strictOption } from "../options.js";
 import type { Run } from "../program.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
@@ -27,16 +27,22 @@ Examples:
   # Use a spreadsheet of services, with the manifests of the databases
   seatrial init services.csv data.yaml
 
+  # Write an outage study of two centres in a city and one far away
+  seatrial init services.csv --sites city=a,b --sites remote=far
+
 A table of services has a row for each service, like this:
   name,replicas,cpu,memory,startup,calls,profile,pool,growth
   web,6-20,500m,1Gi,20s,api:70% db,,,4% per month
   api,4,2,4Gi,60s,db,,,30% per year
   db,3,4,16Gi,,,patroni,data,
 The first four columns are required. A range of replicas becomes an autoscaler.
-Other columns: namespace, min replicas, max replicas, CPU target and busy.`;
+Other columns: namespace, min replicas, max replicas, CPU target and busy.
+A database or broker needs a profile, such as patroni, cloudnativepg, galera,
+mysql-replication, mongodb, redis-sentinel, kafka, rabbitmq or elasticsearch.`;
 
 interface Options {
   readonly out: string;
+  readonly sites?: readonly string[];
   readonly strict?: boolean;
 }
 
@@ -51,6 +57,11 @@ export function addInitCommand(program: Command, run: Run): void {
       "[file...]",
       "manifests, a snapshot or a CSV table of services (files, folders, glob patterns, or - for standard input)",
     )
+    .option(
+      "--sites <site=centres>",
+      "write an outage study with links, etcd, DNS, replication, runbooks and objectives; repeat it for each site, the main one first",
+      collect,
+    )
     .addOption(strictOption())
     .option("--out <dir>", "folder to write the scenario to", ".");
   addWorkerOptions(command)
@@ -63,16 +74,29 @@ export function addInitCommand(program: Command, run: Run): void {
 async function init(files: readonly string[], options: Options, terminal: Terminal): Promise<number> {
   const { paths, nodes, zones, objects, services, assumptions } = await initScenario(files, {
     out: options.out,
+    sites: options.sites,
     strict: options.strict === true,
     warn: warningsTo(terminal),
     onStart: (name) => terminal.status(`${name}: writing the scenario …`),
   });
   for (const path of paths) terminal.out(path);
-  terminal.out("Assumed:");
-  for (const { text, line } of assumptions)
-    terminal.out(`  ${text}${line === undefined ? "" : ` (line ${line})`}`);
+  const list = (title: string, some: typeof assumptions): void => {
+    if (some.length > 0) terminal.out(title);
+    for (const { text, line } of some)
+      terminal.out(`  ${text}${line === undefined ? "" : ` (line ${line})`}`);
+  };
+  list(
+    "Assumed:",
+    assumptions.filter(({ isPlaceholder }) => !isPlaceholder),
+  );
+  list(
+    "Placeholders to replace:",
+    assumptions.filter(({ isPlaceholder }) => isPlaceholder).sort((a, b) => (a.line ?? 0) - (b.line ?? 0)),
+  );
   const counts = [
-    ...(nodes === 0 ? [] : [`${counted(nodes, "node")} in ${counted(zones, "zone")}`]),
+    ...(nodes === 0
+      ? []
+      : [`${counted(nodes, "node")} in ${counted(zones, options.sites ? "centre" : "zone")}`]),
     counted(objects, "object"),
     `${counted(services, "Service")} with traffic`,
   ];

@@ -52,15 +52,17 @@ export function refusedProcedures({ procedures }: ApplicationModel): ProcedureNa
   return PROCEDURE_NAMES.filter((name) => procedures?.[name]?.refusal !== undefined);
 }
 
+export function isDocumented({ procedures }: ApplicationModel, name: ProcedureName): boolean {
+  return procedures?.[name] !== undefined && procedures[name].refusal === undefined;
+}
+
 /** Whether the product's way out of a lost quorum is `promoteReplica` instead of `forceQuorum`, as with Sentinel. */
 export function promotesWithoutQuorum(model: ApplicationModel): boolean {
-  const isDocumented = (name: ProcedureName): boolean =>
-    model.procedures?.[name] !== undefined && !refusedProcedures(model).includes(name);
   return (
     model.serves === "primary" &&
     model.election === "members" &&
-    !isDocumented("forceQuorum") &&
-    isDocumented("promoteReplica") &&
+    !isDocumented(model, "forceQuorum") &&
+    isDocumented(model, "promoteReplica") &&
     !procedureOf(model, "promoteReplica").requires.includes("quorum")
   );
 }

@@ -38,3 +38,16 @@ export function winsElection<Member extends Peer>(
   const supporters = running.filter(({ syncedUs }) => syncedUs <= candidate.syncedUs);
   return reachesQuorum(candidate, supporters, reaches, quorum);
 }
+
+/** `etcd` has the number of members in each centre. */
+export function keepsQuorum(etcd: Readonly<Record<string, number>>, lost: readonly string[]): boolean {
+  const sum = (isCounted: (centre: string) => boolean): number =>
+    Object.entries(etcd).reduce((total, [centre, members]) => total + (isCounted(centre) ? members : 0), 0);
+  return sum((centre) => !lost.includes(centre)) >= majorityOf(sum(() => true));
+}
+
+/** The fewest and the most replicas that an even spread over `centres` can put into `inside` of them. */
+export function evenSpread(replicas: number, inside: number, centres: number): [least: number, most: number] {
+  const [each, extra] = [Math.floor(replicas / centres), replicas % centres];
+  return [inside * each + Math.max(0, extra - (centres - inside)), inside * each + Math.min(extra, inside)];
+}

@@ -9,7 +9,7 @@ import type { ClusterFacts } from "../facts.js";
 import type { Contribution } from "../part.js";
 import { QUESTION } from "../text.js";
 
-const BEFORE_FAILURE_US = 2 * MINUTE;
+export const BEFORE_FAILURE_US = 2 * MINUTE;
 /** Tainting the nodes of a very large zone takes hours, which a first run should not wait for. */
 const OUTAGE_MAX_US = HOUR;
 /** The time for the nodes to boot and for containers to leave their backoff. The pods' start comes on top. */

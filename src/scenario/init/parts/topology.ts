@@ -29,7 +29,7 @@ export function topologyPart({ layout, nodes, nodeGroups, table }: ClusterFacts)
 }
 
 /** A mistyped selector gets a pool too. The pools that a table of services names are no guess. */
-function selectorGuesses(pools: readonly NodePool[], table: ClusterFacts["table"]): Guess[] {
+export function selectorGuesses(pools: readonly NodePool[], table: ClusterFacts["table"]): Guess[] {
   const added = pools
     .filter(({ name, labels }) => hasRole(labels) && !table?.some(({ pool }) => pool === name))
     .map(({ name, labels }) => {

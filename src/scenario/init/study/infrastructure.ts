@@ -1,0 +1,105 @@
+/** The nodes, links, routing and etcd members of a study. */
+import { assert, present } from "../../../base/assert.js";
+import type { ClusterFacts } from "../facts.js";
+import { layoutTopology } from "../nodes.js";
+import { type Contribution, combined } from "../part.js";
+import { selectorGuesses } from "../parts/topology.js";
+import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { centresOf, type Site } from "./sites.js";
+
+/** The number of etcd members in each centre. */
+export type EtcdMembers = Readonly<Record<string, number>>;
+
+/** Light needs 5 µs for each kilometre of fibre, so these are 100 km and 2,000 km. */
+const ONE_WAY = { within: "500us", between: "10ms" } as const;
+const ROUTING = { protocol: "bgp", bfd: { interval: "1s", multiplier: 3 } } as const;
+
+export function infrastructure(facts: ClusterFacts, sites: readonly Site[]): Contribution {
+  const field = "controlPlane.etcd.members";
+  return combined([
+    nodes(facts, sites),
+    links(sites),
+    centresOf(sites).length > 2 ? routing() : {},
+    {
+      spec: { controlPlane: { etcd: { members: spreadMembers(sites) } } },
+      comments: { [field]: "each centre with a member also has an API server" },
+      assumptions: [{ text: "one cluster with its own etcd spans all centres", field }],
+    },
+    onOneLine(field),
+  ]);
+}
+
+/** Gives every site a member before any gets a second, and likewise every centre. */
+export function spreadMembers(sites: readonly Site[], count = 3): EtcdMembers {
+  const centres = centresOf(sites);
+  const bySite = centres.flatMap((_, nth) => sites.flatMap((site) => site.centres[nth] ?? []));
+  const withExtra = (count < centres.length ? bySite : centres).slice(0, count % centres.length);
+  const each = Math.floor(count / centres.length);
+  return Object.fromEntries(centres.map((centre) => [centre, each + Number(withExtra.includes(centre))]));
+}
+
+function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contribution {
+  assert(layout !== undefined, "a study estimates its nodes");
+  const { name: pool, count } = present(layout.pools[0], "an estimate has a pool");
+  const ofSites = sites.flatMap(({ name, centres }, index): Contribution[] => {
+    const lists = itemPaths(`topology.sites[${index}].centres`, centres).map((path) => `${path}.nodePools`);
+    const pools = itemPaths(lists[0] ?? "", layout.pools);
+    const format = centres.length > 1 ? { anchor: `${name.replaceAll(".", "_")}-pools` } : {};
+    const place = centres.length > 1 ? `each centre of ${name}` : centres[0];
+    return [
+      {
+        spec: { topology: layoutTopology({ ...layout, region: name, zones: centres }) },
+        formats: Object.fromEntries(lists.map((path) => [path, format])),
+      },
+      onOneLine(...pools),
+      marked(pools.slice(0, 1), {
+        asks: `the nodes in ${place}`,
+        text: `${count} nodes in ${place}`,
+        field: `topology.sites[${name}].centres[].nodePools[${pool}].count`,
+        value: count,
+      }),
+    ];
+  });
+  return combined([...ofSites, { assumptions: selectorGuesses(layout.pools, table) }]);
+}
+
+function links(sites: readonly Site[]): Contribution {
+  const centres = centresOf(sites);
+  const all = centres.flatMap((from, index) =>
+    centres.slice(index + 1).map((to) => {
+      const between: [string, string] = [from, to];
+      const isWithin = sites.some((site) => between.every((end) => site.centres.includes(end)));
+      return { between, oneWay: isWithin ? ONE_WAY.within : ONE_WAY.between };
+    }),
+  );
+  if (all.length === 0) return {};
+  const [value, ends] = sites.length > 1 ? [ONE_WAY.between, "sites"] : [ONE_WAY.within, "centres"];
+  return combined([
+    { spec: { topology: { links: all } } },
+    marked(
+      itemPaths("topology.links", all, ({ oneWay }) => oneWay === value),
+      {
+        asks: `half the ping time between the ${ends}; about 1ms for 130 km`,
+        text: `${value} between the ${ends}`,
+        field: "topology.links[].oneWay",
+        value,
+        key: "oneWay",
+        anchor: "delay",
+      },
+    ),
+  ]);
+}
+
+function routing(): Contribution {
+  const field = "topology.routing";
+  return combined([
+    { spec: { topology: { routing: ROUTING } } },
+    onOneLine(field),
+    marked([field], {
+      asks: "what reroutes a failed link; or { protocol: ospf, dead: 40s }",
+      text: `BGP with BFD every ${ROUTING.bfd.interval}`,
+      field,
+      value: ROUTING,
+    }),
+  ]);
+}

@@ -1,0 +1,46 @@
+/** Marks a value of a study that only the user can know. */
+import type { Contribution, Guess } from "../part.js";
+
+export interface Placeholder {
+  /** What the user should write in its place. */
+  readonly asks: string;
+  /** The assumption, for as long as `field` has the value. */
+  readonly text: string;
+  readonly field: NonNullable<Guess["field"]>;
+  readonly value: NonNullable<Guess["placeholder"]>;
+  /** The key of the value within its line, unless the line has nothing else. */
+  readonly key?: string;
+  /** With it, the first line has the value and the mark, and the others refer to that. */
+  readonly anchor?: string;
+}
+
+/** `lines` are the paths of the lines that have the value. */
+export function marked(
+  lines: readonly string[],
+  { asks, text, field, value, key, anchor }: Placeholder,
+): Contribution {
+  if (lines.length === 0) return {};
+  const isShared = anchor !== undefined && lines.length > 1;
+  return {
+    comments: Object.fromEntries(
+      (isShared ? lines.slice(0, 1) : lines).map((line) => [line, `REPLACE: ${asks}`]),
+    ),
+    formats: isShared
+      ? Object.fromEntries(lines.map((line) => [key ? `${line}.${key}` : line, { anchor }]))
+      : {},
+    assumptions: [{ text, field, placeholder: value }],
+  };
+}
+
+/** Returns the paths of the matching items of the list at `path`. */
+export function itemPaths<Item>(
+  path: string,
+  items: readonly Item[],
+  matches: (item: Item) => unknown = () => true,
+): string[] {
+  return items.flatMap((item, index) => (matches(item) ? `${path}[${index}]` : []));
+}
+
+export function onOneLine(...paths: readonly string[]): Contribution {
+  return { formats: Object.fromEntries(paths.map((path) => [path, { isOneLine: true }])) };
+}

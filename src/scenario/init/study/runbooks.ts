@@ -1,0 +1,183 @@
+/**
+ * Writes a runbook for each site or centre from whose loss the cluster does not recover by itself. A store gets only
+ * the steps that are in its product's table of procedures. The runbooks end with the recovery.
+ */
+import { nameText } from "../../../base/words.js";
+import { isDocumented, promotesWithoutQuorum } from "../../../cluster/applications/rules/procedures.js";
+import { evenSpread, keepsQuorum, majorityOf } from "../../../cluster/applications/rules/quorum.js";
+import type { ActorInput, StepInput } from "../../schema/actors.js";
+import { type Contribution, combined } from "../part.js";
+import { inline } from "../text.js";
+import type { EtcdMembers } from "./infrastructure.js";
+import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { centresOf, type Site } from "./sites.js";
+import type { Store } from "./stores.js";
+
+/** A lost site or centre. */
+interface Loss extends Site {
+  /** The centres that are left, the nearest first. */
+  readonly left: readonly string[];
+  /** The site or centre that takes over. */
+  readonly successor: string;
+  readonly hasPrimary: boolean;
+}
+
+export interface Runbook {
+  readonly loss: Loss;
+  readonly steps: readonly StepInput[];
+  /** The stores that stop, and whose products document no way out. */
+  readonly stuck: readonly Store[];
+}
+
+const TIMES = { decide: "25m", etcd: "12m", promote: "4m" } as const;
+
+export function runbooksOf(sites: readonly Site[], etcd: EtcdMembers, stores: readonly Store[]): Runbook[] {
+  return lossesOf(sites).map((loss) => {
+    const ofEtcd = etcdSteps(loss, etcd);
+    // A step that finds no member stops the runbook, so the stores that are not in every centre come last.
+    const isSparse = ({ replicas }: Store): number => Number(replicas < centresOf(sites).length);
+    const ofStores = stores
+      .toSorted((a, b) => isSparse(a) - isSparse(b))
+      .map((store) => ({ store, steps: storeSteps(store, loss, ofEtcd.length > 0) }));
+    const all = [...ofEtcd, ...ofStores.flatMap(({ steps = [] }) => steps)];
+    // The old members must be stopped before anything takes their place, and nothing should wait for a restore.
+    const rankOf = ({ fence, restoreData }: StepInput): number => (fence ? 0 : restoreData ? 2 : 1);
+    return {
+      loss,
+      steps: all.sort((a, b) => rankOf(a) - rankOf(b)),
+      stuck: ofStores.flatMap(({ store, steps }) => (steps ? [] : store)),
+    };
+  });
+}
+
+function lossesOf(sites: readonly Site[]): Loss[] {
+  const [primary = ""] = centresOf(sites);
+  return sites.flatMap((site) => {
+    const others = sites.filter((other) => other !== site);
+    const parts = site.centres.length > 1 ? site.centres.map((name) => ({ name, centres: [name] })) : [];
+    return [site, ...parts].flatMap((place) => {
+      const near = site.centres.filter((centre) => !place.centres.includes(centre));
+      const successor = near[0] ?? others[0]?.name;
+      if (successor === undefined) return [];
+      return {
+        ...place,
+        successor,
+        left: [...near, ...centresOf(others)],
+        hasPrimary: place.centres.includes(primary),
+      };
+    });
+  });
+}
+
+/** The centre from whose member etcd is restored, if it has lost its quorum. */
+export function etcdSurvivor({ centres, left }: Loss, etcd: EtcdMembers): string | undefined {
+  return keepsQuorum(etcd, centres) ? undefined : left.find((centre) => etcd[centre]);
+}
+
+function etcdSteps(loss: Loss, etcd: EtcdMembers): StepInput[] {
+  const survivor = etcdSurvivor(loss, etcd);
+  if (survivor === undefined) return [];
+  return [
+    { fence: { of: "etcd", in: loss.name } },
+    { forceNewCluster: `etcd-${survivor}-0`, duration: TIMES.etcd },
+  ];
+}
+
+/** Returns undefined if the store needs a step that its product lacks. The loss takes as many members as an even spread allows. */
+function storeSteps(store: Store, loss: Loss, losesEtcd: boolean): StepInput[] | undefined {
+  const { of, application, replicas, replication } = store;
+  const { serves, election, quorum = majorityOf(replicas) } = application;
+  if (replicas < 2) return [];
+  const [, lost] = evenSpread(replicas, loss.centres.length, loss.centres.length + loss.left.length);
+  const fence = { fence: { of, in: loss.name } };
+  const target = { of, in: loss.successor };
+  const duration = TIMES.promote;
+  const confirmations = replication?.mode === "async" ? 0 : (replication?.replicas ?? 1);
+  const blocks = replication?.mode === "sync" && replicas - lost <= confirmations;
+  const relax = blocks && isDocumented(application, "relaxReplication") ? [{ relaxReplication: { of } }] : [];
+  const lacksQuorum = (serves !== "primary" || election === "members") && replicas - lost < quorum;
+  if (lacksQuorum && !promotesWithoutQuorum(application)) {
+    if (isDocumented(application, "forceQuorum")) return [fence, { forceQuorum: target, duration }, ...relax];
+    const restores = serves !== "quorum" && isDocumented(application, "restoreData");
+    return restores ? [fence, { restoreData: target }] : undefined;
+  }
+  const mayLackCandidate = confirmations > 0 && lost > confirmations;
+  const isManual =
+    election === "none" || lacksQuorum || (election !== "members" && (losesEtcd || mayLackCandidate));
+  if (serves !== "primary" || !loss.hasPrimary || !isManual) return relax;
+  return isDocumented(application, "promoteReplica")
+    ? [fence, { promoteReplica: target, duration }, ...relax]
+    : undefined;
+}
+
+export function actorOf({ loss: { name, successor }, steps }: Runbook): ActorInput {
+  const unreachable = { location: name, unless: successor, for: "0s" };
+  return { name: `recover-${name}`, when: { unreachable }, after: TIMES.decide, do: [...steps] };
+}
+
+export function actors(all: readonly Runbook[]): Contribution {
+  const runbooks = all.filter(({ steps }) => steps.length > 0);
+  if (runbooks.length === 0) return {};
+  const paths = itemPaths("actors", runbooks);
+  const stepsWith = (time: string): string[] =>
+    runbooks.flatMap(({ steps }, index) =>
+      itemPaths(`actors[${index}].do`, steps, ({ duration }) => duration === time),
+    );
+  const promotion = runbooks.some(({ steps }) => steps.some((step) => step.promoteReplica))
+    ? "promoteReplica"
+    : "forceQuorum";
+  return combined([
+    {
+      spec: { actors: runbooks.map(actorOf) },
+      comments: { actors: "the runbooks; one team performs the steps in turn" },
+      formats: Object.fromEntries(
+        runbooks.map((one, index) => [`actors[${index}].do`, { notes: stuckNotes(one) }]),
+      ),
+    },
+    onOneLine(...paths.map((path) => `${path}.when`)),
+    marked(
+      paths.map((path) => `${path}.after`),
+      {
+        asks: "the time from the failure until people declare a disaster",
+        text: `${TIMES.decide} to decide`,
+        field: "actors[].after",
+        value: TIMES.decide,
+        anchor: "decide",
+      },
+    ),
+    marked(stepsWith(TIMES.etcd), {
+      asks: "the time to restore etcd",
+      text: `${TIMES.etcd} to restore etcd`,
+      field: "actors[].do[forceNewCluster].duration",
+      value: TIMES.etcd,
+    }),
+    marked(stepsWith(TIMES.promote), {
+      asks: "the time for each promotion or forced quorum",
+      text: `${TIMES.promote} to promote a store`,
+      field: `actors[].do[${promotion}].duration`,
+      value: TIMES.promote,
+      key: "duration",
+      anchor: "promote",
+    }),
+  ]);
+}
+
+export function stuckText({ of, application: { profile = "its rule" } }: Store, { name }: Site): string {
+  return `${nameText(of)} can stay down while ${name} is lost, because Seatrial knows no documented way for ${profile} to continue`;
+}
+
+/** Offers the step for a procedure of the user's own, unless the product rules it out. */
+function stuckNotes({ stuck, loss }: Runbook): string[] {
+  return stuck.flatMap((store) => {
+    const { of, application } = store;
+    const reason = `${stuckText(store, loss)}.`;
+    if (application.shards || application.procedures?.forceQuorum?.refusal) return reason;
+    const step = application.serves === "primary" ? "promoteReplica" : "forceQuorum";
+    return [
+      reason,
+      "If you have rehearsed one, uncomment these steps:",
+      `- ${inline({ fence: { of, in: loss.name } })}`,
+      `- ${inline({ [step]: { of, in: loss.successor }, duration: TIMES.promote })}`,
+    ];
+  });
+}

@@ -1,0 +1,45 @@
+/** The sites of an outage study, as the user names them. */
+import { name as validName } from "../../scalars.js";
+
+export interface Site {
+  readonly name: string;
+  readonly centres: readonly string[];
+}
+
+/** A study lists and fails the link between every two centres, and nine centres have 36. */
+const CENTRES_MAX = 9;
+/** A centre's name is part of the names of its nodes, which are label values of at most 63 characters. */
+const NAME_LENGTH_MAX = 40;
+
+/** Reads texts such as `city=a,b`, one for each site. Each error begins with its text. */
+export function parseSites(texts: readonly string[]): Site[] | { readonly errors: string[] } {
+  const sites: Site[] = [];
+  const errors: string[] = [];
+  for (const text of texts.length === 0 ? [""] : texts) {
+    const [name = "", list = "", ...rest] = text.split("=").map((part) => part.trim());
+    const site = { name, centres: list.split(",").map((centre) => centre.trim()) };
+    const isSite = name !== "" && list !== "" && rest.length === 0;
+    const expected = isSite ? expectedOf(site, sites) : ["one site and its centres, such as city=a,b"];
+    errors.push(...expected.map((what) => `${JSON.stringify(text)}: expected ${what}`));
+    if (isSite) sites.push(site);
+  }
+  return errors.length > 0 ? { errors } : sites;
+}
+
+export function centresOf(sites: readonly Site[]): string[] {
+  return sites.flatMap(({ centres }) => centres);
+}
+
+function expectedOf({ name, centres }: Site, earlier: readonly Site[]): string[] {
+  if (centresOf(earlier).length + centres.length > CENTRES_MAX)
+    return [`at most ${CENTRES_MAX} centres in all`];
+  const taken = earlier.flatMap((site) => [site.name, ...site.centres]);
+  // A step names a site or a centre in the same field, which is unambiguous only if both mean the same place.
+  const names = centres.join() === name ? centres : [name, ...centres];
+  return names.flatMap((one, index) => {
+    if (!validName.safeParse(one).success || one.length > NAME_LENGTH_MAX)
+      return `a name of up to ${NAME_LENGTH_MAX} lower-case letters, digits and "-" in place of ${JSON.stringify(one)}`;
+    const isTaken = taken.includes(one) || names.indexOf(one) < index;
+    return isTaken ? `a name of its own for each site and centre, but "${one}" occurs twice` : [];
+  });
+}

@@ -1,0 +1,158 @@
+/** The databases and brokers of a study: their products, their primaries and their replication. */
+
+import { listText, nameText } from "../../../base/words.js";
+import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
+import type { Model } from "../../../cluster/model/model.js";
+import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
+import { imageName } from "../../applications/data-stores.js";
+import { settingsOf } from "../../applications/detect.js";
+import { unrecognised } from "../../applications/unrecognised.js";
+import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
+import type { ClusterFacts } from "../facts.js";
+import { type Contribution, combined } from "../part.js";
+import { itemPaths, marked } from "./placeholder.js";
+import { centresOf, type Site } from "./sites.js";
+
+type Rule = NonNullable<ApplicationsInput["rules"]>[number];
+
+export interface Store {
+  readonly of: string;
+  readonly application: ApplicationModel;
+  /** The members that vote or hold data. */
+  readonly replicas: number;
+  /** It is undefined if the store has no primary, or no replica. */
+  readonly replication: ApplicationSettings["replication"];
+  readonly isCache: boolean;
+}
+
+const LAG = "2s";
+const WRITES = "100/s";
+const BACKUP = { every: "1h", restore: "30m" };
+
+/** The most common way to replicate each product whose profile has another name. */
+const USUAL_PROFILES = new Map([
+  ["postgres", "patroni"],
+  ["postgresql", "patroni"],
+  ["pg", "patroni"],
+  ["mysql", "mysql-replication"],
+  ["mariadb", "mysql-replication"],
+  ["mongo", "mongodb"],
+  ["redis", "redis-sentinel"],
+  ["valkey", "redis-sentinel"],
+  ["opensearch", "elasticsearch"],
+]);
+
+/**
+ * Gives a profile to each replicated StatefulSet that only has a product's name. Without one, any of its pods would be
+ * enough, and it would survive every disaster.
+ */
+export function guessedRules({ applications }: ClusterFacts, stated: readonly Rule[]): Rule[] {
+  const { workloads, all, profiles } = applications;
+  return unrecognised(workloads, all).flatMap(({ subject, isStateful, replicas, object }) => {
+    if (!isStateful || replicas < 2 || stated.some(({ of }) => [of].flat().includes(subject))) return [];
+    const names = [imageName(podSpecOf(object)?.containers[0]?.image ?? ""), object.metadata.name];
+    const [profile] = names.flatMap(
+      (name) => USUAL_PROFILES.get(name) ?? profiles.find((one) => one.name === name)?.name ?? [],
+    );
+    return profile === undefined ? [] : { of: subject, profile };
+  });
+}
+
+export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site[]): Store[] {
+  return (model.applications ?? []).map((application) => {
+    const { name: of, members, profile, serves, isAsyncOnly } = application;
+    const replicas = members
+      .filter(({ role }) => ROLES[role].votes || ROLES[role].holdsData)
+      .reduce((sum, member) => sum + member.replicas, 0);
+    const found = facts.applications.found.find((one) =>
+      one.members.some(({ workload }) => workload.subject === of),
+    );
+    const stated = found && settingsOf(found).settings.replication;
+    // Real manifests show the mode, also by saying nothing. A table's row or a guessed profile does not.
+    const isUnknown = found === undefined || facts.table?.some(({ key }) => of === `statefulset/${key}`);
+    const mode = isUnknown && !isAsyncOnly ? usualMode(replicas, sites) : "async";
+    const usual = {
+      mode: application.replication.confirmations === "majority" ? "majority" : mode,
+      lag: LAG,
+    } as const;
+    const replication = serves === "primary" && replicas > 1 ? { ...usual, ...stated } : undefined;
+    return { of, application, replicas, replication, isCache: profile?.startsWith("redis") === true };
+  });
+}
+
+/** Writes wait only for a replica in the same site, and block only if a spare one survives the loss of a centre. */
+function usualMode(replicas: number, sites: readonly Site[]): "async" | "semiSync" | "sync" {
+  if (sites.length > 1 && sites[0]?.centres.length === 1) return "async";
+  return replicas > 2 && centresOf(sites).length !== 2 ? "sync" : "semiSync";
+}
+
+/** Adds each store's settings to its rule among `stated`, or gives it one. */
+export function storeRules(
+  stores: readonly Store[],
+  stated: readonly Rule[],
+  sites: readonly Site[],
+): Contribution {
+  const rules = [...stated];
+  for (const { of, replication } of stores) {
+    if (replication === undefined) continue;
+    const index = rules.findIndex((rule) => [rule.of].flat().includes(of));
+    const primaryIn = [...(sites[0]?.centres ?? [])];
+    rules[index < 0 ? rules.length : index] = { of, ...rules[index], primaryIn, replication };
+  }
+  if (rules.length === 0) return {};
+  return combined([
+    {
+      spec: { applications: { rules } },
+      comments: {
+        "applications.rules":
+          "check each product and mode: async, sync (the nearest replica confirms) or semiSync (sync with a timeout)",
+      },
+    },
+    marked(
+      itemPaths("applications.rules", rules, ({ replication }) => replication?.lag === LAG),
+      {
+        asks: "how far a replica that confirms no writes is behind",
+        text: `a replication lag of ${LAG}`,
+        field: "applications.rules[].replication.lag",
+        value: LAG,
+        key: "replication.lag",
+        anchor: "lag",
+      },
+    ),
+  ]);
+}
+
+/** `backupIn` has the location of the backups of each store that a runbook restores. */
+export function storeData(stores: readonly Store[], backupIn: ReadonlyMap<string, string>): Contribution {
+  if (stores.length === 0) {
+    const text = "no workload holds replicated data (a database needs a profile)";
+    return { assumptions: [{ text, field: "applications", decidesResult: true }] };
+  }
+  const data = stores.map(({ of, isCache }) => {
+    const location = backupIn.get(of);
+    return {
+      of,
+      writes: WRITES,
+      ...(isCache && { cache: true }),
+      ...(location && { backup: { ...BACKUP, in: location } }),
+    };
+  });
+  const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
+  return combined([
+    {
+      spec: { data },
+      comments: { data: "the rates give the number of lost writes; a cache is exempt from the RPO" },
+      assumptions:
+        caches.length === 0 ? [] : [{ text: `${listText(caches)} may lose data, as a cache`, field: "data" }],
+    },
+    marked(
+      itemPaths("data", data, ({ backup }) => backup),
+      {
+        asks: "the backup's interval, and the time to restore it",
+        text: `${BACKUP.restore} to restore a backup`,
+        field: "data[].backup.restore",
+        value: BACKUP.restore,
+      },
+    ),
+  ]);
+}

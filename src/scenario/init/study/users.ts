@@ -1,0 +1,99 @@
+/** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
+import { groupedBy } from "../../../base/units/lists.js";
+import type { Model } from "../../../cluster/model/model.js";
+import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
+import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import { nameOf, serviceGraph } from "../dependencies/service-graph.js";
+import type { ClusterFacts } from "../facts.js";
+import { type Contribution, combined } from "../part.js";
+import { entryPointsPart } from "../parts/entry-points.js";
+import { DEFAULT_RATE } from "../parts/traffic.js";
+import { itemPaths, marked } from "./placeholder.js";
+import type { Site } from "./sites.js";
+
+const TTL = "45s";
+const BUSY = "30%";
+
+/** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
+export function users(facts: ClusterFacts, model: Model, sites: readonly Site[]): Contribution {
+  const services = entryServices(facts, model);
+  const [main] = services;
+  if (main === undefined) return {};
+  const from = Object.fromEntries(sites.map(({ name }) => [name, DEFAULT_RATE]));
+  const shared = services.length > 1 ? itemPaths("workload.traffic", services) : [];
+  return combined([
+    entryPoints(facts, main),
+    load(facts),
+    {
+      spec: { workload: { traffic: services.map((service) => ({ service, from })) } },
+      comments: {
+        "workload.traffic": "the users near each site; add `timeout: 3s` if they give up on slow responses",
+      },
+      formats: Object.fromEntries(shared.map((path) => [`${path}.from`, { anchor: "users" }])),
+      assumptions: [
+        { text: "users call the Services that are exposed or have no caller", field: "workload.traffic" },
+      ],
+    },
+  ]);
+}
+
+/** Global DNS comes before the load balancers and the ingress controller of the manifests. */
+function entryPoints(facts: ClusterFacts, service: string): Contribution {
+  const detected = entryPointsPart(facts);
+  if (facts.zones.length === 1) return detected;
+  const inner = detected.spec?.network?.entryPoints?.filter(({ kind }) => kind !== "dns") ?? [];
+  const dns = {
+    name: "global-dns",
+    kind: "dns",
+    ttl: TTL,
+    check: { every: "10s", failures: 3, service },
+  } as const;
+  return combined([
+    { spec: { network: { entryPoints: [dns, ...inner] } }, assumptions: detected.assumptions ?? [] },
+    marked(["network.entryPoints[0]"], {
+      asks: "the TTL and the health check",
+      text: `a DNS TTL of ${TTL}`,
+      field: "network.entryPoints[].ttl",
+      value: TTL,
+    }),
+  ]);
+}
+
+/** The table's entries name their workloads, and so take precedence. */
+function load({ table }: ClusterFacts): Contribution {
+  if (table?.every(({ busyPercent, profile }) => busyPercent !== undefined || profile !== "")) return {};
+  return combined([
+    { spec: { workload: { load: [{ busy: BUSY }] } } },
+    marked(["workload.load[0]"], {
+      asks: "the part of their CPU requests that the pods use",
+      text: `pods are ${BUSY} busy`,
+      field: "workload.load[].busy",
+      value: BUSY,
+    }),
+  ]);
+}
+
+/**
+ * Returns the exposed Services, and those that no request would reach otherwise. The first depends on the most others,
+ * so it tells best whether a centre works.
+ */
+function entryServices({ objects, configuration, applications }: ClusterFacts, model: Model): string[] {
+  const { backends } = serviceGraph(objects, configuration ?? new PodConfiguration(), applications);
+  const workloads = new Map([...backends].map(([service, all]) => [nameOf(service), all.map(subjectOf)]));
+  const calls = groupedBy(model.discovery?.calls ?? [], ({ from }) => from);
+  const candidates = model.traffic.map(({ namespace, service, inCluster }) => {
+    const name = `${namespace}/${service}`;
+    const reaches = new Set([name]);
+    for (const caller of reaches)
+      for (const call of workloads.get(caller)?.flatMap((one) => calls.get(one) ?? []) ?? [])
+        reaches.add(`${call.namespace}/${call.service}`);
+    return { name, reaches, isExposed: !inCluster };
+  });
+  candidates.sort((a, b) => Number(b.isExposed) - Number(a.isExposed) || b.reaches.size - a.reaches.size);
+  return candidates
+    .filter(
+      ({ name, isExposed }, index) =>
+        isExposed || !candidates.slice(0, index).some(({ reaches }) => reaches.has(name)),
+    )
+    .map(({ name }) => name);
+}
