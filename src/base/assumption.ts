@@ -4,6 +4,8 @@ export interface Assumption {
   readonly text: string;
   /** The file in which the user can change it. */
   readonly file: string;
+  /** Set if `file` is a scenario that the user's extends: its path from there, because both can have the same name. */
+  readonly shownFile?: string;
   /** Counted from 1. */
   readonly line?: number;
   /**
@@ -17,6 +19,11 @@ export interface Assumption {
   readonly decidesResult?: true;
   /** Set for a value that the user has yet to replace. The summary counts those beside the verdict. */
   readonly isPlaceholder?: true;
+}
+
+/** The folder is left out, so that a report does not depend on where it was made. */
+export function shownFileOf({ file, shownFile }: Assumption): string {
+  return shownFile ?? file.replace(/^.*[/\\]/, "");
 }
 
 /** A default that the user did not change. It becomes an assumption if it decided the length of an outage or a loss of data. */

@@ -1,7 +1,9 @@
 /** Records assumptions: those that a scenario declares, and those that the compiler makes. */
+import type { Assumption } from "../base/assumption.js";
 import { isDeepEqual, valueAt } from "../base/units/plain-data.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
+import { shownPath } from "./paths.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
@@ -85,6 +87,15 @@ export function placeholderPath(spec: object, field: string, placeholder: unknow
       );
     });
   return paths.find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+}
+
+export function withShownFiles(
+  assumptions: readonly Assumption[],
+  document: Place["document"],
+): Assumption[] {
+  return assumptions.map((one) =>
+    document.baseFiles?.includes(one.file) ? { ...one, shownFile: shownPath(document, one.file) } : one,
+  );
 }
 
 export function locationOf(

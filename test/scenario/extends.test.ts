@@ -2,9 +2,11 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isMapping, mappingAt } from "../../src/base/units/plain-data.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.js";
 import { locationText } from "../../src/report/causes.js";
+import { placeText } from "../../src/report/data/verdict.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
@@ -141,6 +143,23 @@ describe("a scenario that extends another", () => {
       "data[0]",
       "horizon",
     ]);
+  });
+
+  it("shows a placeholder in its base, until no item has it", () => {
+    const base = `${DISASTER}  assumptions: [{ text: delay, field: "topology.links[].oneWay", placeholder: 7ms }]\n`;
+    const placesWith = (...centres: string[]) => {
+      const links = centres.map((one) => `{ between: [${one}, far], oneWay: 9ms, $patch: merge }`);
+      return load(base, `topology: { links: [${links}] }`)
+        .compiled?.assumptions?.filter((one) => one.isPlaceholder)
+        .map(placeText);
+    };
+    expect(placesWith("a")).toEqual([`../base/s.yaml:${lineOf(base, "[b, far]")}`]);
+    expect(placesWith("a", "b")).toEqual([]);
+  });
+
+  it("counts its base among the inputs, whose hashes identify shards and resumed runs", async () => {
+    const { read } = await openScenario("alt/s.yaml", {}, "first", memory(filesOf(SMALL_SCENARIO)));
+    expect([...read]).toEqual(["alt/s.yaml", "base/s.yaml"]);
   });
 
   it("locates each setting in the file that has it", () => {

@@ -1,5 +1,5 @@
 /** Turns a summary into the verdict at the top of a page. */
-import type { Assumption } from "../../base/assumption.js";
+import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import type { Answer } from "../summary/types.js";
 import type { LargeNumber, VerdictData } from "./report.js";
 
@@ -23,8 +23,8 @@ export function verdictOf(
   };
 }
 
-/** Only the file's name is shown, so that a report does not depend on the folder in which it was made. */
-export function placeText({ file, line, field }: Assumption): string {
+export function placeText(assumption: Assumption): string {
+  const { line, field } = assumption;
   if (line === undefined && field !== undefined) return field;
-  return `${file.split(/[/\\]/).at(-1)}${line === undefined ? "" : `:${line}`}`;
+  return `${shownFileOf(assumption)}${line === undefined ? "" : `:${line}`}`;
 }

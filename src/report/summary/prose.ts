@@ -1,4 +1,5 @@
 /** The sentences that the terminal and the pages both build from a summary. */
+import { shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";
@@ -93,11 +94,12 @@ export function assumptionsText(
 ): string {
   let lastFile = "";
   const sorted = assumptions.toSorted((a, b) => Number(b.isKey === true) - Number(a.isKey === true));
-  const parts = sorted.slice(0, max).map(({ text, file, line, field }) => {
+  const parts = sorted.slice(0, max).map((assumption) => {
+    const { text, line, field } = assumption;
     if (line === undefined && field !== undefined) return `${text} (${field})`;
-    const name = file.slice(Math.max(file.lastIndexOf("/"), file.lastIndexOf("\\")) + 1);
-    const place = line === undefined ? name : `${file === lastFile ? "" : name}:${line}`;
-    lastFile = file;
+    const name = shownFileOf(assumption);
+    const place = line === undefined ? name : `${name === lastFile ? "" : name}:${line}`;
+    lastFile = name;
     return `${text} (${place})`;
   });
   const more = sorted.length > max ? [`${sorted.length - max} more (--details)`] : [];

@@ -15,7 +15,7 @@ import { type Problem, Problems } from "../../kube/read/problems.js";
 import { releaseNamespaceWarning } from "../../kube/read/release-namespace.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
-import { addDeclaredAssumptions } from "../assumptions.js";
+import { addDeclaredAssumptions, withShownFiles } from "../assumptions.js";
 import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../busy/calibration.js";
 import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
@@ -229,7 +229,7 @@ function compileOnce(
     replications,
     ...(wanted !== replications && { wantedReplications: wanted }),
     options: overrides.options ?? {},
-    assumptions: problems.assumptions(),
+    assumptions: withShownFiles(problems.assumptions(), document),
     outageDefaults: outageDefaults(parsed, model),
     ...(unmodelled.length > 0 && { unmodelled }),
     declaredMetrics: declaredMetricsOf(spec).map(({ name }) => name),

@@ -1,6 +1,5 @@
 /** An entry of `spec.assumptions` names a field by its path, which an extending file can move, change or remove. */
 import { isDeepEqual } from "../../base/units/plain-data.js";
-import { formatPath } from "../../kube/read/field.js";
 import { stepsOf } from "../assumptions.js";
 import { dataOf, subtree, type Tree, treeOf, withMember } from "./tree.js";
 
@@ -14,31 +13,41 @@ export function withCurrentAssumptions(base: Tree | undefined, spec: Tree): Tree
     const field = subtree(item, "field");
     const path = dataOf(field);
     if (field === undefined || typeof path !== "string" || isWrittenBeside(field, spec)) return [item];
-    const moved = currentPath(path, base, spec);
-    return moved === undefined ? [] : [withMember(item, "field", treeOf(moved, field.place))];
+    const current = currentField(path, base, spec);
+    // The compiler compares a placeholder with the final value.
+    const isSettled = current?.isChanged && subtree(item, "placeholder") === undefined;
+    return current === undefined || isSettled
+      ? []
+      : [withMember(item, "field", treeOf(current.path, field.place))];
   });
   return withMember(spec, "assumptions", { type: "list", place: assumptions.place, items });
 }
 
-function currentPath(field: string, base: Tree | undefined, spec: Tree): string | undefined {
+/** Returns undefined if the field was in an item that has been deleted. */
+function currentField(
+  field: string,
+  base: Tree | undefined,
+  spec: Tree,
+): { readonly path: string; readonly isChanged: boolean } | undefined {
   let before = base;
   let after: Tree | undefined = spec;
-  const steps = stepsOf(field);
-  const moved: (string | number)[] = [];
-  for (const step of steps) {
+  const moved: number[] = [];
+  for (const step of stepsOf(field)) {
     const indices: readonly number[] | undefined =
       after?.type === "list" && after !== before ? after.baseIndices : undefined;
     const next: string | number = typeof step === "number" ? (indices?.indexOf(step) ?? step) : step;
     if (next === -1) return undefined;
-    moved.push(next);
+    if (typeof next === "number") moved.push(next);
     before = subtree(before, step);
     after = subtree(after, next);
   }
   // A mapping that the base lacks may set only some of the defaults that the assumption is about.
   const isPartial = before === undefined && after?.type === "mapping";
   const isReplaced = after === undefined || (isWrittenBeside(after, spec) && !isPartial);
-  if (isReplaced && !isDeepEqual(dataOf(before), dataOf(after))) return undefined;
-  return isDeepEqual(moved, steps) ? field : formatPath(moved);
+  return {
+    path: field.replaceAll(/\[\d+\]/g, () => `[${moved.shift()}]`),
+    isChanged: isReplaced && !isDeepEqual(dataOf(before), dataOf(after)),
+  };
 }
 
 /** Whether all of `tree` is in the same file as `spec`. */
