@@ -3,3 +3,6 @@ export function namePattern(pattern: string): RegExp {
   const literals = pattern.split("*").map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"));
   return new RegExp(`^${literals.join(".*")}$`, "s");
 }
+
+/** A Kubernetes-style name. */
+export const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;

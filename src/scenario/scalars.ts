@@ -6,6 +6,7 @@
 import { z } from "zod";
 import { assert, present } from "../base/assert.js";
 import { formatSubject, isPlacedStore, parseSubject } from "../base/metrics/subject.js";
+import { NAME_PATTERN } from "../base/name-pattern.js";
 import { parseQuantity, QUANTITY_EXPECTED, type Quantity } from "../base/units/quantity.js";
 import { DURATION_EXPECTED, type Micros, parseDuration } from "../base/units/time.js";
 import type { Variate } from "../base/units/variate.js";
@@ -21,7 +22,6 @@ const SIZE_PATTERN = /^(?=.*[1-9])([0-9]+(?:\.[0-9]+)?)(?:([kKMGTP]?)B|([KMGTP])
 const GROWTH_PATTERN = new RegExp(`${SIZE_PATTERN.source.slice(0, -1)}/(s|m|min|h|d)$`);
 const PERCENT_PATTERN = /^(100(\.0+)?|[0-9]{1,2}(\.[0-9]+)?)%$/;
 const QUANTITY_PATTERN = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)(Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]+|[numkMGTPE]?)$/;
-const NAME_PATTERN = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 const REFERENCE_PATTERN = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
 const FRACTION_EXPECTED = 'expected a fraction between 0 and 1, or a percentage such as "99.5%"';

@@ -19,6 +19,7 @@ import {
   setWorkerScript,
 } from "./shims/pool.js";
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
+import { sortedFiles } from "./tables.js";
 
 /**
  * The first message that the page sends to this worker. It carries the worker's own script, so that the
@@ -81,8 +82,12 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
   };
   setUserFiles("files" in request ? request.files : []);
   switch (request.kind) {
+    case "findTables": {
+      const { manifests: _, ...tables } = sortedFiles(request.files);
+      return tables;
+    }
     case "generate":
-      return generateFromManifests(request.files, options);
+      return generateFromManifests(request.files, request.sites, options);
     case "check":
       return checkManifests(request.files, options);
     case "run":

@@ -6,6 +6,7 @@ import { BadInput } from "../../experiments/input/bad-input.js";
 import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
 import { checkReport } from "../../report/data/check.js";
 import { generateScenario } from "../../scenario/init/generate.js";
+import { parseSites } from "../../scenario/init/study/sites.js";
 import { checkOnce } from "../experiments/check.js";
 import {
   CHECK_SETTINGS_FILE,
@@ -14,6 +15,7 @@ import {
   type EngineOptions,
   type Generated,
 } from "./messages.js";
+import { sortedFiles } from "./tables.js";
 
 const STAGES = {
   environments: "Checking each environment",
@@ -55,15 +57,22 @@ export async function checkManifests(
 }
 
 /** Does what `seatrial init` does. Throws {@link BadInput}. */
-export function generateFromManifests(files: readonly TextFile[], { onProgress }: EngineOptions): Generated {
-  const paths = topLevelPaths(files);
+export function generateFromManifests(
+  files: readonly TextFile[],
+  siteTexts: readonly string[],
+  { onProgress }: EngineOptions,
+): Generated {
+  const sites = siteTexts.length > 0 ? parseSites(siteTexts) : undefined;
+  if (sites && "errors" in sites) throw new BadInput(sites.errors.map((error) => `site ${error}`));
+  const { tables, manifests } = sortedFiles(files);
+  const paths = sites ? [...tables, ...topLevelPaths(manifests)] : topLevelPaths(files);
   const warnings = files.flatMap(({ path }) =>
     CHECK_SETTINGS_PATH.test(path)
       ? `${path}: warning: these settings apply only to the check, not to this scenario`
       : [],
   );
   const generated = generateScenario(
-    { paths, name: projectName(paths, "."), out: "" },
+    { paths, name: projectName(paths, "."), out: "", sites },
     withTexts(NO_FILES, "", files),
     {
       warn: (line) => warnings.push(line),

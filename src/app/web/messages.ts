@@ -17,7 +17,7 @@ export interface Folder {
   readonly id: string;
   /** What the command line would be given. */
   readonly path: string;
-  /** The scenarios to compare as layouts, if they are not a whole folder. `path` is then the first of them. */
+  /** The scenarios to compare as layouts, if they are not a whole folder. `path` is then the first of them, or their base. */
   readonly layouts?: readonly string[];
   readonly files: readonly TextFile[];
 }
@@ -66,8 +66,9 @@ export interface RunReference extends RunId {
 
 export type EngineRequest =
   | RunRequest
-  /** Generates a scenario from manifests, as `seatrial init` does. */
-  | { readonly kind: "generate"; readonly files: readonly TextFile[] }
+  /** Generates a scenario from manifests or tables, as `seatrial init` does. `sites` are its `--sites`. */
+  | { readonly kind: "generate"; readonly files: readonly TextFile[]; readonly sites: readonly string[] }
+  | { readonly kind: "findTables"; readonly files: readonly TextFile[] }
   | { readonly kind: "check"; readonly files: readonly TextFile[] }
   /** Asks why pods are Pending at the given time. */
   | { readonly kind: "explain"; readonly run: RunReference; readonly atSeconds: number }
@@ -81,6 +82,14 @@ export interface Progress {
   readonly fraction: number;
   /** The findings of a check, with the fixes that are known so far. They are sent only when they change. */
   readonly findings?: CheckReport | undefined;
+}
+
+export interface Tables {
+  readonly kind: "tables";
+  /** The paths of the tables of services. */
+  readonly tables: readonly string[];
+  /** False if they were only found in a folder of manifests, which the user more likely wants to check. */
+  readonly asksForStudy: boolean;
 }
 
 export interface Generated {
@@ -144,6 +153,7 @@ export interface WhatIf {
 
 export type EngineReply =
   | Progress
+  | Tables
   | Generated
   | Checked
   | RunResult

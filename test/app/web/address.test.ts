@@ -16,6 +16,7 @@ describe("the address of the web page", () => {
       scenario: odd,
       files: "1x",
       file: odd,
+      sites: ["city=a,b", "remote=far"],
       layouts: ["a.yaml", odd],
       eachFailure: false,
       finding: "single-replica:deployment/shop/cart",

@@ -2,9 +2,14 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { changeableOf } from "../../../src/app/web/changeable.js";
-import { changedScenario, type ScenarioChange } from "../../../src/app/web/changed-scenario.js";
+import {
+  changedFolder,
+  changedScenario,
+  type ScenarioChange,
+} from "../../../src/app/web/changed-scenario.js";
 import { formatAddress, HOME, parseAddress } from "../../../src/app/web/page/address.js";
 import { present } from "../../../src/base/assert.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { parseScenario } from "../../../src/scenario/scenario.js";
 import { MAIN, STANDBY, twoClusters, WEB } from "../../cluster/cluster-set/support.js";
 import { compiledOf } from "../../cluster/scenarios.js";
@@ -37,8 +42,29 @@ const CHANGES: readonly ScenarioChange[] = [
 describe("changes in one of several clusters", () => {
   const original = stringify(twoClusters({ clusters: [MAIN, { ...STANDBY, replicas: 1 }] }));
 
+  it("have the same effect on a scenario that inherits its clusters and failures", () => {
+    const base = twoClusters({
+      clusters: [MAIN, STANDBY],
+      failures: ["60s", "200s"].map((at) => ({ kind: "power", scope: { node: "far-app-0" }, at })),
+    });
+    const files = [
+      { path: "base.yaml", text: stringify(base) },
+      { path: "other.yaml", text: stringify({ ...base, spec: { extends: "base.yaml" } }) },
+    ];
+    const changes: ScenarioChange[] = [
+      ...CHANGES.map((one) => (one.kind === "fail" ? { ...one, skipsLaterFailures: true } : one)),
+      { kind: "restore", target: "", entry: 1, field: "for", forSeconds: 7, atSeconds: 97 },
+    ];
+    const [flat, extending] = files.map(({ path }) => {
+      const changed = changedFolder({ id: "", path, files }, changes);
+      return parseScenario(path, withTexts(NO_FILES, "", changed.files)).scenario?.scenario;
+    });
+    expect(flat?.spec.failures).toMatchObject([{ at: "60s" }, { at: "90s", for: "7s" }]);
+    expect(extending).toEqual(flat);
+  });
+
   it("leave the other cluster as it was", () => {
-    const text = CHANGES.reduce(changedScenario, original);
+    const text = CHANGES.reduce((before, change) => changedScenario(before, change), original);
     const { model } = compiledOf(text);
     const { scenario } = parseScenario("scenario.yaml", { readFile: () => text, list: () => undefined });
     const { clusters } = changeableOf(present(scenario, "the file is valid"), model);

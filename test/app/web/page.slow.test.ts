@@ -114,6 +114,23 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     return cells.map(({ digest }) => digest);
   }
 
+  it("asks for the sites of a table, and runs the study that init writes", async () => {
+    const page = await open(PAGE, { hash: IDLE });
+    workspace.write("table/services.csv", "Service;Replicas;CPU;Memory\r\nweb;2;500m;1Gi\r\n");
+    await drop(page, "table/services.csv");
+    await button(page, "Remove").click();
+    await page.getByLabel("Centres").fill("north, north");
+    await button(page, "Run the study").click();
+    expect(await page.innerText(".sites [role=alert]")).toContain('"north" occurs twice');
+    expect(await accessibilityProblems(page, ".sites")).toEqual([]);
+    await page.getByLabel("Centres").fill("north");
+    await press(page, "Run the study");
+    expect(await page.innerText(".view")).toMatch(/rest on \d+ placeholders/);
+    await repeat(page, "study");
+    await workspace.runPrinted("seatrial init services.csv --sites city=north", "table");
+    expect(workspace.read("study/scenario.yaml")).toBe(workspace.read("table/scenario.yaml"));
+  });
+
   it("opens with the main example playing, and simulates nothing for it", async () => {
     const page = await open(PAGE);
     const seconds = await timeline(page).getAttribute("aria-valuenow");
@@ -374,7 +391,7 @@ async function navigating(page: Page, action: () => Promise<unknown>): Promise<v
 }
 
 async function settled(page: Page): Promise<void> {
-  await page.waitForSelector(":is(#reproduce, .failure):not([inert] *)", { timeout: 300_000 });
+  await page.waitForSelector(":is(#reproduce, .failure, .sites):not([inert] *)", { timeout: 300_000 });
 }
 
 /** Returns the digest (a hash of the first run) that the page shows for each policy. */

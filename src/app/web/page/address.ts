@@ -16,6 +16,8 @@ export interface Address extends RunChoice {
   readonly file: string;
   /** The scenarios among those files that are compared as layouts. If there are any, `file` is not run. */
   readonly layouts: readonly string[];
+  /** The sites of an outage study of those files, each as `SITE=CENTRE,CENTRE`. */
+  readonly sites: readonly string[];
   /** The finding of `check` whose trial is replayed, or "". */
   readonly finding: string;
   /** Whether that trial is compared with the finding's fix. */
@@ -35,6 +37,7 @@ export const HOME: Address = {
   files: "",
   file: "",
   layouts: [],
+  sites: [],
   finding: "",
   fix: false,
   variant: "",
@@ -64,6 +67,7 @@ const TEXTS = {
 const PARAMETERS: readonly string[] = [
   ...Object.values(TEXTS),
   "layout",
+  "site",
   "each-failure",
   "fix",
   "policy",
@@ -74,11 +78,12 @@ const PARAMETERS: readonly string[] = [
 ];
 
 export function formatAddress(address: Address): string {
-  const { layouts, eachFailure, fix, policies, changes, run, seconds, zoom } = address;
+  const { layouts, sites, eachFailure, fix, policies, changes, run, seconds, zoom } = address;
   const texts = Object.entries(TEXTS).map(([field, name]) => [name, address[field as keyof typeof TEXTS]]);
   const parameters = [
     ...texts.map(([name, text]) => [name, escaped(text ?? "")]),
     ...layouts.map((path) => ["layout", escaped(path)]),
+    ...sites.map((site) => ["site", escaped(site)]),
     ["each-failure", eachFailure === null ? "" : FLAG.format(eachFailure)],
     ["fix", fix ? "1" : ""],
     ...policies.map((policy) => ["policy", escaped(policy)]),
@@ -113,6 +118,7 @@ export function parseAddress(fragment: string): { readonly address: Address; rea
     ...HOME,
     ...Object.fromEntries(texts),
     layouts: all("layout", "text", unescaped),
+    sites: all("site", "text", unescaped),
     eachFailure: all("each-failure", "1 or 0", FLAG.parse)[0] ?? null,
     fix: all("fix", "1 or 0", FLAG.parse)[0] ?? false,
     policies: all("policy", "text", unescaped),

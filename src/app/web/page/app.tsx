@@ -1,6 +1,7 @@
 /** The page's frame: the top bar, the view for the current address, the dialogs, and the examples below them. */
 import "./app.css";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { listText } from "../../../base/words.js";
 import { CopyButton } from "../../../report/ui/common/code.js";
 import { Button } from "../../../report/ui/common/controls.js";
 import { Card, Page } from "../../../report/ui/common/page.js";
@@ -21,13 +22,14 @@ import { addressOfFiles, addressOfLayouts, type Navigation, navigationOf, titleO
 import { Problems } from "./problems.js";
 import { type FailedView, type Session, trialOf, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
+import { SitesForm } from "./sites-form.js";
 import { type Cursor, useAddress, writeCursor } from "./use-address.js";
 import { useDroppedFiles } from "./use-dropped-files.js";
 import { type Shown, useView } from "./use-view.js";
 import { ViewChoices } from "./view-choices.js";
 
 type OpenDialog =
-  | { readonly kind: "examples" | "settings" | "layouts" }
+  | { readonly kind: "examples" | "settings" | "layouts" | "sites" }
   | { readonly kind: "open"; readonly error?: string }
   | { readonly kind: "files"; readonly of: View; readonly position?: FilePosition | undefined };
 
@@ -79,7 +81,8 @@ export function App({ session }: { readonly session: Session }) {
     if (document.activeElement === document.body) content.current?.focus({ preventScroll: true });
   }, [shown, title]);
   const origin = view?.kind === "failed" ? undefined : view?.origin;
-  const scenarios = session.scenariosOf(location.address.files);
+  const scenarios = session.scenariosOf(location.address);
+  const { sites, changes } = location.address;
   const gallery = (
     <Gallery themes={session.themes} current={origin?.kind === "example" ? origin.example.name : undefined} />
   );
@@ -99,6 +102,11 @@ export function App({ session }: { readonly session: Session }) {
           {shown && shown.address.changes.length > 0 && <Button onClick={navigation?.undo}>Undo</Button>}
           {scenarios.length > 0 && (
             <Button onClick={() => setDialog({ kind: "layouts" })}>Compare layouts</Button>
+          )}
+          {(sites.length > 0 || view?.kind === "check") && (
+            <Button onClick={() => setDialog({ kind: "sites" })}>
+              {sites.length > 0 ? "Sites" : "Outage study"}
+            </Button>
           )}
           {view?.kind === "experiment" && (
             <Button onClick={() => setDialog({ kind: "settings" })}>Settings</Button>
@@ -184,6 +192,14 @@ export function App({ session }: { readonly session: Session }) {
           onClose={close}
         />
       )}
+      {dialog?.kind === "sites" && navigation && (
+        <Dialog title="Sites of the outage study" onClose={close}>
+          {changes.length > 0 && (
+            <p>This writes a new study, without your changes. The browser's Back button returns to them.</p>
+          )}
+          <SitesForm initial={sites} onSubmit={(chosen) => navigation.open({ sites: chosen })} />
+        </Dialog>
+      )}
       {dialog?.kind === "files" && navigation && (
         <FilesDialog
           {...editableOf(dialog.of, dialog.position)}
@@ -212,6 +228,13 @@ function ShownView(props: ViewProps) {
       return <ExperimentView {...props} view={view} />;
     case "check":
       return <CheckView {...props} view={view} />;
+    case "sites":
+      return (
+        <section class="card sites">
+          <h1>Where do the services of {listText(view.tables)} run?</h1>
+          <SitesForm initial={[]} onSubmit={(sites) => props.navigation.go({ sites })} />
+        </section>
+      );
     case "failed":
       return (
         <>

@@ -17,8 +17,8 @@ export function DropZone({ onFiles, isCompact = false }: OpenProps & { readonly 
       {!isCompact && (
         <p class="muted">
           A folder of Kubernetes manifests, the output of <code>helm template</code> or{" "}
-          <code>kubectl get -o yaml</code>, a scenario or a study. Your files stay on this machine: the page
-          makes no network requests.
+          <code>kubectl get -o yaml</code>, a CSV table of services (name, replicas, CPU, memory), a scenario
+          or a study. Your files stay on this machine: the page makes no network requests.
         </p>
       )}
       <div class="row">
@@ -33,8 +33,8 @@ export function PasteBox({ onFiles }: OpenProps) {
   const [text, setText] = useState("");
   return (
     <>
-      <h3>Or paste YAML or JSON</h3>
-      <Editor label="YAML or JSON" text={text} onText={setText} />
+      <h3>Or paste a table, YAML or JSON</h3>
+      <Editor label="A table, YAML or JSON" text={text} onText={setText} />
       <div class="row">
         <Button primary disabled={text.trim() === ""} onClick={() => onFiles(pastedFile(text))}>
           Use this text

@@ -16,7 +16,7 @@ export interface Editable {
 export function editableOf(view: View, position?: FilePosition): Editable {
   const editable = (files: readonly TextFile[], assumptions: readonly Assumption[], main = ""): Editable => {
     const { path = "" } = files.find((file) => file.path === main) ?? files[0] ?? {};
-    const keyFirst = assumptions.toSorted((a, b) => Number(b.isKey ?? false) - Number(a.isKey ?? false));
+    const keyFirst = assumptions.toSorted((a, b) => urgencyOf(b) - urgencyOf(a));
     return { files, assumptions: keyFirst, start: position ?? { path } };
   };
   switch (view.kind) {
@@ -24,9 +24,14 @@ export function editableOf(view: View, position?: FilePosition): Editable {
       return editable(view.result.folder.files, view.result.assumptions, view.result.folder.path);
     case "check":
       return editable(withSettings(view.files), view.checked.report.review.assumptions);
+    case "sites":
     case "failed":
       return editable(view.files, []);
   }
+}
+
+function urgencyOf({ isPlaceholder, isKey }: Assumption): number {
+  return isPlaceholder ? 2 : Number(isKey === true);
 }
 
 /** Offers a settings file if the user has none. It becomes one of the user's files only when it is edited. */

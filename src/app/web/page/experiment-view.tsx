@@ -1,5 +1,6 @@
 /** The results of a scenario or a study: the replay of one run or else the report, and how to repeat them. */
 
+import { countText } from "../../../base/words.js";
 import type { ReportData } from "../../../report/data/report.js";
 import { Difference } from "../../../report/ui/charts/difference.js";
 import { IsEmbedded } from "../../../report/ui/common/page.js";
@@ -19,8 +20,17 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
   const { report, replay, folder, command, digests } = view.result;
   const { warnings } = view;
   const { changes } = shown.address;
+  const placeholders = view.result.assumptions.filter(({ isPlaceholder }) => isPlaceholder).length;
   return (
     <IsEmbedded.Provider value={true}>
+      {placeholders > 0 && (
+        <p class="card">
+          These results rest on {countText(placeholders, "placeholder")}.{" "}
+          <button type="button" class="link no-print" onClick={() => props.onEdit()}>
+            Enter your own values
+          </button>
+        </p>
+      )}
       {report.kind === "run" && replay !== undefined ? (
         <>
           <ReplayScreen {...props} report={report} replay={replay} />
@@ -46,7 +56,12 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
       {(report.kind === "etcd" || report.kind === "layouts") && (
         <NotesCard title="Warnings about the input" notes={warnings.map((text) => ({ text }))} />
       )}
-      <Reproduce name={report.name} command={command} files={folder.files} mainPath={folder.path}>
+      <Reproduce
+        name={report.name}
+        command={command}
+        files={[...folder.files, ...(view.alternatives ?? [])]}
+        mainPath={folder.path}
+      >
         {digests.length > 0 && (
           <p class="muted">
             Digest of the first run, as in manifest.json:

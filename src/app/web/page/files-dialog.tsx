@@ -51,6 +51,7 @@ export function FilesDialog({ files, start, assumptions, onApply, onClose }: Fil
           <ul class="files-assumptions" aria-label="Assumptions">
             {assumptions.map((assumption) => (
               <li key={assumption.text}>
+                {assumption.isPlaceholder && <b>Placeholder: </b>}
                 {assumption.text}{" "}
                 {canChange(assumption, files) && (
                   <button type="button" class="link" onClick={() => goTo(assumption)}>

@@ -59,7 +59,7 @@ export function navigationOf(
     choose: ({ policies, horizon, runs }) =>
       go({ policies, horizon, runs, run: null, seconds: null, zoom: null }),
     edit(of, edited) {
-      if (of.kind === "check" || (of.kind === "failed" && of.isOfInput)) {
+      if (of.kind === "check" || of.kind === "sites" || (of.kind === "failed" && of.isOfInput)) {
         const kept = of.files.filter((file) => !edited.some(({ path }) => path === file.path));
         const after = [...kept, ...edited].sort((a, b) => (a.path < b.path ? -1 : 1));
         // The finding that is shown may not exist after the edit.
@@ -92,12 +92,17 @@ export function addressOfFiles(files: string, current: Address): Address {
 }
 
 /** Like another experiment of the same files, a comparison starts without changes. It keeps the number of runs, and "Each failure". */
-export function addressOfLayouts(layouts: readonly string[], { files, runs, eachFailure }: Address): Address {
-  return { ...HOME, files, layouts, runs, eachFailure: eachFailure || null };
+export function addressOfLayouts(
+  layouts: readonly string[],
+  { files, sites, changes, runs, eachFailure }: Address,
+): Address {
+  // The layouts of a generated study extend it, and the user's own values exist only as changes.
+  const study = sites.length > 0 && { sites, changes };
+  return { ...HOME, ...study, files, layouts, runs, eachFailure: eachFailure || null };
 }
 
 export function titleOf(view: View): string | undefined {
-  if (view.kind === "failed") return undefined;
+  if (view.kind === "failed" || view.kind === "sites") return undefined;
   if (view.origin.kind === "example") return view.origin.example.title;
   if (view.kind === "check") return view.checked.report.name;
   return (trialOf(view)?.check.checked ?? view.result).report.name;

@@ -12,6 +12,7 @@ import {
   type Generated,
   type RunChoice,
   type RunResult,
+  type Tables,
 } from "../messages.js";
 import { isOpening, MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
 import type { Address } from "./address.js";
@@ -26,13 +27,16 @@ interface Input {
   readonly experiments: readonly string[];
   /** Only the scenarios, which can be compared as layouts. */
   readonly scenarios: readonly string[];
+  tables?: Tables;
   checked?: Checked;
-  generated?: Generated;
+  /** By the identifier of the folder, which depends on the sites. */
+  readonly generated: Map<string, Generated & Pick<Input, "scenarios">>;
 }
 
 /** Where the files of a view come from. */
 export type Origin =
   | { readonly kind: "example"; readonly example: Example }
+  | { readonly kind: "tables" }
   | { readonly kind: "experiments"; readonly paths: readonly string[] }
   | {
       readonly kind: "manifests";
@@ -53,6 +57,8 @@ export interface ExperimentView {
   readonly origin: Origin;
   readonly choice: RunChoice;
   readonly result: RunResult;
+  /** The generated scenarios that have not run. They are saved with the study, whose comments name them. */
+  readonly alternatives?: readonly TextFile[];
   readonly warnings: readonly string[];
 }
 
@@ -61,6 +67,14 @@ export interface CheckView {
   readonly origin: Origin;
   readonly files: readonly TextFile[];
   readonly checked: Checked;
+}
+
+/** A table says nothing about the cluster, so the page asks for its sites. */
+interface SitesView {
+  readonly kind: "sites";
+  readonly origin: Origin;
+  readonly files: readonly TextFile[];
+  readonly tables: readonly string[];
 }
 
 export interface FailedView {
@@ -73,7 +87,7 @@ export interface FailedView {
   readonly isOfInput: boolean;
 }
 
-export type View = ExperimentView | CheckView | FailedView;
+export type View = ExperimentView | CheckView | SitesView | FailedView;
 
 /** Ends a load early with the view that says why. */
 class LoadFailure extends Error {
@@ -110,13 +124,20 @@ export class Session {
   addFiles(files: readonly TextFile[]): string {
     const id = fingerprintOf(files);
     if (!this.#inputs.has(id))
-      this.#inputs.set(id, { files, experiments: experimentFiles(files), scenarios: scenarioFiles(files) });
+      this.#inputs.set(id, {
+        files,
+        experiments: experimentFiles(files),
+        scenarios: scenarioFiles(files),
+        generated: new Map(),
+      });
     return id;
   }
 
-  /** Returns the paths of the scenarios among the files with this identifier. */
-  scenariosOf(files: string): readonly string[] {
-    return this.#inputs.get(files)?.scenarios ?? [];
+  /** Returns the paths of the scenarios among the user's files, or among those of their outage study. */
+  scenariosOf(address: Address): readonly string[] {
+    const input = this.#inputs.get(address.files);
+    if (address.sites.length === 0) return input?.scenarios ?? [];
+    return input?.generated.get(generatedId(address))?.scenarios ?? [];
   }
 
   /** Cancels the load in progress, if there is one. */
@@ -162,15 +183,34 @@ export class Session {
       const folder = { id: address.files, path, files, ...(layouts.length > 0 && { layouts }) };
       return this.#run({ kind: "experiments", paths: experiments }, folder, address, onProgress);
     }
-    if (address.file !== GENERATED_FILE) return this.#check(input, address, onProgress);
-    input.generated ??= await this.#ask({ kind: "generate", files }, "generated", onProgress);
-    const origin = {
-      kind: "manifests",
-      findings: input.checked === undefined ? [] : findingsOf(input.checked),
-    } as const;
-    const folder = { id: `${address.files}/init`, path: GENERATED_FILE, files: input.generated.files };
-    const view = await this.#run(origin, folder, address, onProgress);
-    return { ...view, warnings: [...new Set([...input.generated.warnings, ...view.warnings])] };
+    input.tables ??= await this.#ask({ kind: "findTables", files }, "tables", onProgress);
+    const { tables, asksForStudy } = input.tables;
+    const findings = input.checked === undefined ? [] : findingsOf(input.checked);
+    const origin: Origin = asksForStudy ? { kind: "tables" } : { kind: "manifests", findings };
+    if (address.sites.length > 0 || address.file === GENERATED_FILE)
+      return this.#generate(input, origin, address, onProgress);
+    return asksForStudy ? { kind: "sites", origin, files, tables } : this.#check(input, address, onProgress);
+  }
+
+  async #generate(input: Input, origin: Origin, address: Address, onProgress: OnProgress): Promise<View> {
+    const { sites, layouts } = address;
+    const id = generatedId(address);
+    const generated =
+      input.generated.get(id) ??
+      (await this.#ask({ kind: "generate", files: input.files, sites }, "generated", onProgress));
+    const scenarios = scenarioFiles(generated.files);
+    input.generated.set(id, { ...generated, scenarios });
+    const view = await this.#run(
+      origin,
+      { id, path: GENERATED_FILE, files: generated.files, ...(layouts.length > 0 && { layouts }) },
+      address,
+      onProgress,
+    );
+    const read = view.result.folder.files.map(({ path }) => path);
+    const alternatives = generated.files.filter(
+      ({ path }) => scenarios.includes(path) && !read.includes(path),
+    );
+    return { ...view, alternatives, warnings: [...new Set([...generated.warnings, ...view.warnings])] };
   }
 
   async #check(input: Input, address: Address, onProgress: OnProgress): Promise<View> {
@@ -228,6 +268,10 @@ export class Session {
       isOfInput: request.kind !== "run",
     });
   }
+}
+
+function generatedId({ files, sites }: Address): string {
+  return [files, "init", ...sites].join("/");
 }
 
 /** The findings that have a trial to replay. */

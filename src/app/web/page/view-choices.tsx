@@ -58,7 +58,7 @@ function Subject({ address, navigation, origin }: ChoiceProps & { readonly origi
 
 function subjectsOf(
   origin: Origin,
-  { layouts }: Address,
+  { layouts, sites }: Address,
 ): { readonly label: string; readonly file?: string; readonly finding?: string }[] {
   switch (origin.kind) {
     case "example":
@@ -71,8 +71,11 @@ function subjectsOf(
         ...(layouts.length > 0 ? [{ label: `${layouts.length} layouts, compared` }] : []),
         ...origin.paths.map((file) => ({ file, label: file })),
       ];
+    case "tables":
+      return [];
     case "manifests":
       return [
+        ...(sites.length > 0 ? [{ label: "Outage study" }] : []),
         { label: "All findings" },
         ...origin.findings.map(({ id, title, rule }) => ({ finding: id, label: `${title} (${rule})` })),
         { file: GENERATED_FILE, label: "Whole cluster: each zone fails" },

@@ -1,5 +1,5 @@
 /** The sites of an outage study, as the user names them. */
-import { name as validName } from "../../scalars.js";
+import { NAME_PATTERN } from "../../../base/name-pattern.js";
 
 export interface Site {
   readonly name: string;
@@ -37,7 +37,7 @@ function expectedOf({ name, centres }: Site, earlier: readonly Site[]): string[]
   // A step names a site or a centre in the same field, which is unambiguous only if both mean the same place.
   const names = centres.join() === name ? centres : [name, ...centres];
   return names.flatMap((one, index) => {
-    if (!validName.safeParse(one).success || one.length > NAME_LENGTH_MAX)
+    if (!NAME_PATTERN.test(one) || one.length > NAME_LENGTH_MAX)
       return `a name of up to ${NAME_LENGTH_MAX} lower-case letters, digits and "-" in place of ${JSON.stringify(one)}`;
     const isTaken = taken.includes(one) || names.indexOf(one) < index;
     return isTaken ? `a name of its own for each site and centre, but "${one}" occurs twice` : [];

@@ -29,7 +29,11 @@ export function isTable(path: string, from: FileSource): boolean {
   if (!WORKBOOK.test(path) && !/^-$|\.(?:[ct]sv|txt)$/i.test(path)) return false;
   const text = from.readFile(path);
   if (text === undefined) return false;
-  return !/^-$|\.txt$/i.test(path) || headerOf(text).missing.length === 0;
+  return !/^-$|\.txt$/i.test(path) || hasServiceColumns(text);
+}
+
+export function hasServiceColumns(text: string): boolean {
+  return headerOf(text).missing.length === 0;
 }
 
 function headerOf(text: string): ReturnType<typeof missingColumns> {

@@ -1,0 +1,23 @@
+/** Finds the tables of services among the files that the user has opened. */
+import { NO_FILES, type TextFile, withTexts } from "../../kube/read/texts.js";
+import { hasServiceColumns, isTable } from "../../scenario/init/table/table.js";
+import type { Tables } from "./messages.js";
+
+/** A folder can hold other spreadsheets, such as prices, so the header decides there. */
+export function sortedFiles(
+  files: readonly TextFile[],
+): Tables & { readonly manifests: readonly TextFile[] } {
+  const from = withTexts(NO_FILES, "", files);
+  const sheets = files.filter(({ path }) => isTable(path, from));
+  const manifests = files.filter((file) => !sheets.includes(file));
+  const isChosen = ({ path }: TextFile): boolean => !path.includes("/");
+  const found = sheets.filter((file) => isChosen(file) || hasServiceColumns(file.text));
+  // With nothing else to read, the user needs to hear which columns are missing.
+  const tables = found.length + manifests.length > 0 ? found : sheets;
+  return {
+    kind: "tables",
+    tables: tables.map(({ path }) => path),
+    manifests,
+    asksForStudy: manifests.length === 0 || tables.some(isChosen),
+  };
+}
