@@ -95,7 +95,7 @@ export async function withEachFailure(
 }
 
 /** The file's first failure shows when its author expects the cluster to be settled, and its manual actions follow it. */
-function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
+export function injectionUs({ failures, warmUpUs, horizonUs }: Model): Micros {
   const firstUs = failures
     .flatMap(({ occurrence }) => (occurrence.kind === "at" ? occurrence.timesUs : []))
     .reduce((min, atUs) => (atUs > warmUpUs ? Math.min(min, atUs) : min), horizonUs);

@@ -11,16 +11,7 @@ const SECURITY_POLICY =
 
 /** Yields the file in chunks. `script` is the bundle of src/report/ui. */
 export function* reportHtml(data: ReportData, version: string, script: string): Iterable<string> {
-  yield `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${SECURITY_POLICY}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${escaped(data.name)} · Seatrial</title>
-</head>
-<body data-version="${escaped(version)}">
+  yield `${pageHead(data.name)}<body data-version="${escaped(version)}">
 <main>
 ${staticText(data)}<p>Made by Seatrial ${escaped(version)}. The charts of this report need JavaScript.</p>
 </main>
@@ -29,6 +20,20 @@ ${staticText(data)}<p>Made by Seatrial ${escaped(version)}. The charts of this r
   yield "</script>\n<script>";
   yield script.replaceAll("</script", "<\\/script");
   yield "</script>\n</body>\n</html>\n";
+}
+
+/** Everything before the body of a page. `more` is HTML. */
+export function pageHead(title: string, more = ""): string {
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${SECURITY_POLICY}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>${escaped(title)} · Seatrial</title>
+${more}</head>
+`;
 }
 
 function staticText({ name, verdict, text }: ReportBase): string {
@@ -52,7 +57,7 @@ function numberText({ label, subject, value, notes }: LargeNumber): string {
 }
 
 /** Escapes text for use in element content or in a double-quoted attribute. */
-function escaped(text: string): string {
+export function escaped(text: string): string {
   return text
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")

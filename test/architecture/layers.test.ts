@@ -36,7 +36,16 @@ const FOLDER_LOCK = "experiments/results/folder-lock.ts";
 const PROGRAMS = "policies/programs";
 const MODEL = ["base", "engine", "topology", "raft", "policies", "kube", "etcd", "cluster"];
 /** The way from a run to a recommendation. Each folder may import only those before it, so they form no cycle. */
-const ANALYSES = ["experiments", "outages", "remedies", "snapshot", "challenges", "capacity", "check"];
+const ANALYSES = [
+  "experiments",
+  "outages",
+  "remedies",
+  "snapshot",
+  "challenges",
+  "capacity",
+  "check",
+  "drill",
+];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
@@ -237,8 +246,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
 const BANNED: readonly (readonly [name: RegExp, ...exempt: string[]])[] = [
   [/\bMath\.random\b/],
   [/\bDate\.now\b/],
-  // Cron schedules use `Date` only as a UTC calendar for a given timestamp.
-  [/\bnew Date\(/, "kube/read/cron-times.ts"],
+  // Cron schedules and recorded events use `Date` only as a UTC calendar for a given timestamp.
+  [/\bnew Date\(/, "kube/read/cron-times.ts", "drill/evidence/read.ts"],
   [/\bnew Date\(\)/],
   [/\bperformance\.now\b/, ...PAGES],
   [/\blocaleCompare\b/],

@@ -8,7 +8,7 @@ type Groups = readonly (readonly [heading: string, names: readonly string[]])[];
 const COMMAND_GROUPS: Groups = [
   ["Simulate:", ["run", "compare", "plan", "check", "ui"]],
   ["Describe your cluster:", ["init", "snapshot", "import"]],
-  ["Study a failure in depth:", ["worst", "etcd", "views"]],
+  ["Study a failure in depth:", ["drill", "worst", "etcd", "views"]],
   ["Analyse a cluster snapshot:", ["explain", "schedule", "isolation", "addresses"]],
   ["Run on many machines:", ["job", "merge"]],
   ["Work with files:", ["validate", "schema", "policies"]],

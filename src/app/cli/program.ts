@@ -33,6 +33,7 @@ const COMMANDS = new Map<string, () => Promise<AddCommand>>([
   ["job", async () => (await import("./commands/job.js")).addJobCommand],
   ["merge", async () => (await import("./commands/merge.js")).addMergeCommand],
   ["plan", async () => (await import("./commands/plan.js")).addPlanCommand],
+  ["drill", async () => (await import("./commands/drill.js")).addDrillCommand],
   ["worst", async () => (await import("./commands/worst.js")).addWorstCommand],
   ["views", async () => (await import("./commands/views.js")).addViewsCommand],
   ["etcd", async () => (await import("./commands/etcd.js")).addEtcdCommand],

@@ -118,6 +118,10 @@ function clauseOf(reason: Reason): string {
       return "An objective names a failure that did not occur";
     case "unappliedObjectives":
       return "The scenario's objectives are not applied";
+    case "unobservedStage":
+      return "A stage of the drill was not observed";
+    case "differsFromDrill":
+      return "The model differs from the drill";
     case "unmeasured":
       return `${objective} was not tested`;
     case "openOutage":

@@ -1,0 +1,117 @@
+/** `seatrial drill` writes the sheet for a rehearsal, and compares the rehearsal or a real incident with the model. */
+import { join } from "node:path";
+import type { Command } from "commander";
+import { withProgram } from "../../../base/command-line.js";
+import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
+import { BadInput } from "../../../experiments/input/bad-input.js";
+import { fails, statusOf } from "../../../outages/judgement/judge.js";
+import {
+  STAGES_FILE,
+  stagesTable,
+  unexplainedTexts,
+  verdictSentences,
+} from "../../../report/drill/comparison.js";
+import { SHEET_FILE } from "../../../report/drill/sheet.js";
+import { SHEET_PAGE } from "../../../report/drill/sheet-html.js";
+import { comparisonLines, sheetLines } from "../../../report/terminal/drill.js";
+import { commandLines } from "../../../report/terminal/wrap.js";
+import { compareDrill, type DrillOptions, writeSheet } from "../../experiments/drill.js";
+import { EXIT } from "../exit.js";
+import { addWorkerOptions, type OutputOptions, poolOf, type WorkerOptions, wholeNumber } from "../options.js";
+import type { Run } from "../program.js";
+import { commandFor, type Terminal, warningsTo } from "../terminal.js";
+
+type Options = DrillOptions & WorkerOptions & OutputOptions;
+
+const RUNS = 5;
+/** The event logs of all runs are kept in memory. */
+const RUNS_MAX = 100;
+
+const EXAMPLES = `
+Examples:
+  # Write the sheet: drill.html to print, and drill.csv to fill in
+  seatrial drill scenario.yaml --failure "site city lost"
+
+  # Compare it, filled in with durations (2m 10s) or clock times (23:58:10)
+  seatrial drill scenario.yaml --measured drill.csv
+
+  # Compare a real incident; the events show which nodes were lost or drained
+  seatrial drill scenario.yaml --cluster-events events.json \\
+    --after after.yaml --began 2027-03-01T22:15:00Z`;
+
+export function addDrillCommand(program: Command, run: Run): void {
+  const command = program
+    .command("drill")
+    .summary("plan a drill, and compare it with the model")
+    .description(
+      "Writes a sheet for rehearsing one failure or drain. Given the measured times or a cluster's events, it compares them with the model stage by stage, and writes stages.csv and calibrated.yaml. It never contacts a cluster.",
+    )
+    .argument("<file>", "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario")
+    .option(
+      "--failure <name>",
+      'a failure or drain of the scenario, or a standard one such as "node NAME drained"',
+    )
+    .option("--measured <file>", "the filled-in drill.csv")
+    .option("--cluster-events <file>", "the output of kubectl get events -A -o json")
+    .option("--after <file>", "the later output of kubectl get nodes,pods -A -o yaml")
+    .option("--began <time>", "when the failure began, e.g. 2027-03-01T22:15:00Z")
+    .option("--seed <text>", "random seed, in place of the scenario's")
+    .addOption(wholeNumber("--replications <n>", "runs behind the expected times", 1, RUNS_MAX).default(RUNS))
+    .option("--out <folder>", "folder for the files (default: results/<name>-drill)")
+    .option("--details", "print every stage")
+    .option("--json", "print the result as JSON");
+  addWorkerOptions(command)
+    .addHelpText("after", EXAMPLES)
+    .action((file: string, given: Omit<Options, "warn">) =>
+      run((terminal) => {
+        const options = { ...given, ...poolOf(given), warn: warningsTo(terminal, given) };
+        const hasRecords = (given.measured ?? given.clusterEvents ?? given.after) !== undefined;
+        return (hasRecords ? showComparison : showSheet)(file, options, terminal);
+      }),
+    );
+}
+
+async function showSheet(file: string, options: Options, terminal: Terminal): Promise<number> {
+  const { began, seed, replications, out, json, details = false } = options;
+  if (began !== undefined)
+    throw new BadInput(["--began: expected --measured, --cluster-events or --after as well"]);
+  const { sheet, folder, command } = await writeSheet(file, options, [
+    ...(seed === undefined ? [] : ["--seed", seed]),
+    ...(replications === RUNS ? [] : ["--replications", String(replications)]),
+    ...(out === undefined ? [] : ["--out", out]),
+  ]);
+  const { width, program } = terminal;
+  const footer = [
+    `To print, with the commands and when to abort: ${join(folder, SHEET_PAGE)}`,
+    `Fill in the column "measured" of ${SHEET_FILE}, and compare it:`,
+    ...commandLines(withProgram(command, program), width),
+  ];
+  if (json) terminal.out(JSON.stringify(sheet, null, 2));
+  else terminal.styled(sheetLines(sheet, { width, details, footer }));
+  return EXIT.success;
+}
+
+async function showComparison(file: string, options: Options, terminal: Terminal): Promise<number> {
+  const { comparison, folder } = await compareDrill(file, options);
+  const { judgement, prediction, unexpected, calibrations, notes } = comparison;
+  if (options.json) {
+    const { header, rows } = stagesTable(comparison);
+    const verdict = { status: statusOf(judgement), text: verdictSentences(comparison).join(" ") };
+    const stages = rows.map((row) => Object.fromEntries(header.map((column, index) => [column, row[index]])));
+    const findings = { unexpected, calibrations, unexplained: unexplainedTexts(comparison), notes };
+    terminal.out(
+      JSON.stringify({ failure: prediction.exercise.name, verdict, ...findings, stages }, null, 2),
+    );
+  } else {
+    const flags = prediction.exercise.isStandard ? ["--each-failure"] : [];
+    const footer = [
+      `Every stage: ${join(folder, STAGES_FILE)}`,
+      "The study with the measured times:",
+      ...commandLines(commandFor(terminal, ["run", join(folder, CALIBRATED_FILE), ...flags]), terminal.width),
+    ];
+    terminal.styled(
+      comparisonLines(comparison, { width: terminal.width, details: options.details === true, footer }),
+    );
+  }
+  return fails(judgement) ? EXIT.missed : EXIT.success;
+}

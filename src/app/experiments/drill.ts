@@ -1,0 +1,112 @@
+/** Writes the sheet of a drill, or compares a drill with its scenario. Neither contacts a cluster. */
+import { join, relative, resolve } from "node:path";
+import { commandLine } from "../../base/command-line.js";
+import { quoted } from "../../base/shell-word.js";
+import { VERSION } from "../../base/version.js";
+import type { Calibration } from "../../drill/calibrate.js";
+import { CALIBRATED_FILE, calibratedText } from "../../drill/calibrated-file.js";
+import { evaluateDrill } from "../../drill/evaluate.js";
+import { chooseExercise, sequenceOf } from "../../drill/exercises.js";
+import { type PredictOptions, predict } from "../../drill/predict.js";
+import { openRecords, type RecordOptions } from "../../drill/records.js";
+import type { DrillComparison } from "../../drill/types.js";
+import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
+import { type TextFile, withUnwritten } from "../../experiments/input/files.js";
+import { compileAndValidate, openScenario, resultsFolder } from "../../experiments/input/open-scenario.js";
+import type { Table } from "../../experiments/results/columns.js";
+import { csvChunks } from "../../experiments/results/csv.js";
+import { FileRecord } from "../../experiments/results/file-record.js";
+import {
+  type Claim,
+  checkClaim,
+  collisionLine,
+  makeFolder,
+  withResultsFolder,
+} from "../../experiments/results/results-folder.js";
+import { realPathOf, withSlashes } from "../../kube/read/files.js";
+import { STAGES_FILE, stagesTable, unexplainedTexts } from "../../report/drill/comparison.js";
+import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.js";
+import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.js";
+
+export interface DrillOptions extends RecordOptions, PredictOptions {
+  readonly seed?: string;
+  readonly out?: string;
+  readonly warn: Warn;
+}
+
+/** `sameRuns` are the flags with which the comparison repeats the runs of the sheet. */
+export async function writeSheet(
+  file: string,
+  options: DrillOptions,
+  sameRuns: readonly string[],
+): Promise<{ sheet: Sheet; folder: string; command: string }> {
+  const { opened, valid, folder } = await open(file, options);
+  const exercise = chooseExercise(valid.compiled.model, options.failure);
+  for (const { name, failure, later = [] } of exercise.later ? [] : sequenceOf(valid.compiled.model))
+    if ([failure, ...later].some((one) => one?.name === exercise.name))
+      options.warn(
+        `warning: the scenario's other failures are left out; for all, use --failure ${quoted(name)}`,
+      );
+  const path = join(folder, SHEET_FILE);
+  const claim = { files: [SHEET_FILE, SHEET_PAGE], inputs: opened.read, onSetAside: options.warn };
+  checkClaim(folder, claim);
+  // Other edited results are set aside, but the next command would then read an empty sheet.
+  if (!["missing", "own"].includes(new FileRecord(folder).stateOf(SHEET_FILE)))
+    throw new BadInput([
+      `${path}: this sheet has been filled in or edited, and stays as it is; compare it with --measured, or choose another place for a new one with --out`,
+    ]);
+  const sheet = sheetOf(await predict(valid, exercise, options));
+  const command = commandLine(["drill", file, "--measured", path, ...sameRuns]);
+  write(folder, claim, [
+    csvFile(sheetTable(sheet)),
+    { path: SHEET_PAGE, text: sheetHtml(sheet, command, VERSION) },
+  ]);
+  return { sheet, folder, command };
+}
+
+const UNEXPLAINED_LISTED_MAX = 10;
+
+export async function compareDrill(
+  file: string,
+  options: DrillOptions,
+): Promise<{ comparison: DrillComparison; folder: string }> {
+  const { opened, valid, folder } = await open(file, options);
+  const { scenario, file: own } = opened.parsed;
+  const { model } = valid.compiled;
+  const records = openRecords(options, model, opened.from, options.warn);
+  const claim = { files: [STAGES_FILE, CALIBRATED_FILE], inputs: opened.read, onSetAside: options.warn };
+  const inputs = new Set([...opened.read].map(realPathOf));
+  const replaced = claim.files.map((name) => join(folder, name)).filter((one) => inputs.has(realPathOf(one)));
+  if (replaced.length > 0) throw new BadInput(replaced.map((one) => collisionLine(one, "input")));
+  checkClaim(folder, claim);
+
+  const place = { base: withSlashes(relative(folder, own)), horizonUs: model.horizonUs };
+  const calibratedWith = async (calibrations: readonly Calibration[]) => {
+    const path = join(folder, CALIBRATED_FILE);
+    const files = withUnwritten(new Map([[resolve(path), calibratedText(scenario, place, calibrations)]]));
+    return compileAndValidate(await openScenario(path, opened.options, "first", files));
+  };
+  const comparison = await evaluateDrill({ spec: scenario.spec, valid, calibratedWith }, records, options);
+  const all = unexplainedTexts(comparison);
+  const further = all.length - UNEXPLAINED_LISTED_MAX;
+  const unexplained = further > 0 ? [...all.slice(0, -further), `${further} more in ${STAGES_FILE}`] : all;
+  const text = calibratedText(scenario, place, comparison.calibrations, unexplained);
+  write(folder, claim, [csvFile(stagesTable(comparison)), { path: CALIBRATED_FILE, text }]);
+  return { comparison, folder };
+}
+
+async function open(file: string, options: DrillOptions) {
+  const opened = await openScenario(file, options.seed === undefined ? {} : { seed: options.seed }, "first");
+  const valid = await compileAndValidate(opened);
+  for (const warning of valid.warnings) options.warn(warning);
+  return { opened, valid, folder: resultsFolder(options, valid.compiled.model.name, "-drill") };
+}
+
+function csvFile(table: Table): TextFile {
+  return { path: table.file, text: [...csvChunks(table)].join("") };
+}
+
+function write(folder: string, claim: Claim, files: readonly TextFile[]): void {
+  makeFolder(folder);
+  withResultsFolder(folder, claim, (results) => results.writeTexts(files));
+}

@@ -1,0 +1,205 @@
+/**
+ * Derives a scenario's inputs from a drill. An input changes only if the time that it stands for was itself observed.
+ * Nothing is fitted to a total, so a difference without such an input remains a difference.
+ */
+import { groupedBy, sumOf } from "../base/units/lists.js";
+import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import { nameText } from "../base/words.js";
+import { clustersOf } from "../cluster/model/clusters.js";
+import type { Model } from "../cluster/model/model.js";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { mean } from "../engine/variates.js";
+import type { ScenarioSpec } from "../scenario/schema/scenario.js";
+import { type ComparedStage, clusterToleranceUs } from "./compare.js";
+import type { Incident } from "./evidence/incident.js";
+import type { Evidence } from "./evidence/read.js";
+import type { Exercise } from "./exercises.js";
+import { type Expectation, spreadOf } from "./expected.js";
+import { exactUs, type Moment, type PodHistory, type PodLoss } from "./pod-histories.js";
+
+export interface Calibration {
+  /** The field below `spec`. An object selects the item of a list that has its key and value. */
+  readonly path: readonly (string | number | Readonly<Record<string, string>>)[];
+  readonly label: string;
+  readonly beforeUs: Micros;
+  readonly valueUs: Micros;
+  readonly source: string;
+}
+
+export interface CalibrationSources {
+  readonly spec: ScenarioSpec;
+  readonly model: Model;
+  readonly exercise: Exercise;
+  readonly expectation: Expectation;
+  readonly rows: readonly ComparedStage[];
+  readonly evidence: readonly Evidence[];
+  readonly incident: Incident | undefined;
+  /** The workloads of the scenario, and those of them whose pods wait for a volume. */
+  readonly known: Readonly<Record<"workloads" | "withClaims", ReadonlySet<string>>>;
+}
+
+export function calibrationsOf(sources: CalibrationSources): Calibration[] {
+  const { rows } = sources;
+  return [...gracePeriod(sources), ...podTimings(sources), ...rows.flatMap((row) => manualTime(row, sources))]
+    .map((one) => ({ ...one, valueUs: Math.max(0, Math.round(one.valueUs / SECOND)) * SECOND }))
+    .filter(({ beforeUs, valueUs }) => Math.abs(valueUs - beforeUs) >= SECOND);
+}
+
+/** On average, a node fails 5 s after it renewed its Lease, and the controller checks 2.5 s after the deadline. */
+const DETECTION_LEAD_US = 2.5 * SECOND;
+/** A longer delay more likely comes from a wrong beginning, or from a control plane that was down. */
+const GRACE_PERIOD_MAX_US = 5 * MINUTE + 30 * SECOND;
+
+function gracePeriod({ rows, model, expectation, evidence, exercise }: CalibrationSources): Calibration[] {
+  const detections = rows.filter(({ stage }) => stage.kind === "detection");
+  const first = detections.find(({ stage }) => stage.index === 0);
+  const detected = spreadOf(detections.flatMap(({ observed }) => observed?.atUs ?? []));
+  if (first?.observed === undefined) return [];
+  const beforeUs = Math.max(...gracePeriodsOf(model));
+  const label = "nodeMonitorGracePeriod";
+  const input = { path: ["controlPlane", "controllerManager", label], label, beforeUs };
+  for (const { file, gracePeriodUs: valueUs } of evidence)
+    if (valueUs !== undefined)
+      return [{ ...input, valueUs, source: `${file}, the flag of kube-controller-manager` }];
+  if (detected === undefined) return [];
+  const valueUs = detected.medianUs + DETECTION_LEAD_US;
+  // With the other kinds of failure, the kubelet or the provider reports the node.
+  const isSilent = ["power", "isolate", "apiUnreachable"].includes(exercise.failure?.kind ?? "");
+  const differs = ["longer", "shorter", "not expected"].includes(first.result);
+  const isPlausible =
+    valueUs > model.kubelet.leaseRenewUs &&
+    valueUs <= (expectation.losesLeader ? beforeUs : GRACE_PERIOD_MAX_US);
+  const source = `${first.observed.source}, the time until NotReady`;
+  return isSilent && differs && isPlausible ? [{ ...input, valueUs, source }] : [];
+}
+
+interface Sample {
+  readonly of: string;
+  readonly field: "start" | "ready" | "stop";
+  readonly us: Micros;
+  readonly source: string;
+}
+
+function podTimings(sources: CalibrationSources): Calibration[] {
+  const { rows, incident, known } = sources;
+  const fromSheet = rows.flatMap(
+    ({ stage: { kind, of, after }, observed, from, measuredUs: us }): Sample | [] => {
+      const isOwnTime = kind === "ready" || (kind === "start" && !known.withClaims.has(of));
+      if (!isOwnTime || observed?.object !== "" || from !== after || us === undefined) return [];
+      return { of, field: kind, us, source: observed.source };
+    },
+  );
+  const samples = [...fromSheet, ...(incident?.losses ?? []).flatMap((loss) => samplesOf(loss, sources))];
+  return [...groupedBy(samples, ({ of, field }) => `${of} ${field}`).values()].flatMap((own) => {
+    const valueUs = spreadOf(own.map(({ us }) => us))?.medianUs;
+    const median = own.find(({ us }) => us === valueUs);
+    if (median === undefined || !known.workloads.has(median.of)) return [];
+    const { of, field, us, source } = median;
+    const beforeUs = currentUs(median, sources);
+    if (Math.abs(us - beforeUs) <= clusterToleranceUs(beforeUs)) return [];
+    // A start time that agrees as a whole may make up for a volume's attachment, which is not calibrated.
+    const compared = rows.filter(
+      ({ stage, measuredUs }) => stage.kind === field && stage.of === of && measuredUs !== undefined,
+    );
+    if (compared.length > 0 && compared.every(({ result }) => result === "agrees")) return [];
+    return {
+      path: ["workload", "timings", { of }, field],
+      label: `${field} time of ${nameText(of)}`,
+      beforeUs,
+      valueUs: us,
+      source: own.length > 1 ? `${source}, the median of ${own.length} pods` : source,
+    };
+  });
+}
+
+function samplesOf(
+  { lost, successor, node, evicted }: PodLoss,
+  { known, incident }: CalibrationSources,
+): Sample[] {
+  const { workload: of } = lost;
+  const between = (field: Sample["field"], pod: PodHistory, from?: Moment, to?: Moment): Sample[] => {
+    const us = (exactUs(to) ?? Number.NaN) - (exactUs(from) ?? Number.NaN);
+    return us > -SECOND ? [{ of, field, us, source: `${to?.source}, pod ${pod.pod}` }] : [];
+  };
+  const wasRunning = lost.since.started !== undefined || lost.since.scheduled === undefined;
+  // No event marks the end of a pod. But a StatefulSet's next pod, and a pod that preempts, wait for nothing else.
+  const gone =
+    node?.isDrained && successor?.pod === lost.pod
+      ? (successor.since.created ?? successor.since.scheduled)
+      : soleVictimEnd(lost, incident?.pods ?? []);
+  const stop = wasRunning ? between("stop", lost, evicted, gone) : [];
+  // A crash or a failed pull is not the usual start of a pod.
+  if (successor === undefined || (successor !== lost && successor.since.failing)) return stop;
+  const { scheduled, attached, started, ready } = successor.since;
+  const unblocked =
+    attached ?? (known.withClaims.has(of) ? undefined : successor === lost ? node?.back : scheduled);
+  return [
+    ...stop,
+    ...between("start", successor, unblocked, started),
+    ...between("ready", successor, started, ready),
+  ];
+}
+
+function soleVictimEnd(victim: PodHistory, pods: readonly PodHistory[]): Moment | undefined {
+  const by = victim.since.preempted?.by;
+  if (
+    by === undefined ||
+    pods.some((one) => one.since.preempted?.by === by && one.workload !== victim.workload)
+  )
+    return undefined;
+  return pods.find(({ uid, pod, node }) => (uid === by || pod === by) && node === victim.node)?.since
+    .scheduled;
+}
+
+function currentUs({ of, field }: Sample, { model, rows }: CalibrationSources): Micros {
+  const [own] = clustersOf(model).flatMap((cluster) => cluster.model.kubelet.timings?.get(of) ?? []);
+  const { start, terminationUs } = own ?? model.kubelet;
+  if (field === "stop") return mean(terminationUs);
+  if (field === "start") return sumOf([start.sandboxUs, start.imagePullUs, start.containerUs], mean);
+  // Without a time of its own, the probes decide.
+  const simulated = rows.find(
+    ({ stage, from }) => stage.kind === "ready" && stage.of === of && from === stage.after,
+  );
+  return own?.readyUs ? mean(own.readyUs) : (simulated?.expected?.medianUs ?? mean(start.readinessUs));
+}
+
+/** These steps take as long as the cluster needs, which no time of people explains. */
+const WAITING_STEPS: readonly string[] = ["waitUntil", "drain", "upgrade"];
+
+function manualTime(row: ComparedStage, { spec, model, exercise }: CalibrationSources): Calibration[] {
+  const { stage, observed, from, measuredUs, differenceUs = 0, result } = row;
+  if (observed === undefined || measuredUs === undefined) return [];
+  const { kind, of: name, index = 0, systemUs } = stage;
+  const input = { label: `time ${stage.text}`, source: observed.source };
+  if (stage.id === "repair") {
+    // A drill is undone at will. An earlier repair would only shorten the outages that the study tests.
+    const failure = spec.failures?.find((one) => one.name === exercise.name && typeof one.for === "string");
+    const beforeUs = row.expected?.medianUs ?? Infinity;
+    const path = ["failures", { name: exercise.name }, "for"];
+    return failure && measuredUs > beforeUs ? [{ ...input, path, beforeUs, valueUs: measuredUs }] : [];
+  }
+  const [actor, written] = [
+    model.actors.find((one) => one.name === name),
+    spec.actors?.find((one) => one.name === name),
+  ];
+  if (actor === undefined || written === undefined) return [];
+  const set = (path: Calibration["path"], beforeUs: Micros, valueUs: Micros): Calibration[] => [
+    { ...input, path: ["actors", { name }, ...path], beforeUs, valueUs },
+  ];
+  const { trigger, afterUs, steps } = actor;
+  if (
+    kind === "trigger" &&
+    trigger.kind === "at" &&
+    trigger.timesUs.length === 1 &&
+    observed.atUs !== undefined
+  )
+    return set(["at"], trigger.timesUs[0] ?? 0, exercise.atUs + observed.atUs);
+  if (from !== stage.after) return [];
+  if (kind === "trigger" && trigger.kind === "outage" && (result !== "agrees" || differenceUs > 0))
+    return set(["when", trigger.state.kind, "for"], trigger.forUs, trigger.forUs + differenceUs);
+  if (kind === "decision") return set(["after"], mean(afterUs), measuredUs);
+  const step = kind === "step" && steps.length === written.do.length ? steps[index] : undefined;
+  if (step === undefined || systemUs === undefined || WAITING_STEPS.includes(step.kind)) return [];
+  if (step.kind === "wait") return set(["do", index, "wait"], step.forUs, Math.max(SECOND, measuredUs));
+  return set(["do", index, "duration"], step.takesUs ? mean(step.takesUs) : 0, measuredUs - systemUs);
+}

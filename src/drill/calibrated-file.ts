@@ -1,0 +1,71 @@
+/** Writes calibrated.yaml, which has only its differences from the scenario. */
+import { sumOf } from "../base/units/lists.js";
+import { mappingAt, valueAt } from "../base/units/plain-data.js";
+import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
+import { formatPath } from "../kube/read/field.js";
+import { scenarioText } from "../scenario/init/text.js";
+import type { Scenario } from "../scenario/schema/scenario.js";
+import type { Calibration } from "./calibrate.js";
+
+export const CALIBRATED_FILE = "calibrated.yaml";
+/** Leaves room for the suffix in a name of 63 characters. */
+const NAME_LENGTH_MAX = 52;
+
+type Keys = readonly (string | number)[];
+
+/** `base` is the scenario's path as seen from the new file. Every run of that file repeats the `unexplained` texts. */
+export function calibratedText(
+  { metadata, spec: inherited }: Scenario,
+  { base, horizonUs }: { readonly base: string; readonly horizonUs: Micros },
+  calibrations: readonly Calibration[],
+  unexplained: readonly string[] = [],
+): string {
+  let spec: unknown = { extends: base };
+  const comments: Record<string, string> = {
+    horizon: "leaves room for the longer times",
+  };
+  const addedUs = sumOf(calibrations, ({ beforeUs, valueUs }) => Math.max(0, valueUs - beforeUs));
+  if (addedUs >= MINUTE && calibrations.some(({ path }) => path[0] === "actors" || path[0] === "failures"))
+    spec = withValue(spec, ["horizon"], formatDuration(horizonUs + Math.ceil(addedUs / MINUTE) * MINUTE));
+  for (const { path, beforeUs, valueUs, source } of calibrations) {
+    const keys: (string | number)[] = [];
+    for (const step of path) {
+      keys.push(typeof step === "object" ? itemIndex(valueAt(spec, keys), step) : step);
+      if (valueAt(spec, keys) !== undefined) continue;
+      if (typeof step === "object") spec = withValue(spec, keys, step);
+      // Steps have no names, so their list replaces the inherited one.
+      if (step === "do")
+        spec = withValue(
+          spec,
+          keys,
+          inherited.actors?.find(({ name }) => name === valueAt(path, [1, "name"]))?.do,
+        );
+    }
+    spec = withValue(spec, keys, formatDuration(valueUs));
+    const comment = `was ${formatDuration(Math.round(beforeUs))}; from ${source}`;
+    comments[formatPath(keys)] = comment;
+    // An item that is written on one line has one comment for all its fields.
+    const item = formatPath(keys.slice(0, keys.findLastIndex((key) => typeof key === "number") + 1));
+    if (item !== "") comments[item] = [comments[item] ?? [], `${keys.at(-1)} ${comment}`].flat().join(". ");
+  }
+  const name = `${metadata.name.slice(0, NAME_LENGTH_MAX)}-calibrated`;
+  const assumptions = unexplained.map((text) => ({
+    text: `the drill's unexplained difference does not recur: ${text}`,
+  }));
+  const heading = [`Question: what does ${metadata.name} predict with the times that were measured?`];
+  return scenarioText({ name, heading, spec: mappingAt(spec), comments, assumptions, formats: {} });
+}
+
+/** Returns the index of the item with these fields, or else the length of the list. */
+function itemIndex(list: unknown, fields: Readonly<Record<string, string>>): number {
+  return [...(Array.isArray(list) ? list : []), fields].findIndex((item) =>
+    Object.entries(fields).every(([key, value]) => valueAt(item, [key]) === value),
+  );
+}
+
+function withValue(data: unknown, [key, ...rest]: Keys, value: unknown): unknown {
+  if (key === undefined) return value;
+  const member = withValue(valueAt(data, [key]), rest, value);
+  if (typeof key === "string") return { ...mappingAt(data), [key]: member };
+  return (Array.isArray(data) ? data : []).toSpliced(key, 1, member);
+}

@@ -1,0 +1,216 @@
+/** Compares the records of a drill with the model, calibrates the model, and compares them again. */
+import { durationText } from "../base/units/duration-text.js";
+import { MINUTE, type Micros } from "../base/units/time.js";
+import { listText } from "../base/words.js";
+import type { Model } from "../cluster/model/model.js";
+import { stopOnErrors } from "../experiments/input/bad-input.js";
+import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { fails } from "../outages/judgement/judge.js";
+import type { Reason } from "../outages/judgement/reasons.js";
+import { judgeResults } from "../outages/judgement/results.js";
+import { areObjectivesAssumed } from "../outages/scenario-results.js";
+import type { ScenarioSpec } from "../scenario/schema/scenario.js";
+import { type Calibration, calibrationsOf } from "./calibrate.js";
+import { compareStages, differences } from "./compare.js";
+import { firstSignUs, type Incident, incidentIn } from "./evidence/incident.js";
+import { exerciseFor, hasNodes, withObservedEnd } from "./evidence/replay.js";
+import { chooseExercise, type Exercise, repairedAfter } from "./exercises.js";
+import { estimateOf } from "./expected.js";
+import { sheetObservations } from "./measured.js";
+import { judgeDrill, timesWithoutPods, totalsOf } from "./objectives.js";
+import { type PredictOptions, predict } from "./predict.js";
+import type { Records } from "./records.js";
+import { sheetStages } from "./sheet-stages.js";
+import { BEGIN, isClusterStage, type Observation } from "./stages.js";
+import type { DrillComparison, Prediction } from "./types.js";
+
+export interface DrilledScenario {
+  readonly spec: ScenarioSpec;
+  readonly valid: ValidatedScenario;
+  /** Reads back the text of calibrated.yaml, as `seatrial run` would. */
+  calibratedWith(calibrations: readonly Calibration[]): Promise<ValidatedScenario>;
+}
+
+interface Situation {
+  readonly exercise: Exercise;
+  readonly incident?: Incident;
+  /** Without a known beginning: the time from it until the cluster's first sign, as the model has it. */
+  readonly assumedLeadUs?: Micros;
+}
+
+export async function evaluateDrill(
+  { spec, valid, calibratedWith }: DrilledScenario,
+  records: Records,
+  options: PredictOptions,
+): Promise<DrillComparison> {
+  const { sheet, evidence, known } = records;
+  const { model } = valid.compiled;
+  const situation = await situationOf(valid, records, options);
+  const { exercise, incident, assumedLeadUs = 0 } = situation;
+  // The expected times of a sheet stay as they were printed.
+  const prediction = await predict(
+    valid,
+    incident && !sheet ? withObservedEnd(exercise, incident, model) : exercise,
+    options,
+  );
+  const { expectation, objectives, results } = prediction;
+  const observations = observationsOf(records, situation, prediction);
+  const compare = (one: Prediction) => comparedWith(one, observations, situation);
+  const { rows, unexpected } = compare(prediction);
+
+  const calibrations = calibrationsOf({
+    spec,
+    model,
+    exercise,
+    expectation,
+    rows,
+    evidence,
+    incident,
+    known,
+  });
+  const repairUs = observations.find(({ id }) => id === "repair")?.atUs;
+  const repaired = repairUs === undefined ? exercise : repairedAfter(exercise, repairUs);
+  const asHeld = incident ? withObservedEnd(repaired, incident, model) : repaired;
+  const isSame = calibrations.length === 0 && (!sheet || asHeld === exercise);
+  const calibrated = compare(
+    isSame ? prediction : await predict(await calibratedWith(calibrations), asHeld, options),
+  );
+
+  const withoutPods = timesWithoutPods(
+    incident ?? { losses: [], pods: [] },
+    expectation.podCounts,
+    assumedLeadUs,
+  );
+  const totals = totalsOf(expectation, observations, objectives, withoutPods);
+  // A sheet's rows for Kubernetes are optional, unless it has no others.
+  const needsCluster = incident !== undefined || rows.every(({ stage }) => isClusterStage(stage));
+  const missing = rows.filter(
+    ({ stage, result }) => result === "not observed" && (needsCluster || !isClusterStage(stage)),
+  );
+  const doubts: Reason[] = [
+    ...missing.map(({ stage }): Reason => ({ kind: "unobservedStage", of: stage.id })),
+    ...[
+      ...differences(rows).map(({ stage }) => stage.id),
+      ...unexpected,
+      ...(fails(judgeResults(calibrated.prediction.results)) ? ["cluster"] : []),
+    ].map((of): Reason => ({ kind: "differsFromDrill", of })),
+  ];
+  const judgement = judgeDrill(
+    totals,
+    doubts,
+    { objectives, areAssumed: areObjectivesAssumed(results) },
+    expectation,
+  );
+  const [beganUs, notes] = [incident?.beganUs ?? records.beganUs, notesOn(situation, model)];
+  return {
+    prediction,
+    beganUs,
+    rows,
+    missing,
+    unexpected,
+    totals,
+    calibrations,
+    calibrated,
+    notes,
+    judgement,
+  };
+}
+
+async function situationOf(
+  valid: ValidatedScenario,
+  records: Records,
+  options: PredictOptions,
+): Promise<Situation> {
+  const { model } = valid.compiled;
+  const { failure, sheet, evidence, known, beganUs } = records;
+  const chosen = (): Exercise => chooseExercise(model, failure, sheet?.failure && sheet.file);
+  if (evidence.length === 0) return { exercise: chosen() };
+  const named = failure === undefined && !sheet ? undefined : chosen();
+  const signUs = beganUs ?? firstSignUs(evidence, known);
+  const incident = incidentIn(evidence, known, signUs, named?.nodes);
+  const exercise = named ?? exerciseFor(model, incident);
+  if (beganUs !== undefined) return { exercise, incident };
+  if (exercise.isDrain) return { exercise, incident, assumedLeadUs: 0 };
+  const assumedLeadUs =
+    estimateOf((await predict(valid, exercise, options)).expectation, "detection")?.medianUs ?? 0;
+  return {
+    exercise,
+    incident: incidentIn(evidence, known, signUs - assumedLeadUs, named?.nodes),
+    assumedLeadUs,
+  };
+}
+
+/** The cluster's timestamps take precedence over a person's. */
+function observationsOf(
+  { sheet, began, problems }: Records,
+  { incident }: Situation,
+  { expectation }: Prediction,
+) {
+  const written = sheet ? sheetObservations(sheet, expectation, began) : [];
+  stopOnErrors(problems);
+  const byId = new Map(written.map((one) => [one.id, one]));
+  for (const one of incident?.stages ?? [])
+    if (one.atUs !== undefined || !byId.has(one.id)) byId.set(one.id, one);
+  return [...byId.values()];
+}
+
+function comparedWith(
+  prediction: Prediction,
+  observations: readonly Observation[],
+  { incident, assumedLeadUs }: Situation,
+): DrillComparison["calibrated"] {
+  const { expectation, objectives, exercise } = prediction;
+  const { stages, runs, affected } = expectation;
+  const onSheet = sheetStages(expectation, objectives).filter(
+    ({ kind }) => kind !== "repair" || !exercise.hasObservedEnd,
+  );
+  const inEveryRun = [...stages.values()].filter(
+    (one) => isClusterStage(one) && runs.every((run) => run.has(one.id)),
+  );
+  const wanted = incident
+    ? [...incident.stages, ...inEveryRun, ...onSheet.filter((one) => !isClusterStage(one))]
+    : onSheet;
+  const rows = compareStages(expectation, observations, wanted).map((row) => {
+    // The model must not be confirmed by a time that was taken from it.
+    const { measuredUs: _, differenceUs: __, ...rest } = row;
+    const isAssumed = assumedLeadUs && row.stage.kind === "detection" && row.from === BEGIN;
+    return isAssumed ? { ...rest, result: "not observed" as const } : row;
+  });
+  const services = differences(rows).filter(
+    ({ stage, expected }) =>
+      stage.of.startsWith("service/") && stage.after === BEGIN && expected?.maxUs === 0,
+  );
+  const workloads = incident?.affected.filter((workload) => !affected.has(workload)) ?? [];
+  return { prediction, rows, unexpected: [...workloads, ...services.map(({ stage }) => stage.of)] };
+}
+
+/** A first sign that comes later than this more likely means a wrong time zone than a slow cluster. */
+const FIRST_SIGN_MAX_US = 14 * MINUTE;
+
+function notesOn({ exercise, incident, assumedLeadUs }: Situation, { topology }: Model): string[] {
+  if (incident === undefined) return [];
+  const { nodes, otherNodes } = incident;
+  const [first] = nodes;
+  const names = (list: typeof nodes): string => listText(list.map(({ name }) => name));
+  const shown = `The cluster shows the ${first?.isDrained ? "drain" : "loss"} of ${names(nodes)}`;
+  const isKnown = topology.nodes.some(({ name }) => name === first?.name);
+  const isOther =
+    exercise.nodes.length > 0 && !(hasNodes(exercise, nodes) && exercise.isDrain === first?.isDrained);
+  return [
+    !first && "The files show no lost or drained node. Events expire after one hour by default.",
+    exercise.timedActors &&
+      `${shown}. The scenario has no such failure, so it was simulated from the evidence.`,
+    first &&
+      isOther &&
+      (isKnown
+        ? `${shown}, but "${exercise.name}" affects ${listText(exercise.nodes)}.`
+        : `${shown}. The scenario has other names for its nodes, so its pods may be placed differently.`),
+    otherNodes.length > 0 && `Not simulated: the separate loss or drain of ${names(otherNodes)}.`,
+    assumedLeadUs !== undefined &&
+      `Without --began, the times count from ${assumedLeadUs > 0 ? `an assumed ${durationText(assumedLeadUs)} before ` : ""}the cluster's first sign of the failure.`,
+    first &&
+      !assumedLeadUs &&
+      first.out.atUs > FIRST_SIGN_MAX_US &&
+      `The cluster's first sign is ${durationText(first.out.atUs)} after the beginning. Check --began and its time zone.`,
+  ].filter((note) => typeof note === "string");
+}

@@ -1,0 +1,101 @@
+/** Chooses what to simulate for an incident that a cluster's events show. */
+import type { FailureTarget } from "../../base/failures/targets.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { type Micros, SECOND } from "../../base/units/time.js";
+import { countText } from "../../base/words.js";
+import type { ActorModel, ActorStep } from "../../cluster/model/manual-actions.js";
+import type { Model } from "../../cluster/model/model.js";
+import {
+  chooseExercise,
+  constant,
+  type Exercise,
+  exerciseOf,
+  ownExercises,
+  placeExercises,
+  repairedAfter,
+} from "../exercises.js";
+import { type AffectedNode, exactUs, TOGETHER_US } from "../pod-histories.js";
+import type { Incident } from "./incident.js";
+
+/** Returns the scenario's failure or drain of exactly the incident's nodes, or else makes one. */
+export function exerciseFor(model: Model, { nodes }: Incident): Exercise {
+  const ids = new Map(model.topology.nodes.map(({ name, id }) => [name, id]));
+  const known = nodes.filter(({ name }) => ids.has(name));
+  const [first] = known;
+  if (first === undefined) return chooseExercise(model, undefined);
+  const { isDrained } = first;
+  const matching = [...ownExercises(model), ...placeExercises(model)].find(
+    (one) => one.isDrain === isDrained && hasNodes(one, known),
+  );
+  if (matching !== undefined) return matching;
+  const targetOf = ({ name }: AffectedNode): FailureTarget => ({ kind: "node", node: ids.get(name) ?? -1 });
+  const subject = known.length === 1 ? `node ${first.name}` : countText(known.length, "node");
+  const exercise = exerciseOf(model, {
+    name: `${subject} ${isDrained ? "drained" : "lost"}`,
+    kind: isDrained ? "drain" : "power",
+    targets: known.map(targetOf),
+  });
+  // A failure drains all of its nodes at once.
+  if (!isDrained || known.length === 1 || model.clusters) return { ...exercise, timedActors: [] };
+  const { failure: _, ...drain } = exercise;
+  return { ...drain, timedActors: drainActors(known, targetOf, exercise.atUs) };
+}
+
+export function hasNodes({ nodes }: Exercise, observed: readonly AffectedNode[]): boolean {
+  return nodes.length === observed.length && observed.every(({ name }) => nodes.includes(name));
+}
+
+/** One `kubectl drain` cordons all of its nodes, and then empties one after the other. */
+function drainActors(
+  nodes: readonly AffectedNode[],
+  targetOf: (node: AffectedNode) => FailureTarget,
+  beginUs: Micros,
+): ActorModel[] {
+  const actor = (name: string, atUs: Micros, steps: readonly ActorStep[]): ActorModel => ({
+    name,
+    trigger: { kind: "at", timesUs: [beginUs + atUs] },
+    afterUs: constant(0),
+    steps,
+  });
+  const cordonsUs = [0, ...nodes.map(({ out }) => exactUs(out) ?? 0)];
+  const commands = groupedBy(
+    nodes,
+    ({ out }) => cordonsUs.find((us) => Math.abs((exactUs(out) ?? 0) - us) <= TOGETHER_US) ?? 0,
+  );
+  return [
+    ...Array.from(commands, ([atUs, own], index) =>
+      actor(`kubectl drain ${index + 1}`, atUs, [
+        { kind: "cordon", nodes: own.map(targetOf) },
+        ...own.map((node): ActorStep => ({ kind: "drain", nodes: [targetOf(node)] })),
+      ]),
+    ),
+    ...nodes.flatMap((node) =>
+      node.back
+        ? actor(`kubectl uncordon ${node.name}`, node.back.atUs, [
+            { kind: "uncordon", nodes: [targetOf(node)] },
+          ])
+        : [],
+    ),
+  ];
+}
+
+/** Returns that are this close differ by less than the tolerance of any stage. */
+const SAME_RETURN_US = 3 * SECOND;
+
+/** How long the nodes stayed away is a circumstance of the incident, which the model does not predict. */
+export function withObservedEnd(
+  exercise: Exercise,
+  { nodes, hasRemovedNodes }: Incident,
+  { topology }: Model,
+): Exercise {
+  if (nodes.length === 0 || hasRemovedNodes || exercise.later) return exercise;
+  const [backUs] = nodes.flatMap(({ back }) => back?.atUs ?? []).sort((a, b) => a - b);
+  const lateNodes = nodes.flatMap(({ name, back, isDrained }) => {
+    const isLate = !isDrained && (back?.atUs ?? Infinity) > (backUs ?? Infinity) + SAME_RETURN_US;
+    const { failure } = repairedAfter(exercise, back?.atUs);
+    if (!isLate || failure === undefined || !exercise.nodes.includes(name)) return [];
+    const node = topology.nodes.findIndex((one) => one.name === name);
+    return { ...failure, name: `${failure.name}/${name}`, targets: [{ kind: "node", node } as const] };
+  });
+  return { ...repairedAfter(exercise, backUs), lateNodes, hasObservedEnd: true };
+}

@@ -1,0 +1,279 @@
+/** Reduces simulated runs to the stages of a drill. */
+import { isQuorumOutage } from "../base/metrics/conditions.js";
+import { USER_STAGES, type UserSpan } from "../base/metrics/recovery-breakdown.js";
+import type { EventRow, Replication } from "../base/metrics/replication.js";
+import type { RunbookRun } from "../base/metrics/runbooks.js";
+import { durationText } from "../base/units/duration-text.js";
+import { groupedBy } from "../base/units/lists.js";
+import { type Micros, SECOND } from "../base/units/time.js";
+import { nameText } from "../base/words.js";
+import type { Model } from "../cluster/model/model.js";
+import { objectiveContext } from "../experiments/runner/objective-context.js";
+import { recoveryIn, rowsOf } from "../outages/recovery-time.js";
+import type { Exercise } from "./exercises.js";
+import {
+  type AffectedNode,
+  clusterStages,
+  isNew,
+  type PodChange,
+  type PodHistory,
+  type PodTransition,
+  podHistories,
+  podLosses,
+} from "./pod-histories.js";
+import { BEGIN, type Stage, stageId } from "./stages.js";
+
+export interface Expectation {
+  /** The stages of all runs by their ids, each as the slowest run that has it describes it. */
+  readonly stages: ReadonlyMap<string, Stage>;
+  readonly runs: readonly ReadonlyMap<string, Stage>[];
+  /** The workloads of which a pod stopped, lost its readiness or was deleted in any run. */
+  readonly affected: ReadonlySet<string>;
+  /** The number of each workload's pods when the drill begins. */
+  readonly podCounts: ReadonlyMap<string, number>;
+  readonly backends: Readonly<Record<string, readonly string[]>>;
+  /** The stores that may lose writes. */
+  readonly caches: readonly string[];
+  /** Whether the node controller had to wait for a new leader in any run. */
+  readonly losesLeader: boolean;
+}
+
+export interface Estimate {
+  readonly medianUs: Micros;
+  readonly minUs: Micros;
+  readonly maxUs: Micros;
+}
+
+/** The runs need their event logs. */
+export function expectationOf(runs: readonly Replication[], model: Model, exercise: Exercise): Expectation {
+  const slowestUs = ({ failures }: Replication): Micros =>
+    Math.max(0, ...failures.map(({ rtoUs, rtoAtLeastUs }) => rtoUs ?? rtoAtLeastUs ?? 0));
+  const reduced = runs
+    .toSorted((a, b) => slowestUs(b) - slowestUs(a))
+    .map((run) => {
+      const [nodes, pods] = [affectedNodes(run, exercise.atUs), historiesOf(run, exercise.atUs)];
+      const manual = manualStages(run, model, exercise);
+      const stages = [
+        ...manual,
+        ...storeStages(run),
+        ...Object.keys(run.backends ?? {}).map((of) => serviceStage(run, of, manual, exercise)),
+        ...clusterStages(nodes, podLosses(pods, nodes)).filter(({ atUs }) => atUs !== undefined),
+      ];
+      return { pods: pods.filter((pod) => !isNew(pod)), stages };
+    });
+  const stages = new Map<string, Stage>();
+  for (const stage of reduced.flatMap((run) => run.stages))
+    if (!stages.has(stage.id)) stages.set(stage.id, stage);
+  const hit = reduced.flatMap(({ pods }) => pods.filter(({ since }) => since.evicted ?? since.nodeNotReady));
+  const byWorkload = groupedBy(reduced[0]?.pods ?? [], ({ workload }) => workload);
+  return {
+    stages,
+    runs: reduced.map((run) => new Map(run.stages.map((stage) => [stage.id, stage]))),
+    affected: new Set(hit.map(({ workload }) => workload)),
+    podCounts: new Map(Array.from(byWorkload, ([workload, { length }]) => [workload, length])),
+    backends: runs[0]?.backends ?? {},
+    caches: objectiveContext(model).caches,
+    losesLeader: runs.some(({ failures }) => failures.some((row) => row.stages.kcmLeader)),
+  };
+}
+
+/** Returns the time between the ends of two stages, over the runs in which both ended. */
+export function estimateOf(
+  { runs }: Pick<Expectation, "runs">,
+  id: string,
+  fromId = BEGIN,
+): Estimate | undefined {
+  return spreadOf(
+    runs.flatMap((run) => {
+      const [fromUs, toUs] = [fromId === BEGIN ? 0 : run.get(fromId)?.atUs, run.get(id)?.atUs];
+      return fromUs === undefined || toUs === undefined ? [] : toUs - fromUs;
+    }),
+  );
+}
+
+export function spreadOf(timesUs: readonly Micros[]): Estimate | undefined {
+  const medianUs = timesUs.toSorted((a, b) => a - b)[Math.floor(timesUs.length / 2)];
+  return medianUs === undefined
+    ? undefined
+    : { medianUs, minUs: Math.min(...timesUs), maxUs: Math.max(...timesUs) };
+}
+
+/** The repair, and the beginning and repair of each later failure. */
+function failureStages({ failures, unfelt = [] }: Replication, exercise: Exercise): Stage[] {
+  const { atUs, isDrain, later } = exercise;
+  return [exercise, ...(later ?? [])].flatMap(({ failure }, index) => {
+    const row = [...failures, ...unfelt].find((one) => one.failure === failure?.name);
+    if (row === undefined) return [];
+    const [of, name] = [
+      index === 0 ? "" : row.failure,
+      later ? `"${row.failure}"` : isDrain ? "the drain" : "the failure",
+    ];
+    const stage = (kind: "failure" | "repair", verb: string, us: Micros | null): Stage[] =>
+      us === null
+        ? []
+        : [{ id: stageId(kind, of), kind, of, text: `until ${name} ${verb}`, after: BEGIN, atUs: us - atUs }];
+    return [
+      ...stage("failure", "begins", index === 0 ? null : row.atUs),
+      ...stage("repair", "is undone", row.endedUs),
+    ];
+  });
+}
+
+/** What people do: the stages of the failures, and the first execution of each runbook. */
+function manualStages(run: Replication, model: Model, exercise: Exercise): Stage[] {
+  const { atUs, firstActor, timedActors } = exercise;
+  const stages = failureStages(run, exercise);
+  const endedUs = atUs + (stages.find(({ id }) => id === "repair")?.atUs ?? Infinity);
+  const executions = (run.runbooks ?? []).filter(
+    ({ triggeredUs, steps, actor }) =>
+      triggeredUs >= atUs && steps.length > 0 && !timedActors?.some(({ name }) => name === actor),
+  );
+  for (const [of, [execution]] of groupedBy(executions, ({ actor }) => actor)) {
+    if (execution === undefined) continue;
+    const { trigger } = model.actors.find(({ name }) => name === of) ?? {};
+    const isTimed = trigger?.kind === "at";
+    const triggeredUs = execution.triggeredUs - atUs;
+    // Runbooks with fixed times form one script, in which each follows what ended last.
+    const ended = stages.filter((one) => isTimed && (one.atUs ?? Infinity) <= triggeredUs);
+    let after = ended.sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0)).at(-1)?.id ?? BEGIN;
+    const isImmediate =
+      of === firstActor || (trigger?.kind === "outage" && trigger.forUs === 0 && triggeredUs < SECOND);
+    for (const stage of runbookStages(execution, atUs, endedUs).slice(isImmediate ? 1 : 0)) {
+      const id = stageId(stage.kind, of, stage.index);
+      stages.push({ id, of, after, ...stage });
+      after = id;
+    }
+  }
+  return stages;
+}
+
+function runbookStages(
+  { actor, triggeredUs, steps }: RunbookRun,
+  beginUs: Micros,
+  repairUs: Micros,
+): (Pick<Stage, "kind" | "text"> & Partial<Stage>)[] {
+  const decidedUs = steps[0]?.startUs ?? triggeredUs;
+  const decision = { kind: "decision", text: `to decide on "${actor}"`, atUs: decidedUs - beginUs } as const;
+  return [
+    { kind: "trigger", text: `until runbook "${actor}" is triggered`, atUs: triggeredUs - beginUs },
+    ...(decidedUs > triggeredUs ? [decision] : []),
+    ...steps.map(({ kind, text, startUs, actedUs = startUs, endUs, refusal, reason }, index) => {
+      const awaitsRepair = kind === "waitUntil" && startUs < repairUs && repairUs <= (endUs ?? 0);
+      return {
+        kind: "step" as const,
+        text: `to ${text}`,
+        index,
+        ...(awaitsRepair && { after: "repair" }),
+        ...(refusal && { detail: `a refusal (${reason ?? refusal})` }),
+        ...(!refusal && endUs !== null && { atUs: endUs - beginUs, systemUs: endUs - actedUs }),
+      };
+    }),
+  ];
+}
+
+function serviceStage(run: Replication, of: string, manual: readonly Stage[], exercise: Exercise): Stage {
+  // Only the outage of a single failure begins with the drill.
+  if (exercise.isDrain || exercise.later || !exercise.failure) {
+    const outages = (run.outages ?? []).filter((one) => one.of === of && one.fromUs >= exercise.atUs);
+    const longestUs = Math.max(
+      0,
+      ...outages.map(({ fromUs, untilUs, ongoing }) => (ongoing ? Infinity : untilUs - fromUs)),
+    );
+    const [text, atUs] = [`for which ${nameText(of)} is down`, longestUs < Infinity ? longestUs : undefined];
+    return { id: stageId("outage", of), kind: "outage", of, text, after: BEGIN, atUs };
+  }
+  const [slowest] = rowsOf(run, of)
+    .map((row) => ({ users: row.users ?? [], ...recoveryIn(row, of) }))
+    .sort((a, b) => Number(b.censored) - Number(a.censored) || b.rtoUs - a.rtoUs);
+  const atUs = (slowest?.outageAfterUs ?? 0) + (slowest?.rtoUs ?? 0);
+  const spans = slowest?.users.filter(({ toUs }) => toUs <= atUs) ?? [];
+  const last = spans.findLastIndex(({ stage }) => stage === "step");
+  const { runbook, step } = spans[last] ?? {};
+  return {
+    id: stageId("recovery", of),
+    kind: "recovery",
+    of,
+    text: `until ${nameText(of)} serves its users`,
+    after: manual.find((one) => one.of === runbook && one.text === `to ${step}`)?.id ?? BEGIN,
+    atUs: slowest?.censored ? undefined : atUs,
+    detail: spansText(spans.slice(last + 1)),
+  };
+}
+
+function spansText(spans: readonly UserSpan[]): string {
+  return spans
+    .filter(({ fromUs, toUs }) => toUs - fromUs >= SECOND)
+    .map(({ stage, fromUs, toUs }) => `${durationText(toUs - fromUs)} until ${USER_STAGES[stage]}`)
+    .join(", then ");
+}
+
+function storeStages({ conditions = [], metrics }: Replication): Stage[] {
+  const lasting = conditions.filter((row) => isQuorumOutage(row) && row.untilUs === null);
+  return metrics.flatMap(({ metric, of, value, censored }): Stage | [] => {
+    if (metric !== "rpo" && metric !== "writesStopped") return [];
+    const kind = metric === "rpo" ? "dataLoss" : "writes";
+    const name = of === "etcd/objects" ? "etcd" : nameText(of);
+    const text = kind === "writes" ? `without writes to ${name}` : `of lost writes in ${name} (RPO)`;
+    const isEndless = censored || (kind === "writes" && lasting.some((row) => row.of === of));
+    return {
+      id: stageId(kind, of),
+      kind,
+      of,
+      text,
+      after: BEGIN,
+      atUs: isEndless ? undefined : Math.round(value * SECOND),
+    };
+  });
+}
+
+function affectedNodes({ events }: Replication, beginUs: Micros): AffectedNode[] {
+  const isCordon = ({ detail }: EventRow): boolean => detail.startsWith("node.kubernetes.io/unschedulable:");
+  const isBack = ({ kind, detail }: EventRow): boolean => kind === "Node/taint removed" || detail === "True";
+  const changes = events.filter((one) => one.atUs >= beginUs && (one.kind === "Node/Ready" || isCordon(one)));
+  const momentOf = ({ atUs }: EventRow) => ({ atUs: atUs - beginUs, source: "" });
+  return [...groupedBy(changes, ({ subject }) => subject)].flatMap(([name, own]) => {
+    const out = own.find((one) => !isBack(one));
+    if (out === undefined) return [];
+    const back = own.find((one) => one.atUs > out.atUs && isBack(one) && isCordon(one) === isCordon(out));
+    return { name, isDrained: isCordon(out), out: momentOf(out), back: back && momentOf(back) };
+  });
+}
+
+const CHANGES: Readonly<Record<string, PodChange>> = {
+  "Pod/created": "created",
+  "Pod/bound": "scheduled",
+  "Pod/started": "started",
+  "Pod/ready": "ready",
+  "Pod/notReady": "nodeNotReady",
+  "Pod/deleting": "evicted",
+  "Pod/failed": "evicted",
+  "Pod/removed": "evicted",
+};
+
+function historiesOf({ events, pods }: Replication, beginUs: Micros): PodHistory[] {
+  const keyOf = (pod: string, cluster = ""): string => `${cluster}/${pod}`;
+  const rows = groupedBy(pods, ({ pod, cluster }) => keyOf(pod, cluster));
+  const initial = pods.flatMap(({ pod, cluster, node, createdUs, endedUs }): PodTransition | [] =>
+    createdUs <= beginUs && (endedUs ?? Infinity) >= beginUs
+      ? {
+          pod: keyOf(pod, cluster),
+          node: node || undefined,
+          change: "listedBefore",
+          atUs: -SECOND,
+          source: "",
+        }
+      : [],
+  );
+  const transitions = events.flatMap(({ kind, subject, cluster, atUs, detail }): PodTransition[] => {
+    const [change, pod] = [CHANGES[kind], keyOf(subject, cluster)];
+    if (change === undefined || atUs < beginUs) return [];
+    const transition = { pod, change, node: detail || undefined, atUs: atUs - beginUs, source: "" };
+    const row = rows.get(pod)?.findLast(({ createdUs }) => createdUs <= atUs);
+    const isPreempted = change === "evicted" && /^Preempt/.test(row?.message ?? "");
+    return isPreempted ? [transition, { ...transition, change: "preempted" }] : [transition];
+  });
+  return podHistories([...initial, ...transitions], (pod) => {
+    const { workload = "", cluster } = rows.get(pod)?.[0] ?? {};
+    return { workload, owner: workload.startsWith("statefulset/") ? pod : keyOf(workload, cluster) };
+  });
+}

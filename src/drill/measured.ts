@@ -1,0 +1,125 @@
+/** Reads a filled-in drill.csv. Rows are found by their ids, so they may have been sorted, deleted or reworded. */
+import { fromTextCell } from "../base/csv-text.js";
+import { HOUR, type Micros } from "../base/units/time.js";
+import { readCsv } from "../kube/read/csv.js";
+import type { FileSource } from "../kube/read/files.js";
+import type { Problems } from "../kube/read/problems.js";
+import { type Expectation, estimateOf } from "./expected.js";
+import { type ClockTime, elapsedUs, parseSheetTime, type SheetTime, TIME_EXPECTED } from "./sheet-times.js";
+import { BEGIN, earlierIds, isAmount, type Observation, type Stage } from "./stages.js";
+
+type CsvRow = ReturnType<typeof readCsv>[number];
+
+interface Entry {
+  readonly row: CsvRow;
+  readonly time: SheetTime;
+}
+
+export interface FilledSheet {
+  readonly file: string;
+  /** The failure for which the sheet was written. */
+  readonly failure: string | undefined;
+  readonly began: ClockTime | undefined;
+  /** By the id of the stage. */
+  readonly entries: ReadonlyMap<string, Entry>;
+}
+
+export function readSheet(file: string, from: FileSource, problems: Problems): FilledSheet {
+  const text = from.readFile(file);
+  if (text === undefined)
+    problems.addFileError(file, "expected a filled-in drill.csv, but the file cannot be read");
+  const entries = new Map<string, Entry>();
+  let failure: string | undefined;
+  for (const row of text === undefined ? [] : readCsv(text, file, ["id", "measured"], problems)) {
+    const written = row.optionalText("id");
+    const id = written.startsWith(`${BEGIN}/`) ? BEGIN : written;
+    if (id !== written) failure = written.slice(BEGIN.length + 1);
+    const time = parseSheetTime(row.optionalText("measured"));
+    const earlier = entries.get(id);
+    if (time === undefined) row.problem("measured", TIME_EXPECTED);
+    else if (earlier) row.problem("id", `expected each stage once, but line ${earlier.row.line} has it too`);
+    else if (id !== "" || time.kind !== "empty") entries.set(id, { row, time });
+  }
+  const { time, row } = entries.get(BEGIN) ?? {};
+  if (time?.kind === "failed") row?.problem("measured", "expected the clock time at which the failure began");
+  return { file, failure, began: time?.kind === "clock" ? time : undefined, entries };
+}
+
+/** Errors go to the `problems` with which the sheet was read. `began` applies if the sheet has no such time. */
+export function sheetObservations(
+  sheet: FilledSheet,
+  expectation: Pick<Expectation, "stages" | "runs">,
+  began?: ClockTime,
+): Observation[] {
+  const filled = filledStages(sheet, expectation.stages);
+  const earlierOf = (stage: Stage): string[] =>
+    earlierIds(stage, (id) => filled.get(id)?.stage ?? expectation.stages.get(id));
+  const ends = new Map([[BEGIN, 0]]);
+  const inOrder = [...filled.values()].sort((a, b) => earlierOf(a.stage).length - earlierOf(b.stage).length);
+  return inOrder.map(({ stage, ...entry }) => {
+    const knownId = earlierOf(stage).find((id) => ends.has(id)) ?? BEGIN;
+    const knownUs = ends.get(knownId) ?? 0;
+    const likelyUs = knownUs + (estimateOf(expectation, stage.id, knownId)?.medianUs ?? 0);
+    const time = timeOf(entry, sheet.began ?? began, likelyUs, stage);
+    const atUs = time.takesUs !== undefined && knownId === stage.after ? knownUs + time.takesUs : time.atUs;
+    const known = expectation.stages.get(knownId);
+    // Only the steps of one runbook have a fixed order.
+    const follows = known?.of === stage.of;
+    if (atUs !== undefined && atUs < (follows ? knownUs : 0)) {
+      const earlier = follows ? `the stage "${known.text}"` : "the beginning";
+      entry.row.problem("measured", `expected a time after that of ${earlier}; write a duration as "2m 10s"`);
+    } else if (atUs !== undefined) ends.set(stage.id, atUs);
+    return { ...stage, object: "", ...time, atUs, source: `${sheet.file}:${entry.row.line}` };
+  });
+}
+
+/** A duration counts from the row that the sheet names, even if a changed scenario now orders its stages otherwise. */
+function filledStages(
+  { entries }: FilledSheet,
+  stages: Expectation["stages"],
+): Map<string, Entry & { stage: Stage }> {
+  const idsByNumber = new Map(Array.from(entries, ([id, { row }]) => [`row ${row.optionalText("row")}`, id]));
+  const steps = [...stages.values()].filter(({ kind }) => kind === "step");
+  const filled = new Map<string, Entry & { stage: Stage }>();
+  for (const [id, { row, time }] of entries) {
+    if (id === BEGIN || time.kind === "empty") continue;
+    const stage = stages.get(id);
+    const text = fromTextCell(row.optionalText("stage"));
+    if (stage === undefined || (stage.text !== text && steps.some((step) => step.text === text)))
+      row.problem(
+        "id",
+        "expected a stage of this drill; the row was added, or the scenario has changed since the sheet was written",
+      );
+    else
+      filled.set(id, {
+        row,
+        time,
+        stage: { ...stage, after: idsByNumber.get(row.optionalText("since")) ?? stage.after },
+      });
+  }
+  return filled;
+}
+
+/** Without a beginning, a value such as 14:05:00 that exceeds the expected end by this much is a clock time. */
+const DURATION_EXCESS_MAX_US = 2 * HOUR;
+
+function timeOf(
+  { row, time }: Entry,
+  began: ClockTime | undefined,
+  likelyUs: Micros,
+  stage: Stage,
+): Pick<Observation, "atUs" | "takesUs" | "openAtUs"> {
+  if (time.kind === "duration") return { takesUs: time.us };
+  if (time.kind === "elapsed") return { atUs: time.us };
+  if (time.kind !== "clock") return { openAtUs: Infinity };
+  // Writes stop when the failure begins, so the time at which they resume gives their amount.
+  if (began && (!isAmount(stage) || stage.kind === "writes"))
+    return { atUs: elapsedUs(began, time, likelyUs) };
+  if (!began && time.mayBeDuration && time.dayUs <= likelyUs + DURATION_EXCESS_MAX_US)
+    return { takesUs: time.dayUs };
+  const otherwise = isAmount(stage)
+    ? ""
+    : "; a clock time needs that of the beginning too, in row 1 or with --began";
+  row.problem("measured", `expected a duration such as "2m 10s"${otherwise}`);
+  return {};
+}

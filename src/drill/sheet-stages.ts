@@ -1,0 +1,60 @@
+/** Chooses the stages for which a sheet has a row. People cannot time every pod, but a cluster's events can. */
+import { groupedBy } from "../base/units/lists.js";
+import type { Objective } from "../scenario/objectives.js";
+import { type Expectation, estimateOf } from "./expected.js";
+import { objectivesOf } from "./objectives.js";
+import { earlierIds, isAmount, isClusterStage, type Stage } from "./stages.js";
+
+export const SECTIONS = ["Recovery", "The way back", "Harm", "Kubernetes"] as const;
+export type Section = (typeof SECTIONS)[number];
+
+export interface SheetStage extends Stage {
+  readonly section: Section;
+}
+
+const WORKLOADS_MAX = 3;
+
+export function sheetStages(expectation: Expectation, objectives: readonly Objective[]): SheetStage[] {
+  const all = [...expectation.stages.values()];
+  const earlierOf = (stage: Stage): string[] => earlierIds(stage, (id) => expectation.stages.get(id));
+  // A Service that the model expects to be unharmed still has to show that it meets its objective.
+  const isWanted = (stage: Stage): boolean =>
+    !(stage.of.startsWith("service/") || stage.of === "etcd/objects") ||
+    expectation.runs.some((run) => run.get(stage.id)?.atUs !== 0) ||
+    objectivesOf(stage, objectives, expectation).length > 0;
+  const followed = new Set([
+    "detection",
+    ...slowestPods(expectation).flatMap((one) => [one.id, ...earlierOf(one)]),
+  ]);
+  const sectionOf = (stage: Stage): Section => {
+    if (isClusterStage(stage)) return "Kubernetes";
+    if (isAmount(stage)) return "Harm";
+    if (all.some(({ kind }) => kind === "failure")) return "Recovery";
+    return [stage.id, ...earlierOf(stage)].includes("repair") ? "The way back" : "Recovery";
+  };
+  const timeOf = (stage: Stage): number => {
+    const end = estimateOf(expectation, stage.id);
+    if (isClusterStage(stage)) return 0;
+    // A step that is refused keeps its place in the runbook.
+    if (end === undefined && stage.kind === "step")
+      return estimateOf(expectation, stage.after)?.medianUs ?? 0;
+    return end?.medianUs ?? Number.MAX_SAFE_INTEGER;
+  };
+  return all
+    .filter((stage) => (isClusterStage(stage) ? followed.has(stage.id) : isWanted(stage)))
+    .map((stage) => ({ ...stage, section: sectionOf(stage) }))
+    .sort((a, b) => SECTIONS.indexOf(a.section) - SECTIONS.indexOf(b.section) || timeOf(a) - timeOf(b));
+}
+
+/** The first pod of the slowest workloads that lose all their pods, or else of the slowest that is replaced. */
+function slowestPods({ stages, podCounts }: Expectation): Stage[] {
+  const ready = [...stages.values()].filter(({ kind }) => kind === "ready");
+  const byWorkload = groupedBy(ready, ({ of }) => of);
+  const first = ready
+    .filter(({ index, of }) => index === 0 && !of.startsWith("daemonset/"))
+    .sort((a, b) => (b.atUs ?? 0) - (a.atUs ?? 0));
+  const down = first.filter(({ of }) => byWorkload.get(of)?.length === podCounts.get(of));
+  if (down.length > 0) return down.slice(0, WORKLOADS_MAX);
+  const repairUs = stages.get("repair")?.atUs ?? Infinity;
+  return first.filter(({ atUs = 0 }) => atUs < repairUs).slice(0, 1);
+}

@@ -1,0 +1,74 @@
+/** Parses the times that people type into a sheet, and that a spreadsheet has reformatted. */
+import { DAY, HOUR, MINUTE, type Micros, parseDuration, SECOND } from "../base/units/time.js";
+import { DATE_ORDERS, secondsOf } from "../kube/read/timestamps.js";
+
+export interface ClockTime {
+  readonly kind: "clock";
+  /** The time of day as it is written, whatever its zone. */
+  readonly dayUs: Micros;
+  /** Set if it names its zone. */
+  readonly offsetUs: Micros | undefined;
+  /** If it has a date: the time since 1970 for each of `DATE_ORDERS`, as if it were UTC. Impossible ones are NaN. */
+  readonly readingsUs: readonly Micros[];
+  /** Whether it has the form in which spreadsheets also write durations, `0:22:00`. */
+  readonly mayBeDuration: boolean;
+}
+
+export type SheetTime =
+  | ClockTime
+  | { readonly kind: "duration" | "elapsed"; readonly us: Micros }
+  | { readonly kind: "empty" }
+  | { readonly kind: "failed" };
+
+export const TIME_EXPECTED =
+  'expected a duration with its unit ("2m 10s"), a clock time ("23:58:10"), the time since the beginning ("T+12m") or "failed"';
+
+const CLOCK =
+  /^(?:(.+?)(?:t|,?\s+))??(\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?:\s?[ap]\.?\s?m\.?)?)\s?(z|utc|([+-])(\d\d):?(\d\d)?)?$/;
+
+export function parseSheetTime(cell: string): SheetTime | undefined {
+  const text = cell.normalize("NFKC").trim().toLowerCase().replace(/^'/, "");
+  if (/^(?:|[-–—?]|n\/a|skipped|not (?:observed|measured))$/.test(text)) return { kind: "empty" };
+  if (/^(?:failed|refused|never|aborted)\b/.test(text)) return { kind: "failed" };
+  const elapsed = /^t?\s?\+(.+)/.exec(text)?.[1];
+  const us = durationIn(elapsed ?? text);
+  return us === undefined ? clockIn(text) : { kind: elapsed ? "elapsed" : "duration", us };
+}
+
+/** A number without a unit is refused, because minutes that are read as seconds would meet any objective. */
+function durationIn(text: string): Micros | undefined {
+  if (/^0+(?:[.,]0+)?$/.test(text)) return 0;
+  if (/\d\s+\d|[1-9]\d*,\d{3}|-/.test(text)) return undefined;
+  const short = text.replaceAll(/(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?/g, "$1$2$3");
+  return parseDuration(short.replaceAll(/\s/g, "").replaceAll(",", "."));
+}
+
+function clockIn(text: string): ClockTime | undefined {
+  const [, date, time, zone, sign, hours = "0", minutes = "0"] = CLOCK.exec(text) ?? [];
+  const usOf = (day: string, order: (typeof DATE_ORDERS)[number]): Micros =>
+    Math.round(secondsOf(`${day} ${time}`, order) * SECOND);
+  const dayUs = usOf("1970-01-01", "ymd");
+  const readingsUs = date === undefined ? [] : DATE_ORDERS.map((order) => usOf(date, order));
+  if (Number.isNaN(dayUs) || (date !== undefined && readingsUs.every(Number.isNaN))) return undefined;
+  const offsetUs = zone
+    ? (sign === "-" ? -1 : 1) * (Number(hours) * HOUR + Number(minutes) * MINUTE)
+    : undefined;
+  return { kind: "clock", dayUs, offsetUs, readingsUs, mayBeDuration: /^\d+:\d\d:[\d.,]+$/.test(text) };
+}
+
+/** Returns the time since 1970, if the text has a zone and an unambiguous date. */
+export function instantOf({ readingsUs, offsetUs }: ClockTime): Micros | undefined {
+  const [only, ...others] = new Set(readingsUs.filter((us) => !Number.isNaN(us)));
+  return only === undefined || others.length > 0 || offsetUs === undefined ? undefined : only - offsetUs;
+}
+
+/** Of the days that the times can mean, those apply that come closest to `likelyUs`. */
+export function elapsedUs(from: ClockTime, to: ClockTime, likelyUs: Micros): Micros {
+  const zonesUs = from.offsetUs === undefined || to.offsetUs === undefined ? 0 : from.offsetUs - to.offsetUs;
+  const [datedUs] = to.readingsUs
+    .map((us, order) => us - (from.readingsUs[order] ?? Number.NaN) + zonesUs)
+    .filter((us) => !Number.isNaN(us))
+    .sort((a, b) => Math.abs(a - likelyUs) - Math.abs(b - likelyUs));
+  const sameDayUs = to.dayUs - from.dayUs + zonesUs;
+  return datedUs ?? sameDayUs + Math.round((likelyUs - sameDayUs) / DAY) * DAY;
+}

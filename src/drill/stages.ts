@@ -1,0 +1,84 @@
+/**
+ * A drill is a tree of stages. Each stage ends with something that a person or the cluster can observe, and counts from
+ * the end of an earlier one. Simulated runs, sheets and a cluster's events are all reduced to this form.
+ */
+import type { Micros } from "../base/units/time.js";
+
+/** The root of the tree: the moment at which the failure or the drain begins. All times count from it. */
+export const BEGIN = "begin";
+
+export const POD_STAGES = ["eviction", "scheduling", "start", "ready"] as const;
+export type PodStageKind = (typeof POD_STAGES)[number];
+
+export type StageKind =
+  | PodStageKind
+  | "detection"
+  | "nodesBack"
+  | "trigger"
+  | "decision"
+  | "step"
+  | "failure"
+  | "repair"
+  | "writes"
+  | "recovery"
+  | "outage"
+  | "dataLoss";
+
+export interface Stage {
+  /** It is the same in every run, and identifies the row of a sheet. */
+  readonly id: string;
+  readonly kind: StageKind;
+  /** The workload, Service, store or runbook, or "". */
+  readonly of: string;
+  /** Completes "the time ...". */
+  readonly text: string;
+  /** The id of the stage from whose end this one counts. */
+  readonly after: string;
+  /** When it ended. It is undefined if it did not, or if that is unknown. */
+  readonly atUs?: Micros | undefined;
+  /** The index of the step in its runbook, or of the pod or node among those that were lost. */
+  readonly index?: number;
+  /** For a simulated step: the time that the system needed after people had acted. */
+  readonly systemUs?: Micros;
+  /** The pod or node. */
+  readonly object?: string;
+  /** Set on the start of a pod that waited for a volume. */
+  readonly hasVolume?: true;
+  /** What the simulated stage waited for. */
+  readonly detail?: string;
+}
+
+export interface Observation extends Stage {
+  /** The file, with a line if it is a sheet. */
+  readonly source: string;
+  /** Set if the length of the stage was given instead of its end. */
+  readonly takesUs?: Micros;
+  /** Set if the stage is known not to have ended by this time. It is infinite if the stage failed. */
+  readonly openAtUs?: Micros;
+}
+
+export function stageId(kind: StageKind, of = "", index = 0): string {
+  return `${kind}${of && `/${of}`}${index > 0 || kind === "step" ? `#${index + 1}` : ""}`;
+}
+
+export function isPodStage(kind: StageKind): kind is PodStageKind {
+  return POD_STAGES.some((one) => one === kind);
+}
+
+/** Whether a cluster's events and objects can show the stage. */
+export function isClusterStage({ kind }: Stage): boolean {
+  return kind === "detection" || kind === "nodesBack" || isPodStage(kind);
+}
+
+/** Whether `atUs` is an amount of time that ends at no particular moment. */
+export function isAmount({ kind }: Stage): boolean {
+  return kind === "outage" || kind === "writes" || kind === "dataLoss";
+}
+
+/** Returns the ids of the stages before this one, from the nearest to {@link BEGIN}. */
+export function earlierIds(stage: Stage, stageOf: (id: string) => Stage | undefined): string[] {
+  // Runs can order two runbooks differently, so the stages of several runs may form a cycle.
+  const ids = new Set([stage.after]);
+  for (const id of ids) ids.add(stageOf(id)?.after ?? BEGIN);
+  return [...ids.add(BEGIN)].filter((id) => id !== stage.id);
+}

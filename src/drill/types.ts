@@ -1,0 +1,38 @@
+import type { Micros } from "../base/units/time.js";
+import type { Model } from "../cluster/model/model.js";
+import type { Judgement } from "../outages/judgement/judge.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
+import type { Objective } from "../scenario/objectives.js";
+import type { Calibration } from "./calibrate.js";
+import type { ComparedStage } from "./compare.js";
+import type { Exercise } from "./exercises.js";
+import type { Expectation } from "./expected.js";
+import type { Total } from "./objectives.js";
+
+/** What the model says about one failure or drain. */
+export interface Prediction {
+  readonly exercise: Exercise;
+  readonly model: Model;
+  /** Those that apply to the failure. */
+  readonly objectives: readonly Objective[];
+  readonly expectation: Expectation;
+  readonly results: ScenarioResults;
+}
+
+export interface DrillComparison {
+  readonly prediction: Prediction;
+  /** Since 1970, if it is known. */
+  readonly beganUs: Micros | undefined;
+  readonly rows: readonly ComparedStage[];
+  /** The stages without which the drill cannot pass, and which were not observed. */
+  readonly missing: readonly ComparedStage[];
+  /** The workloads and Services that were hit in reality, and in no run. */
+  readonly unexpected: readonly string[];
+  readonly totals: readonly Total[];
+  readonly calibrations: readonly Calibration[];
+  /** The same observations, compared with runs of calibrated.yaml. */
+  readonly calibrated: Pick<DrillComparison, "prediction" | "rows" | "unexpected">;
+  /** Sentences about how the evidence was read. */
+  readonly notes: readonly string[];
+  readonly judgement: Judgement;
+}

@@ -1,0 +1,154 @@
+/** The terminal output of `seatrial drill`. */
+import { tableLines } from "../../base/text-table.js";
+import { countText, listText } from "../../base/words.js";
+import { type ComparedStage, differences } from "../../drill/compare.js";
+import { isClusterStage } from "../../drill/stages.js";
+import type { DrillComparison } from "../../drill/types.js";
+import { fails, type Status, statusOf } from "../../outages/judgement/judge.js";
+import { unexplainedTexts, verdictSentences } from "../drill/comparison.js";
+import { type Sheet, timeText, verdictOf } from "../drill/sheet.js";
+import { STATUS_LABELS } from "../summary/prose.js";
+import { fittedLines, growing, SCREEN_LINES, type Section, whole } from "./screen.js";
+import { type Line, labelledLines, STATUS_STYLES } from "./styles.js";
+import { proseLines, proseWidth, wrapped } from "./wrap.js";
+
+export interface DrillView {
+  readonly width: number;
+  readonly details: boolean;
+  /** The lines that name the files and the next command. */
+  readonly footer: readonly string[];
+}
+
+export function sheetLines({ failure, target, harm, rows: [, ...rows] }: Sheet, view: DrillView): Line[] {
+  const cells = rows.map(({ stage, expected, endsAt }) => [stage, expected, endsAt]);
+  return screen(view, [
+    [whole(0, proseLines([`Drill "${failure}": ${target}.`, ...harm], proseWidth(view.width)))],
+    [firstOf(cells, 1, view, (shown) => table(["STAGE", "EXPECTED", "ENDS AT"], shown, view.width))],
+  ]);
+}
+
+export function comparisonLines(comparison: DrillComparison, view: DrillView): Line[] {
+  const { rows, missing, notes, judgement, calibrations, calibrated } = comparison;
+  const width = proseWidth(view.width);
+  const prose = (...texts: string[]): string[] => proseLines(texts, width);
+  const list = (title: string, items: readonly string[]): Section =>
+    firstOf(items, 4, view, (shown) => [
+      title,
+      ...shown.flatMap((text) => wrapped(text, width - 2, "  ").map((line) => `  ${line}`)),
+    ]);
+  const observed = rows.filter(({ result }) => result !== "not observed");
+  const ranked = [
+    ...new Set([
+      ...differences(rows),
+      ...observed.filter(({ stage }) => !isClusterStage(stage)),
+      ...observed,
+      ...missing,
+    ]),
+  ];
+  const changes = calibrations
+    .toSorted((a, b) => Math.abs(b.valueUs - b.beforeUs) - Math.abs(a.valueUs - a.beforeUs))
+    .map(({ label, beforeUs, valueUs }) => `${label}: ${timeText(beforeUs)} -> ${timeText(valueUs)}`);
+  const unexplained = unexplainedTexts(comparison);
+  const isExplained = unexplained.length === 0 && differences(rows).length > 0;
+  const { headline, status } = verdictOf(calibrated.prediction);
+  // The objectives on recovery are not evaluated in a run whose drains are the work of actors.
+  const showsModel =
+    changes.length > 0 ? calibrated.prediction.exercise.failure : status === "fail" && !fails(judgement);
+  const services = missing.filter(({ stage }) => stage.of.startsWith("service/"));
+  const unobserved = listText(
+    [
+      ...(services.length > 1 ? [`the requests to ${services.length} Services (--measured)`] : []),
+      ...missing
+        .filter((row) => services.length === 1 || !services.includes(row))
+        .map(({ stage }) => `the time ${stage.text}`),
+    ],
+    2,
+  );
+  return screen(view, [
+    [whole(0, verdictLines(statusOf(judgement), verdictSentences(comparison), width))],
+    [whole(0, prose(...notes))],
+    [
+      firstOf(ranked, 1, view, (shown) => stageLines(shown, view.width)),
+      whole(0, missing.length > 0 ? prose(`Not observed: ${unobserved}.`) : []),
+    ],
+    [
+      changes.length > 0
+        ? list(`Calibrated, ${countText(changes.length, "input")}:`, changes)
+        : whole(0, ["No input was calibrated."]),
+      whole(
+        0,
+        showsModel ? prose(`${changes.length > 0 ? "Simulated again" : "In the model"}: ${headline}`) : [],
+      ),
+      isExplained
+        ? whole(0, ["The simulation then agrees with every observed stage."])
+        : list("No observed input explains that", unexplained),
+    ],
+  ]);
+}
+
+function screen({ details, footer }: DrillView, paragraphs: readonly (readonly Section[])[]): Line[] {
+  return fittedLines([...paragraphs, [whole(0, footer)]], details ? Infinity : SCREEN_LINES);
+}
+
+/** Shows as many items as fit. A list with a larger `step` gets less of the screen. */
+function firstOf<Item>(
+  items: readonly Item[],
+  step: number,
+  view: DrillView,
+  linesOf: (shown: Item[]) => string[],
+): Section {
+  if (items.length === 0) return [];
+  const ranks = items.slice(0, SCREEN_LINES).map((_, index) => index * step);
+  return growing(ranks, items.length, view.details, (count) => [
+    ...linesOf(items.slice(0, count)),
+    ...(count < items.length ? [`  and ${items.length - count} more (--details)`] : []),
+  ]);
+}
+
+function verdictLines(status: Status, sentences: readonly string[], width: number): Line[] {
+  const label = STATUS_LABELS[status] && `${STATUS_LABELS[status]}  `;
+  return sentences.flatMap((text, index) =>
+    labelledLines(
+      { text: index === 0 ? label : " ".repeat(label.length), style: STATUS_STYLES[status] },
+      { text },
+      width,
+    ),
+  );
+}
+
+function stageLines(rows: readonly ComparedStage[], width: number): string[] {
+  const isJoint = ({ stage, from }: ComparedStage): boolean => from !== stage.after;
+  const cells = rows.map((row) => {
+    const { stage, expected, measuredUs, differenceUs = 0, result } = row;
+    const remark =
+      result === "longer" || result === "shorter" ? `${timeText(Math.abs(differenceUs))} ${result}` : result;
+    return [
+      `${stage.text}${isJoint(row) ? " *" : ""}`,
+      expected ? timeText(expected.medianUs) : "–",
+      measuredUs === undefined ? "–" : timeText(measuredUs),
+      result === "agrees" ? (measuredUs === undefined ? "no end" : "") : remark,
+    ];
+  });
+  return [
+    ...table(["STAGE", "EXPECTED", "MEASURED", ""], cells, width),
+    ...(rows.some(isJoint) ? ["* Includes the stages before it that could not be compared."] : []),
+  ];
+}
+
+/** Wraps the first column, so that the times always stay beside their stage. */
+function table(header: readonly string[], rows: readonly (readonly string[])[], width: number): string[] {
+  const format = (all: typeof rows) => tableLines({ header, rows: all, endsWithText: header.at(-1) === "" });
+  const othersWidth = format(rows.map((row) => row.with(0, ""))).reduce(
+    (max, line) => Math.max(max, line.length),
+    0,
+  );
+  const ownWidth = Math.max(20, width - othersWidth + (header[0]?.length ?? 0));
+  return format(
+    rows.flatMap(([text = "", ...rest]) =>
+      wrapped(text, ownWidth, "  ").map((line, index) => [
+        line,
+        ...rest.map((cell) => (index === 0 ? cell : "")),
+      ]),
+    ),
+  );
+}

@@ -1,0 +1,116 @@
+/** Reads, compares and judges filled-in sheets against a hand-made run. */
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
+import { compareStages, differences } from "../../src/drill/compare.js";
+import { readSheet, sheetObservations } from "../../src/drill/measured.js";
+import { judgeDrill, objectivesOf, totalsOf } from "../../src/drill/objectives.js";
+import type { Stage } from "../../src/drill/stages.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+
+const STAGES: Stage[] = [
+  { id: "decide", kind: "decision", of: "dr", text: "to decide", after: "begin", atUs: 600 * SECOND },
+  { id: "restore", kind: "step", of: "dr", text: "to restore", after: "decide", atUs: 900 * SECOND },
+  {
+    id: "web",
+    kind: "recovery",
+    of: "service/shop/web",
+    text: "until up",
+    after: "restore",
+    atUs: 960 * SECOND,
+  },
+];
+const stages = new Map(STAGES.map((stage) => [stage.id, stage]));
+const expectation = {
+  stages,
+  runs: [stages],
+  caches: ["statefulset/shop/redis"],
+  backends: { "service/shop/web": ["deployment/shop/web"] },
+};
+const objectives = [{ metric: "rto", of: "deployment/shop/*", atMost: 1200 }];
+
+/** `cells` has the beginning and the three stages, separated by "|". */
+function filled(cells: string, ids = ["begin/lost", ...stages.keys()]) {
+  const text = ["measured;id", ...cells.split("|").map((cell, index) => `${cell};${ids[index]}`)].join(
+    "\r\n",
+  );
+  const problems = new Problems();
+  const sheet = readSheet("drill.csv", withTexts(NO_FILES, "", [{ path: "drill.csv", text }]), problems);
+  const observations = sheetObservations(sheet, expectation);
+  const totals = totalsOf(expectation, observations, objectives, new Map());
+  return {
+    errors: problems.list().map(formatProblem),
+    rows: compareStages(expectation, observations, STAGES),
+    result: judgeDrill(totals, [], { objectives }, expectation).result,
+  };
+}
+
+describe("a filled-in sheet", () => {
+  it.each([
+    "|10m|7m 30s|60s",
+    "0|10 min|7,5 Minutes|1m",
+    "|0:10:00|00:07:30|0:01:00",
+    "23:55|00:05|0:12:30|00:13:30",
+    "11:55:00 PM|12:05:00 AM|7m30s|T+18m30s",
+    "28.02.2027 23:55|01.03.2027 00:05|00:12:30|1m",
+    "3/1/27 23:55|3/2/27 0:05|3/2/27 0:12:30|1m",
+    "2027-03-01T23:55:00+01:00|2027-03-01T23:05:00Z|00:12:30|1m",
+  ])("gives the same times for %s, and a delay counts only once", (cells) => {
+    const { errors, rows } = filled(cells);
+    expect(errors).toEqual([]);
+    expect(rows.map(({ measuredUs = 0, result }) => `${measuredUs / SECOND} ${result}`)).toEqual([
+      "600 agrees",
+      "450 longer",
+      "60 agrees",
+    ]);
+  });
+
+  it.each([
+    ["|10|5m|1m", /^drill.csv:3.*with its unit.*"10"/],
+    ["|14:10:00||", /needs that of the beginning/],
+    ["|5:30||", /needs that of the beginning/],
+    ["14:00|13:50||", /after that of the beginning/],
+    ["14:00|14:10|14:05|", /^drill.csv:4.*after that of the stage "to decide"/],
+  ])("refuses %s", (cells, error) => {
+    expect(filled(cells).errors).toEqual([expect.stringMatching(error)]);
+  });
+
+  it("refuses a repeated and an unknown stage", () => {
+    const { errors } = filled("1m|2m|3m", ["decide", "decide", "other"]);
+    expect(errors.join()).toMatch(/each stage once.*a stage of this drill/);
+  });
+
+  it("compares a clock time after a gap together with the missing stage", () => {
+    const [decide, restore] = filled("14:00||14:15|").rows;
+    expect(decide?.result).toBe("not observed");
+    expect(restore).toMatchObject({ from: "begin", measuredUs: 900 * SECOND, result: "agrees" });
+  });
+
+  it("ranks a failed stage first, and the others by their difference", () => {
+    expect(differences(filled("|12m|1m|failed").rows).map(({ stage }) => stage.id)).toEqual([
+      "web",
+      "restore",
+      "decide",
+    ]);
+  });
+
+  it.each([
+    ["|10m|9m|1m", "met"],
+    ["|10m|9m|61s", "missed"],
+    ["|||", "untested"],
+    ["|10m|5m|", "untested"],
+    ["||5m|1m", "untested"],
+    ["||21m|", "missed"],
+    ["|10m|5m|never", "missed"],
+  ])("judges %s against an RTO of 20m as %s", (cells, result) => {
+    expect(filled(cells).result).toBe(result);
+  });
+});
+
+it.each([
+  ["*", 0],
+  ["statefulset/shop/redis", 1],
+])("an RPO of %s gives a cache %i objectives", (of, count) => {
+  const stage: Stage = { id: "", kind: "dataLoss", of: "statefulset/shop/redis", text: "", after: "begin" };
+  expect(objectivesOf(stage, [{ metric: "rpo", of, atMost: 0 }], expectation)).toHaveLength(count);
+});
