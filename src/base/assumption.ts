@@ -48,3 +48,14 @@ export interface OutageDefault extends Required<Pick<Assumption, "text" | "file"
   /** The failures whose outage it does not decide. */
   readonly exceptFailures?: readonly string[];
 }
+
+/** Says how many values of a generated study the user has yet to replace, if there are any. */
+export function placeholderSentences(assumptions: readonly Assumption[] = []): string[] {
+  const [first, ...others] = new Set(
+    assumptions.flatMap(({ text, isPlaceholder }) => (isPlaceholder ? text : [])),
+  );
+  if (first === undefined) return [];
+  return others.length === 0
+    ? [`This rests on an unchanged placeholder: ${first}.`]
+    : [`This rests on ${others.length + 1} unchanged placeholders, which are marked REPLACE.`];
+}

@@ -1,5 +1,7 @@
 /** Reads from the user's scenario what all designs share: the centres, the pools, the stores and the times for people. */
+
 import { present } from "../../base/assert.js";
+import type { Assumption } from "../../base/assumption.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
@@ -39,6 +41,7 @@ export interface Basis {
   readonly prices: Readonly<Record<string, number>>;
   readonly currency: string;
   readonly priceDoubts: readonly string[];
+  readonly assumptions?: readonly Assumption[] | undefined;
   /** The hourly price of one control plane machine, or of a managed control plane. */
   readonly controlPlanePrice: number | undefined;
   /** False for a managed control plane. */
@@ -89,6 +92,7 @@ export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis
     prices,
     currency: spec.topology?.currency ?? "",
     priceDoubts: list?.doubts ?? [],
+    assumptions: compiled.assumptions,
     controlPlanePrice,
     hasEtcd: controlPlane.etcd.members.length > 0,
     stores,

@@ -1,5 +1,6 @@
 /** What limits the answer of `seatrial plan --layouts`: its warnings and its assumptions. */
 
+import { placeholderSentences } from "../../base/assumption.js";
 import { type ClassifiedFailure, selectorsText } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
@@ -51,6 +52,7 @@ export function warningsOf(plan: DesignPlan): string[] {
   const uncovered = best ? uncoveredTexts(best, plan) : [];
   const needsPeople = goal.places.some(({ needsRecovery }) => needsRecovery);
   return [
+    ...placeholderSentences(basis.assumptions),
     ...plan.conflict.flatMap((one) => relaxedText(one, plan)),
     ...(best ? [] : unsearchedTexts(plan)),
     ...placedTexts(plan),

@@ -1,5 +1,6 @@
 /** The sentences that the terminal and the pages both build from a summary. */
-import { shownFileOf } from "../../base/assumption.js";
+import { placeholderSentences, shownFileOf } from "../../base/assumption.js";
+
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";
@@ -124,17 +125,6 @@ export function dividedAssumptions({ assumptions }: Pick<Summary, "assumptions">
     ],
     assumptions: assumptions.filter((one) => !deciding.includes(one)),
   };
-}
-
-/** Says how many values of a generated study the user has yet to replace, if there are any. */
-export function placeholderSentences(assumptions: Summary["assumptions"]): string[] {
-  const [first, ...others] = new Set(
-    assumptions.flatMap(({ text, isPlaceholder }) => (isPlaceholder ? text : [])),
-  );
-  if (first === undefined) return [];
-  return others.length === 0
-    ? [`This rests on an unchanged placeholder: ${first}.`]
-    : [`This rests on ${others.length + 1} unchanged placeholders, which are marked REPLACE.`];
 }
 
 export function statedSentences(facts: readonly RankedFact[]): string[] {

@@ -29,7 +29,13 @@ export function checkBusy(
     const { busy, cpu } = entriesFor(of, spec.workload?.load ?? []);
     if (busy === undefined || (cpu && specificity(cpu) > specificity(busy.entry))) return [];
     const { fullUs, workload = object } = calibration.get(of) ?? {};
-    const finding = (text: string, isWarning = true) => ({ of, index: busy.index, text, isWarning });
+    const finding = (text: string, isWarning = true) => ({
+      of,
+      index: busy.index,
+      text,
+      isWarning,
+      isOfAutoscaler: false,
+    });
     if (cpu?.cpu !== undefined && specificity(cpu) === specificity(busy.entry)) {
       const implied = fullUs ? durationUs(cpu.cpu) / fullUs : busy.fraction;
       const agrees = Math.abs(implied - busy.fraction) <= TOLERANCE * busy.fraction;
@@ -47,6 +53,8 @@ export function checkBusy(
     const { metadata, template } = workload;
     const limit =
       cpuLimitOf(model, { namespace: metadata.namespace, template }) / runningRequestCores(template.spec);
+    const conflict =
+      spec.autoscaling?.horizontal?.enabled !== false && autoscalerConflict(model, workload, busy.fraction);
     const { serviceTime } = busy.entry;
     return [
       busy.fraction >= limit &&
@@ -54,16 +62,19 @@ export function checkBusy(
       serviceTime !== undefined &&
         durationUs(serviceTime) < Math.round(busy.fraction * fullUs) &&
         "busy gives a request more CPU time than its serviceTime, which is therefore not used",
-      spec.autoscaling?.horizontal?.enabled !== false && autoscalerConflict(model, workload, busy.fraction),
-    ].flatMap((text) => (text ? finding(text) : []));
+      conflict,
+    ].flatMap((text) => (text ? { ...finding(text), isOfAutoscaler: text === conflict } : []));
   });
-  for (const same of groupedBy(findings, ({ index, text, isWarning }) =>
-    isWarning ? index + text : text,
+  for (const same of groupedBy(findings, ({ index, text, isWarning, isOfAutoscaler }) =>
+    isOfAutoscaler ? "autoscalers" : isWarning ? index + text : text,
   ).values()) {
     const [first] = same;
     if (first === undefined) continue;
     const path = ["workload", "load", first.index, "busy"];
-    const message = `for ${listText(same.map(({ of }) => nameText(of)))}, ${first.text}`;
+    const namesOf = (isAlike: boolean): string[] =>
+      same.filter(({ text }) => (text === first.text) === isAlike).map(({ of }) => nameText(of));
+    const others = namesOf(false).length === 0 ? "" : `, also for ${listText(namesOf(false))}`;
+    const message = `for ${listText(namesOf(true))}, ${first.text}${others}`;
     if (first.isWarning) addProblem(place, path, { message, severity: "warning" }, problems);
     else addAssumption(place, path, message, problems);
   }

@@ -120,6 +120,26 @@ spec:
     ]);
   });
 
+  it("writes a study whose results count its placeholders, and nothing if a site is invalid", async () => {
+    workspace.write("sites/t.csv", "name,replicas,cpu,memory\nweb,6,1,1Gi\n");
+    const init = (sites: string) =>
+      workspace.inProcess("init", "sites/t.csv", "--sites", sites, "--out", "sites");
+    expect(await init("a,b")).toMatchObject({ code: 2 });
+    expect(workspace.list("sites")).toEqual(["t.csv"]);
+    expect(await init("city=a,b,c")).toMatchObject({ code: 0 });
+    const short = ["--horizon", "8m", "--out"];
+    const run = await workspace.inProcess("run", "sites/scenario.yaml", ...short, "sites/run");
+    expect(run.stdout).toMatch(/^PASS .*(\n .*)*\n\nThis rests on 6 unchanged placeholders/);
+    const both = await workspace.inProcess(
+      "compare",
+      "sites/scenario.yaml",
+      "sites/etcd-2-1-0.yaml",
+      ...short,
+      "sites/both",
+    );
+    expect(both.stdout).toContain("This rests on 6 unchanged placeholders");
+  });
+
   it("creates a sample shop if there are no manifests", async () => {
     const empty = new Workspace();
     const { code } = await empty.inFolder("init");

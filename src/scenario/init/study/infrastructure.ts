@@ -1,7 +1,9 @@
 /** The nodes, links, routing and etcd members of a study. */
 import { assert, present } from "../../../base/assert.js";
+import { listText } from "../../../base/words.js";
+import { LABEL_ZONE } from "../../../kube/api/well-known.js";
 import type { ClusterFacts } from "../facts.js";
-import { layoutTopology } from "../nodes.js";
+import { layoutTopology, namedValues } from "../nodes.js";
 import { type Contribution, combined } from "../part.js";
 import { selectorGuesses } from "../parts/topology.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
@@ -36,6 +38,13 @@ export function spreadMembers(sites: readonly Site[], count = 3): EtcdMembers {
   const withExtra = (count < centres.length ? bySite : centres).slice(0, count % centres.length);
   const each = Math.floor(count / centres.length);
   return Object.fromEntries(centres.map((centre) => [centre, each + Number(withExtra.includes(centre))]));
+}
+
+export function otherZoneWarnings({ objects, zones }: ClusterFacts): string[] {
+  const others = namedValues(objects, LABEL_ZONE).filter((zone) => !zones.includes(zone));
+  return others.length === 0
+    ? []
+    : [`warning: the manifests select zones that are not among the centres: ${listText(others)}`];
 }
 
 function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contribution {

@@ -20,7 +20,7 @@ export function marked(
   { asks, text, field, value, key, anchor }: Placeholder,
 ): Contribution {
   if (lines.length === 0) return {};
-  const isShared = anchor !== undefined && lines.length > 1;
+  const isShared = anchor !== undefined;
   return {
     comments: Object.fromEntries(
       (isShared ? lines.slice(0, 1) : lines).map((line) => [line, `REPLACE: ${asks}`]),

@@ -1,22 +1,33 @@
 /** The failures that a study tries, and the objectives for them. */
-import { formatDuration, HOUR } from "../../../base/units/time.js";
+import { formatDuration, MINUTE, type Micros } from "../../../base/units/time.js";
+import { nameText } from "../../../base/words.js";
+import type { Model } from "../../../cluster/model/model.js";
+import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { FailureInput } from "../../schema/failures.js";
 import type { ScenarioFields } from "../../schema/scenario.js";
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
-import { BEFORE_FAILURE_US } from "../parts/outage.js";
+import { BEFORE_FAILURE_US, settlingOf } from "../parts/outage.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
 import { centresOf, type Site } from "./sites.js";
-import type { Store } from "./stores.js";
+import { hasWriteLog, type Store } from "./stores.js";
 
 type Objective = NonNullable<ScenarioFields["objectives"]>[number];
 type Failures = Extract<Objective["under"], unknown[]>;
 
 const BOUNDS = { ordinary: { rto: "4m", rpo: "0s" }, disaster: { rto: "90m", rpo: "45s" } } as const;
-/** It must outlast the RTO for a disaster. */
-const OUTAGE_US = 2 * HOUR;
+/** These outlast the RTO objectives, and leave time for slower values than the placeholders. */
+const OUTAGE_US = { ordinary: 20 * MINUTE, disaster: 100 * MINUTE };
 
-export function failures({ warmUpUs, layout }: ClusterFacts, sites: readonly Site[]): Contribution {
+/** `runbookUs` is the time of the longest runbook. */
+export function failures(
+  { warmUpUs }: ClusterFacts,
+  sites: readonly Site[],
+  model: Model,
+  runbookUs: Micros,
+): Contribution {
+  const isDisaster = runbookUs > 0 || largeSites(sites).length > 0;
+  const outageUs = Math.max(OUTAGE_US[isDisaster ? "disaster" : "ordinary"], runbookUs + settlingOf(model));
   const atUs = warmUpUs + BEFORE_FAILURE_US;
   const centres = centresOf(sites);
   const ofCentres: FailureInput[] = [
@@ -29,20 +40,46 @@ export function failures({ warmUpUs, layout }: ClusterFacts, sites: readonly Sit
       (site): FailureInput => ({ name: `${site}-lost`, kind: "power", scope: { site } }),
     ),
     ...(centres.length > 1 ? ofCentres : []),
-    { name: "node-lost", kind: "power", scope: { node: `${centres[0]}-${layout?.pools[0]?.name}-0` } },
+    ...nodeFailures(model),
   ];
   return {
     spec: {
       replications: 1,
       warmUp: formatDuration(warmUpUs),
-      horizon: formatDuration(atUs + OUTAGE_US),
+      horizon: formatDuration(atUs + outageUs),
       failures: all.map((one) => ({ ...one, at: formatDuration(atUs), separateRuns: true })),
     },
     comments: {
+      replications: "rounded up to one run for each failure; raise it for a final answer",
       warmUp: "time for all pods to become Ready; excluded from the results",
-      horizon: "raise it if your runbook takes longer",
+      horizon: "the failures last until then; raise it if a recovery takes longer",
     },
   };
+}
+
+/**
+ * With three centres, a node has the same objectives as its centre, so one node serves as an example. With two, its
+ * objectives are stricter, so each member of a store is tried too, because any of them can be the primary.
+ */
+function nodeFailures({ topology: { centres }, objects, applications = [] }: Model): FailureInput[] {
+  const service = objects.find((one) => one.kind === "Deployment" && one.replicas > 0);
+  if (centres.length === 1 || service === undefined)
+    return [{ name: "node-lost", kind: "power", scope: { eachNode: true } }];
+  const members = (centres.length === 2 ? applications : [])
+    .flatMap((one) => one.members)
+    .flatMap(({ workload, replicas }) =>
+      workload.startsWith("statefulset/")
+        ? Array.from(
+            { length: replicas },
+            (_, ordinal) => `${workload.replace("statefulset", "pod")}-${ordinal}`,
+          )
+        : workload,
+    );
+  return [...new Set([subjectOf(service), ...members])].map((nodeOf) => ({
+    name: `node-of-${nameText(nodeOf).replaceAll("/", ".")}`,
+    kind: "power",
+    scope: { nodeOf },
+  }));
 }
 
 export function objectives(sites: readonly Site[], stores: readonly Store[]): Contribution {
@@ -51,11 +88,19 @@ export function objectives(sites: readonly Site[], stores: readonly Store[]): Co
   // Of two centres, one has the quorum, so its loss is a disaster.
   const ordinary: Failures = ["anyNode", ...(length > 2 ? ofCentres : [])];
   const disaster: Failures = length === 2 ? ofCentres : largeSites(sites).map((site) => ({ site }));
-  const metrics = stores.some(({ isCache }) => !isCache) ? (["rto", "rpo"] as const) : (["rto"] as const);
+  const metrics = stores.some((store) => hasWriteLog(store) && !store.isCache)
+    ? (["rto", "rpo"] as const)
+    : (["rto"] as const);
   const objectivesFor = (under: Failures, kind: keyof typeof BOUNDS): Objective[] =>
     under.length === 0
       ? []
-      : metrics.map((metric) => ({ metric, of: "*", atMost: BOUNDS[kind][metric], over: "worst", under }));
+      : metrics.map((metric) => ({
+          metric,
+          of: "*",
+          atMost: BOUNDS[kind][metric],
+          over: "worst",
+          under,
+        }));
   const all = [...objectivesFor(ordinary, "ordinary"), ...objectivesFor(disaster, "disaster")];
   const mark = (value: string, asks: string, text: string): Contribution =>
     marked(

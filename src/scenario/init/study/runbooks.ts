@@ -2,16 +2,20 @@
  * Writes a runbook for each site or centre from whose loss the cluster does not recover by itself. A store gets only
  * the steps that are in its product's table of procedures. The runbooks end with the recovery.
  */
+import { counted } from "../../../base/text-table.js";
+import type { Micros } from "../../../base/units/time.js";
 import { nameText } from "../../../base/words.js";
 import { isDocumented, promotesWithoutQuorum } from "../../../cluster/applications/rules/procedures.js";
 import { evenSpread, keepsQuorum, majorityOf } from "../../../cluster/applications/rules/quorum.js";
+import { mean } from "../../../engine/variates.js";
+import { variateUs } from "../../scalars.js";
 import type { ActorInput, StepInput } from "../../schema/actors.js";
 import { type Contribution, combined } from "../part.js";
 import { inline } from "../text.js";
 import type { EtcdMembers } from "./infrastructure.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
 import { centresOf, type Site } from "./sites.js";
-import type { Store } from "./stores.js";
+import { BACKUP, hasWriteLog, type Store } from "./stores.js";
 
 /** A lost site or centre. */
 interface Loss extends Site {
@@ -88,7 +92,11 @@ function storeSteps(store: Store, loss: Loss, losesEtcd: boolean): StepInput[] |
   const { of, application, replicas, replication } = store;
   const { serves, election, quorum = majorityOf(replicas) } = application;
   if (replicas < 2) return [];
-  const [, lost] = evenSpread(replicas, loss.centres.length, loss.centres.length + loss.left.length);
+  const [lostAtLeast, lost] = evenSpread(
+    replicas,
+    loss.centres.length,
+    loss.centres.length + loss.left.length,
+  );
   const fence = { fence: { of, in: loss.name } };
   const target = { of, in: loss.successor };
   const duration = TIMES.promote;
@@ -98,7 +106,9 @@ function storeSteps(store: Store, loss: Loss, losesEtcd: boolean): StepInput[] |
   const lacksQuorum = (serves !== "primary" || election === "members") && replicas - lost < quorum;
   if (lacksQuorum && !promotesWithoutQuorum(application)) {
     if (isDocumented(application, "forceQuorum")) return [fence, { forceQuorum: target, duration }, ...relax];
-    const restores = serves !== "quorum" && isDocumented(application, "restoreData");
+    // A restore would discard the writes of a main site that may still have its quorum.
+    const isNeeded = loss.hasPrimary || replicas - lostAtLeast < quorum;
+    const restores = isNeeded && hasWriteLog(store) && isDocumented(application, "restoreData");
     return restores ? [fence, { restoreData: target }] : undefined;
   }
   const mayLackCandidate = confirmations > 0 && lost > confirmations;
@@ -108,6 +118,14 @@ function storeSteps(store: Store, loss: Loss, losesEtcd: boolean): StepInput[] |
   return isDocumented(application, "promoteReplica")
     ? [fence, { promoteReplica: target, duration }, ...relax]
     : undefined;
+}
+
+/** The time that people need for a runbook, with the placeholders. */
+export function runbookUs({ steps }: Runbook): Micros {
+  const times = steps.map(({ duration = "0s", restoreData }) => (restoreData ? BACKUP.restore : duration));
+  return steps.length === 0
+    ? 0
+    : [TIMES.decide, ...times].reduce((sum, time) => sum + mean(variateUs(time)), 0);
 }
 
 export function actorOf({ loss: { name, successor }, steps }: Runbook): ActorInput {
@@ -142,7 +160,7 @@ export function actors(all: readonly Runbook[]): Contribution {
         text: `${TIMES.decide} to decide`,
         field: "actors[].after",
         value: TIMES.decide,
-        anchor: "decide",
+        ...(paths.length > 1 && { anchor: "decide" }),
       },
     ),
     marked(stepsWith(TIMES.etcd), {
@@ -162,12 +180,25 @@ export function actors(all: readonly Runbook[]): Contribution {
   ]);
 }
 
-export function stuckText({ of, application: { profile = "its rule" } }: Store, { name }: Site): string {
-  return `${nameText(of)} can stay down while ${name} is lost, because Seatrial knows no documented way for ${profile} to continue`;
+/** Names the stores that the runbooks may not recover, each with the first such loss. */
+export function runbookWarnings(runbooks: readonly Runbook[], stores: readonly Store[]): string[] {
+  return stores.flatMap((store) => {
+    const { of, replicas } = store;
+    const total = runbooks.find(({ loss }) => replicas <= loss.centres.length);
+    if (total !== undefined)
+      return `warning: ${nameText(of)} has ${counted(replicas, "replica")}, so none may be left to take over when ${total.loss.name} is lost`;
+    const first = runbooks.find(({ stuck }) => stuck.includes(store));
+    return first === undefined ? [] : `warning: ${stuckText(store, first.loss)}`;
+  });
+}
+
+function stuckText({ of, application: { profile = "its rule" } }: Store, { name }: Site): string {
+  return `${nameText(of)} can stay down while ${name} is lost: Seatrial knows no documented step with which the rest of ${profile} takes over`;
 }
 
 /** Offers the step for a procedure of the user's own, unless the product rules it out. */
-function stuckNotes({ stuck, loss }: Runbook): string[] {
+function stuckNotes({ stuck, loss, steps }: Runbook): string[] {
+  const duration = steps.some((step) => step.duration === TIMES.promote) ? "*promote" : TIMES.promote;
   return stuck.flatMap((store) => {
     const { of, application } = store;
     const reason = `${stuckText(store, loss)}.`;
@@ -177,7 +208,7 @@ function stuckNotes({ stuck, loss }: Runbook): string[] {
       reason,
       "If you have rehearsed one, uncomment these steps:",
       `- ${inline({ fence: { of, in: loss.name } })}`,
-      `- ${inline({ [step]: { of, in: loss.successor }, duration: TIMES.promote })}`,
+      `- { ${step}: ${inline({ of, in: loss.successor })}, duration: ${duration} }`,
     ];
   });
 }

@@ -4,7 +4,7 @@ import { listText, nameText } from "../../../base/words.js";
 import { type ApplicationModel, ROLES } from "../../../cluster/applications/rules/model.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
-import { imageName } from "../../applications/data-stores.js";
+import { imageName, isNamedAfterDataStore } from "../../applications/data-stores.js";
 import { settingsOf } from "../../applications/detect.js";
 import { unrecognised } from "../../applications/unrecognised.js";
 import type { ApplicationSettings, ApplicationsInput } from "../../schema/applications.js";
@@ -27,7 +27,7 @@ export interface Store {
 
 const LAG = "2s";
 const WRITES = "100/s";
-const BACKUP = { every: "1h", restore: "30m" };
+export const BACKUP = { every: "1h", restore: "30m" };
 
 /** The most common way to replicate each product whose profile has another name. */
 const USUAL_PROFILES = new Map([
@@ -56,6 +56,17 @@ export function guessedRules({ applications }: ClusterFacts, stated: readonly Ru
     );
     return profile === undefined ? [] : { of: subject, profile };
   });
+}
+
+/** A row without a profile is a Deployment, which survives every disaster. */
+export function statelessRowWarnings({ table = [] }: ClusterFacts): string[] {
+  const names = table.flatMap(({ name, profile }) =>
+    profile === "" && (USUAL_PROFILES.has(name) || isNamedAfterDataStore(name)) ? name : [],
+  );
+  if (names.length === 0) return [];
+  return [
+    `warning: the study treats ${listText(names)} as stateless; give a database or broker its product in a column "profile"`,
+  ];
 }
 
 export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site[]): Store[] {
@@ -122,13 +133,18 @@ export function storeRules(
   ]);
 }
 
+/** Lost writes are measured only for a store with a primary or a leader. */
+export function hasWriteLog({ application }: Store): boolean {
+  return application.serves !== "quorum";
+}
+
 /** `backupIn` has the location of the backups of each store that a runbook restores. */
 export function storeData(stores: readonly Store[], backupIn: ReadonlyMap<string, string>): Contribution {
   if (stores.length === 0) {
-    const text = "no workload holds replicated data (a database needs a profile)";
+    const text = "no workload replicates data, because none has a profile";
     return { assumptions: [{ text, field: "applications", decidesResult: true }] };
   }
-  const data = stores.map(({ of, isCache }) => {
+  const data = stores.filter(hasWriteLog).map(({ of, isCache }) => {
     const location = backupIn.get(of);
     return {
       of,
@@ -140,7 +156,7 @@ export function storeData(stores: readonly Store[], backupIn: ReadonlyMap<string
   const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
   return combined([
     {
-      spec: { data },
+      spec: data.length === 0 ? {} : { data },
       comments: { data: "the rates give the number of lost writes; a cache is exempt from the RPO" },
       assumptions:
         caches.length === 0 ? [] : [{ text: `${listText(caches)} may lose data, as a cache`, field: "data" }],

@@ -1,4 +1,5 @@
 /** Which Services the users of a study call, how they reach the centres, and how busy they keep the pods. */
+import { present } from "../../../base/assert.js";
 import { groupedBy } from "../../../base/units/lists.js";
 import type { Model } from "../../../cluster/model/model.js";
 import { PodConfiguration } from "../../../kube/read/pod-configuration.js";
@@ -17,8 +18,7 @@ const BUSY = "30%";
 /** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
 export function users(facts: ClusterFacts, model: Model, sites: readonly Site[]): Contribution {
   const services = entryServices(facts, model);
-  const [main] = services;
-  if (main === undefined) return {};
+  const main = present(services[0], "a study has a Service");
   const from = Object.fromEntries(sites.map(({ name }) => [name, DEFAULT_RATE]));
   const shared = services.length > 1 ? itemPaths("workload.traffic", services) : [];
   return combined([
@@ -90,10 +90,16 @@ function entryServices({ objects, configuration, applications }: ClusterFacts, m
     return { name, reaches, isExposed: !inCluster };
   });
   candidates.sort((a, b) => Number(b.isExposed) - Number(a.isExposed) || b.reaches.size - a.reaches.size);
+  // A database has further Services, such as one for its replicas, which users do not call either.
+  const called = new Set(model.discovery?.calls.map(({ namespace, service }) => `${namespace}/${service}`));
+  const inUse = new Set([...called].flatMap((name) => workloads.get(name) ?? []));
+  const isSpare = (name: string): boolean =>
+    !called.has(name) && workloads.get(name)?.every((one) => inUse.has(one)) === true;
   return candidates
     .filter(
       ({ name, isExposed }, index) =>
         isExposed || !candidates.slice(0, index).some(({ reaches }) => reaches.has(name)),
     )
+    .filter(({ name, isExposed }, index) => isExposed || index === 0 || !isSpare(name))
     .map(({ name }) => name);
 }
