@@ -121,7 +121,7 @@ spec:
   });
 
   it("writes a study whose results count its placeholders, and nothing if a site is invalid", async () => {
-    workspace.write("sites/t.csv", "name,replicas,cpu,memory\nweb,6,1,1Gi\n");
+    workspace.write("sites/t.csv", "name,replicas,cpu,memory,calls\nweb,6,1,1Gi,api\napi,6,1,1Gi,\n");
     const init = (sites: string) =>
       workspace.inProcess("init", "sites/t.csv", "--sites", sites, "--out", "sites");
     expect(await init("a,b")).toMatchObject({ code: 2 });
