@@ -6,6 +6,7 @@
 
 import { basename } from "node:path";
 import { present } from "../../base/assert.js";
+import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import { VERSION } from "../../base/version.js";
@@ -71,6 +72,8 @@ interface Layout {
   readonly policyFile: string | undefined;
   /** Older shards lack it. */
   readonly unmodelled?: readonly Unmodelled[];
+  /** The sentence about its unchanged placeholders, if it has any. */
+  readonly placeholders?: string | undefined;
 }
 
 interface LayoutVariant {
@@ -113,8 +116,9 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       unmodelledDoubts([...unmodelled.values()]),
     );
     const challenged = layoutCandidates(challenges, view);
+    const caveats = setup.layouts.flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
-      ...withUnmodelled(layoutsAnswer(view, judgement), [...unmodelled.values()]),
+      ...withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]),
       ...(challenges.size > 0 && { placements: candidateFindings(challenged) }),
     };
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
@@ -192,6 +196,7 @@ export async function openLayoutsExperiment(
       context: { ...objectiveContext(scenario.model), separateFailures: [] },
       policyFile: scenario.policies[0]?.file,
       unmodelled: scenario.unmodelled ?? [],
+      placeholders: placeholderSentences(scenario.assumptions)[0],
     });
   }
   checkLayouts(files, scenarios);

@@ -1,6 +1,5 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 
-import { placeholderSentences } from "../../base/assumption.js";
 import { fractionText } from "../../base/metrics/remaining-capacity.js";
 import { listText } from "../../base/words.js";
 import { isMissedIn, isUndecidedIn, judgeLayouts, missedIn } from "../../outages/choices/layout-judgement.js";
@@ -71,7 +70,6 @@ export function layoutSentences(ranking: LayoutRanking): string[] {
     ...lessTestedSentences(ranking),
     ...selectionSentences(...ranked.map(({ name, cells }) => ({ ...cells[0]?.result.recovery?.[0], name }))),
     ...avoidSentences(ranking),
-    ...placeholderSentences(ranked.flatMap(({ cells }) => cells[0]?.result.assumptions ?? [])),
     ...unknownCostSentences(ranking),
     ...[horizonText(outcomes)].filter(Boolean),
     ...shortfallSentences(chosen),

@@ -1,6 +1,5 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 import { placeholderSentences, shownFileOf } from "../../base/assumption.js";
-
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";

@@ -171,7 +171,11 @@ const REQUIREMENTS = {
 const SHOWN_FOR_LAYOUTS: readonly ReasonKind[] = ["noSuchFailure", "lastingOutage", "noQuorum", "dataLoss"];
 
 /** `judgement` decides the label. It leaves out objectives that only guide the choice. */
-export function layoutsAnswer(view: LayoutsView, judgement: Judgement): Answer {
+export function layoutsAnswer(
+  view: LayoutsView,
+  judgement: Judgement,
+  caveats: readonly string[] = [],
+): Answer {
   const ranking = rankLayouts(view);
   const choice = { chosen: ranking.chosen.map(({ name }) => name), passes: ranking.passes };
   const reasons = judgeLayouts(view).reasons.filter(
@@ -182,7 +186,7 @@ export function layoutsAnswer(view: LayoutsView, judgement: Judgement): Answer {
     0,
     ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
-  const verdict = verdictOf(statusOf(judgement), sentences);
+  const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
   const label = fails(judgement) && failLabel(missing, view.layouts.length);
   return { verdict: { ...verdict, ...label }, judgement, question: "", rankings: [], choice };
