@@ -162,7 +162,7 @@ function comparedWith(
   const { expectation, objectives, exercise } = prediction;
   const { stages, runs, affected } = expectation;
   const onSheet = sheetStages(expectation, objectives).filter(
-    ({ kind }) => kind !== "repair" || !exercise.hasObservedEnd,
+    ({ kind }) => kind !== "repair" || exercise.fixedBootUs === undefined,
   );
   const inEveryRun = [...stages.values()].filter(
     (one) => isClusterStage(one) && runs.every((run) => run.has(one.id)),

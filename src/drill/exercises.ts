@@ -37,8 +37,8 @@ export interface Exercise {
   readonly firstActor?: string;
   /** For an incident that the scenario lacks: what replaces its actors with fixed times. */
   readonly timedActors?: readonly ActorModel[];
-  /** Set if the nodes' return was observed, so that neither a boot nor a provider's repair is left to simulate. */
-  readonly hasObservedEnd?: boolean;
+  /** Set if the nodes' return was observed, so that no provider repairs them and each boots in exactly this time. */
+  readonly fixedBootUs?: Micros;
 }
 
 const LISTED_MAX = 20;
@@ -189,7 +189,7 @@ export function classified({ name, failure, isDrain }: Exercise, { topology }: M
 
 /** The runs last until the cluster has settled after the repair. */
 export function modelFor(model: Model, exercise: Exercise): Model {
-  const { failure, firstActor, timedActors, atUs, hasObservedEnd, later = [], lateNodes = [] } = exercise;
+  const { failure, firstActor, timedActors, atUs, fixedBootUs, later = [], lateNodes = [] } = exercise;
   const actors = timedActors
     ? [...model.actors.filter(({ trigger }) => trigger.kind !== "at"), ...timedActors]
     : model.actors.filter((actor) => actor.name === firstActor || !isMaintenance(actor));
@@ -205,11 +205,14 @@ export function modelFor(model: Model, exercise: Exercise): Model {
   // A file with random failures has a long horizon only in order to meet them.
   const hasRandom = model.failures.some(({ occurrence }) => occurrence.kind === "random");
   const horizonUs = Math.max(lastUs + settlingUs(own, failure), hasRandom ? 0 : model.horizonUs);
-  const adjusted = (one: Model): Model => ({ ...(hasObservedEnd ? withoutRepairs(one) : one), horizonUs });
+  const adjusted = (one: Model): Model => ({
+    ...(fixedBootUs === undefined ? one : withFixedBoot(one, fixedBootUs)),
+    horizonUs,
+  });
   const clusters = model.clusters?.map((cluster) => ({ ...cluster, model: adjusted(cluster.model) }));
   return { ...adjusted(own), ...(clusters && { clusters }) };
 }
 
-function withoutRepairs({ provider: _, ...model }: Model): Model {
-  return { ...model, kubelet: { ...model.kubelet, bootUs: constant(0) } };
+function withFixedBoot({ provider: _, ...model }: Model, bootUs: Micros): Model {
+  return { ...model, kubelet: { ...model.kubelet, bootUs: constant(bootUs) } };
 }

@@ -64,7 +64,9 @@ export function expectationOf(runs: readonly Replication[], model: Model, exerci
   const stages = new Map<string, Stage>();
   for (const stage of reduced.flatMap((run) => run.stages))
     if (!stages.has(stage.id)) stages.set(stage.id, stage);
-  const hit = reduced.flatMap(({ pods }) => pods.filter(({ since }) => since.evicted ?? since.nodeNotReady));
+  const hit = reduced.flatMap(({ pods }) =>
+    pods.filter(({ since }) => since.evicted ?? since.nodeNotReady ?? since.failing),
+  );
   const byWorkload = groupedBy(reduced[0]?.pods ?? [], ({ workload }) => workload);
   return {
     stages,
@@ -245,6 +247,7 @@ const CHANGES: Readonly<Record<string, PodChange>> = {
   "Pod/started": "started",
   "Pod/ready": "ready",
   "Pod/notReady": "nodeNotReady",
+  "Pod/stopped": "failing",
   "Pod/deleting": "evicted",
   "Pod/failed": "evicted",
   "Pod/removed": "evicted",

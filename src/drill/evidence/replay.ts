@@ -81,6 +81,8 @@ function drainActors(
 
 /** Returns that are this close differ by less than the tolerance of any stage. */
 const SAME_RETURN_US = 3 * SECOND;
+/** An assumption. Any time will do in which the routes and the control plane recover. */
+const BOOT_US = 60 * SECOND;
 
 /** How long the nodes stayed away is a circumstance of the incident, which the model does not predict. */
 export function withObservedEnd(
@@ -90,12 +92,17 @@ export function withObservedEnd(
 ): Exercise {
   if (nodes.length === 0 || hasRemovedNodes || exercise.later) return exercise;
   const [backUs] = nodes.flatMap(({ back }) => back?.atUs ?? []).sort((a, b) => a - b);
+  // Events show the end of the boot. The power came earlier, and with it a centre's network and control plane.
+  const fixedBootUs =
+    exercise.failure?.kind === "power" ? Math.min(BOOT_US, Math.floor((backUs ?? 0) / 2)) : 0;
+  const backAt = (atUs?: Micros): Exercise =>
+    repairedAfter(exercise, atUs && Math.max(0, atUs - fixedBootUs));
   const lateNodes = nodes.flatMap(({ name, back, isDrained }) => {
     const isLate = !isDrained && (back?.atUs ?? Infinity) > (backUs ?? Infinity) + SAME_RETURN_US;
-    const { failure } = repairedAfter(exercise, back?.atUs);
+    const { failure } = backAt(back?.atUs);
     if (!isLate || failure === undefined || !exercise.nodes.includes(name)) return [];
     const node = topology.nodes.findIndex((one) => one.name === name);
     return { ...failure, name: `${failure.name}/${name}`, targets: [{ kind: "node", node } as const] };
   });
-  return { ...repairedAfter(exercise, backUs), lateNodes, hasObservedEnd: true };
+  return { ...backAt(backUs), lateNodes, fixedBootUs };
 }

@@ -1,0 +1,59 @@
+import { expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
+import { SECOND } from "../../src/base/units/time.js";
+import type { Incident } from "../../src/drill/evidence/incident.js";
+import { exerciseFor, withObservedEnd } from "../../src/drill/evidence/replay.js";
+import { modelFor } from "../../src/drill/exercises.js";
+import { mean } from "../../src/engine/variates.js";
+import { fileSource } from "../../src/kube/read/files.js";
+import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { ROOT } from "../docs/pages.js";
+
+const { model } = present(
+  loadScenario("docs/examples/disaster.yaml", fileSource(ROOT)).compiled,
+  "the example is valid",
+);
+
+/** The first nodes of centre a are lost, and are Ready again after these seconds. */
+function lossOf(...backSeconds: (number | undefined)[]): Incident {
+  const at = (seconds: number) => ({ atUs: seconds * SECOND, source: "" });
+  const nodes = backSeconds.map((back, index) => ({
+    name: `a-app-${index}`,
+    isDrained: false,
+    out: at(45),
+    back: back ? at(back) : undefined,
+  }));
+  return {
+    nodes,
+    beganUs: 0,
+    otherNodes: [],
+    hasRemovedNodes: false,
+    pods: [],
+    losses: [],
+    stages: [],
+    affected: [],
+  };
+}
+
+it("takes the loss of all nodes of a centre for the loss of that centre", () => {
+  expect(exerciseFor(model, lossOf(400, 400, 400)).name).toBe("centre a lost");
+  expect(exerciseFor(model, lossOf(400, 400)).name).toBe("2 nodes lost");
+});
+
+it("lets each node finish its boot when it was seen to return", () => {
+  const incident = lossOf(400, 500, undefined);
+  const { failures, kubelet } = modelFor(
+    model,
+    withObservedEnd(exerciseFor(model, incident), incident, model),
+  );
+  expect(
+    failures.map(({ name, repairUs }) => [
+      name,
+      repairUs && (mean(repairUs) + mean(kubelet.bootUs)) / SECOND,
+    ]),
+  ).toEqual([
+    ["centre a lost", 400],
+    ["centre a lost/a-app-1", 500],
+    ["centre a lost/a-app-2", undefined],
+  ]);
+});
