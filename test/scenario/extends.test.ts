@@ -92,6 +92,28 @@ describe("a scenario that extends another", () => {
     expect(messages(load(DISASTER, `topology: { links: [${link}, { $patch: replace }] }`))).toEqual([]);
   });
 
+  it.each([
+    ["load", "{ of: deployment/shop/portal, busy: 90% }", "{ busy: 20% }", '1 item, such as "deployment/'],
+    [
+      "traffic",
+      "{ service: shop/portal, from: { city: 1/s }, timeout: 3s }",
+      "{ service: shop/portal, from: { city: 9/s } }",
+      'the field "timeout" of "shop/portal"',
+    ],
+  ])("warns of what a replaced list of %s loses", (list, before, after, dropped) => {
+    const warningsOf = (items: string) => {
+      const files = {
+        "a.yaml": DISASTER,
+        "b.yaml": extending("a.yaml", `workload: { ${list}: [{ $patch: replace }, ${before}] }`),
+        "c.yaml": extending("b.yaml", `workload: { ${list}: [${items}] }`),
+      };
+      return messages(loadScenario("c.yaml", memory(files))).filter((text) => text.includes("drops"));
+    };
+    expect(warningsOf(after)).toEqual([expect.stringContaining(dropped)]);
+    expect(warningsOf(`{ $patch: merge }, ${after}`)).toEqual([]);
+    expect(warningsOf(before)).toEqual([]);
+  });
+
   it("replaces or empties a list of named items on request", () => {
     const spec = specOf(
       DISASTER,

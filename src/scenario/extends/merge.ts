@@ -7,6 +7,7 @@
  */
 
 import { groupedBy } from "../../base/units/lists.js";
+import { mappingAt } from "../../base/units/plain-data.js";
 import { countText } from "../../base/words.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { fieldsOf, type Schemas, schemasBelow } from "../schema-walk.js";
@@ -95,14 +96,33 @@ function mergedList(base: readonly Tree[], patch: ListTree, schemas: Schemas, pr
 }
 
 /** A user who changes one link or objective rarely means to remove the others, and the result could pass without them. */
-function warnOfDroppedItems(base: readonly Tree[], { items, place }: ListTree, problems: Problems): void {
+function warnOfDroppedItems(base: readonly Tree[], patch: ListTree, problems: Problems): void {
+  const { items, place } = patch;
   const list = place.at.at(-1);
-  if (!hasOtherKeys(list) || items.length === 0 || items.some(directiveOf)) return;
-  const kept = new Set(items.map((item) => keyOf(dataOf(item), list)));
-  const dropped = base.map((item) => keyOf(dataOf(item), list)).filter((key) => !kept.has(key));
-  if (dropped.length === 0) return;
-  const message = `this list replaces the inherited one and drops ${countText(dropped.length, "item")}, such as "${dropped[0]}"; add the item "- ${DIRECTIVE}: merge" to keep the others, or "- ${DIRECTIVE}: replace" to confirm`;
+  const hasKeys = hasOtherKeys(list) || base.some((item) => nameOf(dataOf(item), list) !== undefined);
+  if (!hasKeys || items.length === 0 || items.some(directiveOf) || mergesItems(patch)) return;
+  const dropped = droppedText(base.map(dataOf), items.map(dataOf), list);
+  if (dropped === undefined) return;
+  const message = `this list replaces the inherited one and drops ${dropped}; add the item "- ${DIRECTIVE}: merge" to keep the others, or "- ${DIRECTIVE}: replace" to confirm`;
   addProblem(place, [], { message, severity: "warning" }, problems);
+}
+
+/** Names the items of `base` that `items` lacks, or else a field that a repeated item lacks, such as a timeout. */
+function droppedText(base: readonly unknown[], items: readonly unknown[], list: unknown): string | undefined {
+  const unmatched = groupedBy(items, (item) => keyOf(item, list));
+  const pairs = base
+    .filter((item) => hasOtherKeys(list) || nameOf(item, list) !== undefined)
+    .map((item) => {
+      const key = keyOf(item, list);
+      return { key, before: item, after: unmatched.get(key)?.shift() };
+    });
+  const dropped = pairs.filter(({ after }) => after === undefined).map(({ key }) => key);
+  if (dropped.length > 0) return `${countText(dropped.length, "item")}, such as "${dropped[0]}"`;
+  for (const { key, before, after } of pairs) {
+    const field = Object.keys(mappingAt(before)).find((one) => !(one in mappingAt(after)));
+    if (field !== undefined) return `the field "${field}" of "${key}"`;
+  }
+  return undefined;
 }
 
 function mergesItems({ items, place }: ListTree): boolean {
