@@ -1,5 +1,5 @@
 /** Turns a summary into the verdict at the top of a page. */
-import { type Assumption, shownFileOf } from "../../base/assumption.js";
+import { type Assumption, placeholderSentences, shownFileOf } from "../../base/assumption.js";
 import type { Answer } from "../summary/types.js";
 import type { LargeNumber, VerdictData } from "./report.js";
 
@@ -17,7 +17,7 @@ export function verdictOf(
     ...(label && { label }),
     question,
     headline,
-    detail,
+    detail: [detail, ...placeholderSentences(assumptions)].join(" ").trim(),
     numbers,
     assumptions: sorted.map((one) => `${one.text} (${placeText(one)})`),
   };

@@ -3,6 +3,7 @@
  * varied parameters (axes) affect that metric most.
  */
 
+import { placeholderSentences } from "../../base/assumption.js";
 import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
@@ -52,7 +53,7 @@ export function studyTables(
       setupLines(plan.question, setupText(results), folder, files, width),
     ],
     caveats: [
-      ...proseLines([assumed], width),
+      ...proseLines([...placeholderSentences(plan.caveats?.assumptions), assumed], width),
       ...(files.includes(TUNED_FILE) ? [`Configuration: ${folder}/${TUNED_FILE}`] : []),
     ],
   };

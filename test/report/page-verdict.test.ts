@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "../../src/report/data/verdict.js";
+
+it("names an unchanged placeholder in the verdict of a page", () => {
+  const verdict = {
+    status: "pass",
+    headline: "Choose a.",
+    detail: "It is faster.",
+    text: "",
+    sentences: [],
+  } as const;
+  const answer = { verdict, question: "" };
+  const assumption = { text: "25m to decide", file: "scenario.yaml", line: 57 };
+  expect(verdictOf(answer, [], [assumption]).detail).toBe("It is faster.");
+  expect(verdictOf(answer, [], [{ ...assumption, isPlaceholder: true }]).detail).toBe(
+    "It is faster. This rests on an unchanged placeholder: 25m to decide.",
+  );
+});
