@@ -51,6 +51,7 @@ export function calibratedText(
   const name = `${metadata.name.slice(0, NAME_LENGTH_MAX)}-calibrated`;
   const assumptions = unexplained.map((text) => ({
     text: `the drill's unexplained difference does not recur: ${text}`,
+    decidesResult: true as const,
   }));
   const heading = [`Question: what does ${metadata.name} predict with the times that were measured?`];
   return scenarioText({ name, heading, spec: mappingAt(spec), comments, assumptions, formats: {} });

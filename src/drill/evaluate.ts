@@ -13,7 +13,7 @@ import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import { type Calibration, calibrationsOf } from "./calibrate.js";
 import { compareStages, differences } from "./compare.js";
 import { firstSignUs, type Incident, incidentIn } from "./evidence/incident.js";
-import { exerciseFor, hasNodes, withObservedEnd } from "./evidence/replay.js";
+import { exerciseFor, hasNodes, NO_NODE_NOTE, withObservedEnd } from "./evidence/replay.js";
 import { chooseExercise, type Exercise, repairedAfter } from "./exercises.js";
 import { estimateOf } from "./expected.js";
 import { sheetObservations } from "./measured.js";
@@ -90,8 +90,9 @@ export async function evaluateDrill(
   const doubts: Reason[] = [
     ...missing.map(({ stage }): Reason => ({ kind: "unobservedStage", of: stage.id })),
     ...[
-      ...differences(rows).map(({ stage }) => stage.id),
-      ...unexpected,
+      // Only the second comparison simulates the drill as it was held, for example with an earlier repair.
+      ...new Set([...differences(rows), ...differences(calibrated.rows)].map(({ stage }) => stage.id)),
+      ...new Set([...unexpected, ...calibrated.unexpected]),
       ...(fails(judgeResults(calibrated.prediction.results)) ? ["cluster"] : []),
     ].map((of): Reason => ({ kind: "differsFromDrill", of })),
   ];
@@ -197,7 +198,7 @@ function notesOn({ exercise, incident, assumedLeadUs }: Situation, { topology }:
   const isOther =
     exercise.nodes.length > 0 && !(hasNodes(exercise, nodes) && exercise.isDrain === first?.isDrained);
   return [
-    !first && "The files show no lost or drained node. Events expire after one hour by default.",
+    !first && NO_NODE_NOTE,
     exercise.timedActors &&
       `${shown}. The scenario has no such failure, so it was simulated from the evidence.`,
     first &&

@@ -44,7 +44,12 @@ export interface Exercise {
 const LISTED_MAX = 20;
 
 /** Throws {@link BadInput} unless `name` exists, or is undefined and the scenario has exactly one failure or drain. */
-export function chooseExercise(model: Model, name: string | undefined, source = "--failure"): Exercise {
+export function chooseExercise(
+  model: Model,
+  name: string | undefined,
+  source = "--failure",
+  notes: readonly string[] = [],
+): Exercise {
   const [own, places] = [ownExercises(model), placeExercises(model)];
   const listed = [...own, ...sequenceOf(model)];
   const all = [...listed, ...places, ...nodeExercises(model)];
@@ -64,6 +69,7 @@ export function chooseExercise(model: Model, name: string | undefined, source = 
     );
   throw new BadInput([
     `${source}: expected the name of one failure or drain, ${got}${suggestion ? `; did you mean "${suggestion}"?` : ""}`,
+    ...notes.map((note) => `  ${note}`),
     ...(own.length > 0 ? [`  In the scenario: ${names(listed)}`] : []),
     `  Standard failures: ${names(places)}`,
     `  For each node, such as: ${names(nodeExercises(model).slice(0, 2))}`,

@@ -56,6 +56,9 @@ export function sheetObservations(
     earlierIds(stage, (id) => filled.get(id)?.stage ?? expectation.stages.get(id));
   const ends = new Map([[BEGIN, 0]]);
   const inOrder = [...filled.values()].sort((a, b) => earlierOf(a.stage).length - earlierOf(b.stage).length);
+  const isDuration = ({ stage, time }: Entry & { stage: Stage }): boolean =>
+    fitsAsDuration(time, estimateOf(expectation, stage.id)?.medianUs ?? 0);
+  const usesClock = inOrder.some((one) => one.time.kind === "clock" && !isDuration(one));
   return inOrder.map(({ stage, ...entry }) => {
     const knownId = earlierOf(stage).find((id) => ends.has(id)) ?? BEGIN;
     const knownUs = ends.get(knownId) ?? 0;
@@ -65,7 +68,9 @@ export function sheetObservations(
     const known = expectation.stages.get(knownId);
     // Only the steps of one runbook have a fixed order.
     const follows = known?.of === stage.of;
-    if (atUs !== undefined && atUs < (follows ? knownUs : 0)) {
+    const isFarOff = (time.atUs ?? 0) > likelyUs + DURATION_EXCESS_MAX_US;
+    if (isFarOff && entry.time.kind === "clock" && !usesClock) entry.row.problem("measured", AMBIGUOUS);
+    else if (atUs !== undefined && atUs < (follows ? knownUs : 0)) {
       const earlier = follows ? `the stage "${known.text}"` : "the beginning";
       entry.row.problem("measured", `expected a time after that of ${earlier}; write a duration as "2m 10s"`);
     } else if (atUs !== undefined) ends.set(stage.id, atUs);
@@ -100,8 +105,14 @@ function filledStages(
   return filled;
 }
 
-/** Without a beginning, a value such as 14:05:00 that exceeds the expected end by this much is a clock time. */
+/** 0:05:00 can be a duration or a clock time. A reading that exceeds the expected end by this much is implausible. */
 const DURATION_EXCESS_MAX_US = 2 * HOUR;
+const AMBIGUOUS =
+  'expected a duration with its unit ("5m") or the time since the beginning ("T+3h"), because as a clock time this is hours later than expected';
+
+function fitsAsDuration(time: SheetTime, likelyUs: Micros): boolean {
+  return time.kind === "clock" && time.mayBeDuration && time.dayUs <= likelyUs + DURATION_EXCESS_MAX_US;
+}
 
 function timeOf(
   { row, time }: Entry,
@@ -115,8 +126,7 @@ function timeOf(
   // Writes stop when the failure begins, so the time at which they resume gives their amount.
   if (began && (!isAmount(stage) || stage.kind === "writes"))
     return { atUs: elapsedUs(began, time, likelyUs) };
-  if (!began && time.mayBeDuration && time.dayUs <= likelyUs + DURATION_EXCESS_MAX_US)
-    return { takesUs: time.dayUs };
+  if (!began && fitsAsDuration(time, likelyUs)) return { takesUs: time.dayUs };
   const otherwise = isAmount(stage)
     ? ""
     : "; a clock time needs that of the beginning too, in row 1 or with --began";

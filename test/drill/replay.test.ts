@@ -40,6 +40,10 @@ it("takes the loss of all nodes of a centre for the loss of that centre", () => 
   expect(exerciseFor(model, lossOf(400, 400)).name).toBe("2 nodes lost");
 });
 
+it("names expired events as a reason why it needs --failure", () => {
+  expect(() => exerciseFor({ ...model, failures: [] }, lossOf())).toThrow(/Events expire/);
+});
+
 it("lets each node finish its boot when it was seen to return", () => {
   const incident = lossOf(400, 500, undefined);
   const { failures, kubelet } = modelFor(

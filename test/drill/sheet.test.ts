@@ -69,6 +69,7 @@ describe("a filled-in sheet", () => {
     ["|10|5m|1m", /^drill.csv:3.*with its unit.*"10"/],
     ["|14:10:00||", /needs that of the beginning/],
     ["|5:30||", /needs that of the beginning/],
+    ["14:00:00|0:10:00||", /as a clock time this is hours later/],
     ["14:00|13:50||", /after that of the beginning/],
     ["14:00|14:10|14:05|", /^drill.csv:4.*after that of the stage "to decide"/],
   ])("refuses %s", (cells, error) => {
@@ -97,6 +98,7 @@ describe("a filled-in sheet", () => {
   it.each([
     ["|10m|9m|1m", "met"],
     ["|10m|9m|61s", "missed"],
+    ["21:00:00|21:10:00|0:30:00|", "missed"],
     ["|||", "untested"],
     ["|10m|5m|", "untested"],
     ["||5m|1m", "untested"],

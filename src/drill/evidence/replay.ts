@@ -17,12 +17,16 @@ import {
 import { type AffectedNode, exactUs, TOGETHER_US } from "../pod-histories.js";
 import type { Incident } from "./incident.js";
 
+export const NO_NODE_NOTE =
+  "The files show no lost or drained node. Events expire after one hour by default.";
+
 /** Returns the scenario's failure or drain of exactly the incident's nodes, or else makes one. */
 export function exerciseFor(model: Model, { nodes }: Incident): Exercise {
   const ids = new Map(model.topology.nodes.map(({ name, id }) => [name, id]));
   const known = nodes.filter(({ name }) => ids.has(name));
   const [first] = known;
-  if (first === undefined) return chooseExercise(model, undefined);
+  if (first === undefined)
+    return chooseExercise(model, undefined, "--failure", nodes.length === 0 ? [NO_NODE_NOTE] : []);
   const { isDrained } = first;
   const matching = [...ownExercises(model), ...placeExercises(model)].find(
     (one) => one.isDrain === isDrained && hasNodes(one, known),

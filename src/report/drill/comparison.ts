@@ -28,11 +28,13 @@ export function verdictSentences(comparison: DrillComparison): string[] {
     agreeing === 0
       ? "No stage was observed, so nothing could be compared."
       : `The model agrees with the ${countText(agreeing, "observed stage")}${missing.length > 0 ? `, but ${missing.length} more ${missing.length === 1 ? "was" : "were"} not observed` : ""}.`;
+  const [unexplained] = unexplainedTexts(comparison);
+  const asHeld = unexplained && `The model differs once it uses the measured times: ${unexplained}.`;
   const untested =
     judgement.result === "untested" && judgement.reasons.find(({ kind }) => kind === "unmeasured");
   return [
     ...(total ? [totalSentence(total, comparison)] : []),
-    largest ? `Largest difference: ${differenceText(largest)}.` : agreement,
+    largest ? `Largest difference: ${differenceText(largest)}.` : (asHeld ?? agreement),
     ...(unexpected.length > 0 ? [`Hit unexpectedly: ${listText(unexpected.map(nameText), 6)}.`] : []),
     ...(untested ? [reasonSentence(untested)] : []),
   ];

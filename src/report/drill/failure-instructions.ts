@@ -28,7 +28,7 @@ const REPLACE = "A terminated instance cannot return. Let its node group replace
 
 const TABLE: Readonly<Record<FailureKindName, Row>> = {
   power: () => [
-    "Cut the power of all its machines at once, or run `systemctl poweroff --force --force` on each. A normal shutdown is a milder failure.",
+    "Cut the power of all its machines at once, or run `systemctl poweroff --force --force` on each. Either can corrupt file systems. A normal shutdown is a milder failure.",
     "Power the machines on, from their management controllers or the provider's console.",
   ],
   shutdown: () => ["Run `systemctl poweroff` on each node.", "Power the nodes on."],
@@ -78,7 +78,7 @@ const TABLE: Readonly<Record<FailureKindName, Row>> = {
     "`systemctl start containerd`",
   ],
   drain: (nodes) => [
-    `\`${drainCommand(nodes)}\`${nodes.includes(" ") ? " empties the nodes in turn. The model drains them all at once, so start one command for each." : ""}`,
+    `\`${drainCommand(nodes)}\` deletes the data in emptyDir volumes.${nodes.includes(" ") ? " It empties the nodes in turn. The model drains them all at once, so start one command for each." : ""}`,
     `\`kubectl uncordon ${nodes}\``,
   ],
   clock: (_, { clock }) => [

@@ -60,7 +60,7 @@ export function stageInstruction(
     case "dataLoss":
       if (of === "etcd/objects")
         return "The age, at the failure, of the oldest change to an API object that is missing, or 0s.";
-      return "The time between the first and the last acknowledged test write that is missing, or 0s.";
+      return "The time between the first and the last acknowledged test write that is missing, and at least 1s if any is. Otherwise 0s.";
     case "step": {
       const step = actor?.steps[index];
       if (step === undefined) return "";
@@ -143,15 +143,15 @@ const FIXED_INSTRUCTIONS = {
   addNodes: `Provision the machines, until ${WATCH_NODES} lists them.`,
   reconfigure: "Change the setting of each instance, and restart it.",
   addMember:
-    "`etcdctl member add NAME --peer-urls=PEER_URL`, then start it with an empty data directory and `--initial-cluster-state existing`. A member that was only fenced just starts again.",
+    "`etcdctl member add NAME --peer-urls=PEER_URL`, then start it with an empty data directory and `--initial-cluster-state existing`. A fenced member may start with its old data only if etcd was neither restored nor forced into a new cluster; otherwise the old members can form a second cluster.",
   promote: "`etcdctl member promote MEMBER_ID`",
   removeMember: "`etcdctl member remove MEMBER_ID`",
   backup: "`etcdctl --endpoints ENDPOINT snapshot save snapshot.db`",
   fenceEtcd: "Stop these members, and make sure that they cannot start when their machines return.",
   forceNewCluster:
-    "Copy its data directory, restart it with `--force-new-cluster`, and remove the flag once `etcdctl endpoint health` succeeds.",
+    "Make sure that the other members cannot start. Copy its data directory, restart it with `--force-new-cluster`, and remove the flag once `etcdctl endpoint health` succeeds.",
   restore:
-    "Stop the API servers. For each member, `etcdutl snapshot restore snapshot.db --data-dir NEW_DIR --name NAME --initial-cluster MEMBERS --initial-advertise-peer-urls PEER_URL --bump-revision 1000000000 --mark-compacted`. Then restart etcd and the control plane.",
+    "Stop the API servers and all etcd members. For each member, `etcdutl snapshot restore snapshot.db --data-dir NEW_DIR --name NAME --initial-cluster MEMBERS --initial-advertise-peer-urls PEER_URL --bump-revision 1000000000 --mark-compacted`. Then start etcd with NEW_DIR as its data directory, and restart the control plane.",
   deleteKeys: "`etcdctl del --prefix PREFIX`",
   compact: "`etcdctl compact REVISION`",
   defragment: "`etcdctl defrag --endpoints ENDPOINT`",

@@ -47,6 +47,15 @@ describe("the drill patroni-city-lost", () => {
     );
   });
 
+  it("does not pass if an early repair leaves differences unexplained", async () => {
+    const { stdout } = await compare(({ expected, id }) => (id === "repair" ? "10s" : expected));
+    expect(stdout).toMatch(/^WARN.*differs once it uses the measured times/s);
+  });
+
+  it("warns of a second etcd cluster, and counts a single lost write", () => {
+    expect(workspace.read("p/drill.html")).toMatch(/form a second cluster.*at least 1s if any is/s);
+  });
+
   it("is compared across midnight and calibrated, and its sheet stays", async () => {
     const { steps, expected } = JSON.parse(recorded("drills/patroni-city-lost.json"));
     const clock = (seconds: number): string =>
@@ -68,7 +77,7 @@ describe("the drill patroni-city-lost", () => {
       ["to switch db over to a", "", "not reached"],
     ]);
     expect(workspace.read("p/calibrated.yaml")).toMatch(
-      /duration: 23s .*from p\/drill.csv:15.*over to a failed/s,
+      /duration: 23s .*from p\/drill.csv:15.*over to a failed.*decidesResult: true/s,
     );
     const sheet = workspace.read("p/drill.csv");
     expect((await drill("p.yaml", "--out", "p")).code).toBe(2);
