@@ -12,7 +12,6 @@ import { TAINT_KEY_TO_BE_DELETED } from "../../kube/api/well-known.js";
 import { centreWithApi } from "../api-servers/api-access.js";
 import type { ApiClient, ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
-import { isArrivedJob, replacementOf } from "./arrived-jobs.js";
 import type { Group, NodeGroups } from "./node-groups.js";
 import { protectedUntilUs } from "./rules/karpenter/pods.js";
 
@@ -183,7 +182,7 @@ export class NodeRemovals {
 
   /** Evicts the pod or, with `forcedWithinUs`, deletes it without regard to its budgets. */
   #remove(pod: PodRecord, removal: Removal, forcedWithinUs?: Micros): void {
-    const { sim, observer, model } = this.#core;
+    const { sim, observer } = this.#core;
     const { cause, gracePeriodUs: limitUs } = removal.termination ?? {};
     const isForced = forcedWithinUs !== undefined;
     if (cause !== undefined) observer.evicting(pod, isForced ? { ...cause, forcedAfterUs: limitUs } : cause);
@@ -193,8 +192,6 @@ export class NodeRemovals {
       : ({ type: "evictPod", pod: pod.id } as const);
     this.#client.submit(write, (outcome) => {
       if (outcome === "conflict") removal.retryUs = retryUs;
-      if (outcome === "ok" && isArrivedJob(model, pod))
-        this.#client.submit({ type: "createPod", pod: replacementOf(pod) });
     });
   }
 

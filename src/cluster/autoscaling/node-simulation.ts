@@ -15,7 +15,6 @@ import { registryWith } from "../../policies/registry.js";
 import type { ClusterCore } from "../core.js";
 import { ClusterDevices } from "../scheduler/cluster-devices.js";
 import type { PodRecord, Writable } from "../store/records.js";
-import { isArrivedJob } from "./arrived-jobs.js";
 import { ClusterSimulation } from "./rules/cluster-autoscaler/simulation.js";
 import { taggedOnly } from "./rules/cluster-autoscaler/template-tags.js";
 import type { NodeTemplate, PodFacts } from "./rules/cluster-autoscaler/types.js";
@@ -178,7 +177,6 @@ export class NodeSimulations {
     };
     if (owner.kind !== "None")
       facts.owner = { kind: owner.kind, uid: `${owner.kind}/${owner.id}`, exists: true };
-    else if (isArrivedJob(this.#core.model, pod)) facts.owner = { kind: "Job", uid: pod.name, exists: true };
     if (deletingUs >= 0) facts.deleted = { atUs: deletingUs, gracePeriodUs };
     return facts;
   };

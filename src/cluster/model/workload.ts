@@ -36,8 +36,6 @@ export interface ArrivalClass {
   readonly logged?: LoggedJob;
   /** How long the pod's containers run, in µs; undefined if they never finish. */
   readonly durationUs?: Variate;
-  /** Set if the template is that of a Job. A node autoscaler may move such pods. */
-  readonly isJob?: true;
 }
 
 /** What is wrong with the application in a revision of a workload. */

@@ -9,12 +9,11 @@ import { type Micros, parseDuration } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
 import { listText } from "../../base/words.js";
 import type { ArrivalClass, ArrivalModel } from "../../cluster/model/workload.js";
-import { LABEL_QUEUE_NAME } from "../../kube/api/kueue.js";
 import type { Node } from "../../kube/api/nodes.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodTemplate } from "../../kube/api/pods.js";
 import { ANNOTATION_OPERATOR } from "../../kube/api/well-known.js";
-import { type Job, userOf } from "../../kube/api/workloads.js";
+import type { Job } from "../../kube/api/workloads.js";
 import type { Field } from "../../kube/read/field.js";
 import { expandPaths, type FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
@@ -39,7 +38,6 @@ import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snaps
 import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { timeLimitSeconds } from "../../policies/kueue/jobs.js";
 import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
 import { pathBeside, shownPath } from "../paths.js";
@@ -358,12 +356,7 @@ function classesFrom(
     nativeSidecars: context.nativeSidecars,
   });
   const templates = admitObjects(injected, admissionOptions(context), problems).flatMap((object) =>
-    object.kind === expectedKind
-      ? templateOf(
-          object,
-          admissionObjects.some(({ kind }) => kind === "LocalQueue"),
-        )
-      : [],
+    object.kind === expectedKind ? templateOf(object) : [],
   );
   if (templates.length === 0 || (key === "job" && templates.length > 1)) {
     const message = key === "job" ? "expected a file with one Job" : "expected a file with Pods";
@@ -376,7 +369,6 @@ function classesFrom(
     namespace,
     template,
     ...(job && { job, ...annotatedDuration(job) }),
-    ...(key === "job" && { isJob: true as const }),
     ...(durationUs === undefined ? {} : { durationUs }),
   }));
 }
@@ -393,20 +385,14 @@ function annotatedDuration(job: Job): Pick<ArrivalClass, "durationUs"> {
   return value === undefined ? {} : { durationUs: { kind: "constant", value } };
 }
 
-/** A Job with one pod arrives as a bare pod, unless it is a gang, has a user or a time limit, or Kueue may manage it. */
-function templateOf(object: KubernetesObject, hasQueues: boolean): NamedTemplate[] {
+function templateOf(object: KubernetesObject): NamedTemplate[] {
   const { name, namespace } = object.metadata;
   if (object.kind === "Pod") {
     const { labels, annotations } = object.metadata;
     return [{ name, namespace, template: { labels, annotations, spec: object.spec } }];
   }
   if (object.kind !== "Job") return [];
-  const isSinglePod =
-    object.parallelism === 1 && (object.completions ?? 1) === 1 && object.gang === undefined;
-  const isDescribed = userOf(object.metadata) !== undefined || Number.isFinite(timeLimitSeconds(object));
-  if (!isSinglePod || isDescribed || hasQueues || object.metadata.labels[LABEL_QUEUE_NAME] !== undefined) {
-    const job = { ...object, status: { succeeded: 0, failed: 0 } };
-    return [{ name, namespace, template: object.template, job }];
-  }
-  return [{ name, namespace, template: object.template }];
+  return [
+    { name, namespace, template: object.template, job: { ...object, status: { succeeded: 0, failed: 0 } } },
+  ];
 }

@@ -36,11 +36,7 @@ const arrivalProcess = exactlyOne({
 });
 
 const arrivalSource = {
-  job: path
-    .describe(
-      "A manifest with one Job. Each arrival is a copy of the Job. A Job with one pod and without a gang, a time limit or a Kueue queue arrives as a bare pod.",
-    )
-    .optional(),
+  job: path.describe("A manifest with one Job. Each arrival is a copy of the Job.").optional(),
   pods: path
     .describe("A manifest with one or more Pods. Each arrival is a copy of one of them, chosen at random.")
     .optional(),
