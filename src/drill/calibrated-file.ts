@@ -50,8 +50,8 @@ export function calibratedText(
   }
   const name = `${metadata.name.slice(0, NAME_LENGTH_MAX)}-calibrated`;
   const assumptions = unexplained.map((text) => ({
-    text: `the drill's unexplained difference does not recur: ${text}`,
-    decidesResult: true as const,
+    text: `no input explains this result of the drill: ${text}`,
+    unexplained: true as const,
   }));
   const heading = [`Question: what does ${metadata.name} predict with the times that were measured?`];
   return scenarioText({ name, heading, spec: mappingAt(spec), comments, assumptions, formats: {} });

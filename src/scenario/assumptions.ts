@@ -39,9 +39,18 @@ export function addFieldAssumption(place: Place, field: string, text: string, pr
 
 /** Records the entries of `spec.assumptions`. `place` is the position of `spec`. */
 export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problems: Problems): void {
-  for (const [index, { text, field, decidesResult, accepts, placeholder }] of (
+  for (const [index, { text, field, decidesResult, accepts, placeholder, unexplained }] of (
     spec.assumptions ?? []
   ).entries()) {
+    if (unexplained) {
+      addProblem(
+        place,
+        ["assumptions", index],
+        { message: text, severity: "warning", isUnmodelled: true },
+        problems,
+      );
+      continue;
+    }
     if (placeholder !== undefined) {
       const path = placeholderPath(spec, field ?? "", placeholder);
       if (field === undefined)

@@ -7,6 +7,7 @@ import type { ClusterFacts } from "./facts.js";
 export interface Guess {
   readonly text: string;
   readonly decidesResult?: true;
+  readonly unexplained?: true;
   /** The path below `spec` at which the user can correct it. */
   readonly field?:
     | keyof ScenarioFields

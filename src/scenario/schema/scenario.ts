@@ -132,6 +132,11 @@ const assumption = z.strictObject({
     "A value to replace. The entry counts only while `field` has it, and the verdict says so. In `field`, `[]` is any item of a list, and `[WORD]` any with that name or key.",
   ),
   decidesResult: optional(flag, "If `true`, the summary states it beside the verdict.", false),
+  unexplained: optional(
+    flag,
+    "If `true`, `text` is something that a drill has shown and the model lacks, so that no result is a PASS.",
+    false,
+  ),
   accepts: optional(
     z.enum(SIMPLIFICATION_NAMES),
     "A simplification of the model that you have checked elsewhere, so that a result that relies on it can pass.",

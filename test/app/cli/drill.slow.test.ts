@@ -77,7 +77,7 @@ describe("the drill patroni-city-lost", () => {
       ["to switch db over to a", "", "not reached"],
     ]);
     expect(workspace.read("p/calibrated.yaml")).toMatch(
-      /duration: 23s .*from p\/drill.csv:15.*over to a failed.*decidesResult: true/s,
+      /duration: 23s .*from p\/drill.csv:15.*over to a failed.*unexplained: true/s,
     );
     const sheet = workspace.read("p/drill.csv");
     expect((await drill("p.yaml", "--out", "p")).code).toBe(2);
