@@ -114,6 +114,16 @@ describe("a scenario that extends another", () => {
     expect(warningsOf(before)).toEqual([]);
   });
 
+  it.each([
+    ["topology: { links: }", "drops every inherited item"],
+    [
+      `actors: [{ name: ${specOf(DISASTER, "seed: x")?.actors?.[0]?.name}, do: [{ wait: 1m }] }]`,
+      /drops \d+ steps?/,
+    ],
+  ])("warns of what %s removes", (patch, text) => {
+    expect(messages(load(DISASTER, patch)).join()).toMatch(text);
+  });
+
   it("replaces or empties a list of named items on request", () => {
     const spec = specOf(
       DISASTER,

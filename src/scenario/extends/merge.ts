@@ -48,6 +48,19 @@ function mergedMapping(
     const field = storedKey(written, fields);
     const key = unmatched.get(field ?? written) ?? written;
     unmatched.delete(field ?? written);
+    // YAML reads a key whose items are all commented out as null.
+    if (
+      member.type === "scalar" &&
+      member.value === null &&
+      base.get(key)?.type === "list" &&
+      hasOtherKeys(key)
+    )
+      addProblem(
+        member.place,
+        [],
+        { message: 'this drops every inherited item; write "[]" to confirm', severity: "warning" },
+        problems,
+      );
     if (PATCH_KEYS.test(written)) checkDirective(written, member, problems);
     else if (!isRemoval(member))
       members.set(key, merged(base.get(key), member, schemasBelow(schemas, written), problems));
@@ -99,7 +112,8 @@ function mergedList(base: readonly Tree[], patch: ListTree, schemas: Schemas, pr
 function warnOfDroppedItems(base: readonly Tree[], patch: ListTree, problems: Problems): void {
   const { items, place } = patch;
   const list = place.at.at(-1);
-  const hasKeys = hasOtherKeys(list) || base.some((item) => nameOf(dataOf(item), list) !== undefined);
+  const hasKeys =
+    list === "do" || hasOtherKeys(list) || base.some((item) => nameOf(dataOf(item), list) !== undefined);
   if (!hasKeys || items.length === 0 || items.some(directiveOf) || mergesItems(patch)) return;
   const dropped = droppedText(base.map(dataOf), items.map(dataOf), list);
   if (dropped === undefined) return;
@@ -109,6 +123,8 @@ function warnOfDroppedItems(base: readonly Tree[], patch: ListTree, problems: Pr
 
 /** Names the items of `base` that `items` lacks, or else a field that a repeated item lacks, such as a timeout. */
 function droppedText(base: readonly unknown[], items: readonly unknown[], list: unknown): string | undefined {
+  if (list === "do")
+    return items.length < base.length ? countText(base.length - items.length, "step") : undefined;
   const unmatched = groupedBy(items, (item) => keyOf(item, list));
   const pairs = base
     .filter((item) => hasOtherKeys(list) || nameOf(item, list) !== undefined)
