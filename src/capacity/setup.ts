@@ -2,6 +2,7 @@
 
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model, PolicyModel } from "../cluster/model/model.js";
+import { modelForPolicy } from "../cluster/under-policy.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
@@ -80,9 +81,9 @@ export async function setUpPlan(
     // The plan places the pods of other schedulers itself, and lists that among its assumptions.
     hidesWarning: ({ isUnknownScheduler }) => isUnknownScheduler === true,
   });
-  const { model, policies } = base.compiled;
-  const [policy] = policies;
+  const [policy] = base.compiled.policies;
   if (policy === undefined) throw new BadInput([`${opened.file}: expected a policy`]);
+  const model = modelForPolicy(base.compiled.model, policy);
   const usage = options.usage && loadUsage(options.usage);
   const percentile = percentileOf(options);
   // With several clusters, the trials show the replicas of each.
