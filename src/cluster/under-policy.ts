@@ -23,6 +23,11 @@ export function modelForRun(all: Model, policy: PolicyModel, replication: number
   return withOwnActors({ ...model, failures });
 }
 
+/** Turns on the metrics by which policies are ranked under a failure. */
+export function measuringBeforeFailure(model: Model): Model {
+  return { ...model, metrics: { ...model.metrics, beforeFailure: true } };
+}
+
 /** The remaining actors lose their condition, so that they also act in a paired run without the failure. */
 function withOwnActors(model: Model): Model {
   if (!model.actors.some(({ onlyWith }) => onlyWith)) return model;

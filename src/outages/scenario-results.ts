@@ -16,6 +16,8 @@ import { failureOfRun, separateFailuresOf } from "../experiments/statistics/fail
 import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.js";
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
+import type { TriedPolicy } from "./choices/loss-trials.js";
+import type { PolicyNeed } from "./choices/policy-needs.js";
 import { recoveryTable, worstTable } from "./recovery-table.js";
 import type { PlacementFindings } from "./risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "./trial-facts.js";
@@ -119,6 +121,10 @@ export interface ScenarioResults {
   readonly recovery?: readonly RecoveryTable[];
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
+  /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */
+  readonly tried?: readonly TriedPolicy[];
+  /** Set with `--survive`. */
+  readonly needs?: readonly PolicyNeed[] | undefined;
 }
 
 export interface SyncStore {

@@ -4,6 +4,7 @@ import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js
 import type { RunRow } from "../experiments/results/study-runs.js";
 import type { StudyHead } from "../experiments/results/study-tables.js";
 import type { Tuning } from "../experiments/results/tuning.js";
+import type { Recovery } from "../experiments/statistics/slower-recovery.js";
 import type { StudySummary } from "../experiments/statistics/study-summary.js";
 import type { LayoutsView } from "../outages/choices/layouts-view.js";
 import type { EtcdCause } from "./etcd-causes.js";
@@ -17,6 +18,8 @@ export interface StudyDetails {
   /** The rows of cells.csv, one for each run. */
   readonly runs: readonly RunRow[];
   readonly verdicts: readonly VariantVerdict[];
+  /** If the study tunes the scheduler: the longest RTO of each variant in the study's own runs. */
+  readonly worstRtos?: readonly (Recovery & { readonly isLessSafe: boolean })[];
   /** Set if the study tunes the scheduler. */
   readonly tuning?: Tuning;
 }

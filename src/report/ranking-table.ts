@@ -1,10 +1,14 @@
 /** The table of a comparison, for the terminal and the page: a row for each policy or variant. */
+
+import { wholeRunMetric } from "../base/metrics/before-failure.js";
 import { isJobMetric } from "../base/metrics/job-metrics.js";
 import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
 import { counted } from "../base/text-table.js";
+import { listText } from "../base/words.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
 import type { Fault, PolicyChoice, PolicyFigures } from "../outages/choices/policy-choice.js";
 import { gainOf } from "../outages/choices/policy-doubts.js";
+import { lossesText } from "./plan/words.js";
 import { rtoCell } from "./recovery-text.js";
 import { EXACT_SENTENCES, showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText, waitText } from "./summary/spread.js";
@@ -40,7 +44,12 @@ const LOG_TITLES: Readonly<Record<string, string>> = {
 /** It starts with the metric that decided the `choice`, or else with the first. */
 export function rankingTable(
   rankings: readonly Ranking[],
-  { choice, rankedUnder, runs: replications }: Partial<Pick<Summary, "choice" | "rankedUnder" | "runs">> = {},
+  {
+    choice,
+    rankedUnder,
+    runs: replications,
+    terms,
+  }: Partial<Pick<Summary, "choice" | "rankedUnder" | "runs" | "terms">> = {},
 ): RankingTable | undefined {
   const first = (choice && gainOf(choice, rankings)?.ranking) ?? rankings[0];
   if (first === undefined) return undefined;
@@ -61,7 +70,10 @@ export function rankingTable(
     const isMarked = kind !== "deciding" && !first.isExact;
     const cell = (row: RankedRow): string =>
       isMarked ? withMark(meanCell(row, ranking), row) : meanCell(row, ranking);
-    return { ...column(kind, title, ranking, cell), ...(ranking.metric === "cost" && { note: COST_NOTE }) };
+    return {
+      ...column(kind, title, ranking, cell),
+      ...(wholeRunMetric(ranking.metric) === "cost" && { note: COST_NOTE }),
+    };
   };
   const figures = figureColumns(choice?.figures ?? [], first, isLog);
   const hasRto = figures.some(({ kind }) => kind === "rto");
@@ -79,6 +91,7 @@ export function rankingTable(
   );
   const marks = significanceNote(first.comparisons);
   const columns = [
+    ...needColumns(choice?.figures ?? []),
     meanColumn("deciding", first),
     ...(first.isExact
       ? []
@@ -108,7 +121,7 @@ export function rankingTable(
     columns,
     notes: [
       ...(first.isExact ? EXACT_SENTENCES : basis),
-      ...(hasRto && first.metric === "nodesUsed" ? ["A node that is down is not in use."] : []),
+      ...(hasRto ? challengeNotes(choice, terms) : []),
       ...(columns.some(({ note }) => note === COST_NOTE) ? [COST_NOTE] : []),
       ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
         ? ["> is a lower bound: the runs in parentheses ended too early."]
@@ -116,6 +129,31 @@ export function rankingTable(
       ...tieSentences({ ...first, rows: contenders }, runsNoun).slice(0, TIES_MAX),
     ],
   };
+}
+
+function challengeNotes(choice: PolicyChoice | undefined, terms: Summary["terms"]): string[] {
+  const { survivals = [], policies = [] } = choice?.challenge ?? {};
+  const owners = policies.length === choice?.ranked.length ? "" : ` of ${listText(policies, 4)}`;
+  return policies.length === 0
+    ? []
+    : [`The worst RTO${owners} covers the loss of ${lossesText(survivals, terms)}.`];
+}
+
+function needColumns(figures: readonly PolicyFigures[]): RankingColumn[] {
+  const needs = figures.flatMap(({ need }) => need ?? []);
+  const price = needs.find((one) => one.price)?.price;
+  const nodes = needs.map((one) =>
+    one.nodes === null ? NONE : `${one.nodes}${one.isUnconfirmed ? " (not confirmed)" : ""}`,
+  );
+  const columns: RankingColumn[] = [
+    { kind: "figure", title: "Nodes needed", fault: "survival", cells: nodes },
+    {
+      kind: "figure",
+      title: price?.perMonth === null ? "Price" : "Price a month",
+      cells: needs.map((one) => one.price?.text ?? NONE),
+    },
+  ];
+  return needs.length === 0 ? [] : columns.slice(0, price ? 2 : 1);
 }
 
 /** Such a comparison shows the metrics that papers publish. */
@@ -130,7 +168,8 @@ function figureColumns(
   isLog: boolean,
 ): (RankingColumn & { metric: string })[] {
   const hasMisses = figures.some(({ missedObjectives }) => missedObjectives > 0);
-  const hasPending = !isLog || figures.some(({ pendingPods }) => pendingPods);
+  const hasPending =
+    !(isLog || figures.some(({ slowest }) => slowest)) || figures.some(({ pendingPods }) => pendingPods);
   const cellsOf = (text: (one: PolicyFigures) => string | null): string[] =>
     figures.map((one) => text(one) ?? NONE);
   const columns: (RankingColumn & { metric: string })[] = [

@@ -1,7 +1,7 @@
 /** Tests what a comparison recommends, and how its table describes the runs behind that. */
 import { describe, expect, it } from "vitest";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
-import { slowerRecovery, slowestRecovery } from "../../src/experiments/statistics/slower-recovery.js";
+import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.js";
 import { rankingTable } from "../../src/report/ranking-table.js";
 import { slowerSentence } from "../../src/report/summary/choice-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
@@ -114,7 +114,7 @@ describe("the price of a policy in a failure", () => {
     const runs = runsOf({ slow: [378, 9], default: [60, 8], packed: [378, 5] }, "nodesUsed");
     const declaredMetrics = [{ metric: "nodesUsed", of: "cluster" }];
     const { verdict } = summaryOf(inputOf(runs, [], { declaredMetrics }));
-    expect(verdict.headline).toContain(`than slow (a mean that includes the failure), but ${price}`);
+    expect(verdict.headline).toContain(`than slow, but ${price}`);
   });
 
   it("is named if no policy meets every objective", () => {
@@ -133,9 +133,9 @@ describe("the price of a policy in a failure", () => {
 
 describe("the price of a variant in a failure", () => {
   const recovery = (name: string, times: readonly number[], isLasting = false) =>
-    slowestRecovery(
+    recoveriesOf(
       name,
-      times.map((seconds, nth) => runOf(nth, [{ name: "cart", seconds, isLasting }])),
+      times.map((seconds, nth) => [runOf(nth, [{ name: "cart", seconds, isLasting }])]),
     );
   const usual = recovery("old", [55, 60]);
 
@@ -145,7 +145,7 @@ describe("the price of a variant in a failure", () => {
   ])("is named for %s", (_, own, course) => {
     const slower = slowerRecovery(own, usual);
     expect(slower && slowerSentence(slower)).toBe(
-      `With new, shop/cart ${course}; the worst RTO with old is 1m.`,
+      `With new, shop/cart ${course}; its worst RTO with old is 1m.`,
     );
   });
 

@@ -22,6 +22,7 @@ const SHIMS = [
   [/^node:(?:crypto|os|url|util|v8)$/, "node.ts"],
   [/\/(?:package-files|base\/version)\.js$/, "package.ts"],
   [/\/policies\/load\.js$/, "policies.ts"],
+  [/\/policy-plans\.js$/, "policy-plans.ts"],
   [/\/pool\.js$/, "pool.ts"],
   [/\/checkout\.js$/, "checkout.ts"],
   [/\/lazy-dependencies\.js$/, "lazy-dependencies.ts"],

@@ -56,6 +56,7 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut.slow",
       "laws/nothing-crosses-a-cut-places.slow",
       "laws/figures-agree.slow",
+      "laws/harm-is-no-gain.slow",
       "laws/one-store.slow",
       "laws/overload.slow",
       "cluster/load/steady-load.slow",

@@ -35,6 +35,7 @@ export async function runAndShow(
       ...poolOf(options),
       signal,
       resume,
+      onSearching: () => new Promise((resolve) => setImmediate(resolve)),
       onSetAside: terminal.err,
       ...(out !== undefined && { out }),
       ...(shard !== undefined && { shard }),

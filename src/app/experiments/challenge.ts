@@ -11,6 +11,7 @@ import type { ExperimentInputOptions } from "../../experiments/input/options.js"
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 import type { ChosenRun, PlacementFindings } from "../../outages/risks.js";
 import { withPoolCount } from "../../scenario/pool-counts.js";
+import { knownRuns } from "./policy-trials.js";
 import type { WitnessBases } from "./witness-files.js";
 
 /** It is plain data, which a shard stores. */
@@ -28,17 +29,10 @@ export async function challengeScenario(
   { progressOf, ...runner }: FollowUpOptions,
 ): Promise<ChallengedScenario> {
   const { model, policies } = version.compiled;
-  const ended = new Map(
-    outcomes.map((one) => [`${policies[one.policyIndex]?.name}/${one.replication}`, one]),
-  );
-  const known = (policy: string, replication: number): CompactRun | undefined => {
-    const outcome = ended.get(`${policy}/${replication}`);
-    return outcome?.status === "done" ? outcome.read() : undefined;
-  };
   const onProgress = progressOf?.("other placements");
   const challenge = await challengePlacements(opened, version, {
     ...runner,
-    known,
+    known: knownRuns(version, outcomes),
     ...(onProgress && { onProgress }),
   });
   // A search that was interrupted must not look like one that found nothing.

@@ -5,21 +5,19 @@
 
 import { present } from "../../base/assert.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { valueIndicesOf } from "../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
-import { studyRankings, variantNamer } from "../../experiments/results/rankings.js";
+import { studyRankings } from "../../experiments/results/rankings.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
-import type { Entrant, Tuning } from "../../experiments/results/tuning.js";
+import type { Confirmation, Entrant, Tuning } from "../../experiments/results/tuning.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
-import { slowerRecovery, slowestRecovery } from "../../experiments/statistics/slower-recovery.js";
+import { recoveriesOf, roundsOf, slowerRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { isExactRun } from "../../experiments/statistics/summary.js";
 import { formatPath } from "../../kube/read/field.js";
 import { clairvoyantAmong, lenientAmong } from "../../scenario/plugin-points.js";
 import { isTuningPath } from "../../scenario/tuning-paths.js";
-import type { ChallengedVariant } from "./study-challenges.js";
 import type { JudgedHead } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 
@@ -37,11 +35,9 @@ export async function confirmWinner(
   head: StudyHead,
   extend: ExtendStudy,
   ended: readonly EndedRun<StudyRun>[],
-  challenged: readonly ChallengedVariant[],
+  entrants: readonly [baseline: Entrant, winner: Entrant],
   { progressOf, ...runner }: FollowUpOptions,
-): Promise<Tuning | undefined> {
-  const entrants = entrantsOf(head, summariseStudy(head, ended, challenged));
-  if (entrants === undefined) return { outcome: "noWinner" };
+): Promise<Extract<Tuning, Confirmation> | undefined> {
   const [baseline, winner] = entrants;
   const turnsIn = ({ separateFailures }: StudyHead, { variant }: Entrant): number =>
     Math.max(1, separateFailures?.[variant]?.length ?? 1);
@@ -89,7 +85,7 @@ export async function confirmWinner(
   );
   const done = outcomes.filter((run) => run.status === "done");
   if (done.length < outcomes.length) return undefined;
-  const pair = studyOfPair(extended, entrants);
+  const pair = studyOfPair({ ...extended, primary: head.primary, also: head.also }, entrants);
   const { summary, choice } = summariseStudy(pair, done);
   const isHeld = choice.passes && choice.chosen.join() === "winner";
   const values = done.flatMap(({ variant: index, replication, read }) => {
@@ -113,11 +109,13 @@ export async function confirmWinner(
     const studied = ended.filter(
       (run) => run.variant === variant && head.policies[run.policyIndex] === policy,
     );
-    const runs = [...studied, ...done.filter((run) => run.variant === index)];
-    return slowestRecovery(
-      name,
-      runs.flatMap((run) => (run.status === "done" ? run.read() : [])),
-    );
+    const roundsIn = (runs: readonly EndedRun<StudyRun>[], { separateFailures }: StudyHead) =>
+      roundsOf(
+        runs.flatMap((run) => (run.status === "done" ? { ...run.read(), replication: run.replication } : [])),
+        separateFailures?.[variant]?.length,
+      );
+    const fresh = done.filter((run) => run.variant === index);
+    return recoveriesOf(name, [...roundsIn(studied, head), ...roundsIn(fresh, extended)]);
   });
   const risk = choice.risk && { ...choice.risk, name: winner.name, rival: baseline.name };
   const doubts = {
@@ -138,27 +136,6 @@ export async function confirmWinner(
   };
   if (!isHeld) return { outcome: "notHeld", ...trial };
   return { outcome: "held", ...trial, exported: opened.exportedPolicy(winner.variant, winner.policy) };
-}
-
-/** Returns the baseline and the winner, or undefined if the study has no other winner than the baseline. */
-function entrantsOf(
-  head: StudyHead,
-  { summary, choice }: ReturnType<typeof summariseStudy>,
-): [Entrant, Entrant] | undefined {
-  const nameOf = variantNamer(head);
-  const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
-  if (best === undefined || !choice.passes) return undefined;
-  // The baseline keeps the winner's other settings, so that the gain from more nodes is not credited to the scheduler.
-  const indices = valueIndicesOf(head);
-  const untuned = indices[best.variant]?.map((value, axis) => (head.tunedAxes?.includes(axis) ? 0 : value));
-  const variant = indices.findIndex((one) => one.join() === untuned?.join());
-  const entrant = (variant: number, policy: string): Entrant => ({
-    variant,
-    policy,
-    name: nameOf({ variant, policy }),
-  });
-  const baseline = entrant(variant, present(head.policies[0], "a study has a policy"));
-  return baseline.name === nameOf(best) ? undefined : [baseline, entrant(best.variant, best.policy)];
 }
 
 /** One alternative of an axis can set both the scheduler's fields and others, such as the number of nodes. */

@@ -12,6 +12,11 @@ import type { EtcdReplication } from "../../etcd/standalone/results.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { type EtcdStudyOptions, openEtcdStudy } from "../../experiments/input/open-etcd-study.js";
 import type { Table } from "../../experiments/results/columns.js";
+import {
+  DIFFERENCES_FILE,
+  differencesCsv,
+  rankedDifferences,
+} from "../../experiments/results/differences.js";
 import type { EtcdExperimentResult, EtcdJob } from "../../experiments/results/etcd-result.js";
 import { ETCD_TABLES, writeEtcdResult } from "../../experiments/results/etcd-tables.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
@@ -94,13 +99,14 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
           inputs,
           verdicts,
           [reportFile(etcdReport(details, verdicts, inputs.command))],
-          [diagnosesOf(result)],
+          [diagnosesOf(result), differencesCsv(rankedDifferences(rankings))],
         ),
     };
   },
   files: ({ objectives }) => [
     ...ETCD_TABLES,
     DIAGNOSES_FILE,
+    DIFFERENCES_FILE,
     REPORT_FILE,
     ...(objectives.length > 0 ? [OBJECTIVES_FILE] : []),
   ],

@@ -46,7 +46,11 @@ export async function openFile(
   // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
   if (kind === "Study" || kind === "EtcdStudy")
-    refuseOptions(options, ["tryFixes", "margins"], `expected a file of kind Scenario, got ${kind}`);
+    refuseOptions(
+      options,
+      ["tryFixes", "margins", "survive"],
+      `expected a file of kind Scenario, got ${kind}`,
+    );
   if (kind === "EtcdStudy") {
     const unsupported = [
       "eachFailure",
@@ -83,7 +87,7 @@ export async function openComparison(
   if (files.length === 1) return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
   refuseOptions(
     options,
-    ["primary", "until", "margins"],
+    ["primary", "until", "margins", "survive"],
     `expected one scenario, got ${files.length} layouts`,
   );
   return (await import("./layouts.js")).openLayoutsExperiment(files, options);

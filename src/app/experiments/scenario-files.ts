@@ -2,10 +2,19 @@
 
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { type Destination, type RunFilesOptions, writeRunFiles } from "../../experiments/results/csv.js";
+import {
+  DIFFERENCES_FILE,
+  detailedDifferences,
+  differencesCsv,
+  rankedDifferences,
+} from "../../experiments/results/differences.js";
 import type { ResultFile } from "../../experiments/results/results-folder.js";
 import type { WritableRun } from "../../experiments/results/run-table.js";
 import type { ExperimentResult } from "../../experiments/runner/experiment.js";
+import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
+import { NEEDS_FILE, needsCsv } from "../../outages/choices/policy-needs.js";
 import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -17,6 +26,8 @@ import { explainStates } from "../../report/states.js";
 export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
   readonly improvements?: Improvements | undefined;
   readonly margins?: Margins | undefined;
+  /** Set if policies were compared. */
+  readonly compared?: Pick<ScenarioResults, "rankings" | "comparison" | "tried" | "needs"> | undefined;
   /** The content of recovery.csv. */
   readonly recovery?: readonly RecoveryTable[] | undefined;
   /** Gives diagnoses.csv the lines of the settings. */
@@ -27,7 +38,7 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
 export function writeResult(
   destination: Destination,
   result: ExperimentResult<WritableRun>,
-  { recovery = [], improvements, margins, settingLines, ...options }: WriteOptions,
+  { recovery = [], improvements, margins, compared, settingLines, ...options }: WriteOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
   const diagnosed = result.replications.map((run) => ({
@@ -38,6 +49,11 @@ export function writeResult(
     [DIAGNOSES_FILE]: [diagnosesCsv(["policy", "replication"], diagnosed)],
     [RECOVERY_FILE]: recoveryCsv(recovery),
     [IMPROVEMENTS_FILE]: improvementsCsv(improvements),
+    [DIFFERENCES_FILE]: compared
+      ? [differencesCsv(rankedDifferences(compared.rankings ?? []), detailedDifferences(compared.comparison))]
+      : [],
+    [LOSSES_FILE]: lossesCsv(compared?.tried),
+    [NEEDS_FILE]: needsCsv(compared?.needs),
     [MARGINS_FILE]: marginsCsv(margins),
   };
   return writeRunFiles(destination, result, { ...options, analyses }, extra);

@@ -3,9 +3,12 @@
  * compare` use it for a Scenario file, and for a single variant of a Study.
  */
 
+import { commandLine } from "../../base/command-line.js";
+import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import { measuringBeforeFailure } from "../../cluster/under-policy.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { unsettledWarnings, untilSettled } from "../../experiments/execution/until-settled.js";
@@ -22,6 +25,7 @@ import type { ExperimentInputOptions } from "../../experiments/input/options.js"
 import { checkMeasured } from "../../experiments/input/primary.js";
 import { inputsOfScenario, policyFiles, replicationCommand } from "../../experiments/input/provenance.js";
 import type { ExperimentInputs } from "../../experiments/results/csv.js";
+import { DIFFERENCES_FILE } from "../../experiments/results/differences.js";
 import { unmeasuredWarnings } from "../../experiments/results/rankings.js";
 import { renderRun } from "../../experiments/results/rendered-runs.js";
 import type { RenderedRun } from "../../experiments/results/run-table.js";
@@ -36,11 +40,15 @@ import {
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
-import { planRuns } from "../../experiments/runner/runs.js";
+import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { constantWarnings, withChosenRuns } from "../../experiments/statistics/summary.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials.js";
+import { gainOf } from "../../outages/choices/policy-doubts.js";
+import { NEEDS_FILE, type PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
+import { lossKindsOf } from "../../outages/loss-kinds.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
 import { numberedRuns } from "../../outages/risks.js";
 import { type ScenarioResults, scenarioResultsOf } from "../../outages/scenario-results.js";
@@ -59,6 +67,7 @@ import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { ChallengedScenario } from "./challenge.js";
+import { tryContenders, withTrials } from "./policy-trials.js";
 import { reportFile } from "./report-page.js";
 import { writeResult } from "./scenario-files.js";
 import { witnessFiles } from "./witness-files.js";
@@ -93,60 +102,28 @@ interface Setup {
   readonly margins?: Margins;
   readonly until?: number;
   readonly challenged?: ChallengedScenario;
+  /** Whether the policies were given with `--policy`. */
+  readonly namesPolicies?: boolean;
+  /** It is absent if there are no other losses to try, and in older shards. */
+  readonly tried?: readonly TriedPolicy[];
+  readonly needs?: readonly PolicyNeed[] | undefined;
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
-  evaluate(
-    {
-      scenario: planned,
-      until,
-      question,
-      objectives,
-      inputs,
-      warnings,
-      repeat,
-      nodes,
-      skippedPolicies = 0,
-      settingLines,
-      improvements,
-      challenged,
-      margins,
-    },
-    outcomes,
-  ) {
-    // `--until` can add replications.
-    const replications = Math.max(planned.replications, outcomes.length / planned.policies.length);
-    const scenario = { ...planned, replications };
-    const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
-      repeatCommand(repeat, run, nodes),
-    );
-    const chosen = numberedRuns(
-      challenged?.chosenRuns ?? [],
-      separateFailuresOf(scenario.model),
-      replications,
-    );
-    const counted = {
-      ...result,
-      replications: [...result.replications, ...chosen],
-      summary: withChosenRuns(result.summary, chosen),
-    };
-    const verdicts = evaluateObjectives(
-      objectives,
-      result.header.policies,
-      counted.summary,
-      objectiveContext(scenario.model, result.replications),
-    );
-    const hasBusyMargin = margins?.objectives.some((one) =>
-      one.margins.some(({ input }) => input === "busy"),
-    );
-    const report = {
-      ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings, hasBusyMargin),
-      settingLines,
-    };
+  evaluate(setup, outcomes) {
+    const { scenario, until, inputs, warnings, repeat, nodes, skippedPolicies = 0 } = setup;
+    const { settingLines, improvements, challenged, margins, tried } = setup;
+    const { result, verdicts, report: own } = resultsOf(setup, outcomes);
+    const report = tried ? withTrials(own, tried) : own;
     const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
-    const answer = { ...summary, ...(improvements && { improvements }), ...(margins && { margins }) };
+    const answer = {
+      ...summary,
+      ...planHintOf(summary, setup),
+      ...(improvements && { improvements }),
+      ...(margins && { margins }),
+    };
     const { model, eventsOf } = scenario;
     const runWarnings = result.replications.flatMap((run) => run.warnings);
     const details: ScenarioDetails = {
@@ -166,7 +143,9 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ...new Set([
           ...runWarnings,
           ...constantWarnings(result.comparison, result.summary, result.replications),
-          ...(until === undefined ? [] : unsettledWarnings(scenario, result, until)),
+          ...(until === undefined
+            ? []
+            : unsettledWarnings({ ...scenario, replications: result.header.replications }, result, until)),
           ...unmeasuredWarnings(scenario.declaredMetrics ?? [], result.summary),
         ]),
       ],
@@ -179,6 +158,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             events: eventsOf !== undefined,
             inputs,
             recovery: report.recovery,
+            compared: report.policies.length > 1 ? report : undefined,
             settingLines,
             improvements,
             margins,
@@ -190,15 +170,68 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         ),
     };
   },
-  files: ({ scenario }) => [
+  files: ({ scenario, tried }) => [
     ...scenarioTableNames(scenario),
     DIAGNOSES_FILE,
     ...(scenario.model.failures.length > 0 ? [RECOVERY_FILE] : []),
+    ...(scenario.policies.length > 1 ? [DIFFERENCES_FILE] : []),
+    ...(tried ? [LOSSES_FILE] : []),
     REPORT_FILE,
   ],
   describeFailure: ({ scenario, repeat, nodes }, run) =>
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
+
+function resultsOf(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]) {
+  const {
+    scenario: planned,
+    question,
+    objectives,
+    repeat,
+    nodes,
+    settingLines,
+    challenged,
+    margins,
+    needs,
+  } = setup;
+  // `--until` can add replications.
+  const replications = Math.max(planned.replications, outcomes.length / planned.policies.length);
+  const scenario = { ...planned, replications };
+  const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
+    repeatCommand(repeat, run, nodes),
+  );
+  const chosen = numberedRuns(challenged?.chosenRuns ?? [], separateFailuresOf(scenario.model), replications);
+  const counted = {
+    ...result,
+    replications: [...result.replications, ...chosen],
+    summary: withChosenRuns(result.summary, chosen),
+  };
+  const verdicts = evaluateObjectives(
+    objectives,
+    result.header.policies,
+    counted.summary,
+    objectiveContext(scenario.model, result.replications),
+  );
+  const hasBusyMargin = margins?.objectives.some((one) => one.margins.some(({ input }) => input === "busy"));
+  const report = {
+    ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings, hasBusyMargin),
+    settingLines,
+    needs,
+  };
+  return { result, verdicts, report };
+}
+
+function planHintOf(
+  { choice, rankings }: Summary,
+  { repeat, needs, namesPolicies }: Setup,
+): Pick<Summary, "planHint"> {
+  const survivals = choice?.challenge?.survivals ?? [];
+  const isByNodes = choice && gainOf(choice, rankings)?.ranking.unit === "nodes";
+  if (!isByNodes || survivals.length === 0 || needs || repeat.variantOf) return {};
+  const policies = namesPolicies ? repeat.policies.flatMap(({ argument }) => ["--policy", argument]) : [];
+  const flag = `--survive ${survivals.join(" ")}`;
+  return { planHint: { flag, command: `${commandLine(["compare", repeat.file, ...policies])} ${flag}` } };
+}
 
 export function scenarioReport(details: ScenarioDetails): RunReport | CompareReport {
   return details.report.policies.length > 1 ? compareReportOf(reportParts(details)) : runReport(details);
@@ -239,7 +272,7 @@ export async function openScenarioExperiment(
   expectRuns?: ExpectRuns,
   from?: FileSource,
 ): Promise<Experiment<ScenarioDetails, Setup, RenderedRun>> {
-  const { variant, replication, nodes = [], until, primary } = options;
+  const { variant, replication, nodes = [], until, primary, survive } = options;
   const opened =
     variant === undefined
       ? await openScenario(file, options, defaultPolicies, from)
@@ -260,6 +293,10 @@ export async function openScenarioExperiment(
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
   if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options);
   if (options.margins === true) checkFollowUp("--margins", file, scenario, options, objectives);
+  if (survive !== undefined) checkSurvive(file, scenario, options);
+  const isChallenged =
+    scenario.policies.length > 1 && replication === undefined && options.eachFailure !== true;
+  const kinds = isChallenged ? lossKindsOf(scenario.model, survive) : [];
   const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
       checkMeasured(primary, run.metrics);
@@ -279,6 +316,7 @@ export async function openScenarioExperiment(
       settingLines,
       skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
       ...(until !== undefined && { until }),
+      ...(kinds.length > 0 && { tried: [], namesPolicies: !isDefaultChoice }),
     },
     plan: until === undefined ? plan : untilSettled(plan, scenario, until),
     source: {
@@ -290,15 +328,17 @@ export async function openScenarioExperiment(
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
   const challenges = options.eachFailure === true && replication === undefined;
-  if (options.tryFixes !== true && options.margins !== true && !challenges) return experiment;
+  if (options.tryFixes !== true && options.margins !== true && !challenges && kinds.length === 0)
+    return experiment;
   return {
     ...experiment,
     followUpFiles: [
       ...(options.tryFixes ? [IMPROVEMENTS_FILE] : []),
       ...(options.margins ? [MARGINS_FILE] : []),
+      ...(survive ? [NEEDS_FILE] : []),
     ],
     ...(!options.tryFixes && !options.margins && { followsUpInShard: "first" }),
-    followUp: async (outcomes, runner) => {
+    followUp: async (outcomes, runner, shard) => {
       const given = [opened, { compiled, objectives }, outcomes, runner] as const;
       const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));
       const improvements =
@@ -312,8 +352,15 @@ export async function openScenarioExperiment(
       const margins =
         options.margins &&
         (await (await import("./margins.js")).marginsOf(...given, challenged ? challenged.chosenRuns : []));
+      const needs =
+        survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
+      const setup = { ...experiment.setup, needs };
+      const tried =
+        kinds.length > 0 &&
+        (await tryContenders(...given, kinds, shard ? undefined : resultsOf(setup, outcomes).report));
       return {
-        ...experiment.setup,
+        ...setup,
+        ...(tried && { tried }),
         ...(challenged && { challenged }),
         ...(margins && { margins }),
         ...(improvements && { improvements }),
@@ -340,10 +387,28 @@ function checkFollowUp(
   if (errors.length > 0) throw new BadInput(errors.map((error) => `${flag}: ${error}`));
 }
 
+function checkSurvive(
+  file: string,
+  { policies }: ScenarioModel,
+  { replication, eachFailure }: ExperimentInputOptions,
+): void {
+  const errors = [
+    policies.length < 2 && "expected at least two policies; for one, use seatrial plan --survive",
+    file === "-" && "expected a file, got the standard input",
+    replication !== undefined && "expected all replications, got only one",
+    eachFailure === true && "cannot be used with --each-failure",
+  ].filter((error) => error !== false);
+  if (errors.length > 0) throw new BadInput(errors.map((error) => `--survive: ${error}`));
+}
+
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */
 function withReportOptions(scenario: ScenarioModel, options: ExperimentInputOptions): ScenarioModel {
   const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
-  return { ...scenario, options: { ...scenario.options, playback, controlRun: true } };
+  const { policies, declaredMetrics = [], model: own } = scenario;
+  const ranksUse = declaredMetrics.length === 0 || declaredMetrics.some(isImprovedByHarm);
+  const model =
+    policies.length > 1 && own.failures.length > 0 && ranksUse ? measuringBeforeFailure(own) : own;
+  return { ...scenario, model, options: { ...scenario.options, playback, controlRun: true } };
 }
 
 /** The single pods of a log would be nine tenths of its report, and say nothing about the waits unless something fails. */

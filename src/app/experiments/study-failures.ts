@@ -78,7 +78,10 @@ function ownObjectives(opened: OpenedStudy, variant: number): Objective[] {
 }
 
 /** If the study has objectives, they replace those of its scenario. */
-function withAppliedObjectives({ study, plan, openedVariant }: OpenedStudy, variant: number): OpenedScenario {
+export function withAppliedObjectives(
+  { study, plan, openedVariant }: OpenedStudy,
+  variant: number,
+): OpenedScenario {
   const opened = openedVariant(variant);
   if (plan.objectives === undefined) return opened;
   const { spec, ...head } = opened.parsed.scenario;

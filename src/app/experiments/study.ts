@@ -4,11 +4,13 @@
  */
 
 import { commandLine } from "../../base/command-line.js";
+import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
+import { measuringBeforeFailure } from "../../cluster/under-policy.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
 import {
@@ -21,6 +23,12 @@ import { findWarmUps } from "../../experiments/execution/study-warm-up.js";
 import { type OpenedStudy, openStudyFile, unknownName } from "../../experiments/input/open-study.js";
 import type { ScenarioOptions } from "../../experiments/input/options.js";
 import { inputsOfStudy, policyFiles } from "../../experiments/input/provenance.js";
+import {
+  DIFFERENCES_FILE,
+  differencesCsv,
+  rankedDifferences,
+  studyDifferences,
+} from "../../experiments/results/differences.js";
 import { OBJECTIVES_FILE } from "../../experiments/results/objective-table.js";
 import { studyRankings } from "../../experiments/results/rankings.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
@@ -41,6 +49,7 @@ import type { RunPlan } from "../../experiments/runner/runner.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
 import { combined, withDoubts } from "../../outages/judgement/judge.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
@@ -50,8 +59,9 @@ import { REPORT_FILE } from "../../report/report-file-name.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
-import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
+import type { ExtendStudy } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
+import { findSafeWinner, type TunedStudy } from "./safe-winner.js";
 import {
   type ChallengedVariant,
   challengeFiles,
@@ -64,12 +74,11 @@ import { withStandardFailures } from "./study-failures.js";
 import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
 import { summariseStudy } from "./summarise-study.js";
 
-interface Setup {
+interface Setup extends TunedStudy {
   /** The study's file as the user named it. It is unknown when shards are merged. */
   readonly file?: string;
   /** The file of each policy that has one. */
   readonly filesOfPolicies?: readonly (string | undefined)[];
-  readonly tuning?: Tuning | undefined;
   readonly challenged?: readonly ChallengedVariant[];
 }
 
@@ -77,13 +86,18 @@ const NOT_RUN: Tuning = { outcome: "notRun" };
 
 export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   evaluate(setup, outcomes, experimentHead) {
-    const head = experimentHead as StudyHead;
     const ended = outcomes.filter((run) => run.status !== "skipped");
-    const { summary, runs, verdicts, judgements, choice, warnings, challenged } = summariseStudy(
-      head,
-      ended,
-      setup.challenged,
-    );
+    const head = rankedHead(experimentHead as StudyHead, ended);
+    const {
+      summary,
+      runs,
+      verdicts,
+      worstRtos = [],
+      judgements,
+      choice,
+      warnings,
+      challenged,
+    } = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
     const candidates = variantCandidates(head, challenged, choice.chosen);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
     const judgement = withDoubts(
@@ -106,7 +120,16 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       summary,
       runs,
       verdicts,
-      ...(tuning && { tuning }),
+      ...(tuning && { tuning, worstRtos }),
+    };
+    const differences = differencesCsv(
+      studyDifferences(head, summary),
+      rankedDifferences(answer.rankings),
+      rankedDifferences(tuning && "rankings" in tuning ? tuning.rankings : [], "confirmation"),
+    );
+    const analyses = {
+      [DIFFERENCES_FILE]: head.shard === undefined ? [differences] : [],
+      [LOSSES_FILE]: lossesCsv(setup.tried),
     };
     const extra = (folder: ResultsFolder) =>
       head.shard === undefined
@@ -121,7 +144,12 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       verdicts,
       warnings,
       write: (folder) =>
-        writeStudyResults(folder, head, { ended, rows: runs, summary, verdicts }, extra(folder)),
+        writeStudyResults(
+          folder,
+          experimentHead as StudyHead,
+          { ended, rows: runs, summary, verdicts, analyses },
+          extra(folder),
+        ),
     };
   },
   files(_, head) {
@@ -129,6 +157,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     if (shard !== undefined) return [...STUDY_TABLES, ...("eachFailure" in head ? [PLACEMENTS_FILE] : [])];
     return [
       ...STUDY_TABLES,
+      DIFFERENCES_FILE,
       REPORT_FILE,
       ...(eachFailure.some((one) => one.objectives.length > 0) ? [OBJECTIVES_FILE] : []),
     ];
@@ -224,7 +253,7 @@ export async function openStudyExperiment(
     head,
     setup,
     plan: runPlan,
-    ...(plan.tunedAxes && { followUpFiles: [CONFIRMATION_FILE, TUNED_FILE] }),
+    ...(plan.tunedAxes && { followUpFiles: [CONFIRMATION_FILE, TUNED_FILE, LOSSES_FILE] }),
     ...(eachFailure && { followsUpInShard: "each" }),
     ...((eachFailure || plan.tunedAxes) && {
       followUp: async (outcomes, runner, shard) => {
@@ -232,11 +261,15 @@ export async function openStudyExperiment(
         const wanted = shard ? partOf(head, shard) : summariseStudy(head, ended).unchallenged;
         const challenged = await challengeVariants(opened, wanted, runner);
         if (shard || !plan.tunedAxes) return { ...setup, challenged };
-        return {
-          ...setup,
+        const tuned = await findSafeWinner(
+          opened,
+          rankedHead(head, ended),
+          extended,
+          ended,
           challenged,
-          tuning: await confirmWinner(opened, head, extended, ended, challenged, runner),
-        };
+          runner,
+        );
+        return { ...setup, challenged, ...tuned };
       },
     }),
     source: {
@@ -246,6 +279,19 @@ export async function openStudyExperiment(
     },
     warnings,
   };
+}
+
+/** A study that compares no policies may well ask what a failure costs, so it keeps the metrics of the whole run. */
+function ranksPoliciesByUse({ tunedAxes, policies, primary, also }: StudyPlan): boolean {
+  return (tunedAxes !== undefined || policies.length > 1) && [primary, ...also].some(isImprovedByHarm);
+}
+
+/** Puts the metrics before the failure in place of the study's, if every run has them. Those of an earlier version do not. */
+function rankedHead<Head extends StudyHead>(head: Head, ended: readonly EndedRun<StudyRun>[]): Head {
+  const hasThem = (run: EndedRun<StudyRun>): boolean =>
+    run.status !== "done" || run.read().metrics.some(({ metric }) => metric === "nodesUsedBeforeFailure");
+  if (!ranksPoliciesByUse(head) || !ended.every(hasThem)) return head;
+  return { ...head, primary: beforeFailure(head.primary), also: head.also.map(beforeFailure) };
 }
 
 /** Folders are left out of the file names, so that the results do not depend on where the study was run. */
@@ -283,7 +329,8 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
   const scenarioOf = (variant: number): ScenarioModel => {
     const scenario = compiledVariant(variant);
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
-    const model = { ...scenario.model, warmUpUs: warmUpUs(variant) };
+    const own = { ...scenario.model, warmUpUs: warmUpUs(variant) };
+    const model = opened.hasFailures && ranksPoliciesByUse(plan) ? measuringBeforeFailure(own) : own;
     if (!isJudged(plan)) return { ...scenario, model };
     trialFacts.set(variant, trialFactsOf(model));
     return { ...scenario, model, options: { ...scenario.options, controlRun: true } };

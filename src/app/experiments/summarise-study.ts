@@ -2,16 +2,24 @@
 
 import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
-import { studyChoice, type VariantChoice, variantNamer } from "../../experiments/results/rankings.js";
+import {
+  baselineFinder,
+  studyChoice,
+  type VariantChoice,
+  variantNamer,
+} from "../../experiments/results/rankings.js";
 import { type RunRow, runRowOf, type StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
+import type { LessSafe } from "../../experiments/results/tuning.js";
 import { narrowedTo } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives, type Verdict } from "../../experiments/runner/objectives.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
 import {
-  type Recovery,
+  type Recoveries,
+  recoveriesOf,
+  roundsOf,
   slowerRecovery,
-  slowestRecovery,
+  worstRto,
 } from "../../experiments/statistics/slower-recovery.js";
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
@@ -26,12 +34,16 @@ type JudgedRun = ChallengedVariant["chosenRuns"][number];
 const NO_OUTCOME =
   "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
 
-/** Reads the runs one variant at a time, so that memory does not grow with the number of variants. */
+/**
+ * Reads the runs one variant at a time, so that memory does not grow with the number of variants. With `refuted`, a
+ * tuning study prefers the variants that are as safe as their baseline.
+ */
 export function summariseStudy(
   plan: JudgedHead,
   ended: readonly EndedRun<StudyRun>[],
   available: readonly ChallengedVariant[] = [],
-): Pick<StudyDetails, "summary" | "runs" | "verdicts"> & {
+  refuted?: readonly LessSafe[],
+): Pick<StudyDetails, "worstRtos" | "summary" | "runs" | "verdicts"> & {
   /** By the name of the variant and policy. It is empty for a shard, and if the study requires nothing. */
   readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;
@@ -47,7 +59,7 @@ export function summariseStudy(
   const verdictsOf = ({ variant, policy }: VariantPolicy): Verdict[] =>
     (evaluated.get(variant) ?? []).filter((verdict) => verdict.policy === policy);
   const nameOf = variantNamer(plan);
-  const recoveries = new Map<string, Recovery | undefined>();
+  const recoveries = new Map<string, Recoveries & VariantPolicy>();
   const judgements = new Map<string, Judgement>();
   const withErrors = new Set<string>();
   const challenges = groupedBy(available, ({ variant }) => variant);
@@ -73,7 +85,8 @@ export function summariseStudy(
     for (const policy of plan.policies) {
       const name = nameOf({ variant, policy });
       const isOwn = (one: { readonly policy: string }): boolean => one.policy === policy;
-      recoveries.set(name, slowestRecovery(name, ofVariant.filter(isOwn)));
+      const rounds = roundsOf(ofVariant.filter(isOwn), plan.separateFailures?.[variant]?.length);
+      recoveries.set(name, { variant, policy, ...recoveriesOf(name, rounds) });
       if (!isJudged(plan) || plan.shard !== undefined) continue;
       const judged = (findings?: PlacementFindings): Judgement => {
         const verdicts = verdictsOf({ variant, policy });
@@ -107,8 +120,18 @@ export function summariseStudy(
     }));
   });
   const summary = summariser.finish();
-  const choice = studyChoice(plan, summary, verdictsOf, (name) =>
-    fails(judgements.get(name) ?? { result: "none" }),
+  const tuned = refuted && plan.tunedAxes ? [...recoveries.values()] : [];
+  const baselineOf = baselineFinder(plan);
+  const lessSafe = tuned.flatMap((own) => {
+    const slower = slowerRecovery(own, recoveries.get(nameOf(baselineOf(own.variant))));
+    return slower ? { name: own.name, slower } : (refuted?.find(({ name }) => name === own.name) ?? []);
+  });
+  const choice = studyChoice(
+    plan,
+    summary,
+    verdictsOf,
+    (name) => fails(judgements.get(name) ?? { result: "none" }),
+    lessSafe,
   );
   const baseline = recoveries.get(nameOf({ variant: 0, policy: plan.policies[0] ?? "" }));
   const [slower] = choice.chosen.flatMap((name) => slowerRecovery(recoveries.get(name), baseline) ?? []);
@@ -116,6 +139,10 @@ export function summariseStudy(
     summary,
     runs,
     verdicts,
+    worstRtos: tuned.flatMap((own) => {
+      const rto = worstRto(own);
+      return rto ? { name: own.name, rto, isLessSafe: lessSafe.some(({ name }) => name === own.name) } : [];
+    }),
     judgements,
     choice: { ...choice, slower },
     warnings: [...warnings],

@@ -67,6 +67,7 @@ export type ShowCondition = "always" | "withoutTraffic" | "ifNonZero";
  */
 export type OptionalMeasurement =
   | "latency"
+  | "beforeFailure"
   | "isolationAudit"
   | "etcdWriteLatency"
   | "normalLatency"

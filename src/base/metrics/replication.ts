@@ -57,9 +57,7 @@ export interface MetricValue {
   readonly unit: string;
   /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored?: boolean;
-  /**
-   * True if no failure affected the subject in this run. The value is then left out of statistics over runs.
-   */
+  /** True if the run did not test the subject, for example because its failure found no target. Statistics leave it out. */
   readonly untouched?: boolean;
 }
 

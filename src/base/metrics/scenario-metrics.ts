@@ -1,9 +1,10 @@
 /** The metric table's section for Scenarios. A metric covers the time after the warm-up unless it says otherwise. */
+import { definitionsBeforeFailure } from "./before-failure.js";
 import { JOB_METRICS } from "./job-metrics.js";
 import { type MetricDefinition, statistic, WAIT_SUBJECTS } from "./metric-definition.js";
 import { PACKING_METRICS } from "./packing-metrics.js";
 
-export const SCENARIO_METRICS = {
+const WHOLE_RUN_METRICS = {
   // Requests and recovery
   availability: {
     unit: "share",
@@ -26,7 +27,7 @@ export const SCENARIO_METRICS = {
     subjects: ["workload", "external", "storageClass"],
     label: "Recovery time (RTO)",
     description:
-      "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is reported only for workloads that receive traffic. For a store outside the cluster, it is the time for which its callers could not write.",
+      "The time from a failure until the workload's success rate has recovered and stays there. With several failures, the longest counts. It is 0 if the failure did no harm; an objective on the mean covers only the other runs. It is reported only for workloads that receive traffic. For a store outside the cluster, it is the time for which its callers could not write.",
     better: "lower",
     show: { details: "always", report: "always" },
     onlyAfterFailure: true,
@@ -609,6 +610,8 @@ export const SCENARIO_METRICS = {
     needs: "isolationAudit",
   },
 } satisfies Record<string, MetricDefinition>;
+
+export const SCENARIO_METRICS = { ...WHOLE_RUN_METRICS, ...definitionsBeforeFailure(WHOLE_RUN_METRICS) };
 
 function recoveryStage(label: string, event: string): MetricDefinition {
   return {

@@ -179,6 +179,7 @@ export interface MetricsModel {
   /** Set to measure the latency of etcd writes, in a simulation of its own. */
   readonly etcdWriteLatency?: true;
   readonly normalLatency?: true;
+  readonly beforeFailure?: true;
   readonly writeLatencyMax?: true;
   /** The workloads, priorities and ClusterQueues whose waits are reported besides those of the cluster. */
   readonly waitSubjects?: readonly string[];

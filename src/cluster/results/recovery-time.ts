@@ -137,7 +137,7 @@ export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micr
 function capacityMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
   const longest = new Map<string, { readonly us: Micros; readonly censored: boolean }>();
   for (const { workload, atUs, capacity } of failures) {
-    // The pods of an arrival stream have no controller and are never replaced, so they are skipped.
+    // An arrival stream has no number of replicas to return to.
     if (capacity === undefined || capacity.lostPods === 0 || parseSubject(workload).kind === "arrival")
       continue;
     const us = capacity.fullUs ?? horizonUs - atUs;
@@ -169,7 +169,8 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
     // Faults without any impact are ignored below. Otherwise a harmless fault just before the end of the run,
     // too late to confirm a recovery, would mark the workload's RTO as only a lower bound.
     if (!rows.some(isAffected)) {
-      return [{ ...measurement("rto", workload, 0), untouched: true }];
+      const wasTested = rows.some(({ scope, censored }) => scope !== "" && !censored);
+      return [{ ...measurement("rto", workload, 0), ...(!wasTested && { untouched: true }) }];
     }
     const informative = rows.filter((one) => one.rtoUs !== null || lengthOf(one) > 0);
     const censored = (informative.length === 0 ? rows : informative).some((one) => one.censored);

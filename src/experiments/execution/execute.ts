@@ -25,7 +25,7 @@ import { discardJournal, openJournal } from "./resume.js";
 import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
-export interface ExecuteOptions extends FollowUpOptions {
+export interface ExecuteOptions extends Omit<FollowUpOptions, "folder"> {
   /**
    * The results folder. The default is `results/NAME`, or `results/NAME/shard-I-of-N` for a shard. A shard
    * writes to the sub-folder `shard-I-of-N` if other results are already there.
@@ -150,8 +150,9 @@ async function executeIn<Details, Setup, Result>(
       (shard?.index === 0 && followsUpInShard === "first")) &&
     outcomes.every(({ status }) => status === "done");
   const setup =
-    (isComplete ? await experiment.followUp?.(outcomes, followUpOptions, shard) : undefined) ??
-    experiment.setup;
+    (isComplete
+      ? await experiment.followUp?.(outcomes, { ...followUpOptions, folder: folder.path }, shard)
+      : undefined) ?? experiment.setup;
   const isFollowUpStopped =
     isComplete && experiment.followUp !== undefined && options.signal?.aborted === true;
   const execution = finishExperiment({ kind, head, setup }, outcomes, folder, isFollowUpStopped);

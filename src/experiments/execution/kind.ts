@@ -57,6 +57,10 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
 }
 
 export interface FollowUpOptions extends RunnerOptions {
+  /** A long search waits for it between its steps, so that the caller can receive a signal. */
+  readonly onSearching?: () => Promise<void>;
+  /** The results folder, if there is one. */
+  readonly folder?: string;
   /** Called as each step of a follow-up starts. It returns the function that gets the step's progress. */
   readonly progressOf?: (step: string) => (progress: RunProgress) => void;
 }

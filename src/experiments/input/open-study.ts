@@ -42,6 +42,8 @@ export interface OpenedStudy {
   readonly policies: readonly ChosenPolicy[];
   readonly files: ReturnType<typeof recorded>;
   readonly warnings: readonly string[];
+  /** Whether any variant has a failure. */
+  readonly hasFailures: boolean;
   /** What is not simulated in any of the variants. */
   readonly unmodelled: readonly Unmodelled[];
 }
@@ -56,6 +58,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     policies,
     first,
     contexts = [],
+    hasFailures = false,
   } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
@@ -102,6 +105,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     },
     policies,
     files,
+    hasFailures,
     warnings: problems.list().map(formatProblem),
     unmodelled: problems.unmodelled(),
   };
@@ -115,13 +119,16 @@ export async function checkStudy(
   file: string,
   options: ScenarioOptions,
   from: FileSource,
-): Promise<ReadStudy & Pick<StudyPlan, "contexts"> & { readonly first?: ScenarioModel }> {
+): Promise<
+  ReadStudy & Pick<StudyPlan, "contexts"> & { readonly first?: ScenarioModel; readonly hasFailures?: boolean }
+> {
   const read = await readStudy(file, from);
   const { study, policies, problems } = read;
   if (study === undefined) return read;
   const own = optionsOf(study, options);
   const once = new UniqueProblems(problems);
   let first: ScenarioModel | undefined;
+  let hasFailures = options.eachFailure === true;
   const contexts: ObjectiveContext[] = [];
   const namesFailures = study.written.spec.objectives?.some(({ under }) => under !== undefined) === true;
   const loaded = new Map<string, Promise<PluginFactory>>();
@@ -129,13 +136,14 @@ export async function checkStudy(
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
+    hasFailures ||= (compiled?.model.failures.length ?? 0) > 0;
     contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
     const parsed =
       compiled && policyFiles(compiled).length > 0 && variantScenario(study, settings, new Problems());
     if (parsed) await checkPolicyFiles(compiled, parsed, found, loaded);
     for (const problem of found.list()) once.add(relocateToStudy(study, settings.settings, problem));
   }
-  return first === undefined ? read : { ...read, first, contexts };
+  return first === undefined ? read : { ...read, first, contexts, hasFailures };
 }
 
 /** Opens one variant as a scenario of its own. */

@@ -1,4 +1,6 @@
 /** Settings that replace those of an input file. The names are those of the command-line flags. */
+
+import type { FailureClass } from "../../base/failures/failure-selectors.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import type { Micros } from "../../base/units/time.js";
 import type { KubernetesVersion } from "../../kube/api/version.js";
@@ -54,6 +56,11 @@ export interface ExperimentInputOptions extends ScenarioOptions {
    * half-width of at most this fraction of the baseline's mean.
    */
   readonly until?: number;
+  /** In a comparison of policies: also plans the nodes that each needs to survive any one such loss. */
+  readonly survive?: readonly Extract<
+    FailureClass,
+    `any${"Node" | "Rack" | "Centre" | "Site" | "Cluster"}`
+  >[];
   /** Runs only this variant of a study. */
   readonly variant?: number;
   /**

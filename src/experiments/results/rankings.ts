@@ -1,14 +1,16 @@
 /** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
 
+import { beforeFailure } from "../../base/metrics/before-failure.js";
 import { isJobMetric, LOG_METRICS } from "../../base/metrics/job-metrics.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { VariantVerdict } from "../execution/kind.js";
-import { labelsOf, type StudyPlan } from "../execution/study-plan.js";
+import { labelsOf, type StudyPlan, valueIndicesOf } from "../execution/study-plan.js";
 import type { Verdict } from "../runner/objectives.js";
 import { type Choice, type Criterion, choose, meetingObjectives } from "../statistics/choice.js";
+import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../statistics/clearly-better.js";
 import {
   PENDING_METRIC,
   type PendingRisk,
@@ -29,6 +31,7 @@ import type { SlowerRecovery } from "../statistics/slower-recovery.js";
 import { isOf, type StudySummary, type VariantRow } from "../statistics/study-summary.js";
 import type { SummaryRow } from "../statistics/summary.js";
 import type { EtcdExperimentResult } from "./etcd-result.js";
+import type { LessSafe } from "./tuning.js";
 
 /**
  * Ranks a scenario's policies by each declared metric, the primary one first. If none of them was measured, a
@@ -43,7 +46,7 @@ export function policyRankings(
 ): Ranking[] {
   if (policies.length < 2) return [];
   const contestsOf = (names: readonly MetricRef[]): Contest[] =>
-    names.flatMap((name) => contestOf(METRICS.Scenario, name, policies, summary));
+    names.flatMap((name) => contestOf(METRICS.Scenario, rankedMetric(name, summary), policies, summary));
   const measured = contestsOf(declared);
   const [primary, ...also] = measured.length > 0 ? measured : contestsOf(batchMetrics(summary));
   if (primary !== undefined) {
@@ -54,6 +57,17 @@ export function policyRankings(
   return differingFirst(
     rankAll(contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders)))),
   );
+}
+
+/** Returns the metric before the failure in place of `name`, if every run has it. Those of an earlier version do not. */
+export function rankedMetric(
+  name: MetricRef,
+  summary: readonly Pick<SummaryRow, "metric" | "of" | "n" | "censored">[],
+): MetricRef {
+  const runsOf = (ref: MetricRef): number =>
+    sumOf(summary, (row) => (isOf(ref, row) ? row.n + row.censored : 0));
+  const before = beforeFailure(name);
+  return runsOf(before) >= Math.max(1, runsOf(name)) ? before : name;
 }
 
 /** Fairness can be bought with longer waits and the reverse, so a job log is always ranked by both. */
@@ -148,11 +162,33 @@ function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricR
   const availability = rowsOf("availability").find(({ of }) => of === "cluster");
   const chosen = [availability, slowest, gpu, ...waits, ifNonZero("cost"), ifNonZero("podsPendingAtEnd")];
   // Policies that fill the same nodes still differ by the milliseconds until each node gets its first pod.
-  const used = rowsOf("nodesUsed").map(({ mean }) => mean ?? 0);
+  const used = rowsOf(rankedMetric({ metric: "nodesUsed", of: "cluster" }, summary).metric).map(
+    ({ mean }) => mean ?? 0,
+  );
   const packing = Math.max(...used) - Math.min(...used) >= 0.5 ? ifNonZero("nodesUsed") : undefined;
-  const measured = [...chosen, packing].filter((row) => row !== undefined);
+  const measured = [...chosen, packing, capacityMetric(summary)].filter((row) => row !== undefined);
   const fallback = rowsOf("jobWaitMean").length > 0 ? "jobWaitMean" : "podsPendingAtEnd";
   return measured.length > 0 ? measured : [{ metric: fallback, of: "cluster" }];
+}
+
+/** Of the workloads with traffic that lost pods and got them back in every run, finds the one in which the policies differ most. */
+function capacityMetric(summary: readonly SummaryRow[]): MetricRef | undefined {
+  const rowsOf = (metric: string) =>
+    groupedBy(
+      summary.filter((row) => row.metric === metric),
+      ({ of }) => of,
+    );
+  const served = rowsOf("rto");
+  const [first] = [...rowsOf("fullCapacity")]
+    .filter(
+      ([of, rows]) =>
+        sumOf(rows, ({ n }) => n) === sumOf(served.get(of) ?? [], (row) => row.n + row.censored),
+    )
+    .map(([of, rows]) => ({ of, means: rows.map(({ mean }) => mean ?? 0) }))
+    .map(({ of, means }) => ({ of, low: Math.min(...means), high: Math.max(...means) }))
+    .filter(({ low, high }) => isClearlyLower(low, high, WORST_RTO_RESOLUTION_SECONDS))
+    .sort((a, b) => b.high - b.low - (a.high - a.low));
+  return first && { metric: "fullCapacity", of: first.of };
 }
 
 /** Ranks every combination of a variant and a policy by the study's primary metric, and by those in `also`. */
@@ -167,6 +203,7 @@ export function studyChoice(
   summary: StudySummary,
   verdictsOf: (row: VariantRow) => readonly Verdict[],
   fails: (name: string) => boolean = () => false,
+  lessSafe: readonly LessSafe[] = [],
 ): VariantChoice {
   const nameOf = variantNamer(plan);
   const rows = summary.rows.map((row) => ({ ...row, policy: nameOf(row) }));
@@ -174,22 +211,29 @@ export function studyChoice(
   const verdicts = new Map(
     summary.rows.filter((row) => isOf(plan.primary, row)).map((row) => [nameOf(row), verdictsOf(row)]),
   );
-  const choice = variantChoice(studyContests(plan, summary)[0]?.[0], [
-    placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
-    workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
-    ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
-    { merit: "objectives", cost: (name) => Number(fails(name)) },
-  ]);
+  const unsafe = new Set(lessSafe.map(({ name }) => name));
+  const choice = variantChoice(
+    studyContests(plan, summary)[0]?.[0],
+    [
+      placingAsMuch(rows.filter(({ metric }) => metric === PENDING_METRIC)),
+      workingAsMuch(hasSameLoad ? rows : [], plan.primary.metric),
+      ...meetingObjectives((name: string) => verdicts.get(name) ?? []),
+      { merit: "objectives", cost: (name) => Number(fails(name)) },
+    ],
+    [{ merit: "safety", cost: (name) => Number(unsafe.has(name)) }],
+  );
   const best = summary.rows.find((row) => nameOf(row) === choice.chosen[0]);
   const clairvoyant = plan.clairvoyantPolicies?.find((policy) => policy === best?.policy);
-  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)), clairvoyant };
+  return { ...choice, risk: pendingRisk(rows, choice.chosen.slice(0, 1)), clairvoyant, lessSafe };
 }
 
-type VariantMerit = "placement" | "work" | "objectives" | "primary";
+type VariantMerit = "placement" | "work" | "objectives" | "safety" | "primary";
 export interface VariantChoice extends Choice<string, VariantMerit> {
   readonly risk?: PendingRisk | undefined;
   /** Set if a chosen variant recovers clearly later than the first. */
   readonly slower?: SlowerRecovery | undefined;
+  /** In a study that tunes the scheduler. */
+  readonly lessSafe?: readonly LessSafe[];
   /** The policy of the best variant, if it plans with the actual run times. */
   readonly clairvoyant?: string | undefined;
 }
@@ -197,9 +241,14 @@ export interface VariantChoice extends Choice<string, VariantMerit> {
 function variantChoice(
   primary: Contest | undefined,
   requirements: readonly Criterion<string, VariantMerit>[],
+  preferences: readonly Criterion<string, VariantMerit>[] = [],
 ): VariantChoice {
   const names = primary?.candidates.map(({ name }) => name) ?? [];
-  return choose(names, requirements, primary ? [bestMean("primary", primary, names.length - 1)] : []);
+  return choose(
+    names,
+    requirements,
+    primary ? [...preferences, bestMean("primary", primary, names.length - 1)] : [],
+  );
 }
 
 /** Has one entry for each metric, which is empty if no run has it. */
@@ -230,6 +279,16 @@ export function variantNamer(plan: StudyPlan): (row: Pick<VariantRow, "variant" 
     });
     if (plan.policies.length > 1 || plan.axes.length === 0) return [...values, policy].join(" + ");
     return values.join(" + ") || "the first variant";
+  };
+}
+
+/** A variant's baseline keeps its untuned settings, so that the gain from more nodes is not credited to the scheduler. */
+export function baselineFinder(plan: StudyPlan): (variant: number) => Pick<VariantRow, "variant" | "policy"> {
+  const indices = valueIndicesOf(plan);
+  const variants = new Map(indices.map((one, variant) => [one.join(), variant]));
+  return (variant) => {
+    const untuned = indices[variant]?.map((value, axis) => (plan.tunedAxes?.includes(axis) ? 0 : value));
+    return { variant: variants.get(untuned?.join() ?? "") ?? 0, policy: plan.policies[0] ?? "" };
   };
 }
 

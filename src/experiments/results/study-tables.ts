@@ -57,6 +57,8 @@ export interface StudyResults {
   readonly rows: readonly RunRow[];
   readonly summary: StudySummary;
   readonly verdicts: readonly VariantVerdict[];
+  /** Further tables, by file name. An earlier result's file is removed if it has no table. */
+  readonly analyses?: Readonly<Record<string, readonly Table[]>>;
 }
 
 function namesOf(plan: StudyPlan): StudyNames {
@@ -70,7 +72,7 @@ function namesOf(plan: StudyPlan): StudyNames {
 export function writeStudyResults(
   destination: Destination,
   head: StudyHead,
-  { ended, rows, summary, verdicts }: StudyResults,
+  { ended, rows, summary, verdicts, analyses = {} }: StudyResults,
   extra: readonly ResultFile[],
 ): string[] {
   const names = namesOf(head);
@@ -78,6 +80,7 @@ export function writeStudyResults(
     ...runTables(names, ended, rows, isJudged(head)),
     ...summaryTables(names, summary),
     ...objectiveTables(verdicts),
+    ...Object.values(analyses).flat(),
   ];
   const failed = ended.filter((run) => run.status === "failed");
   const manifest = (files: readonly string[]): object => ({
@@ -97,6 +100,7 @@ export function writeStudyResults(
     CONFIRMATION_FILE,
     TUNED_FILE,
     PLACEMENTS_FILE,
+    ...Object.keys(analyses),
   ]);
 }
 

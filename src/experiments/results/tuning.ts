@@ -6,6 +6,7 @@ import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import type { PendingRisk } from "../statistics/placed-work.js";
 import type { SlowerRecovery } from "../statistics/slower-recovery.js";
+import type { WorseHarm } from "../statistics/worse-harm.js";
 import { csvChunks } from "./csv.js";
 import type { ResultFile } from "./results-folder.js";
 import { TUNED_FILE, TUNED_NOTICE } from "./tuned-file.js";
@@ -34,6 +35,16 @@ export interface Confirmation {
   /** The primary metric on the new seeds, followed by those of `also`. The rows are called `baseline` and `winner`. */
   readonly rankings: readonly Ranking[];
   readonly values: readonly (MetricValue & { readonly entrant: Entrant; readonly replication: number })[];
+}
+
+/** A variant that is less safe than its baseline. One of the other fields says why. */
+export interface LessSafe {
+  readonly name: string;
+  readonly slower?: SlowerRecovery | undefined;
+  /** What the loss of another centre or node has shown. */
+  readonly weakness?: WorseHarm | undefined;
+  /** Why such a loss could not be simulated. */
+  readonly error?: string | undefined;
 }
 
 export type Tuning =

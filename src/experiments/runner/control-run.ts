@@ -9,7 +9,7 @@ import { separateFailuresOf } from "../statistics/failure-runs.js";
 import { PerRound } from "./per-round.js";
 import type { EndedSimulation } from "./repair-runs.js";
 
-type ControlRun = UserRecord & Required<Pick<Replication, "conditions">>;
+type ControlRun = UserRecord & Required<Pick<Replication, "conditions" | "metrics">>;
 
 export interface SharedRuns extends PairedRuns {
   /** Returns the run without failures that ends at this time. */
@@ -29,8 +29,8 @@ export function sharingControlRuns(
   const controlRun = (untilUs: Micros, change: RunChange = {}): ControlRun => {
     const simulate = (): ControlRun => {
       const simulated = paired.simulate({ ...change, failures: [] }, untilUs);
-      const { conditions = [], causes = [] } = simulated.results(round);
-      return { conditions, causes, histories: simulated.recorder.serviceHistories() };
+      const { conditions = [], causes = [], metrics } = simulated.results(round);
+      return { conditions, causes, metrics, histories: simulated.recorder.serviceHistories() };
     };
     const actors = modelForRun(model, policy, replication).actors.map(({ name }) => name);
     return paired.isReference

@@ -16,7 +16,7 @@ import { namePattern } from "../../base/name-pattern.js";
 import { listText } from "../../base/words.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { rowsByFailure } from "../statistics/failure-runs.js";
-import type { SummaryRow } from "../statistics/summary.js";
+import { type SummaryRow, summaryRow } from "../statistics/summary.js";
 import { coveredRuns, NO_CONTEXT, type ObjectiveContext } from "./objective-context.js";
 
 /** The result of one objective for one row of the summary. */
@@ -178,8 +178,16 @@ function verdictsOf(
   });
 }
 
-function verdictOf(objective: Objective, row: SummaryRow, finishedRuns: number): Verdict {
+/** A run without an outage must not make up for a slow recovery in another. */
+function withOutagesOnly(row: SummaryRow): SummaryRow {
+  const outages = row.runs?.filter(({ value, censored }) => value > 0 || censored) ?? [];
+  if (row.metric !== "rto" || outages.length === 0) return row;
+  return summaryRow(row.policy, row, new Map(outages.map((run) => [run.replication, run])));
+}
+
+function verdictOf(objective: Objective, all: SummaryRow, finishedRuns: number): Verdict {
   const { atLeast, atMost, runsFraction } = objective;
+  const row = runsFraction === undefined ? withOutagesOnly(all) : all;
   assert((atLeast === undefined) !== (atMost === undefined), "an objective has exactly one bound");
   const { policy, metric, of, unit, mean, n, censored } = row;
   const chosen = runsFraction === 1 ? (row.chosenRuns ?? []) : [];

@@ -4,6 +4,7 @@ import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
+import { withMetricsBeforeFailure } from "./before-failure.js";
 import { sharingControlRuns, withControlRun } from "./control-run.js";
 import { withFailureCost } from "./failure-cost.js";
 import type { RunIndex } from "./runs.js";
@@ -28,7 +29,7 @@ export async function simulateCluster(
     const paired = sharingControlRuns(own, model, policy, replication);
     const run = tablesOf(cluster, model, replication, paired);
     const ended = { model, policy, registry, cluster, options, warmUp, paired };
-    return withFailureCost(withControlRun(run, ended), ended);
+    return withFailureCost(withControlRun(withMetricsBeforeFailure(run, ended), ended), ended);
   }).finally(() => {
     for (const factory of registry.values()) factory.close?.();
   });

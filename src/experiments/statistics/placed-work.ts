@@ -16,6 +16,8 @@ import type { SummaryRow } from "./summary.js";
 export type WorkRow = Pick<SummaryRow, "policy" | "metric" | "of" | "mean" | "runs">;
 
 export const PENDING_METRIC = "podsPendingAtEnd";
+/** After a failure, a lost pod and its replacement both count as allocated. */
+const EARLIER_ALLOCATION = "utilisationBeforeFailure";
 
 /**
  * Requires a candidate to place as much of the requested resources as any other. Counting pods would favour one that
@@ -32,11 +34,14 @@ export function placingAsMuch(
   const [fewest] = pending;
   const resources = allocationsOf(rows);
   const comparisons = pending.length - 1;
+  const isWorkAsked = primary?.metric === "podsPlaced" || primary?.metric === "utilisationAtEnd";
+  // The allocations are then those before the failure, which do not show the pods that it leaves Pending.
+  const hasFailures = resources[0]?.[0]?.metric === EARLIER_ALLOCATION;
   const leavesMorePods = (own: WorkRow): boolean =>
     fewest !== undefined &&
     ((fewest.mean === 0 && own.runs?.every(({ value }) => value > 0) === true) ||
-      (resources.length === 0 && isClearlyBelow(fewest, own, comparisons)));
-  const isWorkAsked = primary?.metric === "podsPlaced" || primary?.metric === "utilisationAtEnd";
+      ((resources.length === 0 || (hasFailures && !isWorkAsked)) &&
+        isClearlyBelow(fewest, own, comparisons)));
   const asked = resources.filter(([row]) => !isWorkAsked || row?.of === primary.of);
   const allocatesLess = (policy: string): boolean =>
     asked.some((resource) => {
@@ -70,7 +75,14 @@ export function completingAsMany(rows: readonly WorkRow[]): Criterion<string, "j
 }
 
 /** The metrics whose runs {@link workingAsMuch} needs. */
-export const WORK_METRICS = ["podsPending", "podsReady", "jobsCompleted", "utilisation"];
+export const WORK_METRICS = [
+  "podsPending",
+  "podsReady",
+  "jobsCompleted",
+  "utilisation",
+  EARLIER_ALLOCATION,
+  "availability",
+];
 
 /** Less work than by this fraction can be the price of a real gain, such as that of a slower autoscaler. */
 const WORK_GAP = 0.05;
@@ -97,7 +109,13 @@ export function workingAsMuch(rows: readonly WorkRow[], primary = ""): Criterion
     const isLate = (mean ?? 0) >= (quickest?.mean ?? 0) + 1 && isBelow(waiting, quickest?.policy, policy);
     return doesLess(policy, completed.at(-1), [completed]) || (isLate && doesLess(policy, quickest, running));
   });
-  return { merit: "work", cost: (name) => Number(rowOf(idle, name) !== undefined) };
+  // Only the requests that succeed have a time, so losing the slow ones improves it.
+  const served = /^(?:responseTime|latencyP)/.test(primary)
+    ? rowsOf(rows, "availability").filter(({ of }) => of === "cluster")
+    : [];
+  const servesFewer = (name: string): boolean =>
+    isClearlyBelow(rowOf(served, name), served.at(-1), served.length - 1);
+  return { merit: "work", cost: (name) => Number(rowOf(idle, name) !== undefined || servesFewer(name)) };
 }
 
 /** A chosen candidate that left pods Pending at the end of some runs, although `rival` never did. */
@@ -126,7 +144,8 @@ export function pendingRisk(rows: readonly WorkRow[], chosen: readonly string[])
 /** Returns the rows of each resource. An allocation is a fraction of the nodes, so there are none if their number changes. */
 function allocationsOf(rows: readonly WorkRow[]): WorkRow[][] {
   const isResized = rowsOf(rows, "nodeScalings").some(({ mean }) => mean !== 0);
-  return isResized ? [] : [...groupedBy(rowsOf(rows, "utilisation"), ({ of }) => of).values()];
+  const metric = rowsOf(rows, EARLIER_ALLOCATION).length > 0 ? EARLIER_ALLOCATION : "utilisation";
+  return isResized ? [] : [...groupedBy(rowsOf(rows, metric), ({ of }) => of).values()];
 }
 
 /** The lowest mean comes first. */

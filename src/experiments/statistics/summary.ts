@@ -1,5 +1,7 @@
 /** Summarises replications by policy and metric, and compares each policy with the first. */
+
 import { assert } from "../../base/assert.js";
+import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import type { MetricValue, Replication, RunValue } from "../../base/metrics/replication.js";
 import {
   CONFIDENCE,
@@ -134,7 +136,8 @@ export function constantWarnings(
   // Pods also differ between replications if failures or autoscalers create them.
   if (rows.some(({ metric, sd }) => metric === "podsCreated" && (sd ?? 0) > 0)) return [];
   const constant = comparison.filter(
-    ({ metric, difference }) => difference.constant && !COARSE_METRICS.has(metric),
+    ({ metric, difference }) =>
+      difference.constant && !COARSE_METRICS.has(metric) && wholeRunMetric(metric) === metric,
   );
   const metrics = [...new Set(constant.map(({ metric }) => metric))];
   if (metrics.length === 0) return [];
@@ -173,8 +176,6 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
         !values.has(replication),
         `metric ${value.metric} of ${value.of} occurs twice in replication ${replication} of ${policy}`,
       );
-      // Skip the value of a run in which the failure did not affect the subject, because it says nothing
-      // about the recovery time.
       if (value.untouched !== true)
         values.set(replication, {
           value: value.value,

@@ -22,7 +22,10 @@ import { REASONS } from "../judgement/reasons.js";
 import { judgePolicy } from "../judgement/results.js";
 import { isJobFailure } from "../judgement/states.js";
 import { inputUnder, type ScenarioResults } from "../scenario-results.js";
+import type { Survival } from "../survivals.js";
 import type { FailureOutcome, RecoveryRow } from "../types.js";
+import { otherOutcomes, type Weakness } from "./loss-trials.js";
+import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
 import { type UserWait, userWaits } from "./user-waits.js";
 
 /** Why a policy is ruled out, apart from the mean of a metric. */
@@ -35,7 +38,9 @@ export type Fault =
   | "isolation"
   | "failedJobs"
   | "podProblems"
-  | "recovery";
+  | "recovery"
+  | "survival"
+  | "servers";
 
 export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   /** In the order of `ranked`. */
@@ -51,6 +56,16 @@ export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
   readonly clairvoyant?: string | undefined;
   /** Whether a failure occurred in the runs that are ranked. */
   readonly hasFailures?: boolean;
+  readonly challenge?: PolicyChallenge;
+}
+
+/** What the other losses of the scenario's kinds have shown. */
+export interface PolicyChallenge {
+  readonly survivals: readonly Survival[];
+  /** The policies whose `slowest` covers them. */
+  readonly policies: readonly string[];
+  readonly weakness: Weakness | undefined;
+  readonly untried: { readonly policy: string; readonly error: string } | undefined;
 }
 
 export interface PolicyFigures {
@@ -61,7 +76,8 @@ export interface PolicyFigures {
   /** Whether an objective, or a failure that it names, was not tested. */
   readonly hasUntested: boolean;
   /** The slowest recovery of any Service, under any failure and in any run. It is null without failures or traffic. */
-  readonly slowest: (RecoveryRow & { readonly failure: string }) | null;
+  readonly slowest: (RecoveryRow & { readonly failure: string; readonly isOtherLoss?: true }) | null;
+  readonly need?: PolicyNeed | undefined;
   /** These are means over the runs that are ranked. They are null if nothing was measured. */
   readonly successRate: number | null;
   readonly pendingPods: number | null;
@@ -92,6 +108,8 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
       WORST_RTO_RESOLUTION_SECONDS,
     ),
   ];
+  const needOf = (policy: string) => input.needs?.find((one) => one.policy === policy);
+  const servers = { merit: "servers" as const, cost: (policy: string) => costOfNeed(needOf(policy)) };
   const choice = choose<string, Fault | MetricRef>(
     policies,
     [
@@ -104,8 +122,15 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
     ],
     [
       { merit: "isolation", cost: brokenRules },
+      {
+        merit: "survival",
+        cost: (policy) =>
+          Number(needOf(policy)?.isUnconfirmed === true) + Number(needOf(policy)?.nodes === null),
+      },
       // The user's own metric decides. Without one, an outage weighs more than any mean.
-      ...(declaredMetrics.length > 0 ? [...means.slice(0, 1), ...harms] : [...harms, ...means]),
+      ...(declaredMetrics.length > 0
+        ? [...means.slice(0, 1), ...harms, servers]
+        : [...harms, servers, ...means]),
     ],
   );
   const figures = choice.ranked.map((policy): PolicyFigures => {
@@ -123,6 +148,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
       isUndecided: result === "undecided" && reasons[0]?.kind !== "sharedRuns",
       hasUntested: reasons.some(({ kind }) => REASONS[kind].result === "untested"),
       slowest: slowestOf(input, policy),
+      need: needOf(policy),
       successRate: mean("availability"),
       pendingPods: mean(PENDING_METRIC),
       completedJobs: mean("jobsCompleted"),
@@ -166,13 +192,16 @@ export function recoverySeconds(slowest: PolicyFigures["slowest"]): number {
     : Number.POSITIVE_INFINITY;
 }
 
-function failuresOf({ recovery = [] }: ScenarioResults, policy: string): readonly FailureOutcome[] {
+export function failuresOf({ recovery = [] }: ScenarioResults, policy: string): readonly FailureOutcome[] {
   return recovery.find((table) => table.policy === policy)?.failures ?? [];
 }
 
 function slowestOf(input: ScenarioResults, policy: string): PolicyFigures["slowest"] {
-  const [slowest = null] = failuresOf(input, policy)
-    .flatMap(({ failure, rows }) => rows.map((row) => ({ ...row, failure })))
+  const rowsOf = ({ failure, rows }: FailureOutcome) => rows.map((row) => ({ ...row, failure }));
+  const others = otherOutcomes(input.tried?.find((one) => one.policy === policy))
+    .flatMap(rowsOf)
+    .map((row) => ({ ...row, isOtherLoss: true as const }));
+  const [slowest = null] = [...failuresOf(input, policy).flatMap(rowsOf), ...others]
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
     .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
   return slowest;

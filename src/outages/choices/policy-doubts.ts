@@ -7,7 +7,9 @@ import { type Fault, type PolicyChoice, type PolicyFigures, recoverySeconds } fr
 
 export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults): boolean {
   const { rankings = [], lenientPolicies = [], objectives } = results;
-  const { steps, passes, risk, clairvoyant, isFairByDelay } = choice;
+  const { steps, passes, risk, clairvoyant, isFairByDelay, challenge, figures } = choice;
+  if (challenge?.weakness || challenge?.untried || (figures[0]?.need?.result ?? "confirmed") !== "confirmed")
+    return true;
   const idle = steps.flatMap(({ merit, removed }) =>
     merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
   );
@@ -55,6 +57,7 @@ export interface Gain {
  * the first metric, provided that the chosen policy leads there too.
  */
 export function gainOf({ chosen, steps }: PolicyChoice, rankings: readonly Ranking[]): Gain | undefined {
+  if (steps.some(({ merit }) => merit === "servers") && typeof steps[0]?.merit === "string") return undefined;
   const against = (ranking: Ranking, behind: readonly RankedRow[]): Gain[] => {
     const [best] = rowsOf(ranking, chosen);
     const rival = behind.find(({ isBaseline }) => isBaseline) ?? behind[0];

@@ -24,17 +24,18 @@ export function withoutTie(tuning: Tuning | undefined, { chosen }: VariantChoice
 }
 
 function isInDoubt(
-  { passes, steps, slower, risk, clairvoyant }: VariantChoice,
+  { chosen, lessSafe = [], passes, steps, slower, risk, clairvoyant }: VariantChoice,
   tuning: Tuning | undefined,
 ): boolean {
   if (tuning?.outcome === "notHeld" || tuning?.outcome === "notRun") return true;
+  if (lessSafe.some(({ name }) => name === chosen[0])) return true;
   if (tuning?.outcome !== "held")
     return passes && steps.length > 0 && (slower ?? risk ?? clairvoyant) !== undefined;
   // A confirmed winner is judged against its own baseline, which need not be the first variant.
   const { exported, lenientPolicies, otherChanges, isClairvoyant, isRepeated } = tuning;
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
   return (
-    (tuning.slower ?? tuning.risk ?? risk) !== undefined ||
+    (tuning.risk ?? risk) !== undefined ||
     lenientPolicies.length + otherChanges.length + outOfTreePlugins.length > 0 ||
     [isClairvoyant, isRepeated, hasExtenders].includes(true)
   );

@@ -2,10 +2,11 @@
 import type { MetricName } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { listText } from "../../base/words.js";
+import type { StudyDetails } from "../experiment-details.js";
 import { showsDifference } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
 import type { AnyChart, TradeOffAxis } from "./chart-types.js";
-import { betterOf, estimateOf } from "./estimate.js";
+import { betterOf, estimateOf, exactEstimate } from "./estimate.js";
 import type { RankingSource } from "./ranking-chart.js";
 
 /** The metrics of one list measure much the same thing. A name also covers those that start with it. */
@@ -51,6 +52,28 @@ export function tradeOffChart(sources: readonly RankingSource[], policies: reado
       x: axisOf(x),
       y: axisOf(y),
       points: policies.map((name) => ({ name, x: estimateOf(x.rowOf(name)), y: estimateOf(y.rowOf(name)) })),
+    },
+  ];
+}
+
+/** For a study that tunes the scheduler. */
+export function gainAgainstRto(
+  primary: RankingSource | undefined,
+  worstRtos: StudyDetails["worstRtos"] = [],
+): AnyChart[] {
+  if (primary === undefined || worstRtos.length === 0) return [];
+  return [
+    {
+      type: "tradeOff",
+      title: "Gain against RTO",
+      note: "The RTO is that of the study's own failures. A variant can also be less safe under another loss.",
+      x: axisOf(primary),
+      y: { title: "Worst RTO", unit: "s", hint: "lower is better" },
+      points: worstRtos.map(({ name, rto, isLessSafe }) => ({
+        name: `${name}${rto.censored ? " (not recovered)" : isLessSafe ? " (less safe)" : ""}`,
+        x: estimateOf(primary.rowOf(name)),
+        y: exactEstimate(rto.value),
+      })),
     },
   ];
 }

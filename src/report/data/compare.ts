@@ -1,4 +1,6 @@
 /** The data of the report that compares scheduling policies. */
+
+import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -7,6 +9,7 @@ import { gainOf } from "../../outages/choices/policy-doubts.js";
 import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { measuredText } from "../recovery-text.js";
+import { SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import { withPolicy } from "../summary/prose.js";
 import { EXACT_SENTENCES, showsDifference } from "../summary/ranking-text.js";
@@ -55,7 +58,7 @@ export interface CompareReport extends ReportBase {
 }
 
 /** More columns would not fit a window of 1,280 pixels. */
-const COLUMNS_MAX = 6;
+const COLUMNS_MAX = 7;
 
 export function compareReportOf(parts: RunReportInput): CompareReport {
   const { input, summary, runs } = parts;
@@ -112,7 +115,11 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     overview: recovery === null ? overview : [],
     jobCharts: [...ganttChart(parts), ...userWaitChart(ranked).map(named)],
     panelCharts: first ? [first] : [],
-    findings: [...openingOf(summary).rest, outcome].filter((text) => text !== ""),
+    findings: [
+      ...openingOf(summary).rest,
+      outcome,
+      summary.planHint ? `${SERVERS_HINT} ${parts.command()} ${summary.planHint.flag}` : "",
+    ].filter((text) => text !== ""),
     charts: [
       ...[...jobMatrix(under), ...serviceMatrix(under), ...differenceCharts(ranked, further)].map(named),
       ...others,
@@ -193,7 +200,8 @@ function sourceOf(input: ScenarioResults, ranking: Ranking): RankingSource {
     ranking,
     rowOf: (name) => rows.find(({ policy }) => policy === name),
     limit: limitFor(ranking, objectives),
-    unitNote: ranking.metric === "cost" ? `price × node-hours in ${measuredText(input)}` : undefined,
+    unitNote:
+      wholeRunMetric(ranking.metric) === "cost" ? `price × node-hours in ${measuredText(input)}` : undefined,
   };
 }
 

@@ -3,6 +3,7 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
+import { rankedMetric } from "../../experiments/results/rankings.js";
 import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.js";
 import type { MetricSummary } from "../../outages/scenario-results.js";
 import { shownMetrics } from "../shown-metrics.js";
@@ -27,7 +28,11 @@ export function furtherRankings(
   ranked: readonly MetricRef[],
   wanted: readonly MetricRef[] = [],
 ): Ranking[] {
-  const names = new Map([...wanted, ...usualMetrics(summary)].map((name) => [keyOf(name), name]));
+  const names = new Map(
+    [...wanted, ...usualMetrics(summary)]
+      .map((name) => rankedMetric(name, summary))
+      .map((name) => [keyOf(name), name]),
+  );
   for (const name of ranked) names.delete(keyOf(name));
   return rankAll(
     [...names.values()].flatMap((name) => {

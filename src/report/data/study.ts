@@ -9,6 +9,7 @@ import { isOf } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import type { StudyDetails } from "../experiment-details.js";
 import type { AnyChart } from "./chart-types.js";
+import { gainAgainstRto } from "./compare-trade-off.js";
 import { limitFor, objectiveMatrix, objectiveNumber } from "./objective-matrix.js";
 import { type RankingSource, rankingChart, rankingNumbers } from "./ranking-chart.js";
 import type { LargeNumber, Note, ReportBase } from "./report.js";
@@ -54,6 +55,7 @@ export function studyReport(details: StudyDetails): StudyReport {
     risks: riskNotes(answer),
     warnings: head.caveats?.warnings ?? [],
     sections: [
+      { title: "", charts: gainAgainstRto(sources[0], details.worstRtos) },
       ...sectionsOf(details, sources, hasNewSeeds ? "In the study's own runs, without the new seeds" : ""),
       { title: "", charts: objectiveMatrix(candidates, "variant", METRICS.Scenario) },
     ].filter(({ charts }) => charts.length > 0),

@@ -1,6 +1,7 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import type { Choice } from "../../experiments/statistics/choice.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
@@ -25,6 +26,9 @@ import {
   slowerThanRival,
 } from "../../outages/choices/policy-doubts.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
+import { lossesText } from "../plan/words.js";
+import { challengeDoubts, needClause } from "./challenge-text.js";
+import { whenText } from "./objective-text.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
@@ -32,7 +36,7 @@ import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
 
 /** Follows "it" or "each". */
-const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery">, string>> = {
+const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery" | "survival" | "servers">, string>> = {
   placement: "places the most of the workload",
   jobs: "completes the most jobs",
   work: "does the most work",
@@ -53,10 +57,10 @@ export interface Advice {
 
 export const NO_ADVICE: Advice = { sentences: [], recommended: [] };
 
-export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Advice {
+export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[], terms?: TopologyTerms): Advice {
   const { chosen, passes, steps, risk, clairvoyant } = choice;
   const avoided = steps.flatMap(({ merit, removed }) =>
-    typeof merit === "string" && (passes || merit !== "objectives")
+    typeof merit === "string" && merit !== "servers" && (passes || merit !== "objectives")
       ? avoidSentence(merit, removed, choice)
       : [],
   );
@@ -69,14 +73,15 @@ export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Ad
   }
   const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
   const doubts = [
+    ...challengeDoubts(choice),
     ...(risk ? [riskSentence(risk)] : []),
     ...(clairvoyant === undefined ? [] : [clairvoyantSentence(clairvoyant)]),
     ...(gain && !isConfirmed(gain) ? [unconfirmedSentence(gain.best)] : []),
   ];
   const isDoubted = doubts.length > 0;
   const { sentences, recommended } = gain
-    ? adviceByGain(choice, rankings, gain, doubts)
-    : adviceByMerit(choice, doubts);
+    ? adviceByGain(choice, rankings, gain, doubts, terms)
+    : adviceByMerit(choice, rankings, doubts, terms);
   if (sentences.length === 0) return NO_ADVICE;
   return {
     sentences: [...sentences, ...avoided],
@@ -85,18 +90,46 @@ export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[]): Ad
   };
 }
 
-function adviceByMerit(choice: PolicyChoice, doubts: readonly string[]): Advice {
+function adviceByMerit(
+  choice: PolicyChoice,
+  rankings: readonly Ranking[],
+  doubts: readonly string[],
+  terms: TopologyTerms | undefined,
+): Advice {
   const { chosen } = choice;
   const merit = lastFault(choice);
   if (merit === undefined) return NO_ADVICE;
   const figures = chosen.flatMap((name) => figuresOf(name, choice) ?? []);
   const slowest = Math.max(...figures.map((one) => recoverySeconds(one.slowest)));
   const tested = merit === "objectives" && figures.some(({ hasUntested }) => hasUntested) ? TESTED : "";
-  const reason = merit === "recovery" ? `recovers within ${amountText(slowest, "s")}` : MERITS[merit];
-  const outage = slowerRecoveryText(choice);
+  const reason =
+    merit === "recovery"
+      ? `recovers${fromAnyLoss(choice, terms)} within ${amountText(slowest, "s")}`
+      : merit === "survival" || merit === "servers"
+        ? chosenNeedClause(choice, rankings, terms)
+        : MERITS[merit];
+  const outage = choice.challenge?.weakness?.harm.measure === "rto" ? undefined : slowerRecoveryText(choice);
   const price = outage === undefined ? "" : `, but ${outage}`;
   const lead = `${chooseText(chosen, doubts.length > 0)} ${reason}${tested}${price}.`;
   return { sentences: [lead, ...doubts], recommended: chosen };
+}
+
+/** Compares the nodes of the first policy with those of the baseline, or else of the next policy. */
+export function chosenNeedClause(
+  { figures, chosen }: PolicyChoice,
+  rankings: readonly Ranking[],
+  terms: TopologyTerms | undefined,
+): string | undefined {
+  const baseline = rankings[0]?.rows.find(({ isBaseline }) => isBaseline)?.name;
+  const others = figures.slice(chosen.length < figures.length ? chosen.length : 1);
+  const rival = others.find(({ policy }) => policy === baseline) ?? others[0];
+  const own = figures[0]?.need;
+  return own?.nodes == null ? undefined : needClause(own, rival?.need, terms);
+}
+
+function fromAnyLoss({ challenge }: PolicyChoice, terms: TopologyTerms | undefined): string {
+  const { survivals = [], untried } = challenge ?? {};
+  return survivals.length === 0 || untried ? "" : ` from the loss of ${lossesText(survivals, terms)}`;
 }
 
 function adviceByGain(
@@ -104,16 +137,14 @@ function adviceByGain(
   rankings: readonly Ranking[],
   { ranking, best, rival }: Gain,
   doubts: readonly string[],
+  terms: TopologyTerms | undefined,
 ): Advice {
   const { chosen } = choice;
   const equal = rowsOf(ranking, chosen).filter((row) => meanText(row, ranking) === meanText(best, ranking));
   const names = equal.map(({ name }) => name);
   const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
   const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
-  const price = priceText(best.name, rival.name, choice, rankings, ranking);
-  // A node that is down is not in use, so a failure changes the gain from that of normal operation.
-  const basis =
-    choice.hasFailures && ranking.metric === "nodesUsed" ? " (a mean that includes the failure)" : "";
+  const price = priceText(best.name, rival.name, choice, rankings, ranking, terms);
   // A gain over a third policy is no reason to replace the baseline.
   const isAdvised = !choice.isFairByDelay && baseline === undefined;
   const sentences = [
@@ -122,7 +153,7 @@ function adviceByGain(
       : [
           `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
         ]),
-    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
+    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...doubts,
     ...(close.length === 0
@@ -136,10 +167,10 @@ export function clairvoyantSentence(policy: string): string {
   return `${policy} plans with the actual run times of jobs, which no real scheduler knows.`;
 }
 
-export function slowerSentence({ own, baseline }: SlowerRecovery): string {
+export function slowerSentence({ own, baseline, isLesserFailure }: SlowerRecovery): string {
   const time = amountText(own.rto.value, "s");
   const course = own.rto.censored ? `had not recovered after ${time}` : `took ${time} to recover`;
-  return `With ${own.name}, ${nameText(own.rto.of)} ${course}; the worst RTO with ${baseline.name} is ${amountText(baseline.rto.value, "s")}.`;
+  return `With ${own.name}, ${nameText(own.rto.of)} ${course}; ${isLesserFailure ? "apart from worse failures, " : ""}its worst RTO with ${baseline.name} is ${amountText(baseline.rto.value, "s")}.`;
 }
 
 export function unfairSentence({ policy, filters }: LenientPolicy): string {
@@ -216,7 +247,10 @@ function priceText(
   choice: PolicyChoice,
   rankings: readonly Ranking[],
   gain: Ranking,
+  terms: TopologyTerms | undefined,
 ): string {
+  // The next sentence has the price.
+  if (choice.challenge?.weakness?.harm.measure === "rto") return "";
   const outage = slowerRecoveryText(choice, name);
   if (outage !== undefined) return `, but ${outage}`;
   const waits = rankings.find((one) => isOf(MEAN_WAIT, one));
@@ -230,8 +264,12 @@ function priceText(
   const [own = null, other = null] = [name, rival].map((policy) => figuresOf(policy, choice)?.slowest);
   const [seconds, rivalSeconds] = [recoverySeconds(own), recoverySeconds(other)];
   const isAlike = !isClearlyLower(seconds, rivalSeconds) && !isClearlyLower(rivalSeconds, seconds);
-  return own !== null && seconds < Number.POSITIVE_INFINITY && isAlike && gain.metric !== "rto"
-    ? ", and recovers as fast"
+  return own !== null &&
+    seconds < Number.POSITIVE_INFINITY &&
+    isAlike &&
+    gain.metric !== "rto" &&
+    !choice.challenge?.weakness
+    ? `, and recovers as fast${fromAnyLoss(choice, terms)}`
     : "";
 }
 
@@ -267,7 +305,11 @@ export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]
 }
 
 /** Only the first of the policies is described, unless all have the same fault. */
-function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyChoice): string {
+function avoidSentence(
+  fault: Exclude<Fault, "servers">,
+  names: readonly string[],
+  choice: PolicyChoice,
+): string {
   const [worst, best] = [names.at(-1), choice.chosen[0]].map((name) => figuresOf(name, choice));
   const avoid = `Avoid ${listText(names)}`;
   const verb = (singular: string, plural: string): string => (names.length === 1 ? singular : plural);
@@ -298,6 +340,8 @@ function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyCho
         ? `The runs are too short to decide the objectives of ${listText(names)}.`
         : `Avoid ${listText(missing)}, which ${missing.length === 1 ? "misses" : "miss"} an objective.`;
     }
+    case "survival":
+      return `${avoid}, for which no number of nodes was confirmed to survive.`;
     case "isolation":
       return `${avoid}, which ${verb("breaks", "break")} more isolation rules.`;
     case "failedJobs":
@@ -313,7 +357,13 @@ function avoidSentence(fault: Fault, names: readonly string[], choice: PolicyCho
   }
 }
 
-function outageText({ of, rto, wasDown }: NonNullable<PolicyFigures["slowest"]>): string {
+function outageText({
+  of,
+  rto,
+  wasDown,
+  failure,
+  isOtherLoss,
+}: NonNullable<PolicyFigures["slowest"]>): string {
   if (rto === null || wasDown) return `${nameText(of)} was down before the failure`;
   const time = amountText(rto.value, "s");
   const courses = {
@@ -321,7 +371,7 @@ function outageText({ of, rto, wasDown }: NonNullable<PolicyFigures["slowest"]>)
     unknown: `had not recovered after ${time}`,
     untilRepair: "did not recover before the repair",
   };
-  return `${nameText(of)} ${courses[rto.course]}`;
+  return `${nameText(of)} ${courses[rto.course]}${isOtherLoss ? whenText({ failure }) : ""}`;
 }
 
 const VERDICT_SENTENCES = 2;

@@ -2,12 +2,22 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
-import { choosePolicy, type PolicyChoice } from "../../outages/choices/policy-choice.js";
+import { challengedChoice } from "../../outages/choices/policy-challenge.js";
+import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
+import { rowsOf } from "../../outages/choices/policy-doubts.js";
 import { isJobFailure } from "../../outages/judgement/states.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { describedConditions } from "../condition-sentences.js";
 import { horizonText } from "../recovery-text.js";
-import { adviceOf, clairvoyantSentence, NO_ADVICE, unfairSentence } from "./choice-text.js";
+import { needCaveats } from "./challenge-text.js";
+import {
+  adviceOf,
+  chosenNeedClause,
+  clairvoyantSentence,
+  meanText,
+  NO_ADVICE,
+  unfairSentence,
+} from "./choice-text.js";
 import type { FactSources } from "./facts/fact.js";
 import { isolationRules } from "./facts/isolation.js";
 import { jobCounts, requeueSentences } from "./facts/jobs.js";
@@ -37,18 +47,19 @@ export function comparisonAnswer(
 ): ComparisonAnswer {
   const { rankings = [], declaredMetrics = [], lenientPolicies = [], rankedUnder } = input;
   const areDeclared = declaredMetrics.length > 0;
-  const choice = choosePolicy(input);
+  const choice = challengedChoice(input);
   const isLenientChosen = lenientPolicies.some(({ policy }) => choice.chosen.includes(policy));
   const {
     sentences: chosen,
     recommended,
     isDoubted,
-  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings);
+  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings, input.terms);
   const otherClairvoyant = input.clairvoyantPolicies?.filter(
     (one) => !isDoubted || one !== choice.clairvoyant,
   );
   const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
+  const need = chosenNeedClause(choice, rankings, input.terms);
   const sentences = [
     ...lenientPolicies.map(unfairSentence),
     ...(chosen.length > 0
@@ -56,6 +67,9 @@ export function comparisonAnswer(
       : policies.every(({ results }) => results === baseline.results || results.runs.length === 0)
         ? [`Only ${baseline.results.policy} has results, so there is nothing to compare.`]
         : rankingSentences(rankings, "policies", areDeclared)),
+    ...(need === undefined || chosen[0]?.includes(need) ? [] : [`${choice.ranked[0]} ${need}.`]),
+    ...needCaveats(choice.figures[0]?.need),
+    ...capacitySentences(rankings, recommended),
     ...(otherClairvoyant ?? []).map(clairvoyantSentence),
     ...unstartedSentences(rankings[0], policies),
     ...isolationSentences(policies),
@@ -76,6 +90,16 @@ export function comparisonAnswer(
     facts,
     choice: { ...choice, recommended },
   };
+}
+
+/** Two policies with the same RTO can differ much in how long a Service stays short of replicas. */
+function capacitySentences(rankings: readonly Ranking[], recommended: readonly string[]): string[] {
+  return rankings.slice(1).flatMap((ranking) => {
+    const [own] = ranking.metric === "fullCapacity" ? rowsOf(ranking, recommended) : [];
+    const baseline = ranking.rows.find(({ isBaseline }) => isBaseline);
+    if (!own?.difference?.significant || own.difference.mean > 0 || baseline === undefined) return [];
+    return `With ${own.name}, ${nameText(ranking.of)} is back at full capacity after ${meanText(own, ranking)} on average, against ${meanText(baseline, ranking)} with ${baseline.name}.`;
+  });
 }
 
 /** A mean over jobs is not censored if only a few still wait at the end, but it then favours a policy that starves them. */

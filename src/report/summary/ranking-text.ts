@@ -1,5 +1,6 @@
 /** Puts a ranking into words. A sentence claims a difference only where the runs support it. */
 
+import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
@@ -204,7 +205,7 @@ export function unfinishedText({ rows, metric }: Ranking): string {
   const sum = (count: (row: RankedRow) => number): number =>
     unfinished.reduce((all, row) => all + count(row), 0);
   const [censored, runs] = [sum((row) => row.censored), sum((row) => row.runs)];
-  if (metric === "cost") return `with ${namesText(unfinished)}, it is unknown`;
+  if (wholeRunMetric(metric) === "cost") return `with ${namesText(unfinished)}, it is unknown`;
   const count = censored < runs ? `${censored} of ${runs} runs` : "any run";
   return `with ${namesText(unfinished)}, ${UNFINISHED_CLAUSES[metric] ?? "it was not reached"} in ${count}`;
 }

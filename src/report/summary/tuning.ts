@@ -2,10 +2,11 @@
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { capitalised, listText } from "../../base/words.js";
 import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
-import type { Confirmation, Tuning } from "../../experiments/results/tuning.js";
+import type { Confirmation, LessSafe, Tuning } from "../../experiments/results/tuning.js";
 import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import type { ExportedPolicy } from "../../scenario/scheduler-export.js";
 import { differenceText } from "../terminal/estimates.js";
+import { untriedSentence, weaknessClause } from "./challenge-text.js";
 import {
   clairvoyantSentence,
   meanText,
@@ -51,11 +52,10 @@ export function tuningSentences(tuning: Tuning, doubts: readonly string[] = []):
 /** The reasons not to deploy a winner without a check. `studyRisk` is that of the study's own runs. */
 export function tuningDoubts(tuning: Tuning, studyRisk?: PendingRisk): string[] {
   if (tuning.outcome !== "held") return [];
-  const { winner, exported, otherChanges, slower, risk = studyRisk } = tuning;
+  const { winner, exported, otherChanges, risk = studyRisk } = tuning;
   const { hasExtenders = false, outOfTreePlugins = [] } = "configuration" in exported ? exported : {};
   return [
     ...tuning.lenientPolicies.map(unfairSentence),
-    slower && slowerSentence(slower),
     risk && riskSentence(risk),
     tuning.isClairvoyant && clairvoyantSentence(winner.name),
     otherChanges.length > 0 &&
@@ -67,6 +67,11 @@ export function tuningDoubts(tuning: Tuning, studyRisk?: PendingRisk): string[] 
     hasExtenders &&
       "The configuration keeps its extenders, which were not simulated and may change this result.",
   ].filter((text) => typeof text === "string");
+}
+
+export function lessSafeSentence({ name, slower, weakness, error = "" }: LessSafe): string {
+  if (slower) return slowerSentence(slower);
+  return weakness ? `With ${name}, ${weaknessClause(weakness)}.` : untriedSentence(name, error);
 }
 
 /** Gives the primary metric, and any other in which the winner is clearly worse. */

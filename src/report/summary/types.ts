@@ -91,6 +91,8 @@ export interface Summary extends Answer {
   /** One entry for each objective over all its subjects and policies. Missed ones come first. */
   readonly objectives: readonly ObjectiveResult[];
   readonly assumptions: readonly Assumption[];
+  /** If a policy wins by its nodes in use under a loss: how to find the nodes that each one needs. */
+  readonly planHint?: { readonly flag: string; readonly command: string };
   /** Present with `--try-fixes`. */
   readonly improvements?: Improvements;
   /** Present with `--margins`. */

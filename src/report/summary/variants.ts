@@ -26,7 +26,7 @@ import { layoutSentences } from "./layouts.js";
 import { verdictOf } from "./prose.js";
 import { phraseOf, rankingSentences } from "./ranking-text.js";
 import { doubtSentences, reasonSentence } from "./reason-text.js";
-import { tuningDoubts, tuningSentences } from "./tuning.js";
+import { lessSafeSentence, tuningDoubts, tuningSentences } from "./tuning.js";
 import type { Answer } from "./types.js";
 
 /**
@@ -109,9 +109,10 @@ function meetingSentences(judgements: ReadonlyMap<string, Judgement>): string[] 
   ];
 }
 
-function cautionSentences({ slower, risk, clairvoyant }: VariantChoice): string[] {
+function cautionSentences({ chosen, lessSafe = [], slower, risk, clairvoyant }: VariantChoice): string[] {
+  const own = lessSafe.find(({ name }) => name === chosen[0]);
   return [
-    ...(slower ? [slowerSentence(slower)] : []),
+    ...(own ? [lessSafeSentence(own)] : slower ? [slowerSentence(slower)] : []),
     ...(risk ? [riskSentence(risk)] : []),
     ...(clairvoyant === undefined ? [] : [clairvoyantSentence(clairvoyant)]),
   ];
@@ -121,10 +122,15 @@ function cautionSentences({ slower, risk, clairvoyant }: VariantChoice): string[
 function withTuning(
   own: readonly string[],
   tuning: Tuning,
-  { chosen }: VariantChoice,
+  { chosen, lessSafe = [] }: VariantChoice,
   doubts: readonly string[],
   rejections: readonly string[],
 ): string[] {
+  if (tuning.outcome === "noWinner" && lessSafe.length > 0)
+    return [
+      ...own,
+      "No configuration was written, because no variant is both better than the baseline and as safe.",
+    ];
   if (!("winner" in tuning)) return [...own, ...tuningSentences(tuning)];
   const tied = chosen.slice(1).filter((name) => name !== tuning.baseline.name);
   const ties = tied.length === 0 ? [] : [`In the study, it tied with ${listText(tied, 3)}.`];
@@ -157,6 +163,7 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
       ? `Of the variants that ${merit}, ${listText(chosen, 4)} show no clear difference in ${phraseOf(ranking)}; the best mean is ${meanOf(chosen[0])}.`
       : `${adviceVerb(cautionSentences(choice).length > 0)} ${alternativesText(chosen)}: of the variants that ${merit}, ${chosen.length === 1 ? "it" : chosen[0]} has the best ${phraseOf(ranking)}, ${meanOf(chosen[0])}.`,
     `${leader?.name} has ${meanOf(leader?.name)}, but ${fault}.`,
+    ...(choice.lessSafe ?? []).filter(({ name }) => name === leader?.name).map(lessSafeSentence),
   ];
 }
 
@@ -164,6 +171,7 @@ function variantSentences(choice: VariantChoice, ranking: Ranking | undefined): 
 const REQUIREMENTS = {
   placement: ["place their pods", "leaves more pods Pending"],
   work: ["do all the work", "does less of the work"],
+  safety: ["are as safe as the baseline", "is less safe"],
   objectives: ["meet every objective", "misses an objective"],
 } as const;
 

@@ -8,12 +8,14 @@ import { counted } from "../../base/text-table.js";
 import { nameText } from "../../base/words.js";
 import type { StudyPlan } from "../../experiments/execution/study-plan.js";
 import { labelsOf } from "../../experiments/execution/study-plan.js";
+import { variantNamer } from "../../experiments/results/rankings.js";
 import { TUNED_FILE } from "../../experiments/results/tuned-file.js";
 import { comparisonsAmong, testedDifference } from "../../experiments/statistics/clearly-better.js";
 import { isOf, type VariantComparison, type VariantRow } from "../../experiments/statistics/study-summary.js";
 import type { StudyDetails } from "../experiment-details.js";
-import { rankingTable } from "../ranking-table.js";
+import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { assumptionsText } from "../summary/prose.js";
+import { runValueText } from "../summary/spread.js";
 import {
   differenceText,
   estimateText,
@@ -46,7 +48,7 @@ export function studyTables(
   );
   return {
     main: primaryLines(plan, results, width),
-    best: (rowsMax) => rankingLines(rankingTable(results.answer.rankings), width, "VARIANT", rowsMax),
+    best: (rowsMax) => rankingLines(variantTable(results), width, "VARIANT", rowsMax),
     further: [
       tornado,
       proseLines(powerLines(summary.primary, summary.rows, plan), width),
@@ -57,6 +59,19 @@ export function studyTables(
       ...(files.includes(TUNED_FILE) ? [`Configuration: ${folder}/${TUNED_FILE}`] : []),
     ],
   };
+}
+
+function variantTable({ answer, worstRtos = [] }: StudyDetails): RankingTable | undefined {
+  const table = rankingTable(answer.rankings);
+  if (table === undefined || worstRtos.length === 0) return table;
+  const cells = table.names.map((name) => rtoText(name, worstRtos));
+  return { ...table, columns: [...table.columns, { kind: "rto", title: "Worst RTO", cells }] };
+}
+
+function rtoText(name: string, worstRtos: StudyDetails["worstRtos"] = []): string {
+  const { rto, isLessSafe } = worstRtos.find((one) => one.name === name) ?? {};
+  if (rto === undefined) return NONE;
+  return `${runValueText({ value: rto.value, censored: rto.censored === true }, "s")}${isLessSafe ? " (less safe)" : ""}`;
 }
 
 function setupText({ head: plan, runs }: StudyDetails): string {
@@ -74,10 +89,15 @@ function setupText({ head: plan, runs }: StudyDetails): string {
 }
 
 function titleOf({ metric, of }: StudyPlan["primary"]): string {
-  return of === "cluster" ? metric : `${metric} of ${nameText(of)}`;
+  const name = metric.replace(/BeforeFailure$/, " before a failure");
+  return of === "cluster" ? name : `${name} of ${nameText(of)}`;
 }
 
-function primaryLines(plan: StudyPlan, { summary, tuning }: StudyDetails, width: number): string[] {
+function primaryLines(
+  plan: StudyPlan,
+  { summary, tuning, worstRtos = [] }: StudyDetails,
+  width: number,
+): string[] {
   const isRepeated =
     tuning !== undefined &&
     "isRepeated" in tuning &&
@@ -103,6 +123,7 @@ function primaryLines(plan: StudyPlan, { summary, tuning }: StudyDetails, width:
   const others = new Map(
     summary.rows.map((row) => [`${row.variant}/${row.policy}/${row.metric}/${row.of}`, row]),
   );
+  const nameOf = variantNamer(plan);
   const hasVariants = labels.length > 1;
   const hasPolicies = plan.policies.length > 1;
   const labelHeader = [
@@ -120,6 +141,7 @@ function primaryLines(plan: StudyPlan, { summary, tuning }: StudyDetails, width:
       estimateText(row),
       ...(hasVariants ? [difference(row, true)] : []),
       ...(hasPolicies ? [difference(row, false)] : []),
+      ...(worstRtos.length > 0 ? [rtoText(nameOf(row), worstRtos)] : []),
       ...also.map(({ metric, of }) =>
         estimateText(others.get(`${row.variant}/${row.policy}/${metric}/${of}`)),
       ),
@@ -130,6 +152,7 @@ function primaryLines(plan: StudyPlan, { summary, tuning }: StudyDetails, width:
     titleOf(primary),
     ...(hasVariants ? ["vs first variant"] : []),
     ...(hasPolicies ? [`vs ${baseline}`] : []),
+    ...(worstRtos.length > 0 ? ["worst RTO"] : []),
     ...also.map(titleOf),
   ];
   const lines = headedBlocks({ header, rows, labelColumns: labelHeader.length }, width);

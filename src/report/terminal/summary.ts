@@ -16,6 +16,7 @@ import { marginRows } from "../margin-text.js";
 import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";
+import { SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import {
   assumptionsText,
@@ -128,6 +129,17 @@ export function summaryParagraphs(
       [ranking],
       [risks],
       [whole(0, prose(summary.opening.notes))],
+      [
+        whole(
+          1,
+          summary.planHint
+            ? [
+                ...prose([SERVERS_HINT]),
+                ...commandLines(withProgram(summary.planHint.command, program), width),
+              ]
+            : [],
+        ),
+      ],
       outcome.map((text) => whole(4, prose([withPolicy(policy, text)]))),
       worstRunSections(summary, width, program),
       [objectives],

@@ -227,6 +227,7 @@ export function compileCluster(
       ...(measuresLatency(spec) ? { latency: true } : {}),
       ...latencyBoundsOf(spec.objectives ?? []),
       ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
+      ...(needsMeasurement(namedMetrics(spec), "beforeFailure") ? { beforeFailure: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "normalLatency") ? { normalLatency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "writeLatencyMax") ? { writeLatencyMax: true } : {}),
     },

@@ -131,6 +131,7 @@ describe("the last variant of each shipped EtcdStudy, with a shorter horizon", (
       ".seatrial-files",
       "comparison.csv",
       "diagnoses.csv",
+      "differences.csv",
       "elections.csv",
       "manifest.json",
       "occurrences.csv",

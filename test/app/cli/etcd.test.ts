@@ -50,6 +50,7 @@ describe("seatrial etcd", () => {
     expect(workspace.list("out")).toEqual([
       "comparison.csv",
       "diagnoses.csv",
+      "differences.csv",
       "elections.csv",
       "manifest.json",
       "occurrences.csv",

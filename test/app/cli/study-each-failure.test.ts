@@ -107,6 +107,8 @@ describe("a study with --each-failure", () => {
     const vary = {
       strategy: { path, values: ["LeastAllocated", "MostAllocated"] },
       "spec.policies[default].weights.NodeResourcesFit": [50],
+      // With requests, the packed variant would be less safe, and so get no confirmation.
+      "spec.workload.traffic": [[]],
     };
     const file = study("tuned", { vary, primary: { metric: "nodesUsed" }, replications: 2 });
     const { stdout, stderr } = await run(file, "--each-failure", "--out", "tuned");

@@ -162,9 +162,13 @@ spec:
 `;
 
   it.each([
-    ["a tuned scheduler", 'vary: { "spec.policies[0].plugin": [WorstFit, BestFit] }'],
-    ["a policy", "policies: [WorstFit, BestFit]"],
-  ])("has its slower recovery in the verdict, if it is %s", async (_, fields) => {
+    [
+      "a tuned scheduler",
+      'vary: { "spec.policies[0].plugin": [WorstFit, BestFit] }',
+      /Choose WorstFit.* BestFit has 1, but is less safe/,
+    ],
+    ["a policy", "policies: [WorstFit, BestFit]", /^WARN BestFit .* With BestFit/],
+  ])("has its slower recovery in the verdict, if it is %s", async (_, fields, verdict) => {
     workspace.write("zones.yaml", scenario);
     const spec = `{ base: zones.yaml, ${fields}, primary: { metric: nodesUsedMax }, replications: 4 }`;
     workspace.write(
@@ -172,8 +176,9 @@ spec:
       `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: zones }\nspec: ${spec}\n`,
     );
     const { stdout } = await run("run", "zones-study.yaml", "--out", "zones");
-    expect(prose(stdout.split("\n\n")[0] ?? "")).toMatch(
-      /^WARN BestFit .* With BestFit, (default\/)?api took [56]m.* to recover; the worst RTO with WorstFit is 1m/,
+    expect(prose(stdout.split("\n\n")[0] ?? "")).toMatch(verdict);
+    expect(prose(stdout)).toMatch(
+      /With BestFit, (default\/)?api took [56]m.* to recover; its worst RTO with WorstFit is 1m/,
     );
   });
 });

@@ -28,7 +28,9 @@ describe("the recovery metrics of a workload", () => {
   });
 
   it.each<[Partial<FailureRow>, true | undefined]>([
-    [{}, true],
+    [{}, undefined],
+    [{ scope: "" }, true],
+    [{ rtoUs: null, censored: true }, true],
     [capacity(1, 5), undefined],
     [{ rtoUs: 1 }, undefined],
     [{ minShare: 0.995 }, undefined],

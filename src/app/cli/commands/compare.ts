@@ -6,6 +6,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { withEarlyWorkers } from "../../../experiments/runner/pool.js";
 import { addRunOptions, collect, parseFraction, poolOf, type RunOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
+import { surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
@@ -18,6 +19,9 @@ Examples:
 
   # Compare your own policy file with a KubeSchedulerConfiguration
   seatrial compare scenario.yaml --policy ./mine.ts --policy ./kube.yaml
+
+  # Find the nodes and the price with which each policy survives a lost zone
+  seatrial compare scenario.yaml --survive anyZone
 
   # Rank by the makespan, and add replications until that is settled
   seatrial compare scenario.yaml --primary makespan --until 5%
@@ -62,6 +66,13 @@ export function addCompareCommand(program: Command, run: Run): void {
       )
         .argParser(parsePrecision)
         .conflicts(["shard", "replication", "eachFailure", "firstDifference"]),
+    )
+    .addOption(
+      surviveOption("also plan the nodes that each policy needs to survive any one such loss").conflicts([
+        "shard",
+        "nodes",
+        "firstDifference",
+      ]),
     )
     .option(
       "--objectives",

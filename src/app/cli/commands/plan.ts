@@ -6,7 +6,6 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
 import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { isRefuted } from "../../../capacity/status.js";
-import { SURVIVALS, type Survival } from "../../../outages/survivals.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
   bestSoFarLine,
@@ -16,7 +15,6 @@ import {
   rangeLines,
   searchHeading,
 } from "../../../report/terminal/plan.js";
-import { storedValue } from "../../../scenario/spellings.js";
 import { planCapacity, planJson } from "../../experiments/plan.js";
 import { EXIT } from "../exit.js";
 import { reportFailures } from "../failed-runs.js";
@@ -33,6 +31,7 @@ import {
 } from "../options.js";
 import type { Run } from "../program.js";
 import { type PhaseProgress, phaseProgress, progressLine } from "../progress.js";
+import { surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
 const EXAMPLES = `
@@ -83,14 +82,7 @@ export function addPlanCommand(program: Command, run: Run): void {
     )
     .argument("<file>", "a scenario with objectives, or a cluster snapshot (kubectl get -o yaml)")
     .optionsGroup("What to survive:")
-    .addOption(
-      new Option(
-        "--survive <loss...>",
-        "size all pools so that every pod still runs after any one such loss; anyZone and anyRegion mean anyCentre and anySite",
-      )
-        .choices(SURVIVALS)
-        .argParser(survivals),
-    )
+    .addOption(surviveOption("size all pools so that every pod still runs after any one such loss"))
     .option(
       "--drained <n>",
       "assume that n nodes are drained for maintenance, also during a loss of --survive",
@@ -210,13 +202,6 @@ export function addPlanCommand(program: Command, run: Run): void {
     .action((file: string, flags: Flags) => run((terminal) => plan(file, flags, terminal)));
 }
 
-function survivals(text: string, before: readonly Survival[] = []): readonly Survival[] {
-  const survival = storedValue(text, SURVIVALS);
-  if (survival !== undefined) return [...before, survival];
-  const hint = before.length > 0 && /[./]/.test(text) ? " Put the file before --survive." : "";
-  throw new InvalidArgumentError(`Allowed choices are ${SURVIVALS.join(", ")}.${hint}`);
-}
-
 function parseWholeNumber(text: string): number {
   if (/^[0-9]{1,6}$/.test(text)) return Number(text);
   throw new InvalidArgumentError("Expected a whole number.");
@@ -292,7 +277,7 @@ async function planNodes(
   if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
   if (options.failOnRisk === true && found.planned && !found.placements)
     terminal.err(
-      "warning: --fail-on-risk has no effect, because no placements were challenged; that needs simulated losses at fixed times (separateRuns or --survive)",
+      "warning: --fail-on-risk has no effect, because no placements were challenged; that needs simulated losses at fixed times",
     );
   if (found.stoppedText !== undefined) terminal.err(found.stoppedText);
   await openReport(options, join(found.folder, REPORT_FILE), terminal);

@@ -1,0 +1,16 @@
+import { InvalidArgumentError, Option } from "commander";
+import { SURVIVALS, type Survival } from "../../outages/survivals.js";
+import { storedValue } from "../../scenario/spellings.js";
+
+export function surviveOption(purpose: string): Option {
+  return new Option("--survive <loss...>", `${purpose}; anyZone and anyRegion mean anyCentre and anySite`)
+    .choices(SURVIVALS)
+    .argParser(survivals);
+}
+
+function survivals(text: string, before: readonly Survival[] = []): readonly Survival[] {
+  const survival = storedValue(text, SURVIVALS);
+  if (survival !== undefined) return [...before, survival];
+  const hint = before.length > 0 && /[./]/.test(text) ? " Put the file before --survive." : "";
+  throw new InvalidArgumentError(`Allowed choices are ${SURVIVALS.join(", ")}.${hint}`);
+}

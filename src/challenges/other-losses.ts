@@ -1,0 +1,175 @@
+/**
+ * A policy can win because its pods are not where the scenario's failure is. This module moves that failure to each other
+ * centre, site, rack or node, and searches for bad placements under all of them (challenge.ts).
+ */
+import type { CompactRun } from "../base/metrics/replication.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { scenarioPlan } from "../experiments/runner/experiment.js";
+import { runPlan } from "../experiments/runner/runner.js";
+import { heldRun, planRuns } from "../experiments/runner/runs.js";
+import { parseErrorText } from "../experiments/runner/worker-messages.js";
+import { subjectOf } from "../kube/rules/workload-kinds.js";
+import type { LossTrial, LostPods, TriedPolicy } from "../outages/choices/loss-trials.js";
+import { failuresToTry } from "../outages/each-failure.js";
+import { type LossKind, survivalOf } from "../outages/loss-kinds.js";
+import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
+import { versionResults } from "../remedies/improvements/version-results.js";
+import { challengePlacements } from "./challenge.js";
+import { failuresWith, turnsOf } from "./failure-runs.js";
+import { ChallengeStopped, type TrialOptions, type Version } from "./trials.js";
+
+/** The search covers the placements that these few runs lack. */
+const ROUNDS_MAX = 2;
+
+export async function tryOtherLosses(
+  opened: OpenedScenario,
+  { compiled, objectives }: Version,
+  policy: string,
+  kinds: readonly LossKind[],
+  options: TrialOptions,
+): Promise<TriedPolicy> {
+  const policies = compiled.policies.filter(({ name }) => name === policy);
+  const trials: LossTrial[] = [];
+  try {
+    for (const kind of kinds)
+      trials.push(await tryKind(opened, { compiled: { ...compiled, policies }, objectives }, kind, options));
+    return { policy, trials };
+  } catch (error) {
+    // The user's policy can throw in a situation that the scenario does not have. The comparison keeps its results.
+    const text = error instanceof Error ? error.message : String(error);
+    return {
+      policy,
+      trials: [],
+      error: error instanceof ChallengeStopped ? "stopped" : parseErrorText(text).summary,
+    };
+  }
+}
+
+async function tryKind(
+  opened: OpenedScenario,
+  { compiled: given, objectives }: Version,
+  kind: LossKind,
+  { known, ...runner }: TrialOptions,
+): Promise<LossTrial> {
+  const { survival, isLoss } = kind;
+  const { compiled, originals } = await inEachPlace(given, kind);
+  if (originals.length === 0) return { survival, isLoss, others: [], searched: [] };
+  const [turns, policy] = [turnsOf(given.model), given.policies[0]?.name ?? ""];
+  const planned = planRuns(1, compiled.replications);
+  const runs = planned.map(({ replication }) => {
+    const original = originals[replication % originals.length];
+    const round = Math.floor(replication / originals.length);
+    return original && known?.(policy, round * turns.length + turns.indexOf(original));
+  });
+  const missing = planned.filter(({ replication }) => runs[replication] === undefined);
+  const plan = scenarioPlan(compiled, missing, ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run);
+  for (const outcome of await runPlan(plan, runner)) {
+    if (outcome.status !== "done")
+      throw outcome.status === "failed" ? new Error(outcome.error) : new ChallengeStopped();
+    runs[outcome.replication] = outcome.read();
+  }
+  const version = { compiled, objectives };
+  // As with `--each-failure`, the machines that were selected stand for all.
+  const files = { ...opened, options: { ...opened.options, eachFailure: isOfMachines(kind) } };
+  const findings = await challengePlacements(files, version, {
+    ...runner,
+    skipsFixes: true,
+    known: (_, replication) => runs[replication],
+  });
+  if (findings === undefined) throw new ChallengeStopped();
+  const ended = runs.flatMap((run, replication) =>
+    run ? heldRun({ variant: 0, policyIndex: 0, replication }, { ...run, replication }) : [],
+  );
+  const { failures } = versionResults(version, ended, true).table;
+  return {
+    survival,
+    isLoss,
+    lostPods: lostPodsIn(
+      runs.flatMap((run) => run?.failures ?? []),
+      compiled,
+    ),
+    others: failures.filter(({ failure }) => !originals.some((one) => one?.name === failure)),
+    searched: versionResults(version, ended, true, { findings, chosenRuns: findings.chosenRuns }).table
+      .failures,
+  };
+}
+
+function lostPodsIn(rows: CompactRun["failures"], { model }: ScenarioModel): LostPods[] {
+  const replicas = new Map(
+    model.objects.flatMap((one) =>
+      one.kind === "Deployment" || one.kind === "StatefulSet"
+        ? [[subjectOf(one), one.replicas] as const]
+        : [],
+    ),
+  );
+  return rows.flatMap(({ workload: of, failure, capacity, rtoUs, censored }): LostPods | [] => {
+    const [value, size] = [capacity?.lostPods ?? 0, replicas.get(of)];
+    if (rtoUs !== null || censored || size === undefined) return [];
+    return { measure: "lostPods", of, value, failure, isAll: size > 1 && value >= size };
+  });
+}
+
+function isOfMachines({ survival }: LossKind): boolean {
+  return survival === "anyNode" || survival === "anyRack";
+}
+
+/** `originals` has the scenario's own failure for each place that has one, if that is alone in its runs. */
+async function inEachPlace(
+  given: ScenarioModel,
+  kind: LossKind,
+): Promise<{ compiled: ScenarioModel; originals: (FailureModel | undefined)[] }> {
+  const { model } = given;
+  const timed = kind.failures.find(({ occurrence }) => occurrence.kind === "at");
+  const occurrence =
+    timed?.occurrence.kind === "at"
+      ? timed.occurrence
+      : ({ kind: "at", timesUs: [model.warmUpUs + BEFORE_FAILURE_US] } as const);
+  const [atUs = 0] = occurrence.timesUs;
+  // Machines are selected by the pods that they hold, so one round has a bad case of each kind.
+  const rounds = isOfMachines(kind)
+    ? 1
+    : Math.min(ROUNDS_MAX, Math.ceil(given.replications / (turnsOf(model).length || 1)));
+  const standard = await failuresToTry(given, {
+    atUs,
+    rounds,
+    ...(isOfMachines(kind) ? { exhaustiveMax: 0 } : { survive: [kind.survival] }),
+  });
+  const places = standard.filter(
+    (one) => survivalOf(one) === kind.survival && one.kind === "power" && one.sampleOf === undefined,
+  );
+  const originals = places.map(({ targets }) =>
+    kind.failures.find(
+      (one) =>
+        one.occurrence.kind === "at" &&
+        isDeepEqual(one.targets, targets) &&
+        failuresWith(one, model).length === 1 &&
+        turnsOf(model).includes(one),
+    ),
+  );
+  const failures = places.map(({ name, targets }, index): FailureModel => {
+    const like = timed ?? kind.failures[0];
+    const { expected: _, ...failure } = originals[index] ?? {
+      kind: "power",
+      ...like,
+      name: !kind.isLoss
+        ? `${like?.kind} in ${name.replace(/ lost\b/, "")}`
+        : like?.kind === "isolate"
+          ? name.replace(/ lost\b/, " isolated")
+          : name,
+      targets,
+      occurrence,
+    };
+    return { ...failure, separateRuns: true };
+  });
+  const horizonUs = timed ? model.horizonUs : atUs + settlingUs(model);
+  const compiled = {
+    ...given,
+    model: { ...model, failures, horizonUs },
+    replications: rounds * failures.length,
+    options: { ...given.options, controlRun: true },
+  };
+  return { compiled, originals };
+}

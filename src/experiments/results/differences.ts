@@ -1,0 +1,77 @@
+/** Builds differences.csv, which has each difference as the terminal prints it, with its margin and its asterisk. */
+import { METRICS } from "../../base/metrics/metric-table.js";
+import type { Ranking } from "../../base/metrics/ranking.js";
+import type { StudyPlan } from "../execution/study-plan.js";
+import { comparisonsAmong, testedDifference } from "../statistics/clearly-better.js";
+import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
+import type { ComparisonRow } from "../statistics/summary.js";
+import { derived, type Table, type TableCell } from "./columns.js";
+import { variantNamer } from "./rankings.js";
+
+export const DIFFERENCES_FILE = "differences.csv";
+
+export const DIFFERENCE_COLUMNS = [
+  "table",
+  "metric",
+  "of",
+  "unit",
+  "baseline",
+  "candidate",
+  "meanDifference",
+  "margin",
+  "comparisons",
+  "clear",
+] as const;
+
+export function differencesCsv(...parts: readonly (readonly TableCell[][])[]): Table {
+  return { file: DIFFERENCES_FILE, header: DIFFERENCE_COLUMNS, rows: parts.flat() };
+}
+
+export function rankedDifferences(rankings: readonly Ranking[], table = "ranking"): TableCell[][] {
+  return rankings.flatMap(({ metric, of, unit, comparisons, rows }) => {
+    const baseline = rows.find(({ isBaseline }) => isBaseline)?.name ?? "";
+    return rows.flatMap(({ name, difference }) => {
+      if (difference === null) return [];
+      const { mean, margin, significant } = difference;
+      return [
+        [table, metric, of, unit, baseline, name, derived(mean), derived(margin), comparisons, significant],
+      ];
+    });
+  });
+}
+
+/** The table of `--details` has no correction, and does not mark a difference that is the same in every run. */
+export function detailedDifferences(comparison: readonly ComparisonRow[]): TableCell[][] {
+  return comparison
+    .filter(({ metric }) => METRICS.Scenario.find(metric)?.show?.details !== undefined)
+    .map((row) => testedCells("details", { ...row, difference: { ...row.difference, constant: false } }, 1));
+}
+
+export function studyDifferences(plan: StudyPlan, { primary, tornado }: StudySummary): TableCell[][] {
+  const [nameOf, comparisons] = [variantNamer(plan), comparisonsAmong(primary)];
+  const cellsOf = (table: string, row: VariantComparison): TableCell[] => {
+    const baseline = nameOf({ variant: row.baselineVariant, policy: row.baseline });
+    return testedCells(table, { ...row, baseline, policy: nameOf(row) }, comparisons);
+  };
+  return [
+    ...primary.map((row) => cellsOf("variants", row)),
+    ...(plan.axes.length > 1 ? tornado.map(({ comparison }) => cellsOf("changes", comparison)) : []),
+  ];
+}
+
+function testedCells(table: string, row: ComparisonRow, comparisons: number): TableCell[] {
+  const { metric, of, unit, baseline, policy, difference } = row;
+  const { margin, significant } = testedDifference(difference, comparisons);
+  return [
+    table,
+    metric,
+    of,
+    unit,
+    baseline,
+    policy,
+    derived(difference.mean),
+    derived(margin),
+    comparisons,
+    significant,
+  ];
+}

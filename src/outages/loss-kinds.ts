@@ -1,0 +1,47 @@
+/** Finds the kinds of failure that a scenario has in one place, and that could as well occur in another. */
+import { hasTrait } from "../base/failures/failure-kinds.js";
+import type { FailureTarget } from "../base/failures/targets.js";
+import { groupedBy } from "../base/units/lists.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { Model } from "../cluster/model/model.js";
+import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
+import { longestUs } from "./settling.js";
+import type { Survival } from "./survivals.js";
+
+export interface LossKind {
+  readonly survival: Survival;
+  /** False for a failure that leaves the pods running, or ends before Kubernetes notices it. */
+  readonly isLoss: boolean;
+  /** The scenario's failures of this kind. There is none if only `--survive` names it. */
+  readonly failures: readonly FailureModel[];
+}
+
+const SURVIVAL_OF: Readonly<Partial<Record<FailureTarget["kind"], Survival>>> = {
+  node: "anyNode",
+  nodeOf: "anyNode",
+  rack: "anyRack",
+  centre: "anyCentre",
+  site: "anySite",
+  cluster: "anyCluster",
+};
+
+export function lossKindsOf(model: Model, survive: readonly Survival[] = []): LossKind[] {
+  const graceUs = Math.max(...gracePeriodsOf(model));
+  const effectOf = (one: FailureModel): string => JSON.stringify([one.kind, one.repairUs, survivalOf(one)]);
+  const occurring = model.failures.filter(
+    ({ occurrence }) => occurrence.kind !== "at" || occurrence.timesUs.some((us) => us < model.horizonUs),
+  );
+  const own = [...groupedBy(occurring, effectOf).values()].flatMap((failures) => {
+    const [first] = failures;
+    const survival = first && survivalOf(first);
+    if (first === undefined || survival === undefined) return [];
+    const isBrief = first.repairUs !== undefined && longestUs(first.repairUs) <= graceUs;
+    return { survival, failures, isLoss: hasTrait(first.kind, "disruptsPods") && !isBrief };
+  });
+  const asked = survive.filter((survival) => !own.some((one) => one.isLoss && one.survival === survival));
+  return [...own, ...asked.map((survival) => ({ survival, failures: [], isLoss: true }))];
+}
+
+export function survivalOf({ targets: [target] }: Pick<FailureModel, "targets">): Survival | undefined {
+  return target && SURVIVAL_OF[target.kind];
+}

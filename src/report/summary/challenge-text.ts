@@ -1,0 +1,84 @@
+/** Says how a policy fares under other losses, and how many nodes it needs to survive them. */
+import { amountText } from "../../base/metrics/metric-text.js";
+import { counted } from "../../base/text-table.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
+import { nameText } from "../../base/words.js";
+import type { Weakness } from "../../outages/choices/loss-trials.js";
+import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
+import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
+import { lossesText } from "../plan/words.js";
+import { METRIC_NAMES } from "../recovery-text.js";
+import { whenText } from "./objective-text.js";
+
+export const SERVERS_HINT = "Fewer nodes in use need not free a server. To plan the nodes for each policy:";
+
+export function challengeDoubts({ challenge }: PolicyChoice): string[] {
+  const { weakness, untried } = challenge ?? {};
+  return [
+    ...(weakness ? [weaknessSentence(weakness)] : []),
+    ...(untried ? [untriedSentence(untried.policy, untried.error)] : []),
+  ];
+}
+
+export function untriedSentence(policy: string, error: string): string {
+  return `${policy} was not tried under the other losses (${error}).`;
+}
+
+export function weaknessSentence(weakness: Weakness): string {
+  const { name, isLuck } = weakness;
+  return `${name} ${isLuck ? "leads only under this failure" : "is less safe"}: ${weaknessClause(weakness)}.`;
+}
+
+export function weaknessClause({ harm, rival, rivalValue }: Weakness): string {
+  const { measure, of, metric = "", value, failure, isSampled } = harm;
+  const subject = nameText(of) || "the cluster";
+  const when = `${failure === undefined ? "" : whenText({ failure })}${isSampled ? ", on some placements" : ""}`;
+  const amount = (size: number | null, unit: string): string =>
+    amountText(unit === "share" ? Math.round(100 * (size ?? 1)) / 100 : (size ?? 0), unit);
+  const against = (unit: string): string =>
+    rivalValue === null ? "" : ` (at most ${amount(rivalValue, unit)} with ${rival})`;
+  const unlike = rivalValue === 0 ? ` (not with ${rival})` : "";
+  switch (measure) {
+    case "rto":
+      return `${subject} ${value === null ? "did not recover" : `took ${amount(value, "s")} to recover`}${when}${against("s")}`;
+    case "rpo":
+      return `${subject} lost ${value === null ? "every copy of its data" : `${amount(value, "s")} of writes`}${when}${against("s")}`;
+    case "failing":
+      return `${amount(value, "share")} of the requests to ${subject} failed${when}${against("share")}`;
+    case "lostPods":
+      return `${subject} lost all its ${value} pods${when}${against("times")}`;
+    case "pendingPods":
+      return `${counted(value ?? 0, "pod")} of ${subject} stayed Pending${when}${against("times")}`;
+    case "objective":
+      return `${subject} missed its ${METRIC_NAMES[metric] ?? metric} objective${when}${unlike}`;
+    case "risk":
+      return `${subject} missed an objective${when} after an upgrade or an outage${unlike}`;
+  }
+}
+
+/** For example `survives the loss of any centre on 51 nodes, against 57 with default`. */
+export function needClause(
+  own: PolicyNeed,
+  rival: PolicyNeed | undefined,
+  terms: TopologyTerms | undefined,
+): string {
+  const size = ({ nodes, price }: PolicyNeed): string =>
+    `${counted(nodes ?? 0, "node")}${price ? ` for ${price.text}${price.perMonth === null ? "" : " a month"}` : ""}`;
+  const against =
+    rival?.nodes == null
+      ? ""
+      : size(own) === size(rival)
+        ? `, as ${rival.policy} does`
+        : `, against ${size(rival)} with ${rival.policy}`;
+  return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${lossesText(own.survive, terms)} on ${size(own)}${against}`;
+}
+
+export function needCaveats(need: PolicyNeed | undefined): string[] {
+  if (need === undefined) return [];
+  const { policy, nodes, isUnconfirmed, caveat, folder } = need;
+  const lead =
+    nodes === null
+      ? `No nodes were found on which ${policy} survives`
+      : `The plan for ${policy} is not confirmed`;
+  return [...(isUnconfirmed ? [`${lead} (${folder}).`] : []), ...(caveat === undefined ? [] : [caveat])];
+}

@@ -1,0 +1,102 @@
+/** The winner of a comparison under other losses. FirstFit puts all pods on the first node of centre a. */
+import { describe, expect, it } from "vitest";
+import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
+import { fails } from "../../src/outages/judgement/judge.js";
+import { lossKindsOf } from "../../src/outages/loss-kinds.js";
+import { serviceOf, workloadOf } from "../small-scenario.js";
+import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+
+const WEB = [workloadOf("web", 6), serviceOf("web")];
+const BY_NODES = { primary: { metric: "nodesUsed", of: "cluster" } };
+
+function lossOf(scope: object, kind = "power") {
+  return { failures: [{ kind, scope, at: "3m" }] };
+}
+
+async function answerOf(objects: readonly object[], more: object, options: ExperimentInputOptions = {}) {
+  const spec = specOf(objects, { horizon: "11m", ...more });
+  return (await resultOf(spec, { policy: ["default", "FirstFit"], replications: 2, ...options })).answer;
+}
+
+describe("the challenge of a winner", () => {
+  it.each([
+    [["default", "FirstFit"]],
+    [["FirstFit", "default"]],
+  ])("overturns a lucky choice among %s", async (policy) => {
+    const { choice, verdict } = await answerOf(WEB, lossOf({ centre: "c" }), { policy });
+    expect(choice?.recommended).toEqual(["default"]);
+    expect(verdict.text).toMatch(/Avoid FirstFit, under which web took \dm.* when centre a is lost/);
+  });
+
+  it.each([
+    [{ centre: "c" }, "power", "centre a is lost"],
+    [{ node: "c-w-1" }, "crash", "node a-w-0 is lost"],
+  ])("warns of the winner by the user's metric if %j fails, and misses no objective", async (scope, kind, text) => {
+    const objectives = [rto("deployment/default/web", { under: undefined })];
+    const { choice, verdict, judgement } = await answerOf(
+      WEB,
+      { ...lossOf(scope, kind), objectives },
+      BY_NODES,
+    );
+    expect(choice).toMatchObject({ chosen: ["FirstFit"], recommended: [] });
+    expect(verdict.text).toMatch(new RegExp(`^Consider FirstFit.* is less safe: web took .* when ${text}`));
+    expect([verdict.status, fails(judgement)]).toEqual(["warn", false]);
+  });
+
+  it.each([
+    "a",
+    "c",
+  ])("is not misled by a Service that is slow under every policy, if %s fails", async (centre) => {
+    const pinned = [workloadOf("admin", 1, { nodeSelector: { [ZONE]: "b" } }), serviceOf("admin")];
+    const { choice } = await answerOf([...WEB, ...pinned], lossOf({ centre }), BY_NODES);
+    expect(choice?.challenge?.weakness?.harm).toMatchObject({ measure: "rto", of: "service/default/web" });
+  });
+
+  it("recommends a winner that is as safe, and says how to plan its nodes", async () => {
+    const objects = [workloadOf("web", 6, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")];
+    const { verdict, planHint } = await answerOf(objects, lossOf({ centre: "c" }), BY_NODES);
+    expect(verdict.headline).toMatch(
+      /^Choose FirstFit: .* before a failure .* from the loss of any centre\.$/,
+    );
+    expect(planHint?.command).toMatch(/--policy default --policy FirstFit --survive anyCentre$/);
+  });
+
+  it("is not misled by a failure that no policy survives", async () => {
+    const failures = [{ centre: "a" }, { centre: "b" }, { centre: "c" }, { site: "city" }].map((scope) => ({
+      ...lossOf(scope).failures[0],
+      separateRuns: true,
+    }));
+    const { choice } = await answerOf(WEB, { failures }, { ...BY_NODES, replications: 4 });
+    expect(choice?.challenge?.weakness?.harm).toMatchObject({ measure: "rto", failure: "power-centre-a" });
+  });
+
+  it("warns if a workload without traffic loses all its pods", async () => {
+    const { verdict } = await answerOf([workloadOf("web", 6)], lossOf({ centre: "c" }), BY_NODES);
+    expect(verdict.text).toMatch(/^Consider FirstFit.* web lost all its 6 pods when centre a is lost/);
+  });
+
+  it("moves each failure, but takes a mild or brief one for no loss", async () => {
+    const [lost] = lossOf({ centre: "c" }).failures;
+    const kindsOf = async (...failures: object[]) => {
+      const { version } = await openedOf(specOf(WEB, { failures }), false);
+      return lossKindsOf(version.compiled.model, ["anyCentre"]).map((one) => [
+        one.failures.length,
+        one.isLoss,
+      ]);
+    };
+    expect(await kindsOf({ ...lost, kind: "apiUnreachable" })).toEqual([
+      [1, false],
+      [0, true],
+    ]);
+    expect(await kindsOf({ ...lost, name: "blip", for: "2s" }, { ...lost, at: "4m" })).toEqual([
+      [1, false],
+      [1, true],
+    ]);
+  });
+
+  it("tries a failure with random times at a fixed one", async () => {
+    const failures = [{ kind: "power", scope: { centre: "c" }, timeToFailure: "3m", timeToRepair: "1h" }];
+    const { choice } = await answerOf(WEB, { failures }, BY_NODES);
+    expect(choice?.challenge?.weakness?.harm.failure).toBe("centre a lost");
+  });
+});
