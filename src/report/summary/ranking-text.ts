@@ -34,7 +34,9 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
     const [mean, worst] = [meansText([best], unit), closeAmountText(best.worst?.value ?? 0, unit)];
     return [`${title}: ${mean}${worst === mean ? "" : ` on average, ${worst} in the worst run`}.`];
   }
-  if (measured.some(({ isBehindBest }) => isBehindBest))
+  // A difference that is too small to print is no answer, however certain it is.
+  const leaders = leadersOf(measured, unit);
+  if (measured.some((row) => row.isBehindBest && !leaders.includes(row)))
     return [
       ...leadSentences(ranking, measured, isFirst),
       ...(unfinished === "" ? [] : [`${capitalised(unfinished)}${unrankedText(ranking)}.`]),
