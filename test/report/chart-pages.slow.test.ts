@@ -159,15 +159,14 @@ describe("the numbers in a report", () => {
     ]);
   });
 
-  it("of the distribution of waits are those of pods.csv", () => {
+  it("of the distribution of waits are those of jobs.csv", () => {
     const { groups } = chartOf(reportOf("batch", "compare").overview, "distribution");
     const large = groups.find(({ name }) => name === "Jobs of arrival stream large");
     expect(large?.curves.map(({ name }) => name)).toEqual(["default", "BestFit"]);
     for (const { name, count, censored, steps } of large?.curves ?? []) {
-      const pods = rowsOf("batch/pods.csv", { policy: name, workload: "arrival/large" });
-      const bound = pods.filter(({ node }) => node !== "");
-      const waits = bound.map((pod) => Number(pod.scheduledSeconds) - Number(pod.createdSeconds));
-      expect([count, censored]).toEqual([pods.length, pods.length - bound.length]);
+      const jobs = rowsOf("batch/jobs.csv", { policy: name }).filter((one) => one.job?.startsWith("large-"));
+      const waits = jobs.flatMap((one) => (one.startedSeconds === "" ? [] : Number(one.waitSeconds)));
+      expect([count, censored]).toEqual([jobs.length, jobs.length - waits.length]);
       expect(steps.length).toBeGreaterThan(1);
       expect(steps.map(({ started }) => started)).toEqual(
         steps.map(({ seconds }) => waits.filter((wait) => wait <= seconds).length),
@@ -323,8 +322,12 @@ describe.skipIf(NO_BROWSER)("in a browser", () => {
     const card = page.getByRole("region", { name: "Jobs on nodes" });
     const plot = card.locator("rect[fill=transparent]").first();
     const { width = 0, height = 0 } = (await plot.boundingBox()) ?? {};
-    await plot.hover({ position: { x: width / 2, y: height - 35 } });
-    const tip = await page.getByRole("tooltip").innerText();
+    // There are gaps between the jobs.
+    let tip = "";
+    for (let x = width / 2; x > width / 4 && !tip.startsWith("Job "); x -= 10) {
+      await plot.hover({ position: { x, y: height - 35 } });
+      tip = await page.getByRole("tooltip").innerText();
+    }
     const [row] = rowsOf("batch/jobs.csv", { policy: "default", job: /^Job (\S+)/.exec(tip)?.[1] ?? "" });
     expect(tip).toContain(`waited ${valueText(Number(Number(row?.waitSeconds).toFixed(3)), "s")}`);
     expect(await card.getByText("5m", { exact: true }).count()).toBe(2);

@@ -40,7 +40,10 @@ const WITH_USER_FILES: Readonly<Record<string, string>> = {
   ui: "ui --out out/seatrial.html",
 };
 
-const COMMANDS = { ...WITH_RESULTS, ...WITH_USER_FILES };
+/** A sheet is replaced only while it is blank; drill.slow.test.ts has one that is filled in. */
+const WITH_SHEET: Readonly<Record<string, string>> = { drill: "drill outage.yaml --out out" };
+
+const COMMANDS = { ...WITH_RESULTS, ...WITH_USER_FILES, ...WITH_SHEET };
 const JOURNAL = ["study.json", "runs.bin", "cells.csv", "replications.csv"].map(
   (file) => `unfinished/${file}`,
 );
@@ -146,7 +149,7 @@ describe.each(Object.keys(COMMANDS))("%s", (name) => {
     const first = contents();
     expect(first).toMatchObject(mine);
     expect(Object.keys(first)).toEqual(expect.arrayContaining([...filesOf(name)]));
-    expect(await run(name)).toMatchObject({ code: name in WITH_RESULTS ? code : 2 });
+    expect(await run(name)).toMatchObject({ code: name in WITH_USER_FILES ? 2 : code });
     expect(repeatable(contents())).toEqual(repeatable(first));
   });
 });

@@ -126,9 +126,9 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
     await page.getByLabel("Centres").fill("north");
     await press(page, "Run the study");
     expect(await page.innerText(".view")).toMatch(/rest on \d+ placeholders/);
-    await repeat(page, "study");
+    await repeat(page, "from-table");
     await workspace.runPrinted("seatrial init services.csv --sites city=north", "table");
-    expect(workspace.read("study/scenario.yaml")).toBe(workspace.read("table/scenario.yaml"));
+    expect(workspace.read("from-table/scenario.yaml")).toBe(workspace.read("table/scenario.yaml"));
   });
 
   it("opens with the main example playing, and simulates nothing for it", async () => {
