@@ -58,6 +58,8 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       file,
       "--replications",
       String(3 - policies.length),
+      // A single replication is not challenged. The flagship covers that, in a tenth of the time.
+      ...(name === "isolation-eight-ways" ? ["--replication", "0"] : []),
       "--events",
       "--horizon",
       HORIZONS[name] ?? formatDuration(shortenedHorizonUs(compiled.model)),
@@ -82,7 +84,15 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     expect(files.includes("queues.csv")).toBe(name === "gpu-teams");
     expect(files.includes("jobs.csv")).toBe(inline?.["replications.csv"]?.includes(",jobsCompleted,"));
     expect(files.includes("recovery.csv")).toBe(inline?.["failures.csv"]?.trim().includes("\n"));
-    const optional: readonly string[] = [...ISOLATION_FILES, "jobs.csv", "queues.csv", "recovery.csv"];
+    expect(files.includes("differences.csv")).toBe(policies.length > 1);
+    const optional: readonly string[] = [
+      ...ISOLATION_FILES,
+      "jobs.csv",
+      "queues.csv",
+      "recovery.csv",
+      "differences.csv",
+      "losses.csv",
+    ];
     expect(files.filter((file) => !optional.includes(file))).toEqual([
       ".seatrial-files",
       "causes.csv",

@@ -36,8 +36,8 @@ const COMMANDS = [
   "plan company.yaml --layouts --replications 1",
 ];
 
-/** The other commands with `--out`. Only `init` simulates, and it replaces no file. */
-const NOT_STOPPED = ["init", "snapshot", "ui", "merge", "import", "isolation"];
+/** The other commands with `--out`. Only `init` and `drill` simulate, and they write nothing until they are done. */
+const NOT_STOPPED = ["init", "drill", "snapshot", "ui", "merge", "import", "isolation"];
 
 beforeAll(writeInputs);
 afterAll(() => workspace.remove());
