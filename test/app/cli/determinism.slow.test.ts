@@ -56,10 +56,10 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     const args = [
       "compare",
       file,
-      "--replications",
-      String(3 - policies.length),
       // A single replication is not challenged. The flagship covers that, in a tenth of the time.
-      ...(name === "isolation-eight-ways" ? ["--replication", "0"] : []),
+      ...(name === "isolation-eight-ways"
+        ? ["--replication", "0"]
+        : ["--replications", String(3 - policies.length)]),
       "--events",
       "--horizon",
       HORIZONS[name] ?? formatDuration(shortenedHorizonUs(compiled.model)),
