@@ -114,7 +114,7 @@ describe("the price of a policy in a failure", () => {
     const runs = runsOf({ slow: [378, 9], default: [60, 8], packed: [378, 5] }, "nodesUsed");
     const declaredMetrics = [{ metric: "nodesUsed", of: "cluster" }];
     const { verdict } = summaryOf(inputOf(runs, [], { declaredMetrics }));
-    expect(verdict.headline).toContain(`than slow, but ${price}`);
+    expect(verdict.headline).toContain(`than slow (a mean that includes the failure), but ${price}`);
   });
 
   it("is named if no policy meets every objective", () => {

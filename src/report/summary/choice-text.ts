@@ -145,6 +145,9 @@ function adviceByGain(
   const baseline = rowsOf(ranking, chosen).find((row) => row.isBaseline && !equal.includes(row));
   const close = chosen.filter((name) => !names.includes(name) && name !== baseline?.name);
   const price = priceText(best.name, rival.name, choice, rankings, ranking, terms);
+  // Shards of earlier releases have only the mean of the whole run, in which a node that is down is not in use.
+  const basis =
+    choice.hasFailures && ranking.metric === "nodesUsed" ? " (a mean that includes the failure)" : "";
   // A gain over a third policy is no reason to replace the baseline.
   const isAdvised = !choice.isFairByDelay && baseline === undefined;
   const sentences = [
@@ -153,7 +156,7 @@ function adviceByGain(
       : [
           `${best.name} and the baseline, ${baseline.name}, show no clear difference in ${phraseOf(ranking)}: ${meanText(best, ranking)} against ${meanText(baseline, ranking)}.`,
         ]),
-    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${price}.`,
+    `${isAdvised ? chooseText(names, doubts.length > 0) : best.name} ${gainText(best, rival, ranking)}${basis}${price}.`,
     ...(choice.isFairByDelay ? ["Even its worst-served user waits longer, so it is not recommended."] : []),
     ...doubts,
     ...(close.length === 0
