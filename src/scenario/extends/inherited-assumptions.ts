@@ -14,9 +14,7 @@ export function withCurrentAssumptions(base: Tree | undefined, spec: Tree): Tree
     const path = dataOf(field);
     if (field === undefined || typeof path !== "string" || isWrittenBeside(field, spec)) return [item];
     const current = currentField(path, base, spec);
-    // The compiler compares a placeholder with the final value.
-    const isSettled = current?.isChanged && subtree(item, "placeholder") === undefined;
-    return current === undefined || isSettled
+    return current === undefined || current.isChanged
       ? []
       : [withMember(item, "field", treeOf(current.path, field.place))];
   });
