@@ -1,7 +1,7 @@
 /**
  * How people cause and undo each kind of failure. Text in backticks is a command, and a word in capitals is a
- * placeholder. The commands follow systemctl(1), iptables(8), tc-netem(8), timedatectl(1), and the pages "Safely Drain a
- * Node", "Node Shutdowns" and "Debugging Kubernetes nodes with crictl" of kubernetes.io.
+ * placeholder. The commands for a drain and a shutdown follow the pages "Safely Drain a Node" and "Node Shutdowns" of
+ * kubernetes.io. Those with crictl, iptables, tc and timedatectl are not verified against their documentation.
  */
 import type { FailureKindName } from "../../base/failures/failure-kinds.js";
 import { scopeText } from "../../base/failures/target-names.js";

@@ -131,7 +131,7 @@ function harmSentences(stages: readonly Stage[], prediction: Prediction): string
       "Writes stop",
       outages.filter(({ kind }) => kind === "writes").map((one) => lengthOf(one, "no recovery")),
     ],
-    ["Acknowledged writes are lost for good", losses.map((one) => lengthOf(one, "all"))],
+    ["Acknowledged writes are permanently lost", losses.map((one) => lengthOf(one, "all"))],
     ["Pods are affected", [...affected].filter((of) => !of.startsWith("daemonset/")).map(nameText)],
   ] as const;
   const sentences = lists.flatMap(([label, names]) =>
