@@ -1,4 +1,6 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
+
+import { least } from "d3-array";
 import { CAUSES } from "../base/metrics/conditions.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
@@ -7,6 +9,7 @@ import { capitalised, inClustersText, listText, nameText } from "../base/words.j
 import { fails, reliesOn } from "../outages/judgement/judge.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
+import { withCourses } from "./course-text.js";
 import { withPolicy } from "./summary/prose.js";
 import type { Summary } from "./summary/types.js";
 
@@ -36,24 +39,25 @@ export function disasterCaveats({
     ),
   );
   const short = leastCarried(failures);
-  const isInVerdict = !fails(judgement) && reliesOn(judgement, "unlimitedPods");
-  const assumed =
+  const isAssumed = short?.carriedLoad?.isAssumed === true;
+  const isInVerdict = isAssumed && !fails(judgement) && reliesOn(judgement, "unlimitedPods");
+  const shortage =
     short?.carriedLoad &&
-    (isInVerdict
+    (isInVerdict || !isAssumed
       ? `${capitalised(fitText(short.carriedLoad, `the remaining nodes${under(short)}`))}.`
       : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`);
   const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
   // In a comparison, it is about one policy, which need not be the chosen one.
-  const named = isInVerdict ? undefined : assumed && withPolicy(worseRecovery?.policy ?? policy, assumed);
-  return [refused, pending, choice ? named : assumed].filter((text) => text !== undefined);
+  const named = isInVerdict ? undefined : shortage && withPolicy(worseRecovery?.policy ?? policy, shortage);
+  return [refused, pending, choice ? named : shortage].filter((text) => text !== undefined);
 }
 
-/** Returns the failure whose RTO rests on the fewest pods. */
+/** Returns the failure whose RTO rests on the fewest pods. If every load was simulated, only those with a runbook count. */
 function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | undefined {
   const fractionOf = ({ carriedLoad }: FailureOutcome): number => carriedLoad?.fraction ?? 1;
-  return failures
-    .filter(({ carriedLoad }) => carriedLoad?.isAssumed)
-    .sort((a, b) => fractionOf(a) - fractionOf(b))[0];
+  const assumed = failures.filter(({ carriedLoad }) => carriedLoad?.isAssumed);
+  const disasters = withCourses(failures).filter((one) => one.carriedLoad?.bottleneck && fractionOf(one) < 1);
+  return least(assumed, fractionOf) ?? least(disasters, fractionOf);
 }
 
 /** Returns the sentences that follow a timeline, the most important first. */
