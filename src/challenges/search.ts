@@ -129,13 +129,13 @@ export class FamilySearch {
     );
   }
 
-  /** The candidates' suspects that could cause an outage, and that no run has had. */
+  /** The candidates' suspects that could cause an outage, and that no run has had. A race counts while it has further placements. */
   untried(): { of: string; failure: string }[] {
     return this.#candidates.flatMap((one) =>
       this.#open(one).flatMap((suspect) =>
         suspect.weight >= WEIGHTS.role &&
         exceeds(suspect, this.#masked) &&
-        !(suspect.isRace && this.#wins.has(suspect.key))
+        !(suspect.isRace && this.#wins.has(suspect.key) && this.#tried.has(one))
           ? { of: suspect.of, failure: one.failure.own.name }
           : [],
       ),

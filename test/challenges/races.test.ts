@@ -8,7 +8,7 @@ import type { TrialResult } from "../../src/challenges/trials.js";
 
 const of = "deployment/default/web";
 
-function search(isRace: boolean, samples: number, losingRun: number) {
+function search(isRace: boolean, samples: number, losingRun: number, runsMax = Infinity) {
   const exposure: Exposure = {
     key: "web",
     of,
@@ -29,7 +29,7 @@ function search(isRace: boolean, samples: number, losingRun: number) {
     () => true,
   );
   const findings: Finding[] = [];
-  for (let next = one.next(); next !== undefined; next = one.next()) {
+  for (let next = one.next(); next !== undefined && findings.length < runsMax; next = one.next()) {
     const misses = findings.length + 1 === losingRun ? [{ failure: "a lost", of }] : [];
     findings.push(one.record(next, { misses, run: {} } as unknown as TrialResult, next.placement, 0));
   }
@@ -48,5 +48,9 @@ describe("the search for placements", () => {
     ["tries each placement of a rare race", true, 3, 9, 3, 0],
   ])("%s", (_, isRace, samples, losingRun, runs, culprits) => {
     expect(search(isRace, samples, losingRun)).toEqual({ runs, culprits, untried: [] });
+  });
+
+  it("reports a race as untried if the limit on runs ends its trials early", () => {
+    expect(search(true, 20, 5, 4).untried).toContainEqual({ of, failure: "a lost" });
   });
 });
