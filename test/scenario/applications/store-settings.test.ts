@@ -164,6 +164,10 @@ describe("A setting for which the model has a mechanism", () => {
     ["patroni", "synchronous_mode: true\nsynchronous_node_count: <3|1>", confirmedBy(2)],
     ["patroni", "failover_priority: <-1|1>", { election: "none" }],
     ["patroni", "pause: <yes|no>", { election: "none" }],
+    ["patroni", "pause<:|> 1", { election: "none" }],
+    ["patroni", "synchronous_mode: <yes|no>", confirmedBy(1)],
+    ["repmgr", "node_id=1\nconninfo='host=db-0'\n<# |>failover=automatic", { election: "none" }],
+    ["repmgr", "<node_id=1|log_level=INFO>\nconninfo='host=db-0'", { election: "none" }],
     ["patroni", "pause: <true|false>", { election: "none" }],
     ["patroni", "nofailover: <true|false>", { election: "none" }],
     ["repmgr", "POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS=<1|0>", confirmedBy(1)],
@@ -187,7 +191,7 @@ describe("A setting for which the model has a mechanism", () => {
     const spec = {
       numberOfInstances: 3,
       volume: { size: "1Gi" },
-      patroni: { synchronous_mode: true, pause: true },
+      patroni: { synchronous_mode: "yes", pause: true },
       postgresql: { parameters: { synchronous_commit: "local" } },
     };
     const objects = [resource("acid.zalan.do/v1", "postgresql", "db", { spec })];

@@ -125,7 +125,7 @@ function operatorSettings(context: ExpansionContext): (key: string) => Field | u
 }
 
 function isOn(field: Field | undefined): boolean {
-  return ["true", "on", "quorum"].includes(String(field?.value));
+  return ["true", "on", "yes", "1", "quorum"].includes(String(field?.value).toLowerCase());
 }
 
 function zalandoPoolers({ name, spec }: CustomResource): Manifest[] {

@@ -17,6 +17,8 @@ import { between, mechanism, type Profile } from "../mechanism.js";
 import { PATRONI_PROCEDURES } from "../procedures/postgresql-managers.js";
 import { starts } from "./patterns.js";
 
+/** The values that parse_bool in utils.py takes for true. */
+const TRUE = "true|on|yes|1";
 /** A replica's loop is this much longer than the primary's. */
 const REPLICA_DELAY_US = SECOND / 2;
 /** With one endpoint, this many attempts share `retry_timeout` (_calculate_timeouts in etcd.py and kubernetes.py). */
@@ -63,9 +65,9 @@ export const PATRONI: Profile = {
       when: "^container \\S+ \\S*spilo|^label application=spilo$|^SPILO_\\w+=",
       configuration: { maximumLagOnFailover: "32Mi" },
     },
-    { when: "failsafe_mode\\W+true", failsafe: true },
-    { when: "synchronous_mode\\W+(true|on|quorum)", replication: { mode: "semiSync" } },
-    { when: "synchronous_mode_strict\\W+(true|on)", replication: { mode: "sync" } },
+    { when: `failsafe_mode\\W+(${TRUE})\\b`, failsafe: true },
+    { when: `synchronous_mode\\W+(${TRUE}|quorum)\\b`, replication: { mode: "semiSync" } },
+    { when: `synchronous_mode_strict\\W+(${TRUE})\\b`, replication: { mode: "sync" } },
   ],
   mechanism: mechanism(
     {
@@ -75,7 +77,7 @@ export const PATRONI: Profile = {
       lockInEtcd: { pattern: "^\\s*etcd3?:|^(PATRONI_)?ETCD3?_(HOSTS?|URL)=\\S", default: false },
       quorumCommit: { pattern: "synchronous_mode\\W+quorum", default: false },
       maximumLagOnFailover: { pattern: "\\bmaximum_lag_on_failover", default: "1Mi", unit: "B" },
-      usePgRewind: { pattern: "use_pg_rewind\\W+(false|off|no)\\b", default: true },
+      usePgRewind: { pattern: "use_pg_rewind\\W+(false|off|no|0)\\b", default: true },
     },
     ({ ttl, loopWait, retryTimeout, lockInEtcd, quorumCommit, maximumLagOnFailover, usePgRewind }) => {
       const replicaLoopUs = loopWait + REPLICA_DELAY_US;

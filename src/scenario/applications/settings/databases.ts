@@ -93,7 +93,7 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
     profiles: ["patroni"],
     source: "https://github.com/patroni/patroni: docs/pause.rst, docs/yaml_configuration.rst (Tags)",
     find: (store) =>
-      ifSet(store.own, ["pause", "(?<![\\w-])pause"], ["true", "on", "yes"], withoutFailover) ??
+      ifSet(store.own, ["pause", "(?<![\\w-])pause(?=[ \"'\\\\]*[:=])"], ON, withoutFailover) ??
       barredMembers(
         "the tag nofailover",
         store,
@@ -113,7 +113,13 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
   {
     profiles: ["repmgr"],
     source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
-    find: ({ own }) => ifSet(own, ["failover"], ["manual"], withoutFailover),
+    find({ own }) {
+      // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
+      const hasWholeFile = own.has(/^\s*node_id\s*=/m) && own.has(/^\s*conninfo\s*=/m);
+      return hasWholeFile && !own.has(/^\s*failover\s*=/m)
+        ? withoutFailover("a repmgr.conf without failover=automatic")
+        : ifSet(own, ["failover"], ["manual"], withoutFailover);
+    },
   },
 ];
 
