@@ -1,0 +1,50 @@
+/** The files that a drill writes, and those that it must leave alone. */
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { compareDrill, writeSheet } from "../../../src/app/experiments/drill.js";
+import { nodePool, writeScenario } from "../../small-scenario.js";
+import { Workspace } from "../cli/harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const pools = [nodePool("app", 1)];
+const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, [], {
+  failures: ["a", "b"].map((centre) => ({ name: centre, kind: "power", scope: { centre }, at: "90s" })),
+});
+
+function optionsFor(folder: string, failure: string, warnings: string[] = []) {
+  return {
+    out: join(workspace.folder, folder),
+    failure,
+    replications: 1,
+    workers: 0,
+    warn: (line: string) => void warnings.push(line),
+  };
+}
+
+it.each([
+  ["b", 1],
+  ["a+b", 0],
+  ["centre c lost", 0],
+])("the sheet for '%s' has %i warnings that other failures are left out", async (failure, count) => {
+  const warnings: string[] = [];
+  await writeSheet(file, optionsFor("sheets", failure, warnings), []);
+  expect(warnings.filter((line) => line.includes("other failures are left out"))).toHaveLength(count);
+  expect(workspace.read("sheets/drill.csv")).toContain(`begin/${failure}`);
+});
+
+it("replaces neither a filled-in sheet nor the scenario that it reads", async () => {
+  const options = optionsFor("held", "a");
+  await writeSheet(file, options, []);
+  const measured = join(workspace.folder, workspace.write("held/drill.csv", "id,measured\ndetection,20m\n"));
+  await expect(writeSheet(file, options, [])).rejects.toThrow("has been filled in or edited");
+
+  await compareDrill(file, { ...options, measured });
+  expect(workspace.read("held/stages.csv")).toMatch(/^detection,.*,longer,/m);
+  expect(workspace.read("held/calibrated.yaml")).toMatch(/no input explains.*was\s+20m/s);
+  expect(workspace.read("held/calibrated.yaml")).not.toContain("stages.csv");
+  await expect(compareDrill(join(options.out, "calibrated.yaml"), { ...options, measured })).rejects.toThrow(
+    /calibrated.yaml/,
+  );
+});

@@ -1,0 +1,245 @@
+/** Evaluates records against a cluster of three nodes and one pod. Times are seconds from the beginning. */
+import { describe, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
+import { calibratedText } from "../../src/drill/calibrated-file.js";
+import { evaluateDrill } from "../../src/drill/evaluate.js";
+import { instantText } from "../../src/drill/evidence/read.js";
+import { NO_NODE_NOTE } from "../../src/drill/evidence/replay.js";
+import { openRecords, type RecordOptions } from "../../src/drill/records.js";
+import type { DrillComparison } from "../../src/drill/types.js";
+import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
+import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
+import { nodePool, serviceOf, workloadOf } from "../small-scenario.js";
+
+const SCENARIO = JSON.stringify({
+  apiVersion: "seatrial.dev/v1alpha1",
+  kind: "Scenario",
+  metadata: { name: "small" },
+  spec: {
+    warmUp: "1m",
+    horizon: "2m",
+    controlPlane: { managed: true },
+    topology: {
+      sites: [
+        {
+          name: "metro",
+          centres: ["a", "b", "c"].map((name) => ({ name, nodePools: [nodePool("app", 1)] })),
+        },
+      ],
+    },
+    external: [{ name: "rds", centres: ["a", "b"], failover: "20s" }],
+    workload: {
+      objects: [
+        workloadOf("web", 1, { nodeSelector: { "topology.kubernetes.io/zone": "c" } }),
+        serviceOf("web"),
+      ],
+      traffic: [{ service: "default/web", from: { c: "1/s" } }],
+    },
+    failures: [{ name: "lost", kind: "power", scope: { centre: "a" }, at: "90s", for: "2m" }],
+    objectives: [{ metric: "rto", of: "deployment/default/web", atMost: "1m", under: ["anyCentre"] }],
+  },
+});
+const RECOVERY = "recovery/service/default/web";
+const FAILOVER = "failover/external/rds";
+const AS_EXPECTED = {
+  [RECOVERY]: "0s",
+  repair: "2m",
+  "writes/external/rds": "20s",
+  "dataLoss/external/rds": "0s",
+};
+
+const BEGAN_US = 1_800_000_000 * SECOND;
+const clock = (time: number): string => instantText(BEGAN_US + time * SECOND);
+const filesWith = (texts: Record<string, string>) =>
+  withTexts(
+    NO_FILES,
+    "",
+    Object.entries(texts).map(([path, text]) => ({ path, text })),
+  );
+const open = (text: string) =>
+  openScenario("own.yaml", {}, "first", filesWith({ "own.yaml": text, "base.yaml": SCENARIO }));
+
+const opened = await open(SCENARIO);
+const valid = await compileAndValidate(opened);
+
+interface Drill extends RecordOptions {
+  sheet?: Record<string, string>;
+  events?: [time: number, name: string, reason: string][];
+}
+
+function recordsOf({ sheet, events, ...options }: Drill, warnings: string[] = []) {
+  const items = events?.map(([time, name, reason]) => ({
+    involvedObject: { kind: reason.startsWith("Node") ? "Node" : "Pod", name },
+    reason,
+    eventTime: clock(time),
+  }));
+  const from = filesWith({
+    "drill.csv": ["id,measured", ...Object.entries(sheet ?? {})].join("\n"),
+    "events.json": JSON.stringify({ items }),
+  });
+  const files = { ...(sheet && { measured: "drill.csv" }), ...(events && { clusterEvents: "events.json" }) };
+  return openRecords({ ...options, ...files }, valid.compiled.model, from, (line) => warnings.push(line));
+}
+
+function evaluated(drill: Drill): Promise<DrillComparison> {
+  const { scenario } = opened.parsed;
+  const place = { base: "base.yaml", horizonUs: valid.compiled.model.horizonUs };
+  return evaluateDrill(
+    {
+      spec: scenario.spec,
+      valid,
+      calibratedWith: async (chosen) =>
+        compileAndValidate(await open(calibratedText(scenario, place, chosen))),
+    },
+    recordsOf(drill),
+    { replications: 1, workers: 0 },
+  );
+}
+
+function rowOf({ rows }: Pick<DrillComparison, "rows">, id: string) {
+  return rows.find(({ stage }) => stage.id === id);
+}
+
+describe("the records of a drill", () => {
+  const sheet = { "begin/lost": clock(0) };
+
+  it.each<[RegExp, Drill]>([
+    [/expected "lost", for which drill.csv was written/, { sheet, failure: "other" }],
+    [/with its date and zone/, { began: "5m" }],
+    [/with its date and zone/, { began: "08:00", events: [] }],
+    [/the same moment as in row 1/, { sheet, began: clock(60) }],
+    [/expected changes after the beginning/, { began: clock(0), events: [[-1, "a-app-0", "NodeReady"]] }],
+    [/from another cluster/, { events: [[1, "mail-0", "Started"]] }],
+    [/after.yaml/, { after: "after.yaml" }],
+  ])("are refused with %s", (message, drill) => {
+    expect(() => recordsOf(drill)).toThrow(message);
+  });
+
+  it.each([
+    59, 3599, 3600,
+  ])("may have a --began that is %is after the sheet's, as in another time zone", (time) => {
+    expect(recordsOf({ sheet, began: clock(time) })).toMatchObject({
+      failure: "lost",
+      beganUs: BEGAN_US + time * SECOND,
+    });
+  });
+
+  it("need no date without events", () => {
+    expect(recordsOf({ began: "08:00" }).began?.dayUs).toBe(8 * 3600 * SECOND);
+  });
+
+  it.each([
+    [-1, 1],
+    [0, 0],
+  ])("with a sheet and a last event at %is have %i warnings", (time, count) => {
+    const warnings: string[] = [];
+    recordsOf({ sheet, events: [[time, "a-app-0", "NodeReady"]] }, warnings);
+    expect(warnings).toHaveLength(count);
+  });
+});
+
+describe("a sheet", () => {
+  it("passes without its optional rows", async () => {
+    expect(await evaluated({ sheet: AS_EXPECTED })).toMatchObject({
+      judgement: { result: "met", reasons: [] },
+      missing: [],
+      unexpected: [],
+      calibrations: [],
+      notes: [],
+    });
+  });
+
+  it("does not pass if a required row is empty, or a Service was hit unexpectedly", async () => {
+    const { judgement, unexpected } = await evaluated({
+      sheet: { ...AS_EXPECTED, repair: "", [RECOVERY]: "5s" },
+    });
+    expect(unexpected).toEqual(["service/default/web"]);
+    expect(judgement.result).not.toBe("met");
+    expect(judgement.reasons).toEqual(
+      expect.arrayContaining([
+        { kind: "unobservedStage", of: "repair" },
+        { kind: "differsFromDrill", of: RECOVERY },
+      ]),
+    );
+  });
+
+  it.each([
+    ["2m", [50 * SECOND]],
+    ["40s", []],
+  ])("with a repair after %s calibrates a failover of 50s as %j", async (repair, values) => {
+    const { calibrations, calibrated, unexpected } = await evaluated({
+      sheet: { repair, [FAILOVER]: "50s" },
+    });
+    expect(calibrations.map(({ valueUs }) => valueUs)).toEqual(values);
+    expect(rowOf(calibrated, FAILOVER)?.result).toBe(values.length > 0 ? "agrees" : "longer");
+    expect(rowOf(calibrated, "repair")?.expectedAtUs).toBe(rowOf(calibrated, "repair")?.measuredUs);
+    expect(unexpected).toEqual([]);
+  });
+
+  it("is refused if it has an unknown stage", async () => {
+    await expect(evaluated({ sheet: { other: "1m" } })).rejects.toThrow("expected a stage of this drill");
+  });
+});
+
+describe("the events of a cluster", () => {
+  const began = clock(0);
+
+  it("take precedence over a sheet, and show the workloads that the model spares", async () => {
+    const result = await evaluated({
+      began,
+      sheet: { ...AS_EXPECTED, detection: "10s" },
+      events: [
+        [48, "a-app-0", "NodeNotReady"],
+        [20, "web-abc-12345", "BackOff"],
+      ],
+    });
+    expect(rowOf(result, "detection")?.measuredUs).toBe(48 * SECOND);
+    expect(result).toMatchObject({
+      notes: [],
+      unexpected: ["deployment/default/web"],
+      missing: [{ stage: { id: "nodesBack" } }],
+    });
+  });
+
+  it("cannot confirm the detection from which the beginning was assumed", async () => {
+    const result = await evaluated({
+      events: [
+        [0, "a-app-0", "NodeNotReady"],
+        [300, "a-app-0", "NodeReady"],
+      ],
+    });
+    const detection = rowOf(result, "detection");
+    expect(detection?.result).toBe("not observed");
+    expect(result.beganUs).toBe(BEGAN_US - (detection?.expectedAtUs ?? 0));
+    expect(rowOf(result, "nodesBack")?.result).toBe("given");
+    expect(rowOf(result, "repair")).toBeUndefined();
+    expect(result.notes).toEqual([
+      expect.stringMatching(/^Without --began, the times count from an assumed \d+s before/),
+    ]);
+  });
+
+  it.each<[string[], Drill]>([
+    [[NO_NODE_NOTE], { began, events: [] }],
+    [
+      ["drain of b-app-0. The scenario has no such failure", "count from the cluster's first sign"],
+      { events: [[0, "b-app-0", "NodeNotSchedulable"]] },
+    ],
+    [
+      ['loss of b-app-0, but "lost" affects a-app-0', "separate loss or drain of c-app-0"],
+      {
+        began,
+        failure: "lost",
+        events: [
+          [840, "b-app-0", "NodeNotReady"],
+          [2000, "c-app-0", "NodeNotReady"],
+        ],
+      },
+    ],
+    [
+      ["other names for its nodes", "14m 01s after the beginning"],
+      { began, events: [[841, "worker", "NodeNotReady"]] },
+    ],
+  ])("get the notes %j", async (notes, drill) => {
+    expect((await evaluated(drill)).notes).toEqual(notes.map((text) => expect.stringContaining(text)));
+  });
+});
