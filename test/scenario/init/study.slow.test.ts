@@ -1,40 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { generateScenario } from "../../../src/scenario/init/generate.js";
-import { parseSites } from "../../../src/scenario/init/study/sites.js";
-import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
-import { load, node, service, workload } from "./fixtures.js";
-
-const THREE_CENTRES = "city=a,b remote=far";
-
-function tableWith(...profiles: readonly string[]): string {
-  const rows = profiles.map((one) => `${one},${one === "redis-cluster" ? 6 : 3},100m,100Mi,,${one}\n`);
-  return `name,replicas,cpu,memory,calls,profile\nweb,6,1,1Gi,${profiles.join(" ")},\n${rows.join("")}`;
-}
-
-function studyOf(shape: string | undefined, table: string, objects: readonly object[] = []) {
-  const inputs = [
-    { path: "t.csv", text: table },
-    { path: "k.yaml", text: objects.map((one) => JSON.stringify(one)).join("\n---\n") },
-  ].filter(({ text }) => text !== "");
-  const sites = shape === undefined ? undefined : parseSites(shape.split(" "));
-  if (sites && "errors" in sites) throw new Error(sites.errors.join("\n"));
-  const warnings: string[] = [];
-  const generated = generateScenario(
-    { paths: inputs.map(({ path }) => path), name: "test", out: "", sites },
-    withTexts(NO_FILES, "", inputs),
-    { warn: (line) => warnings.push(line), onSource() {} },
-  );
-  if ("errors" in generated) throw new Error(generated.errors.join("\n"));
-  const text = generated.files[0]?.text ?? "";
-  const spec: ScenarioSpec = parse(text).spec;
-  const edited = (next: string) =>
-    load([...inputs, ...generated.files.slice(1), { path: "scenario.yaml", text: next }]);
-  return { ...generated, text, spec, warnings, edited };
-}
+import type { load } from "./fixtures.js";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
 describe("A generated study", () => {
   it("recovers from the loss of the city in the time of its runbook, and loses the lag", () => {
@@ -112,31 +81,6 @@ describe("A generated study", () => {
       [`${one.name}:`, ...one.do.flatMap((step) => (step.fence ? [] : Object.keys(step)[0]))].join(" "),
     );
     expect(outlines).toEqual(expected);
-  });
-
-  it("keeps the replication of manifests, guesses a product from its name, and sends no users to a store", () => {
-    const cluster = {
-      apiVersion: "postgresql.cnpg.io/v1",
-      kind: "Cluster",
-      metadata: { name: "db", namespace: "shop" },
-      spec: { instances: 3, storage: { size: "1Gi" } },
-    };
-    const { spec, warnings } = studyOf(
-      THREE_CENTRES,
-      "name,replicas,cpu,memory,calls\nweb,3,1,1Gi,db-rw redis mysql\nmysql,2,1,1Gi,\n",
-      [cluster, workload("StatefulSet", "redis", 2), service("redis", "redis")],
-    );
-    expect(spec.applications?.rules).toMatchObject([
-      { profile: "redis-sentinel" },
-      { replication: { mode: "async" } },
-    ]);
-    expect(spec.workload?.traffic).toMatchObject([{ service: expect.stringMatching(/web$/) }]);
-    expect(warnings.join("\n")).toMatch(/treats mysql as stateless.*\n.*redis has 2 replicas/);
-  });
-
-  it("needs a Service, and no Nodes", () => {
-    expect(() => studyOf("x=a", "", [workload("Deployment", "web", 2)])).toThrow("expected a Service");
-    expect(() => studyOf("x=a", tableWith(), [node("n", "a")])).toThrow("without Nodes");
   });
 
   it.each([

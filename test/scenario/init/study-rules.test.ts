@@ -1,0 +1,258 @@
+/** Derives the parts of an outage study from hand-made stores. */
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { MINUTE } from "../../../src/base/units/time.js";
+import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
+import { etcdAlternatives } from "../../../src/scenario/init/study/alternatives.js";
+import { spreadMembers } from "../../../src/scenario/init/study/infrastructure.js";
+import { objectives } from "../../../src/scenario/init/study/questions.js";
+import { actors, runbooksOf, runbookUs, runbookWarnings } from "../../../src/scenario/init/study/runbooks.js";
+import type { Site } from "../../../src/scenario/init/study/sites.js";
+import {
+  type Store,
+  statelessRowWarnings,
+  storeData,
+  storeRules,
+  storesOf,
+} from "../../../src/scenario/init/study/stores.js";
+import { constant, DB, modelWith, type Partly, partly } from "../../hand-made.js";
+
+/** "ab c" has the site AB with the centres a and b, and the site C with c. */
+function sitesOf(shape: string): Site[] {
+  return shape.split(" ").map((name) => ({ name: name.toUpperCase(), centres: [...name] }));
+}
+
+function store(application: Partly<Store["application"]>, fields: Partly<Store> = {}): Store {
+  return partly<Store>({ of: DB, replicas: 3, replication: { mode: "async" }, application, ...fields });
+}
+
+function runbooks(shape: string, ...stores: Store[]) {
+  return runbooksOf(sitesOf(shape), spreadMembers(sitesOf(shape)), stores);
+}
+
+const STEP = { requires: [] };
+const OPERATED = {
+  serves: "primary",
+  election: "operator",
+  stepDownUs: constant(0),
+  procedures: { promoteReplica: STEP, relaxReplication: STEP },
+} as const;
+const FORCED = { serves: "quorum", procedures: { forceQuorum: STEP } } as const;
+const RESTORED = { serves: "majority", procedures: { restoreData: STEP } } as const;
+const SYNC = { replication: { mode: "sync" } } as const;
+
+describe("The runbooks of a study", () => {
+  it("cover each site and centre that leaves a successor, the nearest first", () => {
+    expect(runbooks("ab c").map(({ loss }) => `${loss.name} > ${loss.successor}`)).toEqual([
+      "AB > C",
+      "a > b",
+      "b > a",
+      "C > AB",
+    ]);
+    expect(runbooks("a")).toEqual([]);
+  });
+
+  it.each<[string, string, Store, string[]]>([
+    ["a single replica", "ab c", store(FORCED, { replicas: 1 }), []],
+    ["an operator that keeps its etcd", "abc", store(OPERATED, SYNC), []],
+    ["an operator that loses its etcd", "ab c", store(OPERATED), ["AB: promoteReplica"]],
+    ["synchronous writes", "ab c", store(OPERATED, SYNC), ["AB: promoteReplica relaxReplication"]],
+    [
+      "a synchronous pair",
+      "ab",
+      store(OPERATED, { ...SYNC, replicas: 2 }),
+      ["a: promoteReplica relaxReplication", "b: relaxReplication"],
+    ],
+    [
+      "a confirming replica that may be lost too",
+      "abc",
+      store(OPERATED, { ...SYNC, replicas: 4 }),
+      ["a: promoteReplica"],
+    ],
+    ["replicas that confirm nothing", "abc", store(OPERATED, { replicas: 4 }), []],
+    ["no election", "abc", store({ ...OPERATED, election: "none" }), ["a: promoteReplica"]],
+    ["no election and no procedure", "abc", store({ serves: "primary", election: "none" }), ["a: stuck"]],
+    ["members that elect", "ab c", store({ ...OPERATED, election: "members" }), ["AB: promoteReplica"]],
+    ["members that keep their quorum", "ab c", store({ ...OPERATED, election: "members", quorum: 1 }), []],
+    ["a quorum that can be forced", "ab", store(FORCED), ["a: forceQuorum", "b: forceQuorum"]],
+    [
+      "a backup, if the main centre may keep the quorum",
+      "ab",
+      store(RESTORED),
+      ["a: restoreData", "b: stuck"],
+    ],
+    [
+      "a backup, if neither centre has the quorum",
+      "ab",
+      store(RESTORED, { replicas: 4 }),
+      ["a: restoreData", "b: restoreData"],
+    ],
+    ["a backup, but no log of writes", "ab c", store({ ...RESTORED, serves: "quorum" }), ["AB: stuck"]],
+  ])("handle a store with %s in %s", (_, shape, one, expected) => {
+    const outlines = runbooks(shape, one).flatMap(({ loss, steps, stuck }) => {
+      const words = [
+        ...steps.flatMap((step) => (step.fence || step.forceNewCluster ? [] : Object.keys(step)[0])),
+        ...stuck.map(() => "stuck"),
+      ];
+      return words.length === 0 ? [] : `${loss.name}: ${words.join(" ")}`;
+    });
+    expect(outlines).toEqual(expected);
+  });
+
+  const all = runbooks(
+    "ab c",
+    store(RESTORED, { of: "queue" }),
+    store(OPERATED, { of: "pair", replicas: 2 }),
+    store(FORCED),
+  );
+
+  it("fence first, promote sparse stores late, and restore last", () => {
+    expect(all[0]?.steps).toEqual([
+      ...["etcd", "queue", DB, "pair"].map((of) => ({ fence: { of, in: "AB" } })),
+      { forceNewCluster: "etcd-c-0", duration: "12m" },
+      { forceQuorum: { of: DB, in: "C" }, duration: "4m" },
+      { promoteReplica: { of: "pair", in: "C" }, duration: "4m" },
+      { restoreData: { of: "queue", in: "C" } },
+    ]);
+    expect(all.map(runbookUs)).toEqual([(25 + 12 + 4 + 4 + 30) * MINUTE, 0, 0, 0]);
+  });
+
+  it("mark each time once, and share it through an anchor", () => {
+    const { comments = {}, formats, assumptions } = actors(all);
+    expect(Object.keys(comments)).toEqual([
+      "actors",
+      "actors[0].after",
+      "actors[0].do[4]",
+      "actors[0].do[5]",
+    ]);
+    expect(formats).toEqual({
+      "actors[0].do": { notes: [] },
+      "actors[0].when": { isOneLine: true },
+      "actors[0].do[5].duration": { anchor: "promote" },
+      "actors[0].do[6].duration": { anchor: "promote" },
+    });
+    expect(assumptions?.at(-1)?.field).toBe("actors[].do[promoteReplica].duration");
+    const two = actors(runbooks("ab", store(FORCED)));
+    expect(two.formats?.["actors[1].after"]).toEqual({ anchor: "decide" });
+    expect(two.assumptions?.at(-1)?.field).toBe("actors[].do[forceQuorum].duration");
+    expect(actors(runbooks("abc"))).toEqual({});
+  });
+
+  it.each([
+    [/forceQuorum: .* duration: 4m/, [store({ serves: "quorum" })]],
+    [/promoteReplica: .* duration: \*promote/, [store({ serves: "primary" }), store(FORCED)]],
+    [/takes over\.$/, [store({ serves: "quorum", shards: {} })]],
+  ])("end their note on a store without a procedure with %s", (text, stores) => {
+    expect(actors(runbooks("ab c", ...stores)).formats?.["actors[0].do"]?.notes?.at(-1)).toMatch(text);
+  });
+
+  it("warn about the stores that they may not recover", () => {
+    const stores = [store(FORCED), store(OPERATED, { replicas: 2 }), store({ serves: "quorum" })];
+    expect(runbookWarnings(runbooks("ab c", ...stores), stores)).toEqual([
+      expect.stringContaining("has 2 replicas, so none may be left"),
+      expect.stringContaining("can stay down while AB is lost"),
+    ]);
+  });
+
+  it("are deleted from an alternative that lacks their etcd member", () => {
+    expect(
+      etcdAlternatives(sitesOf("ab c"), all).map(({ path, text }) => [path, parse(text).spec.actors]),
+    ).toEqual([
+      ["etcd-2-2-1.yaml", undefined],
+      ["etcd-2-1-0.yaml", [{ name: "recover-AB", $patch: "delete" }]],
+    ]);
+    expect(etcdAlternatives(sitesOf("ab"), [])).toEqual([]);
+  });
+});
+
+describe("The stores of a study", () => {
+  it.each<[string, number, Partly<Store["application"]>, string | undefined]>([
+    ["ab c", 3, {}, "sync"],
+    ["a", 3, {}, "sync"],
+    ["ab c", 2, {}, "semiSync"],
+    ["ab", 3, {}, "semiSync"],
+    ["a bc", 3, {}, "async"],
+    ["ab c", 3, { isAsyncOnly: true }, "async"],
+    ["ab c", 3, { replication: { confirmations: "majority" } }, "majority"],
+    ["ab c", 1, {}, undefined],
+    ["ab c", 3, { serves: "quorum" }, undefined],
+  ])("in %s with %i replicas and %j replicate as %s", (shape, replicas, fields, mode) => {
+    const model = modelWith({
+      applications: [
+        { name: DB, serves: "primary", members: [{ role: "member", replicas }], replication: {}, ...fields },
+      ],
+    });
+    const stores = storesOf(model, partly<ClusterFacts>({ applications: { found: [] } }), sitesOf(shape));
+    expect(stores).toMatchObject([{ replicas, isCache: false, replication: mode && { mode, lag: "2s" } }]);
+  });
+
+  it("keep their stated rule, and have their primary in the first site", () => {
+    const replication = { mode: "sync", lag: "2s" } as const;
+    const stores = [
+      store(OPERATED),
+      store(OPERATED, { of: "other", replication }),
+      store(FORCED, { of: "queue", replication: undefined }),
+    ];
+    const { spec, formats } = storeRules(stores, [{ of: DB, profile: "patroni" }], sitesOf("ab c"));
+    expect(spec?.applications?.rules).toEqual([
+      { of: DB, profile: "patroni", primaryIn: ["a", "b"], replication: { mode: "async" } },
+      { of: "other", primaryIn: ["a", "b"], replication },
+    ]);
+    expect(formats).toEqual({ "applications.rules[1].replication.lag": { anchor: "lag" } });
+    expect(storeRules([], [], sitesOf("a"))).toEqual({});
+  });
+
+  it("get writes if they have a log, and a backup if a runbook restores them", () => {
+    const { spec, assumptions } = storeData(
+      [store(RESTORED), store(OPERATED, { of: "redis", isCache: true })],
+      new Map([[DB, "C"]]),
+    );
+    expect(spec?.data).toEqual([
+      { of: DB, writes: "100/s", backup: { every: "1h", restore: "30m", in: "C" } },
+      { of: "redis", writes: "100/s", cache: true },
+    ]);
+    expect(assumptions?.map(({ text }) => text)).toEqual([
+      "redis may lose data, as a cache",
+      "30m to restore a backup",
+    ]);
+    const withoutLog = storeData([store(FORCED)], new Map());
+    expect([withoutLog.spec, withoutLog.assumptions]).toEqual([{}, []]);
+    expect(storeData([], new Map()).assumptions).toMatchObject([{ decidesResult: true }]);
+  });
+
+  it("are missed with a warning if their row has no profile", () => {
+    const table = [
+      { name: "web", profile: "" },
+      { name: "kafka", profile: "" },
+      { name: "mysql", profile: "galera" },
+    ];
+    expect(statelessRowWarnings(partly<ClusterFacts>({ table }))).toEqual([
+      expect.stringContaining("treats kafka as stateless"),
+    ]);
+  });
+});
+
+describe("The objectives of a study", () => {
+  const centres = ["anyLink", "anyCentre", "anyIsolation"];
+
+  it.each([
+    ["a", [["anyNode"]]],
+    ["ab", [["anyNode"], centres]],
+    ["abc", [["anyNode", ...centres]]],
+    ["ab c", [["anyNode", ...centres], [{ site: "AB" }]]],
+  ])("in %s apply to the ordinary failures and the disasters %j", (shape, expected) => {
+    const { spec } = objectives(sitesOf(shape), [store(FORCED), store(OPERATED, { isCache: true })]);
+    expect(spec?.objectives?.map(({ under }) => under)).toEqual(expected);
+  });
+
+  it("bound the data loss of a store, and only the RPO of 0s is no placeholder", () => {
+    const { spec, comments = {} } = objectives(sitesOf("ab"), [store(FORCED), store(OPERATED)]);
+    expect(spec?.objectives?.map(({ metric, atMost }) => `${metric} ${atMost}`)).toEqual([
+      "rto 4m",
+      "rpo 0s",
+      "rto 90m",
+      "rpo 45s",
+    ]);
+    expect(Object.keys(comments)).toEqual(["objectives[0]", "objectives[2]", "objectives[3]"]);
+  });
+});
