@@ -1,0 +1,115 @@
+/** Explains lost writes and missed recovery times in hand-made runs. */
+import { describe, expect, it } from "vitest";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { measurement } from "../../src/base/metrics/metric-table.js";
+import type { ScenarioResults, SyncStore } from "../../src/outages/scenario-results.js";
+import { dataFacts } from "../../src/report/summary/facts/data.js";
+import { expiryFacts } from "../../src/report/summary/facts/expiry.js";
+import type { FactSources } from "../../src/report/summary/facts/fact.js";
+import { PolicyResults } from "../../src/report/summary/spread.js";
+import { causeRow, conditionRow, DB, failureRow, partly, seconds } from "../hand-made.js";
+import { inputOf, LOST_WRITES, RTO, type Run, runOf } from "./hand-made-runs.js";
+
+function sourcesOf(input: ScenarioResults): FactSources {
+  return partly<FactSources>({ input, results: new PolicyResults(input, "default") });
+}
+
+describe("lost writes", () => {
+  const causeOf = (run: Partial<Run>, more: Partial<ScenarioResults> = {}) =>
+    dataFacts(sourcesOf(inputOf([runOf(0, [], { metrics: LOST_WRITES, ...run })], [], more)))[0]?.cause;
+  const row = (condition: ConditionRow["condition"], at = 100, of = DB) =>
+    conditionRow(of, condition, at, 200, { detail: "a" });
+  const sync = (fields: Partial<SyncStore> = {}) => ({
+    syncStores: [{ of: DB, mode: "sync", waitsForAll: false, ...fields } as const],
+  });
+  const standby = { standbyStores: [{ of: DB, centres: ["far"], sync: "placed" }] } as const;
+  const twoEtcds = row("twoWriters", 100, "etcd");
+
+  it.each<[RegExp, ConditionRow[], Partial<ScenarioResults>]>([
+    [/^Replicate synchronously/, [], standby],
+    [/^Raise replication.replicas.*first\.$/, [], sync()],
+    [/^Raise replication.replicas.*Use mode sync/, [], sync({ mode: "semiSync" })],
+    [/^Use mode sync/, [], sync({ mode: "semiSync", waitsForAll: true })],
+    [/^Do not relax/, [], sync({ waitsForAll: true })],
+    [/^Keep a copy in one more zone/, [], sync({ isFixed: true })],
+    [/^Lower `standby.lag`/, [], { ...sync(), ...standby }],
+    [/^Raise replication.replicas/, [row("dataLost")], { ...sync(), ...standby }],
+    [/so that a quorum survives/, [], { quorumStores: [DB] }],
+    [/^It has no synchronous replication/, [], { quorumStores: [DB], asyncOnlyStores: [DB] }],
+    [/smartShutdownTimeout/, [{ ...row("twoWriters"), facts: { isSmartShutdown: true } }], {}],
+    [/^Fence the old members/, [row("twoWriters"), row("intervention")], {}],
+    [/^Fence the old members/, [row("twoWriters"), twoEtcds], {}],
+    [/^Fence the former primary cluster/, [row("twoWriters")], standby],
+    [/^Raise replication.replicas/, [row("twoWriters")], sync()],
+    [/by synchronous replication or a setting/, [row("twoWriters"), row("intervention", 101)], {}],
+    [/by a setting/, [row("twoWriters")], { asyncOnlyStores: [DB] }],
+  ])("get the remedy %s (%#)", (remedy, conditions, more) => {
+    expect(causeOf({ conditions }, more)?.remedy).toMatch(remedy);
+  });
+
+  it("of etcd need a fence only if its own old members had a quorum", () => {
+    const metrics = [measurement("rpo", "etcd", 2)];
+    expect(causeOf({ metrics, conditions: [twoEtcds] })?.remedy).toMatch(/^Fence them/);
+    expect(causeOf({ metrics, conditions: [row("twoWriters")] })?.remedy).toMatch(/^Place the etcd members/);
+  });
+
+  it.each([
+    [2, "StorageClass ceph"],
+    [1, "shop/db"],
+  ])("of 2s on a storage that lost %is are attributed to %s", (lost, name) => {
+    const of = "storageclass/ceph";
+    expect(
+      causeOf(
+        { metrics: [measurement("rpo", of, lost), ...LOST_WRITES] },
+        { storage: [partly({ of, workloads: [DB] })] },
+      )?.sentence,
+    ).toContain(`The primary of ${name} failed`);
+  });
+});
+
+describe("a bound of 4m that ran out", () => {
+  const sentencesOf = (runs: Run[], metric = "rto") =>
+    expiryFacts(sourcesOf(inputOf(runs, [{ ...RTO, metric }]))).flatMap(({ sentences }) => sentences);
+
+  /** The outage begins at 60s. Most requests fail before the bound, for another reason. */
+  function outage(replication: number, length: number, effect: "overload" | "noReadyPod"): Run {
+    const of = "service/shop/db";
+    const causes = [
+      causeRow("entryFailover", 60, 200, { of, failedRequests: 1000 }),
+      causeRow("starting", 200, 60 + length, { of, effect }),
+    ];
+    return runOf(replication, [{ name: "db", seconds: length }], { causes });
+  }
+
+  it("is explained by what was in the way in the slowest run", () => {
+    expect(sentencesOf([outage(0, 250, "noReadyPod"), outage(1, 300, "overload")])).toEqual([
+      expect.stringMatching(
+        /^When the 4m for shop\/db to recover ran out, requests were failing because .*, so the remaining pods were overloaded\.$/,
+      ),
+    ]);
+    expect(sentencesOf([outage(0, 250, "noReadyPod")])).toEqual([expect.not.stringContaining("overloaded")]);
+  });
+
+  it("needs no sentence if that was the main cause", () => {
+    const run = outage(0, 300, "overload");
+    expect(sentencesOf([{ ...run, causes: run.causes?.slice(1) ?? [] }])).toEqual([]);
+  });
+
+  it.each([
+    [1, 341, 1],
+    [1, 340, 0],
+    [0, 341, 0],
+  ])("with %i pods lost at 100s, in a run of %is, has %i sentences on the capacity", (lostPods, end, count) => {
+    const failures = [failureRow({ workload: DB, capacity: partly({ lostPods, fullUs: null }) })];
+    const run = runOf(0, [], {
+      failures,
+      endUs: seconds(end),
+      metrics: [measurement("fullCapacity", DB, 500)],
+    });
+    expect(sentencesOf([run], "fullCapacity")).toEqual(
+      Array(count).fill(
+        expect.stringContaining("to return to full capacity ran out, StatefulSet shop/db was waiting until"),
+      ),
+    );
+  });
+});

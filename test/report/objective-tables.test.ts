@@ -1,0 +1,206 @@
+/** Shows hand-made objectives and their margins in the terminal and in the short report. */
+import { describe, expect, it } from "vitest";
+import type { Margin } from "../../src/remedies/margins/types.js";
+import { briefOf } from "../../src/report/data/run-brief.js";
+import { marginRows } from "../../src/report/margin-text.js";
+import type { ObjectiveResult, Summary } from "../../src/report/summary/types.js";
+import { marginSection } from "../../src/report/terminal/margins.js";
+import { objectiveSection, spareSection } from "../../src/report/terminal/objectives.js";
+import { fittedLines, type Section } from "../../src/report/terminal/screen.js";
+import { plainText } from "../../src/report/terminal/styles.js";
+import { DB, type Partly, partly } from "../hand-made.js";
+import { RTO } from "./hand-made-runs.js";
+
+const MET = partly<ObjectiveResult>({
+  objective: RTO,
+  label: "RTO of the web shop",
+  reached: "50s",
+  measured: "50s under zone-a",
+  status: "pass",
+});
+const LAG = {
+  input: "lag",
+  of: DB,
+  unit: "s",
+  value: 2,
+  holdsAt: 5,
+  missedAt: 6,
+  failure: "zone-a",
+  isAssumed: false,
+} as const;
+
+const linesOf = (section: Section, height = Infinity): string[] =>
+  fittedLines([[section]], height).map(plainText);
+
+function summaryWith(margins: Partly<Margin>[], fields: Partly<Summary> = {}): Summary {
+  return partly<Summary>({
+    objectives: [MET],
+    recovery: null,
+    causes: [],
+    assumptions: [],
+    margins: {
+      objectives: [{ objective: RTO, unknown: [], margins: margins.map((one) => ({ ...LAG, ...one })) }],
+    },
+    ...fields,
+  });
+}
+
+describe("the table of objectives", () => {
+  it("says where a value was reached if that fits, explains a doubt, or was asked for", () => {
+    const saysWhere = (width: number, fields: Partial<ObjectiveResult> = {}, showAll = false) =>
+      linesOf(objectiveSection([{ ...MET, ...fields }], "study", width, showAll))
+        .join()
+        .includes("zone-a");
+    expect([
+      saysWhere(45),
+      saysWhere(44, {}, true),
+      saysWhere(44, { status: "warn" }),
+      saysWhere(44, { isUndecided: true }),
+    ]).not.toContain(false);
+    expect([
+      saysWhere(44),
+      saysWhere(44, { status: "warn", untested: "all" }),
+      saysWhere(44, { status: "warn", isSimplified: true }),
+    ]).not.toContain(true);
+  });
+
+  it("shares a narrow screen between two columns", () => {
+    expect(linesOf(objectiveSection([MET], "comparison", 39, false))).toEqual([
+      "OBJECTIVE        REACHED         RESULT",
+      "RTO of the web   50s under       met",
+      "  shop           zone-a",
+    ]);
+  });
+
+  it("always has two rows, and counts the others", () => {
+    expect(
+      linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], "study", 80, false), 0).slice(3),
+    ).toEqual(["… and 2 more objectives: warning or met (--details)"]);
+  });
+
+  it("is left out if the verdict states the only objective", () => {
+    const stated = { ...MET, isStated: true } as const;
+    expect(objectiveSection([stated], "study", 80, false)).toEqual([]);
+    expect(linesOf(objectiveSection([stated], "study", 80, true))).toHaveLength(2);
+    expect(linesOf(objectiveSection([stated, MET], "study", 80, false))).toHaveLength(3);
+  });
+
+  it("is followed by all times to spare, or by the least in relation to its bound", () => {
+    const objectives = [
+      MET,
+      { ...MET, spareSeconds: 10, objective: { ...RTO, atMost: 20 } },
+      { ...MET, spareSeconds: 30 },
+    ];
+    const all = "Time to spare: 10s of 20s, 30s of 4m (see --margins).";
+    expect(linesOf(spareSection(objectives, all.length))).toEqual([all]);
+    expect(linesOf(spareSection(objectives, all.length - 1))).toEqual([
+      "Least time to spare: 30s of 4m (see --margins).",
+    ]);
+  });
+});
+
+describe("the margins", () => {
+  it.each<[string, string, string, Partly<Margin>]>([
+    ["shop/db lags by at most 5s", "now 2s", "missed at 6s under zone-a", {}],
+    ["shop/db lags by at most 2s + *", "now 2s", "", { holdsAt: 2, missedAt: null, isAssumed: true }],
+    [
+      "users move within the same time as now",
+      "now 2s",
+      "missed at 6s under zone-a",
+      { input: "entryDetection", of: "cluster", holdsAt: 2 },
+    ],
+    ["shop/db detects a loss within 5s +", "", "", { input: "entryDetection", value: 0, missedAt: null }],
+    [
+      "traffic is at most 0 % higher",
+      "",
+      "missed at 23.4 % under zone-a",
+      { input: "traffic", unit: "factor", value: 1, holdsAt: 1, missedAt: 1.2341 },
+    ],
+    [
+      "pods are at most 60 % busy +",
+      "now 30 %",
+      "",
+      { input: "busy", unit: "share", value: 0.3, holdsAt: 0.6, missedAt: null },
+    ],
+    [
+      "the provider works, for new nodes",
+      "",
+      "missed otherwise under zone-a",
+      { input: "newNodes", unit: "flag", value: 0 },
+    ],
+    [
+      "(it needs no new nodes)",
+      "",
+      "",
+      { input: "newNodes", unit: "flag", value: 0, missedAt: null, isAssumed: true },
+    ],
+  ])("say that an objective holds while %s", (condition, now, missed, margin) => {
+    expect(marginRows(summaryWith([margin]))).toMatchObject([
+      { notes: [], margins: [{ condition, now, missed, isAssumed: condition.endsWith("*") }] },
+    ]);
+  });
+
+  it("are not shown for a missed objective, and say if there are none", () => {
+    expect(
+      marginSection(marginRows(summaryWith([{}], { objectives: [{ ...MET, status: "fail" }] })), 80, false),
+    ).toEqual([]);
+    expect(marginRows(summaryWith([]))[0]?.notes).toEqual(["(no varied input takes part)"]);
+  });
+
+  const rows = marginRows(summaryWith([{}, { missedAt: null, isAssumed: true }]));
+
+  it("explain only the marks that are on the screen", () => {
+    expect(linesOf(marginSection(rows, 80, true), 0)).toEqual([
+      "OBJECTIVE            REACHED  HOLDS WHILE",
+      "RTO of the web shop  50s      shop/db lags by at most 5s",
+      "                              shop/db lags by at most 5s + *",
+      "One input changes at a time. * A default or guess. + No more was tried.",
+    ]);
+    expect(linesOf(marginSection(rows, 80, false), 0).slice(2)).toEqual([
+      "One input changes at a time. 1 more: --details.",
+    ]);
+  });
+
+  it("wrap on a narrow screen, and keep four objectives on a full one", () => {
+    expect(linesOf(marginSection(rows, 42, true)).slice(1, 3)).toEqual([
+      "RTO of the web   50s      shop/db lags by",
+      "  shop                      at most 5s",
+    ]);
+    const five = Array(5)
+      .fill(marginRows(summaryWith([])))
+      .flat();
+    expect(linesOf(marginSection(five, 80, false), 0).slice(5)).toEqual([
+      "One input changes at a time. More: --details.",
+    ]);
+  });
+});
+
+describe("the short report", () => {
+  it("needs an objective or a failure, and has a chart only if there are margins", () => {
+    expect(briefOf(summaryWith([], { objectives: [] }), [])).toBeNull();
+    expect(briefOf(summaryWith([]), [])).toEqual({
+      objectives: [{ label: MET.label, reached: MET.measured, result: "met", spare: "", status: "pass" }],
+      hiddenObjectives: "",
+      course: null,
+      inputs: [],
+    });
+    expect(briefOf(summaryWith([{}]), [])?.margins?.groups).toMatchObject([{ label: MET.label }]);
+  });
+
+  it("has at most twelve objectives and eight inputs, the deciding ones first", () => {
+    const objectives = Array(13).fill({ ...MET, spareSeconds: 5 });
+    const assumptions = [..."abcdefghi"].map(
+      (text) =>
+        ({
+          text,
+          file: "shop.yaml",
+          isKey: true,
+          ...(text === "i" && { decidesResult: true as const }),
+        }) as const,
+    );
+    const brief = briefOf(summaryWith([], { objectives, assumptions }), []);
+    expect(brief?.objectives.map(({ spare }) => spare)).toEqual(Array(12).fill("5s to spare"));
+    expect(brief?.hiddenObjectives).toBe("The details have 1 more objective: met.");
+    expect(brief?.inputs.map(({ text }) => text).join("")).toBe("iabcdefg");
+  });
+});
