@@ -22,13 +22,17 @@ export interface Law {
 /** Defines one test, which lists every seed that breaks the law. */
 export function testLaw(title: string, law: Law): void {
   const seeds = seedsOf(law);
-  it(`${title} (${seeds.length} seeds)`, { timeout: 180_000 + seeds.length * 20_000 }, async () => {
+  it(`${title} (${seeds.length} seeds)`, { timeout: 180_000 + seeds.length * 60_000 }, async () => {
     const failed: string[] = [];
     let decided = 0;
     for (const seed of seeds) {
       const { isDecided, violations } = await findingOf(law, seed);
       if (isDecided) decided++;
-      if (violations.length > 0) failed.push(`seed ${seed}: ${JSON.stringify(violations[0]).slice(0, 1000)}`);
+      if (violations.length > 0) {
+        failed.push(`seed ${seed}: ${JSON.stringify(violations[0]).slice(0, 1000)}`);
+        // A timeout must not lose what was found before it.
+        console.error(failed.at(-1));
+      }
       // Lets the test runner exchange messages with this worker during a long run.
       await new Promise(setImmediate);
     }

@@ -2,6 +2,7 @@
  * The checks that are too slow for CI: the fuzzers, the slowest comparisons, and seeded tests with many more seeds.
  * A step should take at most 15 minutes on two cores, so a longer check is divided into steps called GROUP/PART.
  */
+import { basename } from "node:path";
 
 const script = (name, ...args) => ({ args: ["run", "--silent", name, "--", ...args] });
 const tests = (env, ...files) => ({
@@ -22,6 +23,13 @@ const tests = (env, ...files) => ({
 export function nightlySteps(seed) {
   const differential = (...files) => tests({ SEATRIAL_DIFFERENTIAL_RUNS: "20" }, ...files);
   const check = (...files) => tests({ SEATRIAL_SEED: seed, SEATRIAL_CHECK_SEEDS: "40" }, ...files);
+  const laws = (count, files) =>
+    Object.fromEntries(
+      files.map((file) => [
+        `laws/${basename(file)}`,
+        tests({ SEATRIAL_CASES: count, SEATRIAL_SEED: seed }, `${file}.slow`),
+      ]),
+    );
   return {
     statistics: script("validate:statistics"),
     "entry-points": script("validate:entry-points", "--known-misses", "tools/recordings/front-doors"),
@@ -47,25 +55,27 @@ export function nightlySteps(seed) {
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
-    laws: tests(
-      { SEATRIAL_CASES: "150", SEATRIAL_SEED: seed },
-      "laws/bystander.slow",
-      "laws/calibrated-drill.slow",
-      "laws/confirmed-plans.slow",
-      "laws/dead-link.slow",
-      "laws/declared-calls.slow",
-      "laws/longer-run.slow",
-      "laws/nothing-crosses-a-cut.slow",
-      "laws/nothing-crosses-a-cut-places.slow",
-      "laws/figures-agree.slow",
-      "laws/harm-is-no-gain.slow",
-      "laws/one-store.slow",
-      "laws/overload.slow",
-      "cluster/load/steady-load.slow",
-      "laws/nothing-crosses-a-cut-etcd.slow",
-      "laws/same-judgement.slow",
-      "laws/same-judgement-plans.slow",
-    ),
+    ...laws("150", [
+      "laws/bystander",
+      "laws/calibrated-drill",
+      "laws/dead-link",
+      "laws/declared-calls",
+      "laws/figures-agree",
+      "laws/nothing-crosses-a-cut",
+      "laws/nothing-crosses-a-cut-etcd",
+      "laws/nothing-crosses-a-cut-places",
+      "laws/one-store",
+      "laws/overload",
+      "cluster/load/steady-load",
+    ]),
+    // A seed of these takes 7 to 20 s, so 150 would not fit into a step.
+    ...laws("40", [
+      "laws/confirmed-plans",
+      "laws/harm-is-no-gain",
+      "laws/longer-run",
+      "laws/same-judgement",
+      "laws/same-judgement-plans",
+    ]),
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",

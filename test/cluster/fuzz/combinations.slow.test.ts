@@ -1,7 +1,7 @@
 /**
  * Runs small scenarios that combine features at random (combinations/features.ts), and checks the properties that every
- * result must have (combinations/properties.ts). A failing scenario is reduced to the features that matter and saved, so
- * that `seatrial run` can repeat it.
+ * result must have (combinations/properties.ts). A failing scenario is saved, so that `seatrial run` can repeat it. With
+ * SEATRIAL_COMBINATIONS=1, it is first reduced to the features that matter.
  *
  * SEATRIAL_COMBINATIONS sets the number of scenarios, and SEATRIAL_SEED the first seed. With SEATRIAL_CHECK=1 the
  * invariants of `--check` are also tested after every event.
@@ -16,8 +16,8 @@ const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 200);
 /** By default, a seed is skipped if all its features have already occurred. */
 const RUNS_EVERY_SEED = process.env.SEATRIAL_COMBINATIONS !== undefined;
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
-/** Only this many failing scenarios are reduced, because each takes one run per feature. */
-const REDUCED_MAX = 10;
+/** A reduction takes one run per feature, which can be minutes, so a search over many seeds leaves it out. */
+const REDUCES = COUNT === 1;
 
 describe("random combinations of features", () => {
   it(
@@ -31,15 +31,16 @@ describe("random combinations of features", () => {
         for (const name of combination.features) seen.add(name);
         const fault = faultOf(combination);
         if (fault !== undefined) {
-          const details = failed.length < REDUCED_MAX ? ` (${reduceAndSave(seed, fault)})` : "";
-          failed.push(`seed ${seed}: ${fault}${details}`);
+          failed.push(`seed ${seed}: ${fault} (${save(seed, REDUCES ? needlessFeatures(seed, fault) : [])})`);
+          // A timeout must not lose what was found before it.
+          console.error(failed.at(-1));
         }
         // Lets the test runner exchange messages with this worker during a long run.
         await new Promise(setImmediate);
       }
       expect(failed.length, failed.join("\n")).toBe(0);
     },
-    60_000 + COUNT * 2_000,
+    60_000 + COUNT * 20_000,
   );
 
   it.each(["publishNotReady", "restore"])("break no invariant of --check with %s", (feature) => {
@@ -54,16 +55,20 @@ describe("random combinations of features", () => {
   });
 });
 
-/** Leaves out each feature without which the same kind of fault occurs, and saves the remaining scenario. */
-function reduceAndSave(seed: number, fault: string): string {
+/** Returns the features without which the same kind of fault occurs. */
+function needlessFeatures(seed: number, fault: string): string[] {
   const kindOf = (text = ""): string => text.replaceAll(/[-\d.]+/g, "").slice(0, 35);
   const without: string[] = [];
   for (const name of [...combinationOf(seed).features].reverse()) {
     if (kindOf(faultOf(combinationOf(seed, [...without, name]))) === kindOf(fault)) without.push(name);
   }
+  return without;
+}
+
+function save(seed: number, without: readonly string[]): string {
   const { features, files } = combinationOf(seed, without);
   const folder = join("results", "combinations", String(seed));
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  return `needs ${features.join(", ")}; saved in ${folder}`;
+  return `with ${features.join(", ")}; saved in ${folder}`;
 }
