@@ -63,6 +63,8 @@ class AcknowledgedWrites {
   /** What the last primary had when it left office. */
   #lastWrites: Writes = [];
   #observedUs: Micros = 0;
+  /** The last time at which a primary was in office. */
+  #ledUntilUs: Micros = 0;
   /** How much more than this reference the run may have lost. */
   #uncertainUs: Micros = 0;
 
@@ -114,6 +116,7 @@ class AcknowledgedWrites {
 
   #pass(fromUs: Micros, untilUs: Micros): void {
     if (this.#state === undefined) return;
+    this.#ledUntilUs = untilUs;
     const { primary, isWriting, receivers } = this.#state;
     if (isWriting && untilUs > fromUs) {
       this.#acknowledgedUs += untilUs - fromUs;
@@ -130,12 +133,13 @@ class AcknowledgedWrites {
   }
 
   #takeOffice(primary: PodRecord): void {
-    const { network, sim } = this.#cluster;
+    const { network } = this.#cluster;
     const { model, members, steps } = this.#application;
     const former = this.#lastPrimary;
     this.#lastPrimary = primary;
+    // A restored member can have to wait for its lock.
     const isRestored = steps.rows.some(
-      ({ detail, untilUs }) => detail === "restoreData" && untilUs === sim.now,
+      ({ detail, untilUs }) => detail === "restoreData" && untilUs !== null && untilUs >= this.#ledUntilUs,
     );
     const handsOver =
       former !== undefined &&
