@@ -27,3 +27,7 @@ it.each([
 ])("rounds up a bound on %s that a design reaches with %d", (metric, value, text) => {
   expect(changedObjectiveText({ metric, of: "*", atMost: 0 }, value, PLAN)).toMatch(new RegExp(text));
 });
+
+it("rounds a bound up even if the design only just exceeds a whole second", () => {
+  expect(changedObjectiveText({ metric: "rto", of: "*", atMost: 0 }, 10.04, PLAN)).toContain("≤ 11s");
+});

@@ -140,7 +140,7 @@ export function changedObjectiveText(objective: Objective, value: number | undef
   const bound =
     objective.atMost === undefined
       ? { atLeast: value }
-      : { atMost: Math.ceil(Number((value / step).toFixed(isOnLatency(objective) ? 6 : 1))) * step };
+      : { atMost: Math.ceil(Number((value / step).toFixed(6))) * step };
   return `With ${objectiveText({ ...objective, ...bound }, plan, true)}`;
 }
 
