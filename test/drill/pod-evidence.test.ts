@@ -31,7 +31,7 @@ describe("the files of a cluster", () => {
 
   function read(reader: typeof readEvents, data: unknown) {
     const problems = new Problems();
-    const { nodes, pods } = reader(
+    const { nodes, pods, gracePeriodUs } = reader(
       "file.json",
       withTexts(NO_FILES, "", [{ path: "file.json", text: JSON.stringify(data) }]),
       problems,
@@ -39,7 +39,7 @@ describe("the files of a cluster", () => {
     const changes = [...nodes, ...pods].map(({ change, atUs }) =>
       atUs === AT_SNAPSHOT ? change : `${change} ${atUs / SECOND}`,
     );
-    return { changes, nodes, pods, errors: problems.errorCount };
+    return { changes, nodes, pods, gracePeriodUs, errors: problems.errorCount };
   }
 
   it.each([
@@ -78,6 +78,19 @@ describe("the files of a cluster", () => {
       errors: 1,
       changes: [change, "other", "cordoned 7"],
     });
+  });
+
+  it("show the last grace period in the controller manager's command, also as two words", () => {
+    const flag = "--node-monitor-grace-period";
+    const one = {
+      ...pod("manager", "manager", "n1"),
+      metadata: { name: "manager", annotations: { "kubernetes.io/config.mirror": "1" } },
+      spec: {
+        nodeName: "n1",
+        containers: [{ name: "main", image: "manager", command: [`${flag}=40s`, flag, "25s"] }],
+      },
+    };
+    expect(read(readLaterSnapshot, listOf(one)).gracePeriodUs).toBe(seconds(25));
   });
 
   const event = { involvedObject: { kind: "Pod", name: "web" }, reason: "Started", eventTime: at(5) };

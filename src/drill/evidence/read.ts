@@ -9,6 +9,7 @@ import type { FileSource } from "../../kube/read/files.js";
 import { readDocuments } from "../../kube/read/json-documents.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { readSnapshotFiles } from "../../kube/read/snapshot.js";
+import { flagValue } from "../../kube/rules/command-flags.js";
 import type { Moment, PodChange, PodTransition } from "../pod-histories.js";
 
 export interface NodeTransition extends Moment {
@@ -163,8 +164,11 @@ export function readLaterSnapshot(file: string, from: FileSource, problems: Prob
       "expected pods with the times of their conditions, as from `kubectl get nodes,pods -A -o yaml`",
     );
   const [gracePeriodUs] = objects
-    .flatMap((object) => (object.kind === "Pod" ? (object.staticCommand ?? []) : []))
-    .flatMap((word) => parseDuration(/^--node-monitor-grace-period=(.+)/.exec(word)?.[1] ?? "") ?? []);
+    .filter((object) => object.kind === "Pod")
+    .flatMap(
+      ({ staticCommand = [] }) =>
+        parseDuration(flagValue(staticCommand, "node-monitor-grace-period") ?? "") ?? [],
+    );
   return { file, nodes, pods, gracePeriodUs };
 }
 

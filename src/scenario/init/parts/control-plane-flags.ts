@@ -3,6 +3,7 @@
 import { formatDuration, parseDuration } from "../../../base/units/time.js";
 import { ETCD_VERSION_DEFAULT, settingsOfVersion } from "../../../etcd/versions.js";
 import type { Pod } from "../../../kube/api/pods.js";
+import { flagValue } from "../../../kube/rules/command-flags.js";
 import { detectControlPlane } from "../../../kube/rules/control-plane-detection.js";
 import type { ControlPlaneInput } from "../../schema/control-plane.js";
 import type { ScenarioFields } from "../../schema/scenario.js";
@@ -122,14 +123,4 @@ function setting(instances: readonly Pod[], name: string, field: string, parse: 
 
 function programOf({ metadata, spec }: Pod): string | undefined {
   return metadata.labels.component ?? spec.containers[0]?.name;
-}
-
-/** Accepts `--name=value`, `--name value` and a bare `--name`. As in pflag, the last occurrence counts. */
-function flagValue(words: readonly string[], name: string): string | undefined {
-  const index = words.findLastIndex((word) => word === `--${name}` || word.startsWith(`--${name}=`));
-  const word = words[index];
-  if (word === undefined) return undefined;
-  if (word.includes("=")) return word.slice(word.indexOf("=") + 1);
-  const next = words[index + 1];
-  return next === undefined || next.startsWith("-") ? "true" : next;
 }
