@@ -216,6 +216,7 @@ export class RaftInvariants {
     }
     observed.compactedIndex = base;
     if (base === 0) return;
+    if (observed.wasLeader) this.#followCompactedCommit(node, observed);
     const committed = this.#committed[base - 1];
     if (committed === undefined || committed.term !== log.termAt(base)) {
       throw new RaftViolation(
@@ -228,6 +229,21 @@ export class RaftInvariants {
     for (let index = 1; index <= base; index++)
       observed.entries[index - 1] = this.#committed[index - 1] as Entry;
     observed.entries.length = base;
+  }
+
+  /** A leader can commit, apply and compact entries in one event, so that only the observed log still has them. */
+  #followCompactedCommit(node: RaftView, observed: ObservedState): void {
+    const entries = observed.entries.slice(
+      this.#committed.length,
+      Math.min(node.commitIndex, observed.compactedIndex),
+    );
+    if (entries.length === 0) return;
+    for (const entry of entries) {
+      this.#committed.push(entry);
+      this.#committedInTerm.push(node.term);
+    }
+    observed.stableIndex = node.log.stableIndex;
+    this.#checkNewlyCommitted(node, observed, [node.voters, node.votersOutgoing ?? []]);
   }
 
   /** Updates the copy of the member's log and checks the entries that were added or removed. */

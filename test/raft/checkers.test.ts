@@ -110,6 +110,13 @@ describe("the checkers detect a violation of", () => {
     expect(violationOf(() => checkEverything(members.map(view)))).toBe("State Machine Safety");
   });
 
+  it("Committed Is Durable, if a leader commits and compacts in one step", () => {
+    const leader: StateSpec = { id: 1, term: 2, role: "leader", entries: log };
+    const compacted = { ...leader, commitIndex: 3, compactedIndex: 3 };
+    expect(lastViolates(leader, compacted)).toBe("Committed Is Durable");
+    expect(lastViolates({ id: 2, term: 2, entries: log }, leader, compacted)).toBeUndefined();
+  });
+
   it("State Machine Safety by a snapshot", () => {
     const committed: StateSpec[] = [
       { id: 1, term: 2, entries: log },
