@@ -16,6 +16,11 @@ export const YEAR: Micros = 365 * DAY;
 /** The cloud providers' price calculators count a month as this many hours. */
 export const HOURS_PER_MONTH = 730;
 
+/** Returns Infinity for an instant beyond the exact range, which no run reaches and no event can have. */
+export function instantOrNever(atUs: Micros): Micros {
+  return atUs > Number.MAX_SAFE_INTEGER ? Infinity : atUs;
+}
+
 const UNIT_MICROS: Readonly<Record<string, number>> = {
   ns: 1e-3,
   us: 1,

@@ -5,7 +5,7 @@
  * so is the end, from the probability that the two sides cannot resume. A round trip that is longer than the timeout
  * is silent from the start until the repair, and a path approaches that as its loss approaches 100 %.
  */
-import type { Micros } from "../../base/units/time.js";
+import { instantOrNever, type Micros } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Hops } from "../network/hops.js";
 import { failureProbability } from "../network/rules/outcome.js";
@@ -106,8 +106,10 @@ export class Silences {
       : timeoutUs * Math.max(BACK_OFF, attempts);
     const continues = silence.fromUs <= sim.now && sim.now < silence.untilUs;
     if (fails === 0) silence.fromUs = Infinity;
-    else if (!continues) silence.fromUs = sim.now + randomUs(intervalUs / -Math.log1p(-fails));
+    else if (!continues)
+      silence.fromUs = instantOrNever(sim.now + randomUs(intervalUs / -Math.log1p(-fails)));
     const earliestUs = Math.max(sim.now + 1, silence.fromUs + Math.ceil(BACK_OFF * reactionUs));
-    silence.untilUs = fails === 0 ? Infinity : earliestUs + randomUs((reactionUs * stays) / (1 - stays));
+    silence.untilUs =
+      fails === 0 ? Infinity : instantOrNever(earliestUs + randomUs((reactionUs * stays) / (1 - stays)));
   }
 }

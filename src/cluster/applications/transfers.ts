@@ -6,7 +6,7 @@
  * Only one member of a standby cluster fetches from the primary. The others fetch from it once it has caught up (the
  * standby leader and the cascade replicas of Patroni's docs/standby_cluster.rst).
  */
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { instantOrNever, type Micros, SECOND } from "../../base/units/time.js";
 import type { ClusterCore } from "../core.js";
 import type { Flow, LinkShares } from "./link-shares.js";
 import type { Member } from "./members.js";
@@ -140,7 +140,7 @@ export class Transfers<One extends Replica = Member> {
       const gapBytes = transfer.baseBytes + this.#backlogBytes(member, positionUs);
       const ends = leader !== undefined && gainPerUs > 0 && !this.isOutrun(leader, member);
       // A transfer completes only when time advances, even if it has nothing left to fetch.
-      transfer.endsUs = ends ? now + Math.max(1, Math.ceil(gapBytes / gainPerUs)) : Infinity;
+      transfer.endsUs = ends ? instantOrNever(now + Math.max(1, Math.ceil(gapBytes / gainPerUs))) : Infinity;
     }
   }
 
