@@ -93,10 +93,7 @@ export function wasDownBefore(run: OutageRun, service: string): boolean {
 /** Whether every failure met the Service before its start had ended. */
 export function wasStarting({ conditions = [], failures }: OutageRun, service: string): boolean {
   const start = conditions.find(({ of, condition }) => of === service && condition === "notStarted");
-  return (
-    failures.length > 0 &&
-    failures.every(({ atUs }) => atUs > (start?.fromUs ?? 0) && atUs < (start?.untilUs ?? 0))
-  );
+  return failures.length > 0 && failures.every(({ atUs }) => atUs < (start?.untilUs ?? 0));
 }
 
 const OVERLOADS: readonly CauseKindName[] = ["overloaded", "retryStorm", "readinessFailed", "livenessKill"];

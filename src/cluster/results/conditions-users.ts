@@ -36,7 +36,10 @@ export function failingServiceRows(
     detail: "",
   });
   const rows: ConditionRow[] = [];
-  const first = successRates.findIndex(isHealthy);
+  // A load model reports success until its first step.
+  const isKnown = (index: number): boolean =>
+    load === undefined || (atUs[index + 1] ?? Infinity) > load.stepUs;
+  const first = successRates.findIndex((rate, index) => isHealthy(rate) && isKnown(index));
   const startedUs = atUs[first];
   if (startedUs !== undefined && startedUs > warmUpUs) {
     const later = discovery === undefined ? [] : laterServicesOf(service, store, discovery);

@@ -51,14 +51,27 @@ export function judgeObjective(results: ScenarioResults, verdicts: readonly Meas
       const outcomes = outcomesIn(results, policy).map(({ doubts = [], ...outcome }) => ({
         ...outcome,
         doubts: doubts.filter(
-          ({ kind }) =>
-            kind === "simplification" || kind === "atRisk" || (!hasValue && NO_TEST.includes(kind)),
+          ({ kind, of }) =>
+            kind === "simplification" ||
+            kind === "atRisk" ||
+            (!hasValue && NO_TEST.includes(kind)) ||
+            (kind === "wasDown" && hasRtoOf(of, own, results)),
         ),
       }));
       return judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
     },
   );
   return combined(parts);
+}
+
+/** A failure that prolongs a Service's start has an RTO, although that Service was down before. */
+function hasRtoOf(service: string, verdicts: readonly Measurement[], results: ScenarioResults): boolean {
+  return verdicts.some(
+    ({ objective, of, runs }) =>
+      objective.metric === "rto" &&
+      runs > 0 &&
+      results.runs.some(({ backends }) => backends?.[service]?.includes(of)),
+  );
 }
 
 /** Judges bounds alone, for runs of which nothing else is known. */

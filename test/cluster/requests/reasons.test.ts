@@ -162,12 +162,14 @@ describe("the reason and the advice", () => {
 
 describe("a failure before a Service has first answered", () => {
   it.each([
-    ["2m", false],
-    ["1s", true],
-  ])("tests the recovery after a start of %s: %s", (startup, isTested) => {
+    ["2m", [], false],
+    ["1s", [], true],
+    ["2m", ['load: [{ busy: "30%" }]'], false],
+    ["1s", ['load: [{ busy: "30%" }]'], true],
+  ])("tests the recovery after a start of %s with %j: %s", (startup, load, isTested) => {
     const result = run({
       objects: app("web", { replicas: 1 }),
-      workload: [`timings: [{ of: ${WEB}, start: ${startup} }]`],
+      workload: [`timings: [{ of: ${WEB}, start: ${startup} }]`, ...load],
       spec: [fails("power", `nodeOf: ${WEB}`, "for: 20s")],
       horizon: "9m",
     });
