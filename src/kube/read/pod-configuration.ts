@@ -164,8 +164,8 @@ export class PodConfiguration {
 
   /**
    * Returns the configuration of the workload's pods as lines of text: `owner GROUP/KIND`, then `container NAME IMAGE COMMAND`, `preStop
-   * COMMAND`, `port NUMBER` and `VARIABLE=value` for each container, and then the lines of all mounted ConfigMaps and Secrets
-   * without their comments.
+   * COMMAND`, `port NUMBER` and `VARIABLE=value` for each container, and then the lines of all mounted ConfigMaps and Secrets.
+   * Comments are left out everywhere, because variables and commands can hold whole files.
    */
   linesOf(object: KubernetesObject): string[] {
     const { namespace } = object.metadata;
@@ -177,9 +177,7 @@ export class PodConfiguration {
         (owner) => `owner ${groupOf(textAt(owner, "apiVersion"))}/${textAt(owner, "kind")}`,
       ),
       ...itemsOf(spec.at("containers")).flatMap((container) => this.#containerLines(container, namespace)),
-      ...this.#files(spec, namespace).flatMap(({ text }) =>
-        text.split(/\r?\n/).filter((line) => !/^\s*#/.test(line)),
-      ),
+      ...this.#files(spec, namespace).flatMap(({ text }) => withoutComments(text).split(/\r?\n/)),
     ];
   }
 
@@ -237,10 +235,15 @@ export class PodConfiguration {
     );
     return [
       ...[head, ...(preStop.length === 0 ? [] : [["preStop", ...preStop]])].map((words) =>
-        words.join(" ").replace(/\s+/g, " "),
+        words
+          .map((word) => withoutComments(String(word ?? "")))
+          .join(" ")
+          .replace(/\s+/g, " "),
       ),
       ...itemsOf(container.at("ports")).map((port) => `port ${textAt(port, "containerPort")}`),
-      ...this.#variables(container, namespace, ["ConfigMap"]).map(({ name, text }) => `${name}=${text}`),
+      ...this.#variables(container, namespace, ["ConfigMap"]).map(
+        ({ name, text }) => `${name}=${withoutComments(text)}`,
+      ),
     ];
   }
 
@@ -332,4 +335,8 @@ function fromBase64(text: string): string {
   } catch {
     return "";
   }
+}
+
+function withoutComments(text: string): string {
+  return text.replace(/(?:^|[ \t])#.*/gm, "");
 }

@@ -164,6 +164,12 @@ describe("A setting for which the model has a mechanism", () => {
     ["patroni", "synchronous_mode: true\nsynchronous_node_count: <3|1>", confirmedBy(2)],
     ["patroni", "failover_priority: <-1|1>", { election: "none" }],
     ["patroni", "pause: <yes|no>", { election: "none" }],
+    ["patroni", "synchronous_mode: <false|true> # synchronous_mode: true in production", confirmedBy(0)],
+    [
+      "repmgr",
+      "conninfo='host=db-0'\necho node_id=$ID; echo <log_level=INFO|failover=automatic>",
+      { election: "none" },
+    ],
     ["patroni", "pause<:|> 1", { election: "none" }],
     ["patroni", "synchronous_mode: <yes|no>", confirmedBy(1)],
     ["repmgr", "node_id=1\nconninfo='host=db-0'\n<# |>failover=automatic", { election: "none" }],
