@@ -55,6 +55,11 @@ describe("a policy's weakness", () => {
     expect(givenWeaknessOf(contender({}, [harmed]), unharmed)).toMatchObject(expected);
   });
 
+  it("is no risk if the rival misses the objective anyway", () => {
+    const rival = contender({ others: [outcome({ missed: ["rto"] })] });
+    expect(weaknessOf(contender({ others: [outcome({ atRisk: true })] }), rival)).toBeUndefined();
+  });
+
   it("is neither a lost cache nor the queue of an arrival stream", () => {
     const cache = outcome({}, { stores: [{ store: DB, isCache: true, rpo: { value: 30 } }] });
     expect(weaknessOf(contender({ others: [cache, pending("arrival/jobs")] }), unharmed)).toBeUndefined();

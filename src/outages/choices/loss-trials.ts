@@ -118,10 +118,11 @@ function harmsIn(outcomes: readonly FailureOutcome[], isSampled = false): Harm[]
       isSampled,
     });
     return [
-      ...rows.flatMap(({ of, rto, wasDown, failing, atRisk }) => [
+      ...rows.flatMap(({ of, rto, wasDown, failing, atRisk, missed: own }) => [
         harm("rto", of, wasDown || (rto && rto.course !== "recovers") ? null : (rto?.value ?? 0)),
         harm("failing", of, failing ?? 0),
-        harm("risk", of, Number(atRisk === true)),
+        // A rival that misses an objective at once is not safer than a policy that is only at risk.
+        harm("risk", of, Number(atRisk === true || own.length > 0)),
       ]),
       ...[...rows, { of: "cluster", missed }].flatMap((row) =>
         row.missed.map((metric) => ({ ...harm("objective", row.of, 1), metric })),
