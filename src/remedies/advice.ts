@@ -171,8 +171,9 @@ const ROOT_REMEDIES: {
       : `let the runbook reach ${step} sooner, with an earlier decision or fewer steps before it`;
   },
   operatorLost: none,
-  notKeptApart: ({ topologyKey, state }, { object }) => {
+  notKeptApart: ({ topologyKey, state, needsRegions }, { object }) => {
     if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;
+    if (needsRegions) return `also spread ${object} over regions, with ${SPREAD} and DoNotSchedule`;
     if (topologyKey !== undefined)
       return `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`;
     return state === "strict"

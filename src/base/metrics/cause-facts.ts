@@ -209,6 +209,8 @@ export type PlacementCause =
       readonly rule: "topologySpreadConstraints" | "podAntiAffinity";
       /** Set if the rule spreads the pods over the values of this label, several of which failed together. */
       readonly topologyKey?: string;
+      /** Set if several zones of one region failed, and the cluster has another region. */
+      readonly needsRegions?: true;
       /** Set if the rule is already required with the smallest skew, or if its selector misses the workload's own pods. */
       readonly state?: "strict" | "selectsOthers";
     }

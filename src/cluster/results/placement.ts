@@ -23,7 +23,7 @@ import {
 import { isLocationKey, selectorsOf } from "../../policies/framework/obstacles.js";
 import { podRequestsOf } from "../../policies/framework/pod-requests.js";
 import { compileAffinityTerm } from "../../policies/framework/pod-terms.js";
-import type { TopologyNode } from "../../topology/topology.js";
+import { LABEL_REGION, LABEL_ZONE, type TopologyNode } from "../../topology/topology.js";
 import type { Quorum } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 import { isForeign } from "../network/rules/locations.js";
@@ -209,9 +209,18 @@ export class Placements {
       return isOutweighed ? { kind: "drawnTogether" } : { kind: "notKeptApart", ...rule };
     }
     const [other] = rules;
-    if (other !== undefined)
-      return { kind: "notKeptApart", rule: other.rule, topologyKey: other.term.topologyKey };
-    return { kind: "noRule", domain: this.#domainOf(failed) };
+    if (other === undefined) return { kind: "noRule", domain: this.#domainOf(failed) };
+    const needsRegions =
+      !separates({ topologyKey: LABEL_ZONE }) &&
+      separates({ topologyKey: LABEL_REGION }) &&
+      new Set(this.#nodes.map(({ labels }) => labels[LABEL_REGION])).size > 1;
+    const { rule, term } = other;
+    return {
+      kind: "notKeptApart",
+      rule,
+      topologyKey: term.topologyKey,
+      ...(needsRegions && { needsRegions }),
+    };
   }
 
   #domainOf(failed: readonly TopologyNode[]): Domain {

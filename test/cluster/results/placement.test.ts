@@ -145,6 +145,16 @@ describe("why all pods of a workload were in centre a", () => {
     expect(new Placements(modelWith({ objects })).explain(webPod(spec), inCentreA)).toEqual(expected);
   });
 
+  it.each([
+    [[0, 1], { needsRegions: true }],
+    [[0, 2], {}],
+  ])("is a spread that lacks the regions only if the centres %j are one region", (centres, expected) => {
+    const cause = new Placements(modelWith({})).explain(webPod(spread(ZONE)), ({ centre }) =>
+      centres.includes(centre),
+    );
+    expect(cause).toEqual({ ...SPREAD, topologyKey: ZONE, ...expected });
+  });
+
   const tainted = (key: string) => ({ taints: [{ key, value: "", effect: "NoSchedule" }] }) as const;
   const small = { allocatable: { cpu: 1_999_000_000n } };
 
