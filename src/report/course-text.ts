@@ -63,6 +63,15 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
   return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
 }
 
+/** The timeline in one sentence, for a screen without room for its rows. It is "" if no step was performed. */
+export function briefCourse({ failure, timeline }: FailureOutcome): string {
+  const [first, ...others] = timeline?.steps ?? [];
+  if (first === undefined) return "";
+  const { toSeconds, refusal } = others.findLast(({ runbook }) => runbook === first.runbook) ?? first;
+  const end = toSeconds === null ? "the end" : `${refusal ? "a refusal at " : ""}${secondsText(toSeconds)}`;
+  return `Under ${failure}, runbook "${first.runbook}" ran from ${secondsText(first.fromSeconds)} to ${end}.`;
+}
+
 export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): CourseTable | undefined {
   if (!timeline?.wayBack) return undefined;
   const { repairedSeconds, steps } = timeline.wayBack;
@@ -180,11 +189,12 @@ function stepsText(steps: readonly Entry[], seconds: number): string {
     : `for ${steps.length} steps (${secondsText(lengthOf(longest))} to ${longest.text})`;
 }
 
-/** A row of several waits names its end, unless an earlier wait takes most of the time. */
-function waitText(waits: readonly Entry[]): string | undefined {
-  const [longest, last] = [longestOf(waits), waits.at(-1)];
-  const isMost = longest !== last && 2 * lengthOf(longest) > sumOf(waits, lengthOf);
-  return isMost ? `mostly ${longest.text}` : last?.text;
+/** A row of several waits names its end, unless an earlier wait takes most of the time, or the last less than a tenth. */
+function waitText(waits: readonly Entry[]): string {
+  const [longest, seconds] = [longestOf(waits), sumOf(waits, lengthOf)];
+  const lastLong = waits.findLast((one) => 10 * lengthOf(one) >= seconds);
+  const named = 2 * lengthOf(longest) > seconds ? longest : (lastLong ?? longest);
+  return named === waits.at(-1) ? named.text : `mostly ${named.text}`;
 }
 
 function longestOf(entries: readonly Entry[]): Entry {

@@ -60,6 +60,30 @@ describe("the way back", () => {
     expect(recoveryCourse({ ...outcome, timeline }, 1)?.rows[0]?.text).toMatch(/^mostly until .*Ready/);
   });
 
+  it("does not name merged waits after a short last one if no wait takes half of the time", () => {
+    const stages = [
+      { stage: "controlPlane", fromSeconds: 0, toSeconds: 30 },
+      { stage: "podsReady", fromSeconds: 30, toSeconds: 59 },
+      { stage: "proxies", fromSeconds: 59, toSeconds: 60 },
+    ] as const;
+    const timeline = {
+      ...present(outcome.timeline, "a timeline"),
+      stages,
+      steps: [{ ...step("fence", 0, 0), isStage: true }],
+    };
+    expect(recoveryCourse({ ...outcome, timeline }, 1)?.rows[0]?.text).toMatch(/^mostly until .*Ready/);
+  });
+
+  it.each([
+    [1, "ran from 0s to 3h 28m 25s."],
+    [4, "to switch over"],
+  ])("keeps a runbook's steps on a screen with %i free lines", (lines, text) => {
+    const timeline = { ...present(outcome.timeline, "a timeline"), steps, wayBack: null };
+    expect(
+      JSON.stringify(fittedLines(courseParagraphs([{ ...outcome, timeline }], 120, false), lines)),
+    ).toContain(text);
+  });
+
   it("merges ten thousand steps", () => {
     const wayBack = {
       repairedSeconds: 0,

@@ -194,6 +194,8 @@ export function layoutsAnswer(
     0,
     ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
+  if (ranking.passes && ranking.hasObjectives && !view.isEachFailure)
+    sentences.push("Other placements of the pods were not tried; add --each-failure.");
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
   const label = fails(judgement) && failLabel(missing, view.layouts.length);

@@ -1,6 +1,6 @@
 /** Prints the timeline of a disaster, the way back, and what the disaster leaves behind. */
 import type { FailureOutcome } from "../../outages/types.js";
-import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
+import { briefCourse, type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
 import {
   aftermathSentences,
   capacitySentences,
@@ -37,10 +37,14 @@ export function courseParagraphs(
     if (showAll) return whole(0, tableLines(tableOf(Infinity), width, true));
     const forms = ROW_COUNTS.map((rows) => tableOf(rows));
     const readable = forms.findIndex((one) => !one?.rows.some(({ hidesLongStep }) => hidesLongStep));
-    return forms.map((form, index) => ({
-      rank: index === 0 ? RANKS.shortest : index === readable && hasRoom ? RANKS.longSteps : rank,
-      lines: tableLines(form, width, hasHeader),
-    }));
+    const bare = { rank: RANKS.shortest, lines: tableLines(forms[0], width, false) };
+    return [
+      bare,
+      ...forms.map((form, index) => ({
+        rank: index === 0 ? RANKS.shortest : index === readable && hasRoom ? RANKS.longSteps : rank,
+        lines: tableLines(form, width, hasHeader),
+      })),
+    ];
   };
   const notes = failures
     .filter((outcome) => !shown.includes(outcome))
@@ -48,9 +52,10 @@ export function courseParagraphs(
     .filter((sentences) => sentences.length > 0);
   return [
     ...shown.flatMap((outcome) => {
+      const brief = whole(RANKS.shortest, wrapped(briefCourse(outcome), width, "  "));
       const sentences = aftermathSentences(outcome, failures);
       return [
-        [table((max) => recoveryCourse(outcome, max), RANKS.recovery, true)],
+        [[...brief, ...table((max) => recoveryCourse(outcome, max), RANKS.recovery, true)]],
         [table((max) => wayBackCourse(outcome, max), RANKS.wayBack, recoveryCourse(outcome) === undefined)],
         [growing(NOTE_RANKS, sentences.length, showAll, (count) => prose(sentences.slice(0, count)))],
       ];
