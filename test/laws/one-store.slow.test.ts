@@ -13,7 +13,8 @@ const OF_USERS = ["requestsLost", "responseTime"];
 
 testLaw("a store confirms the same writes, as soon, whatever its members are", {
   // With seed 20, a link fails at the very instant of a step of the load model.
-  seeds: [20, 9511, 9512, 9513, 9514, 9515, 9516, 9517, 9518],
+  // With seed 20270119, a replica returns before its timeout, after the other was given up.
+  seeds: [20, 20270119, 9511, 9512, 9513, 9514, 9515, 9516, 9517, 9518],
   decidedFractionMin: 0.5,
   check(seed) {
     const d = new Draft(seed);

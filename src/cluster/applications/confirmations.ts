@@ -116,9 +116,13 @@ export class Confirmations<One extends Replica> {
     // A new primary adds replicas as they connect (Patroni's process_sync_replication_prepromote).
     else if (isNewLeader) this.#resumesUs = now;
     else if (count < expected.length) {
+      const awaited = this.#resumesUs > now ? this.#missing : [];
       this.#resumesUs = now + timeoutUs;
-      this.#missing = expected.filter((one) => !confirming.includes(one));
-    } else if (this.#missing.length > 0 && this.#missing.every((one) => this.#hasExpired(one, leader)))
+      this.#missing = [...awaited, ...expected].filter((one) => !confirming.includes(one));
+    } else if (
+      this.#missing.length > 0 &&
+      this.#missing.every((one) => confirming.includes(one) || this.#hasExpired(one, leader))
+    )
       this.#resumesUs = Math.min(now, this.#resumesUs);
     for (const one of confirming.filter((chosen) => !this.confirming.includes(chosen)))
       this.tiedWith.set(
