@@ -68,7 +68,10 @@ testLaw("plan and run agree on node counts", {
     const rejected = plan.kind === "multiPool" ? plan.report.proofs.filter(({ met }) => !met) : [];
     return compared([
       { status: planAnswer(plan).status, args: [planned] },
-      ...rejected.map(({ counts, pool = "", replay = "" }) => {
+      ...rejected.map(({ counts, pool = "", replay }) => {
+        const args = [planned, "--nodes", `${pool}=${counts[pool]}`];
+        // Only the search for placements has rejected these counts.
+        if (replay === undefined) return { status: "fail", args: [...args, "--each-failure"] };
         // The plan can have found the miss on another seed.
         const example = readFileSync(
           join(plan.folder, /counter-example-\d+\.yaml/.exec(replay)?.[0] ?? ""),
@@ -77,7 +80,7 @@ testLaw("plan and run agree on node counts", {
         const seeds = /^ {2}seed: (\S+)/m.exec(example)?.slice(1) ?? [];
         return {
           status: "fail",
-          args: [planned, "--nodes", `${pool}=${counts[pool]}`, ...seeds.flatMap((one) => ["--seed", one])],
+          args: [...args, ...seeds.flatMap((one) => ["--seed", one])],
         };
       }),
     ]);

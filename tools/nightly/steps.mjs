@@ -56,7 +56,6 @@ export function nightlySteps(seed) {
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
     ...laws("150", [
-      "laws/bystander",
       "laws/calibrated-drill",
       "laws/dead-link",
       "laws/declared-calls",
@@ -70,6 +69,7 @@ export function nightlySteps(seed) {
     ]),
     // A seed of these takes 7 to 20 s, so 150 would not fit into a step.
     ...laws("40", [
+      "laws/bystander",
       "laws/confirmed-plans",
       "laws/harm-is-no-gain",
       "laws/longer-run",
