@@ -337,6 +337,7 @@ function fromBase64(text: string): string {
   }
 }
 
-function withoutComments(text: string): string {
-  return text.replace(/(?:^|[ \t])#.*/gm, "");
+/** A `#` within quotes or within a word starts no comment. */
+export function withoutComments(text: string): string {
+  return text.replace(/("[^"\n]*"|'[^'\n]*')|(?:^|[ \t])#.*/gm, "$1");
 }

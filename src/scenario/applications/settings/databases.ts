@@ -95,7 +95,7 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
     find: (store) =>
       ifSet(store.own, ["pause", "(?<![\\w-])pause(?=[ \"'\\\\]*[:=])"], ON, withoutFailover) ??
       barredMembers(
-        "the tag nofailover or failover_priority",
+        "the tag nofailover or failover_priority ≤ 0",
         store,
         (text) =>
           text.word("nofailover", ON) !== undefined ||
@@ -115,8 +115,8 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
     source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
     find({ own }) {
       // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
-      const hasWholeFile = own.has(/\bnode_id *=/) && own.has(/\bconninfo *=/);
-      return hasWholeFile && !own.has(/\bfailover *=/)
+      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/^[ \t]*conninfo\s*=/m);
+      return hasWholeFile && !own.has(/\bfailover\s*=/)
         ? withoutFailover("a repmgr.conf without failover=automatic")
         : ifSet(own, ["failover"], ["manual"], withoutFailover);
     },

@@ -6,7 +6,11 @@ import { groupedBy } from "../../../base/units/lists.js";
 import { isMapping } from "../../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { Service } from "../../../kube/api/services.js";
-import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
+import {
+  type PodConfiguration,
+  type Setting,
+  withoutComments,
+} from "../../../kube/read/pod-configuration.js";
 import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { addressesIn, isComment } from "../../evidence/addresses.js";
 
@@ -105,7 +109,7 @@ export class SettingsReader {
     ]
       .flatMap((text) => text.split(/\r?\n/))
       .filter((line) => !isComment(line) && !SESSION_STATEMENT.test(line))
-      .map((line) => line.replace(/[\s=]#.*/, "").replace(/%20|%3D/gi, " "));
+      .map((line) => withoutComments(line.replace("=#", "= #")).replace(/%20|%3D/gi, " "));
   }
 
   #findConnections(): Connection[] {
