@@ -25,6 +25,7 @@ import {
   settledAtUs,
   slowerFirst,
   wasDownBefore,
+  wasStarting,
 } from "./recovery-time.js";
 import { openMisses, type PlacementFindings } from "./risks.js";
 import { disasterResults } from "./timeline.js";
@@ -307,7 +308,12 @@ function serviceRecovery(
 ): Pick<RecoveryRow, "rto" | "failing" | "wasDown" | "manualAction" | "downtimePerYear"> {
   const { runs, didOccur, needsQuorum } = sources;
   if (!didOccur) return NO_TRAFFIC;
-  if (runs.some((run) => wasDownBefore(run, of)))
+  // A failure during the start cannot show that an RTO is met, but it can show that one is missed.
+  const misses = ({ backends }: OutageRun): boolean =>
+    sources.verdicts.some(
+      (one) => one.objective.metric === "rto" && isMissed(one) && backends?.[of]?.includes(one.of),
+    );
+  if (runs.some((run) => wasDownBefore(run, of) && !(wasStarting(run, of) && misses(run))))
     return { rto: null, failing: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, sources) }));
   const [slowest] = times.toSorted((a, b) => slowerFirst(a.rto, b.rto));

@@ -90,10 +90,16 @@ export function wasDownBefore(run: OutageRun, service: string): boolean {
   return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
 }
 
-/** Whether every failure met the Service before its start had ended. */
-export function wasStarting({ conditions = [], failures }: OutageRun, service: string): boolean {
-  const start = conditions.find(({ of, condition }) => of === service && condition === "notStarted");
-  return failures.length > 0 && failures.every(({ atUs }) => atUs < (start?.untilUs ?? 0));
+/** Whether a failure harmed the Service before its start had ended, or every failure came that early. */
+export function wasStarting(run: OutageRun, service: string): boolean {
+  const start = run.conditions?.find(({ of, condition }) => of === service && condition === "notStarted");
+  const isEarly = ({ atUs }: FailureRow): boolean => atUs < (start?.untilUs ?? 0);
+  const isHarmful = (row: FailureRow): boolean =>
+    recoveryIn(row, service).rtoUs > 0 || (row.capacity?.lostPods ?? 0) > 0;
+  return (
+    (run.failures.length > 0 && run.failures.every(isEarly)) ||
+    rowsOf(run, service).some((row) => isEarly(row) && isHarmful(row))
+  );
 }
 
 const OVERLOADS: readonly CauseKindName[] = ["overloaded", "retryStorm", "readinessFailed", "livenessKill"];

@@ -1,25 +1,41 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { seconds } from "../hand-made.js";
-import { inputOf, RTO, runOf } from "./hand-made-runs.js";
+import { partly, seconds } from "../hand-made.js";
+import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
 
-it.each([
-  [0, 50, "pass", 228],
-  [0, 72, "warn", undefined],
-  [60, 72, "warn", undefined],
-])("judges an RTO after a failure at 60 s, with a start from %i s to %i s, as %s", (from, until, status, spareSeconds) => {
-  const start: ConditionRow = {
+function startingRun(from: number, until: number, rtoSeconds = 12): Run {
+  const start = partly<ConditionRow>({
     of: "service/shop/web",
     condition: "notStarted",
-    cause: null,
     amount: 1,
-    unit: "share",
     fromUs: seconds(from),
     untilUs: seconds(until),
     detail: "",
-  };
-  const run = runOf(0, [{ name: "web", seconds: 12 }], { conditions: [start] });
-  const [objective] = summaryOf(inputOf([run], [RTO])).objectives;
-  expect([objective?.status, objective?.spareSeconds]).toEqual([status, spareSeconds]);
+  });
+  return runOf(0, [{ name: "web", seconds: rtoSeconds }], { conditions: [start] });
+}
+
+describe("a failure at 60 s", () => {
+  it.each([
+    [0, 50, "pass", 228],
+    [0, 72, "warn", undefined],
+    [60, 72, "warn", undefined],
+  ])("gives a Service that starts from %i s to %i s the status %s", (from, until, status, spareSeconds) => {
+    const [objective] = summaryOf(inputOf([startingRun(from, until)], [RTO])).objectives;
+    expect([objective?.status, objective?.spareSeconds]).toEqual([status, spareSeconds]);
+  });
+
+  it("stays untested if a harmless failure follows the start", () => {
+    const run = startingRun(0, 72);
+    const later = run.failures.map((row) => ({ ...row, atUs: seconds(540), rtoUs: 0, minShare: 1 }));
+    const input = inputOf([{ ...run, failures: [...run.failures, ...later] }], [RTO]);
+    expect(summaryOf(input).verdict.status).toBe("warn");
+  });
+
+  it("misses the RTO if it prolongs the start beyond it", () => {
+    const { status, text } = summaryOf(inputOf([startingRun(0, 460, 400)], [RTO])).verdict;
+    expect(status).toBe("fail");
+    expect(text).not.toContain("not tested");
+  });
 });
