@@ -60,6 +60,12 @@ describe("a policy's weakness", () => {
     expect(weaknessOf(contender({ others: [outcome({ atRisk: true })] }), rival)).toBeUndefined();
   });
 
+  it("is a risk although both miss an objective under another failure", () => {
+    const shared = outcome({ missed: ["rpo"] }, { failure: "site" });
+    const own = contender({ others: [shared, outcome({ atRisk: true }, { failure: "centre" })] });
+    expect(weaknessOf(own, contender({ others: [shared] }))?.harm.measure).toBe("risk");
+  });
+
   it("is neither a lost cache nor the queue of an arrival stream", () => {
     const cache = outcome({}, { stores: [{ store: DB, isCache: true, rpo: { value: 30 } }] });
     expect(weaknessOf(contender({ others: [cache, pending("arrival/jobs")] }), unharmed)).toBeUndefined();

@@ -61,9 +61,7 @@ export function weaknessOf(own: Contender, rival: Contender): Weakness | undefin
       [sampled, harmsIn([...theirs.searched, ...(rival.given ?? [])])],
       [lostPods.filter(({ isAll }) => isAll), theirs.lostPods ?? []],
     ] as const;
-    return pairs.flatMap(([harms, bounds]) =>
-      harmsAbove(harms, bounds).map((harm) => ({ harm, rivalValue: worstValue(harm, bounds) })),
-    );
+    return pairs.flatMap(([harms, bounds]) => worseThan(harms, bounds));
   });
   return found[0] && { name: own.policy, rival: rival.policy, ...found[0] };
 }
@@ -73,12 +71,20 @@ export function givenWeaknessOf(own: Contender, rival: Contender): Weakness | un
   const theirs = groupedBy([...(rival.given ?? []), ...otherOutcomes(rival)], (one) => one.class);
   const [found] = [...groupedBy(own.given ?? [], (one) => one.class)].flatMap(([key, outcomes]) => {
     const bounds = harmsIn(theirs.get(key) ?? outcomes);
-    return harmsAbove(harmsIn(outcomes), bounds).map((harm) => ({
-      harm,
-      rivalValue: worstValue(harm, bounds),
-    }));
+    return worseThan(harmsIn(outcomes), bounds);
   });
   return found && { name: own.policy, rival: rival.policy, ...found };
+}
+
+/** A risk does not count under a failure for which the rival misses an objective of the same subject at once. */
+function worseThan(harms: readonly Harm[], bounds: readonly Harm[]): Pick<Weakness, "harm" | "rivalValue">[] {
+  const missed = bounds.filter(({ measure }) => measure === "objective");
+  return harmsAbove(harms, bounds)
+    .filter(
+      ({ measure, of, failure }) =>
+        measure !== "risk" || !missed.some((one) => one.of === of && one.failure === failure),
+    )
+    .map((harm) => ({ harm, rivalValue: worstValue(harm, bounds) }));
 }
 
 /** Even a small difference in the failing requests decides a ranking by the success rate. */
@@ -118,11 +124,10 @@ function harmsIn(outcomes: readonly FailureOutcome[], isSampled = false): Harm[]
       isSampled,
     });
     return [
-      ...rows.flatMap(({ of, rto, wasDown, failing, atRisk, missed: own }) => [
+      ...rows.flatMap(({ of, rto, wasDown, failing, atRisk }) => [
         harm("rto", of, wasDown || (rto && rto.course !== "recovers") ? null : (rto?.value ?? 0)),
         harm("failing", of, failing ?? 0),
-        // A rival that misses an objective at once is not safer than a policy that is only at risk.
-        harm("risk", of, Number(atRisk === true || own.length > 0)),
+        harm("risk", of, Number(atRisk === true)),
       ]),
       ...[...rows, { of: "cluster", missed }].flatMap((row) =>
         row.missed.map((metric) => ({ ...harm("objective", row.of, 1), metric })),
