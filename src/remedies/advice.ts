@@ -16,6 +16,7 @@ import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../kube/api/well-known.js";
 import { pendingAdvice } from "../outages/diagnosis/pending-remedies.js";
 import { NODE_RULE_TEXTS } from "../outages/diagnosis/root-text.js";
 import type { Explanation, RecoveryStep, Root } from "../outages/diagnosis/types.js";
+import { LABEL_REGION } from "../topology/topology.js";
 import { externalAdvice } from "./external-advice.js";
 import { partitionAdvice } from "./partition-advice.js";
 import { moreMembersAdvice, quorumAdvice, type RunCauses } from "./quorum-advice.js";
@@ -173,7 +174,7 @@ const ROOT_REMEDIES: {
   operatorLost: none,
   notKeptApart: ({ topologyKey, state, needsRegions }, { object }) => {
     if (state === "selectsOthers") return `make that labelSelector match the pods of ${object}`;
-    if (needsRegions) return `also spread ${object} over regions, with ${SPREAD} and DoNotSchedule`;
+    if (needsRegions) return `also spread ${object} by ${LABEL_REGION}, with DoNotSchedule`;
     if (topologyKey !== undefined)
       return `also spread the pods of ${object} by a label that separates what failed from the rest, with ${SPREAD}`;
     return state === "strict"

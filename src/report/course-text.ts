@@ -68,8 +68,11 @@ export function briefCourse({ failure, timeline }: FailureOutcome): string {
   const [first, ...others] = timeline?.steps ?? [];
   if (first === undefined) return "";
   const { toSeconds, refusal } = others.findLast(({ runbook }) => runbook === first.runbook) ?? first;
-  const end = toSeconds === null ? "the end" : `${refusal ? "a refusal at " : ""}${secondsText(toSeconds)}`;
-  return `Under ${failure}, runbook "${first.runbook}" ran from ${secondsText(first.fromSeconds)} to ${end}.`;
+  const [runbook, from] = [`Under ${failure}, runbook "${first.runbook}"`, secondsText(first.fromSeconds)];
+  if (toSeconds === null) return `${runbook} started at ${from}, and did not finish.`;
+  return refusal
+    ? `${runbook} started at ${from}, and a step was refused at ${secondsText(toSeconds)}.`
+    : `${runbook} ran from ${from} to ${secondsText(toSeconds)}.`;
 }
 
 export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): CourseTable | undefined {
@@ -189,7 +192,7 @@ function stepsText(steps: readonly Entry[], seconds: number): string {
     : `for ${steps.length} steps (${secondsText(lengthOf(longest))} to ${longest.text})`;
 }
 
-/** A row of several waits names its end, unless an earlier wait takes most of the time, or the last less than a tenth. */
+/** A row of several waits names the one that takes most of the time, or else the last that takes a tenth. */
 function waitText(waits: readonly Entry[]): string {
   const [longest, seconds] = [longestOf(waits), sumOf(waits, lengthOf)];
   const lastLong = waits.findLast((one) => 10 * lengthOf(one) >= seconds);

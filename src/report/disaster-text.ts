@@ -1,6 +1,5 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
 
-import { least } from "d3-array";
 import { CAUSES } from "../base/metrics/conditions.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
@@ -57,7 +56,7 @@ function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | und
   const fractionOf = ({ carriedLoad }: FailureOutcome): number => carriedLoad?.fraction ?? 1;
   const assumed = failures.filter(({ carriedLoad }) => carriedLoad?.isAssumed);
   const disasters = withCourses(failures).filter((one) => one.carriedLoad?.bottleneck && fractionOf(one) < 1);
-  return least(assumed, fractionOf) ?? least(disasters, fractionOf);
+  return (assumed.length > 0 ? assumed : disasters).sort((a, b) => fractionOf(a) - fractionOf(b))[0];
 }
 
 /** Returns the sentences that follow a timeline, the most important first. */

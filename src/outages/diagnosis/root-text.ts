@@ -41,11 +41,13 @@ export function chainText(chain: readonly Root[]): string {
 /** These roots add to the one before them, and do not explain it. */
 const FURTHER_OBSTACLES: readonly Root["kind"][] = ["zeroMaxUnavailable", "newNodes", "daemonPod"];
 
-function conjunction(previous: Root | undefined, { kind }: Root): string {
+function conjunction(previous: Root | undefined, root: Root): string {
+  const { kind } = root;
   if (previous === undefined) return "";
   if (kind === "databaseFull") return ", because ";
   // A control plane without a leader and a webhook prolong an outage, but explain no other link.
-  if (previous.kind === "noLeader" || kind === "webhook") return "; also, ";
+  const isAboutEtcd = kind === "needsRunbook" && root.step === "forceNewCluster";
+  if (previous.kind === "noLeader" || kind === "webhook" || isAboutEtcd) return "; also, ";
   if (previous.kind === "slow" || FURTHER_OBSTACLES.includes(kind)) return ", and ";
   return kind === "needsRunbook" ? ", so " : ", because ";
 }

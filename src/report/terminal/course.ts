@@ -15,7 +15,7 @@ import { paragraphLines, wrapped } from "./wrap.js";
 /** The numbers of rows that a table can have. */
 const ROW_COUNTS = [3, 4, 5, 6, 7, 8, 9, 10, 12, 16, 20];
 /** The shortest form comes before the first rows of the recovery table. So does a row for each long step of the only failure. */
-const RANKS = { shortest: 0.45, longSteps: 0.55, recovery: 1.5, wayBack: 1.6 };
+const RANKS = { shortest: 0.45, header: 0.52, longSteps: 0.55, recovery: 1.5, wayBack: 1.6 };
 const NOTE_RANKS = [0.6, 0.6, 0.6, 0.9, 0.9, 2, 2];
 
 /** The first screen has the timeline of one failure. `showAll` prints those of all. */
@@ -41,7 +41,7 @@ export function courseParagraphs(
     return [
       bare,
       ...forms.map((form, index) => ({
-        rank: index === 0 ? RANKS.shortest : index === readable && hasRoom ? RANKS.longSteps : rank,
+        rank: index === 0 ? RANKS.header : index === readable && hasRoom ? RANKS.longSteps : rank,
         lines: tableLines(form, width, hasHeader),
       })),
     ];
