@@ -67,6 +67,11 @@ const CLAIMS: readonly Claim[] = [
     /had (\d+) times (?:its|their) usual latency/,
     ([factor], _, { model }) => model.failures.some(({ slow }) => slow?.latency === factor),
   ],
+  [
+    /([\d.]+) cores of work on (\d+(?:\.\d+)?)/,
+    ([work = 0, cores = 0], _, { model }) =>
+      cores <= work && cores <= sum(model.topology.nodes, ({ allocatable }) => Number(allocatable.cpu) / 1e9),
+  ],
   [/in (\d+) periods/, ([periods = 0], _, { run }) => periods > 1 && periods <= (run.causes?.length ?? 0)],
   [
     /\(([\d,]+) failed requests\)/,
