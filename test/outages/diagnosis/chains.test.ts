@@ -9,7 +9,7 @@ import { mainCause } from "../../../src/outages/diagnosis/main-cause.js";
 import { chainText, rootText } from "../../../src/outages/diagnosis/root-text.js";
 import type { Root } from "../../../src/outages/diagnosis/types.js";
 import { adviceFor } from "../../../src/remedies/advice.js";
-import { causeRow, conditionRow, DB, partly, SERVICE, seconds, WEB } from "../../hand-made.js";
+import { causeRow, conditionRow, DB, SERVICE, seconds, WEB } from "../../hand-made.js";
 
 const NO_RULE = { kind: "noRule", domain: "zone" } as const;
 const PINNED = { kind: "pinned", rules: ["nodeSelector", "volumes"] } as const;
@@ -277,6 +277,6 @@ describe("the advice for an outage that needs a step of a runbook", () => {
 });
 
 it("does not present etcd's lost majority as a consequence of the pods' placement", () => {
-  const etcd = partly<Root>({ kind: "needsRunbook", step: "forceNewCluster" });
+  const etcd: Root = { kind: "needsRunbook", step: "forceNewCluster", isPlanned: false };
   expect(chainText([{ kind: "noRule", domain: "zone" }, etcd])).toContain("; also, etcd");
 });
