@@ -194,6 +194,11 @@ describe("A setting for which the model has a mechanism", () => {
     const [harmful, harmless] = variants(text).map((one) => ruleOf(store(profile, one)));
     expect(harmful).toMatchObject(change);
     expect(harmless).not.toMatchObject(change);
+    // Neither a comment with the other value nor tabs or Windows line ends change what a file says.
+    const retyped = variants(text).map((one, index, both) =>
+      `${one} # ${both[1 - index]?.replaceAll("\n", "\n# ")}`.replace(/: /g, ":\t").replaceAll("\n", "\r\n"),
+    );
+    expect(retyped.map((one) => ruleOf(store(profile, one)))).toEqual([harmful, harmless]);
   });
 
   it("changes what an operator's resource implies, but not what the user states", () => {

@@ -109,7 +109,7 @@ export class SettingsReader {
     ]
       .flatMap((text) => text.split(/\r?\n/))
       .filter((line) => !isComment(line) && !SESSION_STATEMENT.test(line))
-      .map((line) => withoutComments(line.replace("=#", "= #")).replace(/%20|%3D/gi, " "));
+      .map((line) => withoutComments(line.replace("=#", "= #")).replace(/\t|%20|%3D/gi, " "));
   }
 
   #findConnections(): Connection[] {
