@@ -92,6 +92,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       "recovery.csv",
       "differences.csv",
       "losses.csv",
+      "runbooks.csv",
     ];
     expect(files.filter((file) => !optional.includes(file))).toEqual([
       ".seatrial-files",
