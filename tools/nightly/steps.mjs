@@ -4,6 +4,8 @@
  */
 import { basename } from "node:path";
 
+const LAW_SEEDS = 150;
+
 const script = (name, ...args) => ({ args: ["run", "--silent", name, "--", ...args] });
 const tests = (env, ...files) => ({
   env,
@@ -23,12 +25,16 @@ const tests = (env, ...files) => ({
 export function nightlySteps(seed) {
   const differential = (...files) => tests({ SEATRIAL_DIFFERENTIAL_RUNS: "20" }, ...files);
   const check = (...files) => tests({ SEATRIAL_SEED: seed, SEATRIAL_CHECK_SEEDS: "40" }, ...files);
-  const laws = (count, files) =>
-    Object.fromEntries(
-      files.map((file) => [
-        `laws/${basename(file)}`,
-        tests({ SEATRIAL_CASES: count, SEATRIAL_SEED: seed }, `${file}.slow`),
-      ]),
+  const laws = (partCount, files) =>
+    Object.assign(
+      {},
+      ...files.map((file) =>
+        parts(
+          `laws/${basename(file)}`,
+          { count: partCount, size: LAW_SEEDS / partCount, firstSeed: Number(seed) },
+          (first, size) => tests({ SEATRIAL_CASES: size, SEATRIAL_SEED: first }, `${file}.slow`),
+        ),
+      ),
     );
   return {
     statistics: script("validate:statistics"),
@@ -55,7 +61,7 @@ export function nightlySteps(seed) {
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "selected-nodes": tests({ SEATRIAL_CASES: "30", SEATRIAL_SEED: seed }, "outages/selected-machines.slow"),
-    ...laws("150", [
+    ...laws(1, [
       "laws/calibrated-drill",
       "laws/dead-link",
       "laws/declared-calls",
@@ -67,8 +73,8 @@ export function nightlySteps(seed) {
       "laws/overload",
       "cluster/load/steady-load",
     ]),
-    // A seed of these takes 7 to 20 s, so 150 would not fit into a step.
-    ...laws("40", [
+    // A seed of these takes 4 to 8 s, so each law has two steps.
+    ...laws(2, [
       "laws/bystander",
       "laws/confirmed-plans",
       "laws/harm-is-no-gain",
