@@ -22,6 +22,7 @@ import { Responses } from "./rules/responses.js";
 import { newServiceLoad, type ServiceLoad, waitingRequests } from "./service-load.js";
 import { SlowResponses } from "./slow-responses.js";
 import { SteadyLoad } from "./steady-load.js";
+import { ATTEMPTS_MIN } from "./step-outcomes.js";
 import { UserRequests } from "./user-requests.js";
 import { WholePath } from "./whole-path.js";
 
@@ -306,7 +307,8 @@ export class Load {
       group.failed = 0;
     }
     target.answered = succeeded / seconds;
-    target.responseUs = target.served > 0 ? target.sumUs / target.served : 0;
+    // A queue without arrivals shrinks geometrically, and its remainder must not give a response time.
+    target.responseUs = target.served > ATTEMPTS_MIN ? target.sumUs / target.served : 0;
     const inProgress = waitingRequests(target);
     const excess = target.excess.count(requests, inProgress, sim.now - this.#stepUs, sim.now, growth);
     if (excess > 0 && growth?.at !== undefined) {

@@ -21,8 +21,8 @@ export const UNTIMED_WAIT_US = MINUTE;
 const OVERLOAD_MIN_FRACTION = 1e-3;
 /** Retries matter for an overload if there are this many attempts for each request. */
 export const RETRIED_MIN_RATIO = 1.1;
-/** Fewer failed attempts than this are a rounding error. */
-const ATTEMPTS_MIN = 1e-9;
+/** Fewer attempts than this are a rounding error. */
+export const ATTEMPTS_MIN = 1e-9;
 
 /** The state of a Service at the end of a load step. */
 export interface StepEnd {

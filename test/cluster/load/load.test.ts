@@ -67,6 +67,19 @@ describe("response times in a cluster", () => {
     const { metric } = run(scenario("100/s", "cpu: 1ms, serviceTime: 40ms"), WEB(2));
     expect(metric("responseTime")).toBeCloseTo(0.04, 4);
   });
+
+  it("are 0 once a Service gets no requests, although its pods serve another one", () => {
+    const other = `---
+apiVersion: v1
+kind: Service
+metadata: { name: other }
+spec: { selector: { app: web }, ports: [{ port: 80 }] }`;
+    const traffic =
+      "10/s }, shape: { steps: [{ at: 9m, times: 0 }] } }, { service: other, from: { one: 100/s";
+    const { last } = run(scenario(traffic, "cpu: 10ms, concurrency: 1"), WEB(2, other));
+    expect(last("responseTime/default/other")).toBeCloseTo(0.02, 3);
+    expect(last("responseTime/default/web")).toBe(0);
+  });
 });
 
 describe("requests under overload", () => {
