@@ -131,13 +131,15 @@ export class Trials {
     files: OpenedScenario,
     trials: readonly { readonly failure: AimedFailure; readonly placement?: SampledPlacement }[],
   ): Promise<TrialResult[]> {
-    const { horizonUs, earlyEnd, failures } = this.original.compiled.model;
+    const { model } = this.original.compiled;
+    const { horizonUs, earlyEnd } = model;
     const versions = trials.map(({ failure: { own, targets }, placement }) => {
       const { compiled } = compileWith(files, placement ? placementFields(files, placement) : {}, horizonUs);
       const { targetByRound: _, ...failure } = own;
       return withFailure(
-        { ...this.original, compiled: { ...compiled, model: { ...compiled.model, earlyEnd, failures } } },
+        { ...this.original, compiled: { ...compiled, model: { ...compiled.model, earlyEnd } } },
         { ...failure, targets },
+        model,
       );
     });
     this.simulations += versions.length;
@@ -163,7 +165,7 @@ export class Trials {
   /** Whether `seatrial run` misses an objective with these fields. */
   async fails(files: OpenedScenario, fields: ScenarioFields, { own, scope }: AimedFailure): Promise<boolean> {
     const whole = compileWith(files, fields);
-    const version = scope === undefined ? withFailure(whole, own) : whole;
+    const version = scope === undefined ? withFailure(whole, own, this.original.compiled.model) : whole;
     this.simulations++;
     const ended = await this.#simulate([version.compiled]);
     return ended.some(({ run }) => missesIn(resultsOf(version, run), "").length > 0);
@@ -254,13 +256,18 @@ export function isOnEveryRun(objective: Objective | undefined): boolean {
   return objective === undefined || objective.runsFraction === 1;
 }
 
-function withFailure({ compiled, objectives }: Version, failure: FailureModel): Version {
+/** `failure` is one of those of `source`. */
+function withFailure(
+  { compiled, objectives }: Version,
+  failure: FailureModel,
+  source = compiled.model,
+): Version {
   return {
     objectives,
     compiled: {
       ...compiled,
       replications: 1,
-      model: { ...compiled.model, failures: failuresWith(failure, compiled.model) },
+      model: { ...compiled.model, failures: failuresWith(failure, source) },
     },
   };
 }

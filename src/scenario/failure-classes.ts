@@ -71,9 +71,11 @@ export function objectivesWithoutReplacedNames({
   replacedFailures = [],
 }: ScenarioFile): Pick<ScenarioSpec, "objectives"> {
   const { objectives, failures = [] } = scenario.spec;
-  const replaced = replacedFailures.filter(
-    ({ name }) => name === undefined || !failures.some((one) => one.name === name),
-  );
+  // A failure without a name gets one from its kind and its targets.
+  const keyOf = ({ name, kind, scope, cluster }: FailureInput): string =>
+    name ?? JSON.stringify([kind, scope, cluster]);
+  const kept = new Set(failures.map(keyOf));
+  const replaced = replacedFailures.filter((one) => !kept.has(keyOf(one)));
   if (objectives === undefined || failures === replacedFailures || replaced.length === 0) return {};
   const rewritten = objectives.flatMap((objective) => {
     if (objective.under === undefined) return objective;

@@ -103,6 +103,20 @@ describe("an objective that names its failures", () => {
     expect(verdictsOf(loaded, 0)).toMatchObject([{ met: true, runs: 2 }]);
   });
 
+  it("stays in a derived file that still has the failure with the generated name", () => {
+    const { scenario: parsed } = load(`of: ${STORE}, under: power-centre-a`, []);
+    if (parsed === undefined) throw new Error("the scenario has a valid shape");
+    const losing = (centre: string) => ({
+      ...parsed.scenario,
+      spec: { ...parsed.scenario.spec, failures: [{ kind: "power" as const, scope: { centre }, at: "2m" }] },
+    });
+    const changesFor = (centre: string) =>
+      objectivesWithoutReplacedNames(
+        withDerivedScenario({ ...parsed, scenario: losing("a") }, losing(centre)),
+      );
+    expect([changesFor("a"), changesFor("b")]).toEqual([{}, { objectives: [] }]);
+  });
+
   it("finds a named failure again after a command has replaced the failures", () => {
     const { scenario: parsed, files } = load(`of: ${STORE}, under: city-down`, ["a", "city"]);
     if (parsed === undefined) throw new Error("the scenario is valid");

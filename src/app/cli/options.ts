@@ -135,8 +135,8 @@ export function addRunOptions(command: Command): Command {
     .addOption(wholeNumber("--replication <n>", "run only this replication, counted from 0", 0))
     .hook("preAction", (self) => {
       const { replication, replications, eachFailure, failOnRisk } = self.opts<RunOptions>();
-      if (failOnRisk === true && (eachFailure !== true || replication !== undefined))
-        self.error("error: option '--fail-on-risk' needs '--each-failure', and all replications");
+      if (failOnRisk === true && replication !== undefined)
+        self.error("error: option '--fail-on-risk' needs all replications");
       // With --each-failure, the number of runs decides which run has this number.
       if (replication !== undefined && replications !== undefined && eachFailure !== true)
         self.error("error: option '--replication <n>' cannot be used with option '--replications <n>'");

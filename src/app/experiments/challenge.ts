@@ -1,4 +1,4 @@
-/** Challenges the placements of `--each-failure` after the scenario's own runs. */
+/** Challenges the placements of a scenario after its own runs. */
 
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";

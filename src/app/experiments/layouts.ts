@@ -40,6 +40,7 @@ import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranki
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { combined, withDoubts } from "../../outages/judgement/judge.js";
+import { requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { numberedRuns, openMisses } from "../../outages/risks.js";
@@ -54,7 +55,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
 import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
 import type { ChallengedScenario } from "./challenge.js";
-import { layoutCandidates, nextToChallenge } from "./layout-challenges.js";
+import { challengeLayout, layoutCandidates, nextToChallenge } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
 
@@ -170,13 +171,8 @@ export async function openLayoutsExperiment(
     const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
     const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
     scenarios.push(scenario);
-    challengers.push(async (runner) =>
-      (await import("./challenge.js")).challengeScenario(
-        { ...layout, isComparedWithClusters, policies: layout.policies.slice(0, 1) },
-        { compiled: { ...compiled, policies: compiled.policies.slice(0, 1) }, objectives },
-        [],
-        runner,
-      ),
+    challengers.push((runner) =>
+      challengeLayout({ ...layout, isComparedWithClusters }, { compiled: scenario, objectives }, runner),
     );
     layouts.push({
       header: {
@@ -238,7 +234,10 @@ export async function openLayoutsExperiment(
     },
     warnings: [...new Set(warnings)],
   };
-  return options.eachFailure === true ? withChallenges(experiment, challengers) : experiment;
+  const canPass = layouts.some(({ objectives, facts = {} }) =>
+    requiresAnything(requirementsOf(objectives, facts)),
+  );
+  return canPass || options.eachFailure === true ? withChallenges(experiment, challengers) : experiment;
 }
 
 function withChallenges(

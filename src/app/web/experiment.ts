@@ -81,10 +81,7 @@ async function run(
     const { repeat, error } = kind.describeFailure(setup, outcome, head);
     throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
   }
-  const challenges =
-    head.kind === "Scenario"
-      ? experiment.followUp !== undefined
-      : choice.eachFailure === true && head.kind !== "Study";
+  const challenges = head.kind !== "Study" && experiment.followUp !== undefined;
   if (challenges) onProgress("Trying other placements", 1);
   const challenged = challenges ? await experiment.followUp?.(outcomes, { workers }) : undefined;
   const evaluation = kind.evaluate(challenged ?? setup, outcomes, head);

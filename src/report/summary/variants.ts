@@ -194,7 +194,11 @@ export function layoutsAnswer(
     0,
     ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
-  if (ranking.passes && ranking.hasObjectives && !view.isEachFailure)
+  const isSampled = ranking.chosen.every(({ cells }) =>
+    cells.some(({ result }) => (result.placements?.samples ?? 0) > 0),
+  );
+  // The search leaves out failures with random times, and older shards lack it.
+  if (ranking.passes && ranking.hasObjectives && !view.isEachFailure && !isSampled)
     sentences.push("Other placements of the pods were not tried; add --each-failure.");
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;

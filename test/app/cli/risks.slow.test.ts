@@ -13,8 +13,8 @@ const prose = (text: string): string => text.replace(/\s+/g, " ");
 const each = (...args: string[]) =>
   workspace.inProcess(...args, "--each-failure", "--replications", "1", "--workers", "0");
 
-function write(name: string, price: number, pod: object, workload: object = {}): string {
-  const spec = specOf(app("web", 2, { pod }), { objectives: [rto(WEB)] }, workload, { a: 2, b: 2 });
+function write(name: string, price: number, pod: object, workload: object = {}, more: object = {}): string {
+  const spec = specOf(app("web", 2, { pod }), { objectives: [rto(WEB)], ...more }, workload, { a: 2, b: 2 });
   workspace.write(
     `${name}.yaml`,
     textOf(spec).replace("shop", name).replaceAll('"count"', `"price": ${price}, "count"`),
@@ -24,7 +24,8 @@ function write(name: string, price: number, pod: object, workload: object = {}):
 
 const SOFT = spread("web", HOST, "ScheduleAnyway");
 const lucky = write("lucky", 1, SOFT);
-const placed = write("placed", 2, SOFT, { placement: [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }] });
+const APART = { placement: [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }] };
+const placed = write("placed", 2, SOFT, APART);
 const safe = write("safe", 3, spread("web", ZONE, "DoNotSchedule"));
 
 describe("a comparison of layouts", () => {
@@ -45,9 +46,42 @@ describe("a comparison of layouts", () => {
     expect((await workspace.inProcess("merge", "parts", "--out", "merged", "--fail-on-risk")).code).toBe(1);
     expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
   });
+
+  // The failures have no separateRuns, but the comparison runs them one by one.
+  it.each([
+    ["one time", { at: "3m" }],
+    ["two times, which a witness cannot reduce to one", { at: ["3m", "9m"], for: "5m" }],
+  ])("challenges the files' own failures with %s", async (_, times) => {
+    const more = {
+      failures: [{ name: "loss", kind: "power", scope: { eachCentre: true }, ...times }],
+      horizon: "16m",
+    };
+    const files = [write("soft", 1, SOFT, {}, more), write("apart", 2, SOFT, APART, more)];
+    const { code, stdout } = await workspace.inProcess(
+      "compare",
+      ...files,
+      "--replications",
+      "1",
+      "--workers",
+      "0",
+      "--fail-on-risk",
+      "--out",
+      "own",
+    );
+    expect(prose(stdout)).toMatch(/^WARN Choose apart.* With apart, after .* placement of soft and apart\./);
+    expect(prose(stdout)).not.toContain("were not tried");
+    expect(code).toBe(1);
+    const [witness = ""] = /own\/risks\/apart\S+/.exec(stdout) ?? [];
+    expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
+  });
 });
 
 describe("a scenario whose own runs are lucky", () => {
+  it.each(["run", "compare"])("refuses --fail-on-risk in %s without --each-failure", async (command) => {
+    const { code, stderr } = await workspace.inProcess(command, lucky, "--fail-on-risk");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("expected --each-failure")]);
+  });
+
   it("keeps the chosen run out of means and replays, and credits no change with luck", async () => {
     const { stdout } = await each("run", lucky, "--try-fixes", "--json");
     const { improvements, placements, worstRun, causes } = (JSON.parse(stdout) as { answer: Summary }).answer;
