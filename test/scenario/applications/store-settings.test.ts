@@ -173,6 +173,11 @@ describe("A setting for which the model has a mechanism", () => {
     ["patroni", '{"scope": "team #4", "synchronous_mode": <true|false>}', confirmedBy(1)],
     ["patroni", '{"scope": "team #4", "pause": <true|false>}', { election: "none" }],
     ["repmgr", "node_id\t= 1\n<|local >conninfo\t= 'host=db-0'", { election: "none" }],
+    [
+      "repmgr",
+      'echo "node_id=1"; echo "conninfo=$C"; echo "<priority=1|failover=automatic>"',
+      { election: "none" },
+    ],
     ["patroni", "pause<:|> 1", { election: "none" }],
     ["patroni", "synchronous_mode: <yes|no>", confirmedBy(1)],
     ["repmgr", "node_id=1\nconninfo='host=db-0'\n<# |>failover=automatic", { election: "none" }],

@@ -115,7 +115,7 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
     source: "https://www.repmgr.org/docs/current/repmgrd-basic-configuration.html",
     find({ own }) {
       // Bitnami's image enables the failover, but a whole repmgr.conf of the user's has repmgr's default, which is manual.
-      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/^[ \t]*conninfo\s*=/m);
+      const hasWholeFile = own.has(/\bnode_id\s*=/) && own.has(/(?:^[ \t]*|["']|\\n)conninfo\s*=/m);
       return hasWholeFile && !own.has(/\bfailover\s*=/)
         ? withoutFailover("a repmgr.conf without failover=automatic")
         : ifSet(own, ["failover"], ["manual"], withoutFailover);
