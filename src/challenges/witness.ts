@@ -31,7 +31,7 @@ export function failureFields(
   wanted: readonly Pick<Miss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
-  if (scope === undefined) return { replications: 1 };
+  if (scope === undefined) return { replications: 1, horizon: formatDuration(results.model.horizonUs) };
   const objectives = (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
     wanted.some(({ objective }) => objective === compiled[index]) ? written : [],
   );

@@ -56,6 +56,14 @@ describe("a witness", () => {
     });
   });
 
+  it("has the horizon of its run, which a flag can have set, also if it keeps the file's failures", () => {
+    const finding = { failure: {}, results: { model: { horizonUs: seconds(960) } } };
+    expect(failureFields(partly(finding), openedWith({ horizon: "1h" }), [], [], 0)).toEqual({
+      replications: 1,
+      horizon: "16m",
+    });
+  });
+
   it("no longer ends with the traces once it has a horizon", () => {
     const { scenario } = openedWith({ endWithTraces: true }).parsed;
     expect(withFields(scenario, {}).spec).toEqual({ endWithTraces: true });
