@@ -218,6 +218,8 @@ export function waterfallsOf(result: ScenarioResults): Waterfall[] {
 /** Says which runs the figures cover, such as `the worst of 3 runs`. */
 export function worstRunsText({ replications, layouts }: LayoutsView): string {
   const runs = replications === 1 ? "one run" : `the worst of ${replications} runs`;
-  const sampled = layouts.filter(({ cells }) => cells[0]?.result.placements?.samples).map(({ name }) => name);
+  const sampled = layouts
+    .filter(({ cells }) => cells.some(({ result }) => result.placements?.samples))
+    .map(({ name }) => name);
   return sampled.length === 0 ? runs : `${runs}, or on a worse sampled placement of ${listText(sampled, 3)}`;
 }

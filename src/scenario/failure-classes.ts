@@ -76,17 +76,30 @@ export function objectivesWithoutReplacedNames({
     name ?? JSON.stringify([kind, scope, cluster]);
   const kept = new Set(failures.map(keyOf));
   const replaced = replacedFailures.filter((one) => !kept.has(keyOf(one)));
-  if (objectives === undefined || failures === replacedFailures || replaced.length === 0) return {};
+  const separated = replacedFailures.flatMap(({ name, separateRuns }) =>
+    name !== undefined && !separateRuns && failures.some((one) => one.name === name && one.separateRuns)
+      ? `${name}/`
+      : [],
+  );
+  if (objectives === undefined || replaced.length + separated.length === 0) return {};
   const rewritten = objectives.flatMap((objective) => {
     if (objective.under === undefined) return objective;
     const under = [objective.under].flat().flatMap((item) => {
       if (typeof item !== "string" || FAILURE_CLASSES.some((name) => name === item)) return item;
+      const prefix = separated.find((one) => item.startsWith(one));
+      if (prefix !== undefined) return prefix + targetInSeparateRuns(item.slice(prefix.length));
+      if (replaced.length === 0) return item;
       const isNamed = ({ name }: FailureInput): boolean => name !== undefined && namePattern(item).test(name);
       return [...(failures.some(isNamed) ? [item] : []), ...replaced.filter(isNamed).flatMap(lossSelectors)];
     });
     return under.length === 0 ? [] : { ...objective, under };
   });
   return { objectives: rewritten };
+}
+
+/** With `separateRuns`, the failure `loss/centre-a` is called `loss/a`. */
+export function targetInSeparateRuns(target: string): string {
+  return target.replace(/^(?:centre|node|rack|cluster)-/, "");
 }
 
 function lossSelectors({

@@ -43,6 +43,7 @@ import { combined, withDoubts } from "../../outages/judgement/judge.js";
 import { requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
+import { wasDownBefore } from "../../outages/recovery-time.js";
 import { numberedRuns, openMisses } from "../../outages/risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
@@ -80,7 +81,7 @@ interface Layout {
 interface LayoutVariant {
   readonly layout: number;
   /** Absent for the variant that measures the write latency. */
-  readonly failure?: { readonly name: string; readonly index: number };
+  readonly failure?: { readonly name: string; readonly index: number; readonly hasRandomTimes?: true };
 }
 
 interface Setup {
@@ -198,7 +199,10 @@ export async function openLayoutsExperiment(
   checkLayouts(files, scenarios);
   const variants = scenarios.flatMap(({ model }, layout): LayoutVariant[] => [
     { layout },
-    ...model.failures.map(({ name }, index) => ({ layout, failure: { name, index } })),
+    ...model.failures.map(({ name, occurrence }, index) => ({
+      layout,
+      failure: { name, index, ...(occurrence.kind !== "at" && { hasRandomTimes: true as const }) },
+    })),
   ]);
   const inputs = opened.map((layout, index) =>
     inputsOfScenario(layout, present(scenarios[index], "every layout is compiled"), options),
@@ -378,7 +382,11 @@ function evaluateLayout(
   const unmeasured = objectives.filter((one) => measured.every(({ summary }) => isUntested(one, summary)));
   const names = measured.map(({ failure }) => failure.name);
   const byFailure = measured.flatMap(({ variant, failure, runs, summary }) => {
-    const applicable = objectives.filter((one) => unmeasured.includes(one) || !isUntested(one, summary));
+    // A Service that was already down is not unaffected.
+    const wasDown = runs.some((run) => Object.keys(run.backends ?? {}).some((of) => wasDownBefore(run, of)));
+    const applicable = objectives.filter(
+      (one) => wasDown || unmeasured.includes(one) || !isUntested(one, summary),
+    );
     const evaluated = evaluateObjectives(
       applicable,
       header.policies,
@@ -397,10 +405,15 @@ function evaluateLayout(
       : { horizonUs: header.horizonUs, hasEtcd: latencies.length > 0 };
     const { recovery: _, ...advisory }: TrialFacts = known;
     // The table of an advisory layout has no verdicts by which it could tell a risk from a miss.
-    const placements = findings && {
-      ...findings,
-      risks: findings.risks.map((risk) => ({ ...risk, misses: openMisses(risk, failure.name, evaluated) })),
-    };
+    const placements = failure.hasRandomTimes
+      ? undefined
+      : findings && {
+          ...findings,
+          risks: findings.risks.map((risk) => ({
+            ...risk,
+            misses: openMisses(risk, failure.name, evaluated),
+          })),
+        };
     const sources = {
       ...(isAdvisory ? advisory : known),
       separateFailures: [],

@@ -195,7 +195,7 @@ export function layoutsAnswer(
     ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
   const isSampled = ranking.chosen.every(({ cells }) =>
-    cells.some(({ result }) => (result.placements?.samples ?? 0) > 0),
+    cells.every(({ result }) => result.placements !== undefined),
   );
   // The search leaves out failures with random times, and older shards lack it.
   if (ranking.passes && ranking.hasObjectives && !view.isEachFailure && !isSampled)

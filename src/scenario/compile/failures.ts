@@ -18,6 +18,7 @@ import type { Problems } from "../../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { clusterNames, type Topology } from "../../topology/topology.js";
 import { PUBLISHED_RATES } from "../defaults.js";
+import { targetInSeparateRuns } from "../failure-classes.js";
 import { PARAMETER_GROUPS } from "../failure-parameters.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fullReference, variateUs } from "../scalars.js";
@@ -70,10 +71,7 @@ export function compileFailures(
     return inCluster(groups, failure, cluster.topology, placeBelow(place, "failures", index), problems).map(
       (group) => {
         const base = failure.name ?? `${recordedKind(failure.kind)}-${group.name}`;
-        const targetName =
-          failure.separateRuns === true
-            ? group.name.replace(/^(?:centre|node|rack|cluster)-/, "")
-            : group.name;
+        const targetName = failure.separateRuns === true ? targetInSeparateRuns(group.name) : group.name;
         const fullName = each && failure.name !== undefined ? `${base}/${targetName}` : base;
         const name = failure.name !== undefined && !each ? fullName : uniqueName(fullName, names);
         names.add(name);

@@ -55,6 +55,7 @@ describe("a comparison of layouts", () => {
     const more = {
       failures: [{ name: "loss", kind: "power", scope: { eachCentre: true }, ...times }],
       horizon: "16m",
+      objectives: [rto(WEB, { under: ["loss/centre-a", "loss/centre-b"] })],
     };
     const files = [write("soft", 1, SOFT, {}, more), write("apart", 2, SOFT, APART, more)];
     const { code, stdout } = await workspace.inProcess(
@@ -73,6 +74,30 @@ describe("a comparison of layouts", () => {
     expect(code).toBe(1);
     const [witness = ""] = /own\/risks\/apart\S+/.exec(stdout) ?? [];
     expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
+  });
+
+  async function compareWith(failure: object, warmUp = "2m"): Promise<string> {
+    const failures = [{ at: "3m" }, failure].map((one) => ({
+      kind: "power",
+      scope: { centre: "a" },
+      ...one,
+    }));
+    const pod = spread("web", ZONE, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] });
+    const files = [1, 2].map((price) => write(`price-${price}`, price, pod, {}, { failures, warmUp }));
+    return prose(
+      (await workspace.inProcess("compare", ...files, "--replications", "1", "--workers", "0")).stdout,
+    );
+  }
+
+  it("says that it tried no other placements for a failure with random times", async () => {
+    const text = await compareWith({ timeToFailure: { uniform: { min: "3m", max: "4m" } } });
+    expect(text).toContain("Other placements of the pods were not tried");
+  });
+
+  it("does not say that an objective is met if its Service was down before one of the failures", async () => {
+    const text = await compareWith({ at: "1s" }, "0s");
+    expect(text).toContain("already down");
+    expect(text).not.toContain("it meets every objective");
   });
 });
 
