@@ -92,24 +92,28 @@ class AcknowledgedWrites {
   }
 
   /** Returns the seconds of writes that are gone at least and at most, and those that the run has counted. */
-  losses({ metrics }: Replication): Readonly<Record<"gone" | "atMost" | "counted", number>> {
+  losses({ metrics, conditions = [] }: Replication): Readonly<Record<"gone" | "atMost" | "counted", number>> {
     this.observe();
-    const { model, members } = this.#application;
+    const { model, members, stalledPod } = this.#application;
     const metric = (name: string) => metrics.find((one) => one.metric === name && one.of === model.name);
     const running = members.running.map(({ pod }) => pod.name);
     // A process whose volume hangs takes no part in its application, but has not lost its data.
     const started = members.all.flatMap(({ pod }) => (this.#cluster.kubelets.isServing(pod) ? pod.name : []));
-    const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
-    const keptUs = Math.max(
-      ...(last ? [last] : [...started, BACKUP]).map((name) => lengthOf(this.#of(name))),
+    // A mirror without a quorum lets no pod start, but it still has a copy of each volume.
+    const isLockedOut = conditions.some(
+      ({ of, untilUs, detail }) =>
+        of === model.name && untilUs === null && /^StorageClass .* no quorum/.test(detail ?? ""),
     );
+    const intact = isLockedOut ? this.#held.keys() : started;
+    const last = running.find((name) => name === this.#lastPrimary?.name && this.#held.has(name));
+    const keptUs = Math.max(...(last ? [last] : [...intact, BACKUP]).map((name) => lengthOf(this.#of(name))));
     if (metric("writesLost")?.censored) return { gone: 0, atMost: Infinity, counted: 0 };
     const counted = (metric("writesLost")?.value ?? 0) - (metric("writesStranded")?.value ?? 0);
     const gone = (this.#acknowledgedUs - keptUs) / SECOND;
     return {
       gone,
-      // Without a primary at the end, the run reports a promotion that has not happened.
-      atMost: last === undefined ? Infinity : gone + this.#uncertainUs / SECOND,
+      // Without a working primary at the end, the run reports a promotion that has not happened.
+      atMost: last === undefined || stalledPod ? Infinity : gone + this.#uncertainUs / SECOND,
       counted: counted / (model.writesPerSecond ?? 1),
     };
   }

@@ -240,6 +240,13 @@ const CLAIMS: readonly Claim[] = [
       ),
   ],
   [
+    /(\w+ \S+) had 0 replicas/,
+    (_, [name = ""], evidence) =>
+      evidence.run.causes?.some(
+        ({ object, untilUs }) => object === subjectOf(name) && activeAt(evidence, name, untilUs - 1) === 0,
+      ) === true,
+  ],
+  [
     /(\w+ \S+) has no readiness probe: (?:\d+ to )?(\d+) new pods?/,
     ([, count = 0], [name], { run }) =>
       count <= podsOf(run, name).filter(({ readyUs }) => readyUs !== null).length,
