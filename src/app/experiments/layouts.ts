@@ -302,6 +302,7 @@ function layoutsPlan(
         kind: "clusterSummary",
         ...scenario,
         model: { ...model, failures, metrics: { ...model.metrics, normalLatency: true } },
+        options: { ...scenario.options, controlRun: true },
         failureVariants: model.failures.length,
       };
     },
