@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+import { wasStarting } from "../../src/outages/recovery-time.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { partly, seconds } from "../hand-made.js";
 import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
@@ -31,6 +32,12 @@ describe("a failure at 60 s", () => {
     const later = run.failures.map((row) => ({ ...row, atUs: seconds(540), rtoUs: 0, minShare: 1 }));
     const input = inputOf([{ ...run, failures: [...run.failures, ...later] }], [RTO]);
     expect(summaryOf(input).verdict.status).toBe("warn");
+  });
+
+  it("is tested after the start, although a harmless failure came during it", () => {
+    const run = startingRun(0, 50);
+    const early = run.failures.map((row) => ({ ...row, atUs: seconds(10), rtoUs: 0, minShare: 1 }));
+    expect(wasStarting({ ...run, failures: [...early, ...run.failures] }, "service/shop/web")).toBe(false);
   });
 
   it("misses the RTO if it prolongs the start beyond it", () => {

@@ -302,7 +302,7 @@ describe("the run without a failure from 100s to 200s", () => {
   ])("%s", (_, kind, at, mayNeedRunbook, isLeftOut) => {
     const actor = {
       trigger: { kind: "at", timesUs: [seconds(at)] },
-      steps: [{ kind }],
+      steps: [{ kind: "wait" }, { kind }],
     } as unknown as ActorModel;
     const suspects = [
       { failure: "a", index: 0, atUs: seconds(100), overUs: seconds(200), impactsUs: [], mayNeedRunbook },

@@ -30,6 +30,14 @@ describe("the timers in manifests", () => {
     expect(entry({ kind: "dns" }, WEB).isTtlAssumed).toBe(true);
   });
 
+  it("give no TTL to a record that Cloudflare proxies", () => {
+    const objects = exposed(WEB, {
+      "external-dns.alpha.kubernetes.io/ttl": "1",
+      "external-dns.alpha.kubernetes.io/cloudflare-proxied": "true",
+    });
+    expect(entry({ kind: "dns" }, objects).isTtlAssumed).toBe(true);
+  });
+
   it.each([
     ["a.example,door", 120],
     ["a.example , door.", 120],
