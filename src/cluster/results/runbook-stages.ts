@@ -100,8 +100,11 @@ export function spansOf(
   if (credit === undefined || last === undefined) return users;
   // A Service can recover before its workload.
   const untilUs = (row.outageAfterUs ?? 0) + (row.rtoUs ?? 0);
+  // The last stage always stays, so that the stages add up to the recovery time.
   const own = users
-    .filter(({ stage, toUs }) => toUs <= untilUs && !(ignoresRepair && stage === "repaired"))
+    .filter(
+      ({ stage, toUs }) => toUs === untilUs || (toUs < untilUs && !(ignoresRepair && stage === "repaired")),
+    )
     .map(({ stage, toUs }): StageEnd => ({ stage, atUs: atUs + toUs }));
   const repair = own.find((end) => end.stage === "repaired" && end.atUs === endedUs);
   // The outage outlasted all the help, and only the repair ended it.

@@ -27,7 +27,7 @@ function runbook(
 }
 
 /** The outage lasts from 100s to 921s, and needs every `forceNewCluster` and `scale`. */
-function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {}) {
+function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {}, ignoresRepair = false) {
   const users = spansEndingAt(["controlPlane", 602], ["podsReady", 820], ["proxies", 821]);
   const actions = runbooks
     .flatMap((runbook) =>
@@ -35,7 +35,11 @@ function spansWith(runbooks: readonly RunbookRun[], row: Partial<FailureRow> = {
     )
     .filter(({ step, doneUs }) => ["forceNewCluster", "scale"].includes(step.kind) && doneUs <= seconds(921))
     .sort((a, b) => a.doneUs - b.doneUs);
-  return spansOf(failureRow({ rtoUs: seconds(821), users, ...row }), { actions, needs: () => true });
+  return spansOf(
+    failureRow({ rtoUs: seconds(821), users, ...row }),
+    { actions, needs: () => true },
+    ignoresRepair,
+  );
 }
 
 function stagesWith(runbooks: readonly RunbookRun[], row?: Partial<FailureRow>): string {
@@ -48,6 +52,11 @@ const ETCD = runbook("etcd", 100, 200, 300, ["forceNewCluster", 200]);
 const SCALE_WEB: Step = ["scale", 0, { of: "shop/web" }];
 
 describe("the stages of a recovery by runbook", () => {
+  it("add up to the RTO if a change of the network ends the outage before the repair", () => {
+    const row = { endedUs: seconds(990), users: spansEndingAt(["repaired", 821]) };
+    expect(spansWith([ETCD], row, true).at(-1)).toMatchObject({ fromUs: seconds(600), toUs: seconds(821) });
+  });
+
   it("are the trigger, the decision, each step up to the last that helped, and what followed by itself", () => {
     const steps: Step[] = [
       ["forceNewCluster", 200],
