@@ -1,5 +1,5 @@
 /**
- * Tries to refute the result of `--each-failure`, which rests on a few placements in a new cluster.
+ * Tries to refute a result that rests on a few placements in a new cluster.
  *
  * It samples many placements with the scheduler alone, as built and after the events that move pods (snapshot/sampling).
  * It then simulates those that differ in what a failure takes (search.ts). A miss is reported only with a scenario that

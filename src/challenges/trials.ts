@@ -256,7 +256,7 @@ export function isOnEveryRun(objective: Objective | undefined): boolean {
   return objective === undefined || objective.runsFraction === 1;
 }
 
-/** `failure` is one of those of `source`. */
+/** `source` is the model that has `failure`. A derived scenario can name its failures differently. */
 function withFailure(
   { compiled, objectives }: Version,
   failure: FailureModel,

@@ -383,7 +383,7 @@ function evaluateLayout(
   const unmeasured = objectives.filter((one) => measured.every(({ summary }) => isUntested(one, summary)));
   const names = measured.map(({ failure }) => failure.name);
   const byFailure = measured.flatMap(({ variant, failure, runs, summary }) => {
-    // A Service that was already down is not unaffected.
+    // A Service that was already down has no recovery time either, but its objectives still apply.
     const wasDown = runs.some((run) => Object.keys(run.backends ?? {}).some((of) => wasDownBefore(run, of)));
     const applicable = objectives.filter(
       (one) => wasDown || unmeasured.includes(one) || !isUntested(one, summary),
