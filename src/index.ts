@@ -104,6 +104,17 @@ export {
 } from "./library/calls.js";
 export type { Divergence } from "./outages/search/divergence.js";
 export type { WorstCaseOptions } from "./outages/search/worst.js";
+export type { ClusterOptions, PlacedPod } from "./placement/cluster.js";
+export { PlacementCluster } from "./placement/cluster.js";
+export type { Outcome, Placement, ScheduleResult } from "./placement/schedule.js";
+export { schedulePending } from "./placement/schedule.js";
+export type { ScheduledChanges } from "./placement/schedule-after-changes.js";
+export { scheduleAfterChanges } from "./placement/schedule-after-changes.js";
+export type {
+  ChangedSnapshot as ChangedCluster,
+  SnapshotChanges as ClusterChanges,
+} from "./placement/what-if.js";
+export { whatIf } from "./placement/what-if.js";
 export * from "./policies/authoring.js";
 export { loadPolicy, PolicyFileError } from "./policies/load.js";
 export { PolicyDefinitionError } from "./policies/policy-checks.js";
@@ -121,8 +132,6 @@ export {
 export type { Objective } from "./scenario/objectives.js";
 export type { Change } from "./snapshot/changes.js";
 export { applyChanges } from "./snapshot/changes.js";
-export type { ClusterOptions, PlacedPod } from "./snapshot/cluster.js";
-export { PlacementCluster } from "./snapshot/cluster.js";
 export type { ExplainOptions, Explanation, Preemption } from "./snapshot/explain.js";
 export { Explainer } from "./snapshot/explain.js";
 export type { Headroom } from "./snapshot/headroom.js";
@@ -148,18 +157,9 @@ export {
 } from "./snapshot/queries/schedule-snapshot.js";
 export type { ReadObjects } from "./snapshot/read.js";
 export { readObjects } from "./snapshot/read.js";
-export type { Outcome, Placement, ScheduleResult } from "./snapshot/schedule.js";
-export { schedulePending } from "./snapshot/schedule.js";
-export type { ScheduledChanges } from "./snapshot/schedule-after-changes.js";
-export { scheduleAfterChanges } from "./snapshot/schedule-after-changes.js";
 export type { Suggestion } from "./snapshot/suggestions.js";
 export type { ZoneUtilisation } from "./snapshot/utilisation.js";
 export { utilisationOf } from "./snapshot/utilisation.js";
-export type {
-  ChangedSnapshot as ChangedCluster,
-  SnapshotChanges as ClusterChanges,
-} from "./snapshot/what-if.js";
-export { whatIf } from "./snapshot/what-if.js";
 
 // Deprecated names of release 0.1.0. They keep working, but the manual documents only the names above.
 
@@ -195,23 +195,23 @@ export {
   /** @deprecated Use `runEtcdVariant`. */
   runEtcdVariant as playCell,
 } from "./library/calls.js";
+export type {
+  /** @deprecated Use `ScheduledChanges`. */
+  ScheduledChanges as PlayedOut,
+} from "./placement/schedule-after-changes.js";
+export {
+  /** @deprecated Use `scheduleAfterChanges`. */
+  scheduleAfterChanges as playOut,
+} from "./placement/schedule-after-changes.js";
+export type {
+  /** @deprecated Use `ChangedCluster`. */
+  ChangedSnapshot as Aftermath,
+  /** @deprecated Use `ClusterChanges`. */
+  SnapshotChanges as Doings,
+} from "./placement/what-if.js";
 export {
   /** @deprecated Use `POLICY_REGISTRY`. */
   POLICY_REGISTRY as SHELF,
   /** @deprecated Use `registryWith`. */
   registryWith as shelfWith,
 } from "./policies/registry.js";
-export type {
-  /** @deprecated Use `ScheduledChanges`. */
-  ScheduledChanges as PlayedOut,
-} from "./snapshot/schedule-after-changes.js";
-export {
-  /** @deprecated Use `scheduleAfterChanges`. */
-  scheduleAfterChanges as playOut,
-} from "./snapshot/schedule-after-changes.js";
-export type {
-  /** @deprecated Use `ChangedCluster`. */
-  ChangedSnapshot as Aftermath,
-  /** @deprecated Use `ClusterChanges`. */
-  SnapshotChanges as Doings,
-} from "./snapshot/what-if.js";

@@ -5,7 +5,7 @@
  * Which loss does the harm can depend on where a single pod or a primary happens to run. A harm that has only moved to
  * another loss of the same scope is therefore not a new one.
  */
-import type { Counts } from "../snapshot/pools/counts.js";
+import type { Counts } from "../placement/pools/counts.js";
 import type { ExcusableHarm } from "./findings.js";
 import type { Case, LossSimulator, TrialLoss, TriedNodes } from "./loss-simulator.js";
 import type { PlanTask } from "./plan.js";

@@ -5,8 +5,8 @@ import { counted } from "../base/text-table.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { listText } from "../base/words.js";
 import { placeOfLoss } from "../outages/survivals.js";
-import type { Gathering } from "../snapshot/pools/gathering.js";
-import type { Kept } from "../snapshot/pools/replica-rules.js";
+import type { Gathering } from "../placement/pools/gathering.js";
+import type { Kept } from "../placement/pools/replica-rules.js";
 import type { BlockingWebhook } from "./blocking-webhook.js";
 
 const DETAILS_MAX = 3;

@@ -4,7 +4,7 @@
  * for a drain. Both plans are by placement, so that the nodes which a simulation added do not count as a saving.
  */
 import { namePattern } from "../base/name-pattern.js";
-import type { PlanClusterOptions } from "../snapshot/pools/plan-cluster.js";
+import type { PlanClusterOptions } from "../placement/pools/plan-cluster.js";
 import type { Breakdown } from "./breakdown.js";
 import type { SupplyPool } from "./months/procurement.js";
 import { MONTHS_MAX } from "./months/projection.js";

@@ -14,7 +14,7 @@ import { unmodelledDoubts } from "../outages/judgement/results.js";
 import { failsRequirement } from "../outages/judgement/shortfalls.js";
 import type { Outage } from "../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
-import type { Layout } from "../snapshot/sampling/placer.js";
+import type { Layout } from "../placement/sampling/placer.js";
 import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, webhookText } from "./detail-text.js";

@@ -1,10 +1,10 @@
 /** Sums the capacity that a loss leaves, in order to find the worst drain for it and the headroom after both. */
 import { groupedBy, sumOf } from "../base/units/lists.js";
 import type { Loss } from "../outages/survivals.js";
-import type { Counts } from "../snapshot/pools/counts.js";
-import type { Demand } from "../snapshot/pools/demand.js";
-import { isWorker } from "../snapshot/pools/drains.js";
-import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../placement/pools/counts.js";
+import type { Demand } from "../placement/pools/demand.js";
+import { isWorker } from "../placement/pools/drains.js";
+import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { confinedTo, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
 
 /** The resource of which a loss and a drain leave least. */

@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { parseQuantity } from "../base/units/quantity.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { Counts } from "../placement/pools/counts.js";
 import { withMachineType } from "../scenario/compile/machines.js";
-import type { Counts } from "../snapshot/pools/counts.js";
 import type { PlanOptions } from "./plan-options.js";
 import { poolsOf } from "./pools.js";
 import { withCounts } from "./variant.js";

@@ -2,7 +2,7 @@
 
 import type { Reason } from "../outages/judgement/reasons.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
-import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { Bottleneck } from "./bottlenecks.js";
 import type { Breakdown } from "./breakdown.js";
 import type { DrainSaving } from "./drain-saving.js";

@@ -9,7 +9,7 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
 import { managedBy } from "../kube/rules/workload-kinds.js";
-import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { type Breakdown, breakdownOf } from "./breakdown.js";
 import { chosenOf, plannedOf, withRisks } from "./chosen-nodes.js";
 import { drainSavingOf } from "./drain-saving.js";

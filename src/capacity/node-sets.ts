@@ -1,8 +1,8 @@
 /** Finds which nodes serve which pods. A sum of capacity means something only for nodes that the pods may use. */
 
 import { untoleratedTaints } from "../kube/api/tolerations.js";
-import type { Counts } from "../snapshot/pools/counts.js";
-import type { Demand, PodClass } from "../snapshot/pools/demand.js";
+import type { Counts } from "../placement/pools/counts.js";
+import type { Demand, PodClass } from "../placement/pools/demand.js";
 import type { Planner } from "./plan.js";
 
 /** Some nodes, and the pods that run on them. */

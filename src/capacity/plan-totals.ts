@@ -1,5 +1,5 @@
 /** The sums by which two plans for the same pools are compared. */
-import type { Counts } from "../snapshot/pools/counts.js";
+import type { Counts } from "../placement/pools/counts.js";
 import { costsOf } from "./months/costs.js";
 import { ordersOf } from "./months/orders.js";
 import type { Months, Step } from "./months/schedule.js";

@@ -3,10 +3,10 @@
 import { present } from "../base/assert.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
+import { type Counts, centreOfPool } from "../placement/pools/counts.js";
+import { type Demand, obstacleOf } from "../placement/pools/demand.js";
+import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.js";
 import { constraintOf } from "../remedies/constraints.js";
-import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
-import { type Demand, obstacleOf } from "../snapshot/pools/demand.js";
-import type { ClusterPart, FitResult, PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
 import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
 import {

@@ -4,9 +4,9 @@ import type { FailureTarget } from "../base/failures/targets.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
 import type { Loss, Survival } from "../outages/survivals.js";
+import type { Counts } from "../placement/pools/counts.js";
+import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
-import type { Counts } from "../snapshot/pools/counts.js";
-import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
 import { RemainingCapacity } from "./headroom.js";
 

@@ -4,11 +4,11 @@ import type { ScenarioModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
 import { mustRecover } from "../outages/judgement/shortfalls.js";
 import { lossName } from "../outages/survivals.js";
+import { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { loadPolicy } from "../policies/load.js";
 import { registryWith } from "../policies/registry.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import type { Objective } from "../scenario/objectives.js";
-import { PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { placeOf } from "./planned-drains.js";
 
 /**

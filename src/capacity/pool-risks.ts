@@ -3,7 +3,7 @@
 import { qualifiedName } from "../base/metrics/subject.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { Miss, Risk } from "../outages/risks.js";
-import type { Counts } from "../snapshot/pools/counts.js";
+import type { Counts } from "../placement/pools/counts.js";
 import { ampleCounts } from "./baseline.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
 import {

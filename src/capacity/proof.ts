@@ -7,8 +7,8 @@
 
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { lossName } from "../outages/survivals.js";
-import { type Counts, centreOfPool } from "../snapshot/pools/counts.js";
-import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import { type Counts, centreOfPool } from "../placement/pools/counts.js";
+import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { type Bottleneck, bottlenecksText } from "./bottlenecks.js";
 import type { Planner } from "./plan.js";
 import type { Refute } from "./pool-risks.js";

@@ -4,9 +4,9 @@
  */
 
 import { BadInput, unknownName } from "../experiments/input/bad-input.js";
+import type { Counts } from "../placement/pools/counts.js";
+import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { headroomFor, nextPods } from "../snapshot/headroom.js";
-import type { Counts } from "../snapshot/pools/counts.js";
-import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
 import { Planner } from "./plan.js";
 import type { PlanOptions } from "./plan-options.js";
 import { priceOfReplica, type ReplicaPrice } from "./replicas.js";

@@ -4,8 +4,8 @@
  */
 import type { KubernetesObject } from "../kube/api/objects.js";
 import { isScalable } from "../kube/rules/workload-kinds.js";
+import type { Counts } from "../placement/pools/counts.js";
 import { headroomFor, nextPods } from "../snapshot/headroom.js";
-import type { Counts } from "../snapshot/pools/counts.js";
 import { Planner } from "./plan.js";
 
 export interface ReplicaPrice {

@@ -9,10 +9,10 @@
 import { qualifiedName } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Loss, lossName, placeOfLoss, type Survival } from "../outages/survivals.js";
-import type { Counts } from "../snapshot/pools/counts.js";
-import { copiesIn, type Demand, type PodClass, type Supplier } from "../snapshot/pools/demand.js";
-import { domainsNeeded, type Exposure } from "../snapshot/pools/gathering.js";
-import type { FitResult } from "../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../placement/pools/counts.js";
+import { copiesIn, type Demand, type PodClass, type Supplier } from "../placement/pools/demand.js";
+import { domainsNeeded, type Exposure } from "../placement/pools/gathering.js";
+import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
 

@@ -15,7 +15,7 @@ import {
   withSize,
   workloadSize,
 } from "../kube/rules/workload-kinds.js";
-import type { PlanCluster } from "../snapshot/pools/plan-cluster.js";
+import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 
 type ResourceRequirements = NonNullable<PodSpec["resources"]>;
 

@@ -10,6 +10,7 @@ import type { Model } from "../cluster/model/model.js";
 import { compileAndValidate, type OpenedScenario } from "../experiments/input/open-scenario.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { SURVIVALS, type Survival } from "../outages/survivals.js";
+import type { Counts } from "../placement/pools/counts.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { isOnLatency, selectorsOf } from "../scenario/objectives.js";
 import { durationUs } from "../scenario/scalars.js";
@@ -18,7 +19,6 @@ import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
-import type { Counts } from "../snapshot/pools/counts.js";
 import { busiestUs } from "./peak-traffic.js";
 
 type ObjectiveInput = NonNullable<ScenarioSpec["objectives"]>[number];

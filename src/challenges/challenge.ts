@@ -1,7 +1,7 @@
 /**
  * Tries to refute a result that rests on a few placements in a new cluster.
  *
- * It samples many placements with the scheduler alone, as built and after the events that move pods (snapshot/sampling).
+ * It samples many placements with the scheduler alone, as built and after the events that move pods (placement/sampling).
  * It then simulates those that differ in what a failure takes (search.ts). A miss is reported only with a scenario that
  * repeats it (witness.ts), and with the change that removes it (fixes.ts). The result depends only on the files.
  */

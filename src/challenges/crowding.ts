@@ -6,9 +6,9 @@ import { greatest, sum } from "d3-array";
 import { groupedBy } from "../base/units/lists.js";
 import { milliValue } from "../base/units/quantity.js";
 import type { Model } from "../cluster/model/model.js";
+import type { Layout } from "../placement/sampling/placer.js";
+import type { MovableWorkload } from "../placement/sampling/started-cluster.js";
 import { podRequestsOf } from "../policies/framework/pod-requests.js";
-import type { Layout } from "../snapshot/sampling/placer.js";
-import type { MovableWorkload } from "../snapshot/sampling/started-cluster.js";
 
 /** In millicores, by name. */
 export interface CpuSizes {

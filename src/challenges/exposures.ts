@@ -9,11 +9,11 @@ import type { Model } from "../cluster/model/model.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { hasLocalRouting } from "../outages/loss-screening.js";
 import type { ExposureKind } from "../outages/risks.js";
+import type { Layout } from "../placement/sampling/placer.js";
+import type { ClusterPlacement, SampledPlacement } from "../placement/sampling/samples.js";
+import type { Loss } from "../placement/sampling/shortages.js";
+import type { StartedCluster } from "../placement/sampling/started-cluster.js";
 import type { Objective } from "../scenario/objectives.js";
-import type { Layout } from "../snapshot/sampling/placer.js";
-import type { ClusterPlacement, SampledPlacement } from "../snapshot/sampling/samples.js";
-import type { Loss } from "../snapshot/sampling/shortages.js";
-import type { StartedCluster } from "../snapshot/sampling/started-cluster.js";
 import { type CpuSizes, cpuSizesOf, mostCrowded } from "./crowding.js";
 import { type PodGroup, podGroups } from "./pod-groups.js";
 

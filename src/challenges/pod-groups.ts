@@ -3,9 +3,9 @@
 import { namePattern } from "../base/name-pattern.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Model } from "../cluster/model/model.js";
+import { replicaRules } from "../placement/pools/replica-rules.js";
+import type { MovableWorkload } from "../placement/sampling/started-cluster.js";
 import type { Objective } from "../scenario/objectives.js";
-import { replicaRules } from "../snapshot/pools/replica-rules.js";
-import type { MovableWorkload } from "../snapshot/sampling/started-cluster.js";
 
 export interface PodGroup {
   readonly id: string;

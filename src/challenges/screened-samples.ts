@@ -9,7 +9,7 @@ import {
   type SampleOptions,
   samplePlacements,
   startedIn,
-} from "../snapshot/sampling/samples.js";
+} from "../placement/sampling/samples.js";
 import { type Division, placeOfLoss, Screening } from "./exposures.js";
 import type { Version } from "./trials.js";
 

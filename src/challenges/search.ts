@@ -12,7 +12,7 @@ import { clustersOf } from "../cluster/model/clusters.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { REQUEST_METRICS } from "../outages/judgement/judge.js";
 import { wasDownBefore } from "../outages/recovery-time.js";
-import type { SampledPlacement } from "../snapshot/sampling/samples.js";
+import type { SampledPlacement } from "../placement/sampling/samples.js";
 import { type Exposure, type Screening, WEIGHTS } from "./exposures.js";
 import type { AimedFailure, FailureFamily } from "./failure-families.js";
 import type { Baseline, TrialResult, Trials, TrialUse } from "./trials.js";

@@ -2,10 +2,10 @@
 
 import { formatQuantity } from "../base/units/quantity.js";
 import type { Binding } from "../outages/diagnosis/binding.js";
+import type { PlacementCluster } from "../placement/cluster.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import { claimNameOf } from "../policies/framework/volumes.js";
 import { namesText } from "./change-text.js";
-import type { PlacementCluster } from "./cluster.js";
 import { deviceCauses } from "./device-causes.js";
 import { quantityOf } from "./fixes-resources.js";
 import type { NodeAnswer } from "./node-answer.js";

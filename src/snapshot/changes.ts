@@ -8,8 +8,8 @@ import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Pod, PodSpec } from "../kube/api/pods.js";
 import type { Taint, Toleration } from "../kube/api/tolerations.js";
 import { TAINT_UNSCHEDULABLE } from "../kube/api/well-known.js";
-import { podKey } from "./cluster.js";
-import { daemonPodsFor, isNodeDownTaint, nodeLike } from "./nodes.js";
+import { podKey } from "../placement/cluster.js";
+import { daemonPodsFor, isNodeDownTaint, nodeLike } from "../placement/nodes.js";
 import { withRequestAtMost } from "./requests.js";
 
 /** One change to one object. Pods are named `namespace/name`, and amounts are Kubernetes quantities. */

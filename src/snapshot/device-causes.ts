@@ -1,13 +1,13 @@
 /** Explains `cannot allocate all claims`, which says neither which claim failed nor why. */
 import { counted } from "../base/text-table.js";
 import type { DeviceAlternative } from "../kube/api/devices.js";
+import type { PlacementCluster } from "../placement/cluster.js";
 import { allocate } from "../policies/devices/allocator.js";
 import { candidatesFor, defectOf, type Inventory } from "../policies/devices/candidates.js";
 import type { PodClaim } from "../policies/devices/catalog.js";
 import type { DeviceState } from "../policies/devices/device-state.js";
 import { reaches } from "../policies/devices/pools.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
-import type { PlacementCluster } from "./cluster.js";
 import type { Sandbox } from "./sandbox.js";
 
 const NOTHING_USED: Inventory["used"] = new Map();

@@ -1,5 +1,5 @@
 /** Explains a Pending pod that would fit on its own, but is scheduled only together with its gang. */
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
+import type { PlacedPod, PlacementCluster } from "../placement/cluster.js";
 import type { Explanation } from "./explain.js";
 import type { NodeAnswer } from "./node-answer.js";
 

@@ -7,6 +7,8 @@ import { assert } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { formatQuantity } from "../base/units/quantity.js";
 import { bindingOf } from "../outages/diagnosis/binding.js";
+import { keyOfInfo, type PlacedPod, type PlacementCluster } from "../placement/cluster.js";
+import { pendingPods } from "../placement/schedule.js";
 import type { Decision, Rejection } from "../policies/framework/decision.js";
 import type { Diagnosis } from "../policies/framework/diagnosis.js";
 import { excludedByPreFilter, pendingReasonsOf } from "../policies/framework/failure.js";
@@ -14,7 +16,6 @@ import { withObstacles } from "../policies/framework/obstacles.js";
 import type { PreemptionResult } from "../policies/framework/post-filter.js";
 import { type BindingConstraint, constraintOf } from "../remedies/constraints.js";
 import { causesOf } from "./causes.js";
-import { keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { deviceRelief } from "./device-causes.js";
 import { explainGang } from "./explain-gang.js";
 import { fixesFor } from "./fixes.js";
@@ -195,11 +196,6 @@ export class Explainer {
     const info = pod.node === undefined ? pod.info : sandbox.info;
     return cluster.framework(info)?.schedule(info);
   }
-}
-
-/** Returns the Pending pods that are not terminating, in the cluster's order. */
-export function pendingPods(cluster: PlacementCluster): PlacedPod[] {
-  return [...cluster.pods].filter(({ node, info }) => node === undefined && !info.terminating);
 }
 
 function answersOf(sandbox: Sandbox): NodeAnswer[] {

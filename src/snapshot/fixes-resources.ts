@@ -1,14 +1,14 @@
 /** Proposes changes that let a pod fit on a node with too few free resources. */
 
 import { formatQuantity, fromMilli, fromWhole, type Quantity } from "../base/units/quantity.js";
+import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.js";
+import { areSiblings, isTiedToNode } from "../placement/nodes.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import { CPU } from "../policies/framework/resource-ids.js";
 import { isExtendedResource } from "../policies/framework/resources.js";
 import { profileFor } from "../policies/profiles.js";
 import { type Change, roundedUp } from "./changes.js";
-import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
 import { EVICTIONS_MAX, type Fix } from "./fix.js";
-import { areSiblings, isTiedToNode } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /** The resource name of a node's pod limit. */

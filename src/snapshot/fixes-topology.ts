@@ -3,12 +3,12 @@
 import { smallestByDoubling } from "../base/units/bisect.js";
 import type { PodAffinityTerm } from "../kube/api/affinity.js";
 import { labelOf } from "../kube/api/selectors.js";
+import { keyOfInfo, type PlacementCluster, podKey } from "../placement/cluster.js";
+import { areSiblings } from "../placement/nodes.js";
 import { hasReason, type Rejection } from "../policies/framework/decision.js";
 import type { AffinityTerm, PodInfo, SpreadConstraint } from "../policies/framework/pod-info.js";
 import type { AffinityRule, Change } from "./changes.js";
-import { keyOfInfo, type PlacementCluster, podKey } from "./cluster.js";
 import { EVICTIONS_MAX, type Fix, type Side } from "./fix.js";
-import { areSiblings } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 import { domainsOf, hardConstraints, isCounted } from "./spread-domains.js";
 

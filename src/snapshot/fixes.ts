@@ -5,6 +5,9 @@
 import type { NodeSelectorRequirement, NodeSelectorTerm } from "../kube/api/affinity.js";
 import { labelOf } from "../kube/api/selectors.js";
 import { type Taint, type Toleration, untoleratedTaints } from "../kube/api/tolerations.js";
+import { podKey } from "../placement/cluster.js";
+import { CORDON } from "../placement/displacement.js";
+import { areSiblings, isDaemonPod, isNodeDownTaint } from "../placement/nodes.js";
 import type { Rejection } from "../policies/framework/decision.js";
 import {
   compileExpression,
@@ -17,12 +20,9 @@ import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import type { NodeInfo } from "../policies/framework/view.js";
 import { profileFor } from "../policies/profiles.js";
 import type { Change } from "./changes.js";
-import { podKey } from "./cluster.js";
-import { CORDON } from "./displacement.js";
 import type { Fix, Side } from "./fix.js";
 import { resourceFixes } from "./fixes-resources.js";
 import { affinityFixes, spreadFixes } from "./fixes-topology.js";
-import { areSiblings, isDaemonPod, isNodeDownTaint } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /**

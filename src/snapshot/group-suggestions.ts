@@ -1,7 +1,7 @@
 /** Evaluates suggestions for a whole group of identical Pending pods, and not only for the first. */
 import { smallestByDoubling } from "../base/units/bisect.js";
+import { keyOfInfo } from "../placement/cluster.js";
 import { type Change, changePod, isPodChange, movedPod } from "./changes.js";
-import { keyOfInfo } from "./cluster.js";
 import type { Sandbox } from "./sandbox.js";
 import type { Suggestion } from "./suggestions.js";
 

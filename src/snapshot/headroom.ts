@@ -8,12 +8,12 @@ import type { KubernetesObject } from "../kube/api/objects.js";
 import type { Pod } from "../kube/api/pods.js";
 import { controllerOf } from "../kube/rules/snapshot/controllers.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
+import { type PlacedPod, type PlacementCluster, podKey } from "../placement/cluster.js";
+import { recreated } from "../placement/displacement.js";
+import { isNodeDown } from "../placement/nodes.js";
 import { pendingReasonsOf } from "../policies/framework/failure.js";
 import { withObstacles } from "../policies/framework/obstacles.js";
 import { movedPod } from "./changes.js";
-import { type PlacedPod, type PlacementCluster, podKey } from "./cluster.js";
-import { recreated } from "./displacement.js";
-import { isNodeDown } from "./nodes.js";
 
 export interface Headroom {
   /** The `namespace/name` of the pod that was copied. */

@@ -2,10 +2,11 @@
  * Finds running pods to move to other nodes so that a Pending pod fits. This helps if the cluster has enough
  * free capacity but it is fragmented.
  */
+
+import type { PlacedPod } from "../placement/cluster.js";
+import { isNodeDown } from "../placement/nodes.js";
 import type { Change } from "./changes.js";
-import type { PlacedPod } from "./cluster.js";
 import { isMovable, podsToRemove, shortagesOf, shortfallOf } from "./fixes-resources.js";
-import { isNodeDown } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /**

@@ -1,7 +1,8 @@
 /** Finds the priority at which a pod could be scheduled by preemption. */
+
+import { keyOfInfo, podKey } from "../placement/cluster.js";
+import { areSiblings, isDaemonPod } from "../placement/nodes.js";
 import type { Change } from "./changes.js";
-import { keyOfInfo, podKey } from "./cluster.js";
-import { areSiblings, isDaemonPod } from "./nodes.js";
 import type { Sandbox } from "./sandbox.js";
 
 /**

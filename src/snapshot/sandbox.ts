@@ -3,6 +3,8 @@
 import { assert } from "../base/assert.js";
 import type { Node } from "../kube/api/nodes.js";
 import type { Pod } from "../kube/api/pods.js";
+import type { PlacedPod, PlacementCluster } from "../placement/cluster.js";
+import { daemonPodsFor, nodeLike } from "../placement/nodes.js";
 import type { Rejection } from "../policies/framework/decision.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import {
@@ -14,8 +16,6 @@ import {
   labelledNode,
   movedPod,
 } from "./changes.js";
-import type { PlacedPod, PlacementCluster } from "./cluster.js";
-import { daemonPodsFor, nodeLike } from "./nodes.js";
 
 /**
  * A cost estimate for the search budget. A plugin that counts this many pods for an affinity or spread

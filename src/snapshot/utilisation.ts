@@ -1,7 +1,7 @@
 /** Computes the requested and allocatable resources of each zone. */
 import { placeOf } from "../kube/read/snapshot.js";
-import type { PlacementCluster } from "./cluster.js";
-import { isNodeDown } from "./nodes.js";
+import type { PlacementCluster } from "../placement/cluster.js";
+import { isNodeDown } from "../placement/nodes.js";
 
 export interface ResourceTotals {
   readonly requested: number;

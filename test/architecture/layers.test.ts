@@ -40,6 +40,7 @@ const ANALYSES = [
   "experiments",
   "outages",
   "remedies",
+  "placement",
   "snapshot",
   "challenges",
   "capacity",
@@ -93,12 +94,27 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(
     ANALYSES.map((folder, index) => [folder, [...MODEL, "scenario", ...ANALYSES.slice(0, index)]]),
   ),
-  // The questions about a snapshot need no simulation and no files. Only these sub-folders read a scenario.
-  snapshot: [...OBJECTS, ...RANDOM, "kube", "policies", "outages/diagnosis", "remedies/constraints.ts"],
+  // Placing pods and explaining why one is Pending need no simulation and no files. Only these sub-folders read a scenario.
+  placement: [...OBJECTS, ...RANDOM, "kube", "policies"],
+  snapshot: [
+    ...OBJECTS,
+    ...RANDOM,
+    "kube",
+    "policies",
+    "placement",
+    "outages/diagnosis",
+    "remedies/constraints.ts",
+  ],
   ...Object.fromEntries(
-    ["snapshot/isolation", "snapshot/pools", "snapshot/queries", "snapshot/sampling"].map((folder) => [
+    ["placement/pools", "placement/sampling"].map((folder) => [
       folder,
-      [...MODEL, "scenario", "experiments", "outages", "remedies", "snapshot"],
+      [...MODEL, "scenario", "experiments", "outages", "placement"],
+    ]),
+  ),
+  ...Object.fromEntries(
+    ["snapshot/isolation", "snapshot/queries"].map((folder) => [
+      folder,
+      [...MODEL, "scenario", "experiments", "outages", "remedies", "placement", "snapshot"],
     ]),
   ),
   report: [...MODEL, "scenario", ...ANALYSES],
@@ -115,8 +131,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
     "challenges",
-    "snapshot/sampling",
-    "snapshot/pools/spare-slots.ts",
+    "placement/sampling",
+    "placement/pools/spare-slots.ts",
     "cluster/applications/commit.ts",
     "cluster/applications/partitions.ts",
     "cluster/applications/rules/partition-writes.ts",

@@ -5,7 +5,7 @@ import { SOURCES } from "./sources.js";
 it.each([
   ["Trial", "base/check/result.ts"],
   ["Candidate", "experiments/statistics/ranking.ts"],
-  ["Demand", "snapshot/pools/demand.ts"],
+  ["Demand", "placement/pools/demand.ts"],
 ])("defines %s only in %s", (name, home) => {
   const definition = new RegExp(
     `\\b(?:(?:interface|class|enum|function|const) ${name}\\b|type ${name}\\s*[<=])`,

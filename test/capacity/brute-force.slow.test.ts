@@ -11,9 +11,9 @@ import { runExperiment } from "../../src/experiments/runner/experiment.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import type { Loss, Survival } from "../../src/outages/survivals.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario, type ScenarioFile } from "../../src/scenario/scenario.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
 import { Workspace } from "../app/cli/harness.js";
 
 const CASES = Number(process.env.SEATRIAL_CASES ?? 2);

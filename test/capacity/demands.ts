@@ -1,5 +1,5 @@
 /** Builds a `Demand` by hand, for the rules that only add up requests and capacity. */
-import type { Demand } from "../../src/snapshot/pools/demand.js";
+import type { Demand } from "../../src/placement/pools/demand.js";
 import { partly } from "../hand-made.js";
 
 export interface Pods {

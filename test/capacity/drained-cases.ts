@@ -1,10 +1,10 @@
 /** Random clusters with priorities, tolerations and pools that are not drained. */
 import { RandomStreams } from "../../src/engine/random.js";
 import type { Survival } from "../../src/outages/survivals.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
+import { replicaRules } from "../../src/placement/pools/replica-rules.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
-import { replicaRules } from "../../src/snapshot/pools/replica-rules.js";
 import { LABEL_POOL } from "../../src/topology/topology.js";
 import { memory } from "../scenario/support.js";
 

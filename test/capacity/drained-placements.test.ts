@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { Planner } from "../../src/capacity/plan.js";
 import { countsOf } from "../../src/capacity/search/space.js";
+import { drainOf, drainSets } from "../../src/placement/pools/drains.js";
 import { FastScan } from "../../src/policies/fast/fast-scan.js";
-import { drainOf, drainSets } from "../../src/snapshot/pools/drains.js";
 import { randomCase } from "./drained-cases.js";
 
 afterEach(() => vi.restoreAllMocks());

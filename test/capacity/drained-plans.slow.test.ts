@@ -5,9 +5,9 @@
 import { expect, it } from "vitest";
 import { Planner } from "../../src/capacity/plan.js";
 import { countsOf, isMet } from "../../src/capacity/search/space.js";
-import type { PlacementCluster } from "../../src/snapshot/cluster.js";
-import { drainOf, drainSets, mayMoveTracked } from "../../src/snapshot/pools/drains.js";
-import { Placer } from "../../src/snapshot/sampling/placer.js";
+import type { PlacementCluster } from "../../src/placement/cluster.js";
+import { drainOf, drainSets, mayMoveTracked } from "../../src/placement/pools/drains.js";
+import { Placer } from "../../src/placement/sampling/placer.js";
 import { randomCase } from "./drained-cases.js";
 
 const SEEDS = [...Array(Number(process.env.SEATRIAL_CASES ?? 10)).keys()];

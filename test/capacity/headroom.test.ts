@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { headroomOf, RemainingCapacity } from "../../src/capacity/headroom.js";
 import { placeOf, plannedDrains } from "../../src/capacity/planned-drains.js";
-import type { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
+import type { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { type Partly, partly, TOPOLOGY } from "../hand-made.js";
 import { demandWith, type Pods } from "./demands.js";
 

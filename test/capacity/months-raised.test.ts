@@ -1,7 +1,7 @@
 /** More nodes can place worse. Here, 2 nodes fail only the simulation, and 3 fail only the placement. */
 import { afterAll, expect, it, vi } from "vitest";
 import { type Proof, Verifier } from "../../src/capacity/verifier.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { Workspace } from "../app/cli/harness.js";
 import { partly } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";

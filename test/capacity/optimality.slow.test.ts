@@ -7,9 +7,9 @@ import { Planner } from "../../src/capacity/plan.js";
 import { costOf, countsOf } from "../../src/capacity/search/space.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { Survival } from "../../src/outages/survivals.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
 import { memory } from "../scenario/support.js";
 
 /** `npm run nightly` raises this to 200. */

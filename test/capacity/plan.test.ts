@@ -12,10 +12,10 @@ import { scaleWorkloads } from "../../src/capacity/scaling.js";
 import { cheapest } from "../../src/capacity/search/search.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import type { Survival } from "../../src/outages/survivals.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { constraintsOf } from "../../src/remedies/constraints.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
 import { memory } from "../scenario/support.js";
 
 interface Work {

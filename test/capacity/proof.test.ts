@@ -5,9 +5,9 @@ import type { Case, SimulatorSetup, TrialLoss } from "../../src/capacity/loss-si
 import { Planner, type PlanTask } from "../../src/capacity/plan.js";
 import { prove } from "../../src/capacity/proof.js";
 import { type Proof, Verifier } from "../../src/capacity/verifier.js";
+import type { Counts } from "../../src/placement/pools/counts.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import type { Counts } from "../../src/snapshot/pools/counts.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
 import { DB, type Partly, partly, SERVICE, TOPOLOGY, WEB } from "../hand-made.js";
 import { objectsOf } from "../kube/helpers.js";
 import { workloadOf } from "../small-scenario.js";

@@ -5,7 +5,7 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
 import { challengePlacements, distinctMisses } from "../../src/challenges/challenge.js";
 import type { History, Risk } from "../../src/outages/risks.js";
-import type { SampledPlacement } from "../../src/snapshot/sampling/samples.js";
+import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 

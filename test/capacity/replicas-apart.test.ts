@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ApplicationModel, Role } from "../../src/cluster/applications/rules/model.js";
 import type { Loss } from "../../src/outages/survivals.js";
-import { domainsNeeded, exposuresOf, gatheringOf, outagesOf } from "../../src/snapshot/pools/gathering.js";
-import { type ReplicaRule, replicaRules } from "../../src/snapshot/pools/replica-rules.js";
+import { domainsNeeded, exposuresOf, gatheringOf, outagesOf } from "../../src/placement/pools/gathering.js";
+import { type ReplicaRule, replicaRules } from "../../src/placement/pools/replica-rules.js";
 
 const DB = "statefulset/shop/db";
 const ZONES: Loss[] = ["a", "b", "c"].map((of) => ({

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.js";
 import type { Requirement } from "../../src/capacity/search/space.js";
-import type { PodClass, Supplier } from "../../src/snapshot/pools/demand.js";
-import type { Exposure } from "../../src/snapshot/pools/gathering.js";
-import type { FitResult } from "../../src/snapshot/pools/plan-cluster.js";
+import type { PodClass, Supplier } from "../../src/placement/pools/demand.js";
+import type { Exposure } from "../../src/placement/pools/gathering.js";
+import type { FitResult } from "../../src/placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
 import { partly, WEB } from "../hand-made.js";
 

@@ -10,8 +10,8 @@ import { findingsOf } from "../../src/capacity/findings.js";
 import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
 import type { Verdict } from "../../src/experiments/runner/objectives.js";
 import { outagesText } from "../../src/outages/judgement/harm-text.js";
+import type { Gathering } from "../../src/placement/pools/gathering.js";
 import { compileRequirements } from "../../src/scenario/compile/requirements.js";
-import type { Gathering } from "../../src/snapshot/pools/gathering.js";
 import {
   conditionRow,
   DB,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { type Division, Screening, WEIGHTS } from "../../src/challenges/exposures.js";
 import type { Model } from "../../src/cluster/model/model.js";
-import type { ClusterPlacement } from "../../src/snapshot/sampling/samples.js";
+import type { ClusterPlacement } from "../../src/placement/sampling/samples.js";
 import { modelWith, type Partly, partly } from "../hand-made.js";
 
 const { fatal, role, partial } = WEIGHTS;

@@ -7,7 +7,7 @@ import type { FailureFamily } from "../../src/challenges/failure-families.js";
 import { FamilySearch, familiesToTry } from "../../src/challenges/search.js";
 import type { Baseline, TrialResult, Trials } from "../../src/challenges/trials.js";
 import { witnessFile } from "../../src/challenges/witness.js";
-import type { SampledPlacement } from "../../src/snapshot/sampling/samples.js";
+import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
 import { causeRow, failureModel, type Partly, partly, SERVICE, seconds } from "../hand-made.js";
 
 /** The amount of each subject's exposure. */

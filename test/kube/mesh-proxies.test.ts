@@ -8,8 +8,8 @@ import { withWrittenAdditions } from "../../src/kube/read/written-additions.js";
 import { generatedDocument } from "../../src/kube/read/yaml-document.js";
 import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
+import { likeRunningPods } from "../../src/placement/what-if.js";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
-import { likeRunningPods } from "../../src/snapshot/what-if.js";
 import { container, ownerOf, pod, workload } from "../capacity/snapshots.js";
 
 const namespace = (metadata: object) => ({

@@ -5,9 +5,9 @@ import { Problems } from "../../src/kube/read/problems.js";
 import { generatedDocument } from "../../src/kube/read/yaml-document.js";
 import { withPodAdditions } from "../../src/kube/rules/snapshot/pod-additions.js";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
+import { likeRunningPods } from "../../src/placement/what-if.js";
 import { podRequestsOf, roundedAmount } from "../../src/policies/framework/pod-requests.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
-import { likeRunningPods } from "../../src/snapshot/what-if.js";
 import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.js";
 import { memory } from "../scenario/support.js";
 

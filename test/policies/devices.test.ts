@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import type { KubernetesVersion } from "../../src/kube/api/version.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import type { PlacementCluster } from "../../src/placement/cluster.js";
+import { schedulePending } from "../../src/placement/schedule.js";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import type { PlacementCluster } from "../../src/snapshot/cluster.js";
 import { Explainer } from "../../src/snapshot/explain.js";
-import { schedulePending } from "../../src/snapshot/schedule.js";
-import { type SnapshotChanges, whatIf } from "../../src/snapshot/what-if.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
 import {
   claimingPod,

@@ -1,7 +1,7 @@
 /** The pods that a loss derives from a pod are kept. The reference is the loss of a copy, for which none are known. */
 import { expect, it } from "vitest";
 import type { Pod } from "../../src/kube/api/pods.js";
-import { Displacement } from "../../src/snapshot/displacement.js";
+import { Displacement } from "../../src/placement/displacement.js";
 import { partly } from "../hand-made.js";
 
 function podsAfterLoss(pod: Pod, node: string): Pod[] {

@@ -6,13 +6,13 @@ import { simulate } from "../../src/cluster/simulate.js";
 import { objectsAt } from "../../src/cluster/store/objects-at.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
+import { type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { constraintsOf } from "../../src/remedies/constraints.js";
 import { Explainer } from "../../src/snapshot/explain.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
 import { placementRows } from "../../src/snapshot/queries/placement-report.js";
-import { scheduleAfterChanges } from "../../src/snapshot/schedule-after-changes.js";
-import { type SnapshotChanges, whatIf } from "../../src/snapshot/what-if.js";
 import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
 import { twoZones } from "./two-zones.js";
 

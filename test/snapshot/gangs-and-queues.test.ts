@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { Problems } from "../../src/kube/read/problems.js";
+import { schedulePending } from "../../src/placement/schedule.js";
+import { whatIf } from "../../src/placement/what-if.js";
 import { Explainer } from "../../src/snapshot/explain.js";
-import { schedulePending } from "../../src/snapshot/schedule.js";
-import { whatIf } from "../../src/snapshot/what-if.js";
 import { flavor, gang, job, KUEUE, queue, RECLAIMING, template } from "../cluster/queues/support.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
 

@@ -5,10 +5,10 @@ import type { LabelSelector } from "../../src/kube/api/metadata.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { Pod } from "../../src/kube/api/pods.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import { PlacementCluster } from "../../src/placement/cluster.js";
 import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
 import { registryWith } from "../../src/policies/registry.js";
 import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.js";
-import { PlacementCluster } from "../../src/snapshot/cluster.js";
 import { Explainer, type Explanation } from "../../src/snapshot/explain.js";
 import {
   type Json,

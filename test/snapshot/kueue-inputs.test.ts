@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import { admitWorkloads } from "../../src/placement/queues.js";
 import { incompleteKueueWarnings } from "../../src/policies/kueue/warnings.js";
-import { admitWorkloads } from "../../src/snapshot/queues.js";
 import { configuration, flavor, job, KUEUE, queue, template } from "../cluster/queues/support.js";
 import { type Json, objectsOf } from "./support.js";
 

@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/kube/api/nodes.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { Pod } from "../../src/kube/api/pods.js";
+import { PlacementCluster } from "../../src/placement/cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { PlacementCluster } from "../../src/snapshot/cluster.js";
 import { Explainer } from "../../src/snapshot/explain.js";
 import { nodeJson, objectsOf, podJson } from "./support.js";
 

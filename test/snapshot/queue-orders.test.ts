@@ -1,9 +1,9 @@
 /** Tests the policies that order the scheduling queue, by scheduling the Pending pods of a snapshot. */
 import { describe, expect, it } from "vitest";
+import { schedulePending } from "../../src/placement/schedule.js";
 import { definePolicy } from "../../src/policies/policy.js";
 import { profileOf } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { schedulePending } from "../../src/snapshot/schedule.js";
 import { clusterOf, type Json, nodeJson, objectsOf } from "./support.js";
 
 const pod = (namespace: string, name: string, requests: Json, labels: Json = {}): Json => ({

@@ -4,8 +4,9 @@
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { pendingPods } from "../../src/placement/schedule.js";
 import { applyChanges, type Change } from "../../src/snapshot/changes.js";
-import { Explainer, pendingPods } from "../../src/snapshot/explain.js";
+import { Explainer } from "../../src/snapshot/explain.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
 
 const ZONE = "topology.kubernetes.io/zone";

@@ -1,8 +1,8 @@
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type ClusterOptions, PlacementCluster } from "../../src/placement/cluster.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { type ClusterOptions, PlacementCluster } from "../../src/snapshot/cluster.js";
 
 export type Json = Readonly<Record<string, unknown>>;
 

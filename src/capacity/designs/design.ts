@@ -1,7 +1,7 @@
 /** A design: a layout, with the places of etcd's members and of the stores' replicas. */
 
+import type { Counts } from "../../placement/pools/counts.js";
 import type { Layout } from "../../scenario/schema/layouts.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
 import type { Basis } from "./basis.js";
 import type { DesignFix } from "./fixes.js";
 import type { StoreChoice } from "./stores.js";

@@ -5,10 +5,10 @@
  */
 
 import { SURVIVALS, type Survival } from "../../outages/survivals.js";
+import { type Counts, centreOfPool } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { fractionOf } from "../../scenario/scalars.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { type Counts, centreOfPool } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
 import { groupOf } from "../pools.js";
 import { withMoreNodes } from "../proof.js";

@@ -7,8 +7,8 @@
 import type { Model } from "../../cluster/model/model.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import type { KnownOutage } from "../../outages/survivals.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { distinctDoubts } from "../doubts.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
 import { Planner } from "../plan.js";

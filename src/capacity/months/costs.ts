@@ -3,7 +3,7 @@
  * time. A rented one costs its price while it is there, unless a commitment pays for it.
  */
 import { groupedBy } from "../../base/units/lists.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { costOf, EPSILON, pointOf } from "../search/space.js";
 import { continued } from "./outlook.js";
 import type { SupplyPool } from "./procurement.js";

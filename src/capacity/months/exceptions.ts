@@ -4,7 +4,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { withinQuotas } from "../../kube/rules/admission.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isWorkload, scaleTargetOf, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { isDaemonPod } from "../../snapshot/nodes.js";
+import { isDaemonPod } from "../../placement/nodes.js";
 import type { PlanOptions } from "../plan-options.js";
 import { SYSTEM_NAMESPACE, scalingsOf } from "../scaling.js";
 import { ALL, factorsFor, type Projection } from "./projection.js";

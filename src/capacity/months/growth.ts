@@ -1,5 +1,5 @@
 /** Says how many months of growth given nodes absorb, without planning those months. */
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import type { PlanSetup } from "../setup.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
 import type { Growth, Timeline } from "./timeline.js";

@@ -1,7 +1,7 @@
 /** Lists the nodes that a schedule adds, and when they must be ordered. */
 import { range } from "d3-array";
-import type { Counts } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
 import type { Procurement, SupplyPool } from "./procurement.js";
 import { peakMonth } from "./resources.js";

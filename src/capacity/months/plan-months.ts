@@ -1,7 +1,7 @@
 /** Plans the nodes of each month, what they cost, and when they must be ordered. */
 import type { CalendarMonth } from "../../base/units/calendar.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import type { SimulatorSetup } from "../loss-simulator.js";
 import { type PlanTotals, totalsOfMonths } from "../plan-totals.js";
 import { workersIn } from "../pools.js";

@@ -4,7 +4,7 @@
  * the requirements are exact, as for pods of one size, its solution is the cheapest schedule.
  */
 import { range } from "d3-array";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { type Program, programOf, solveProgram } from "../search/solver.js";
 import { termsOf } from "./costs.js";
 import type { Months, Step } from "./schedule.js";

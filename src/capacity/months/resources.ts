@@ -1,6 +1,6 @@
 /** Sums what the pods of a month request, and what its nodes offer after the worst loss. */
 
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { capacityOf, confinedTo, totalRequests } from "../node-sets.js";
 import type { Planner } from "../plan.js";
 import type { Timeline } from "./timeline.js";

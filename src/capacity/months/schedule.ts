@@ -8,8 +8,8 @@
  */
 
 import { range } from "d3-array";
-import type { Counts } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import type { Planner } from "../plan.js";
 import { solve } from "../search/solver.js";
 import { countsOf, EPSILON, type SearchPool } from "../search/space.js";

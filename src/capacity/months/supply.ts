@@ -1,5 +1,5 @@
 /** Which nodes a pool can have in a month, given what it has today and what was ordered for the months before. */
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import type { SupplyPool } from "./procurement.js";
 
 /** What arrives at the start of a month, by pool. */

@@ -3,8 +3,8 @@ import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
+import type { Counts } from "../../placement/pools/counts.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { Planner } from "../plan.js";
 import {
   afterAutoscaling,

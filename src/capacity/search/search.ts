@@ -11,7 +11,7 @@
  * Each step has its own budget of checks, so that none can starve another.
  */
 
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { allCheaper, bySpareCapacity, moved, movesOf, trades } from "./candidates.js";
 import { solve } from "./solver.js";
 import {

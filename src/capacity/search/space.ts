@@ -1,7 +1,7 @@
 /** The node counts that a search may choose, and the linear requirements that every answer must meet. */
 
 import { groupedBy } from "../../base/units/lists.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 
 export interface SearchPool {
   readonly name: string;

@@ -9,6 +9,7 @@ import { isTerminal, type Pod } from "../../kube/api/pods.js";
 import { controllerKeyOf, missingControllers } from "../../kube/rules/snapshot/controllers.js";
 import { isHealthy } from "../../kube/rules/snapshot/present-state.js";
 import { isScalable, managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { Budgets } from "../../placement/budgets.js";
 import {
   type BrokenPod,
   type BrokenWorkload,
@@ -17,7 +18,6 @@ import {
   outageTest,
   selects,
 } from "../../remedies/manifests/present-state.js";
-import { Budgets } from "../../snapshot/budgets.js";
 import type { TitleParts } from "../titles.js";
 import type { Defect } from "../trials/types.js";
 import type { Detected, Inspection, Rule } from "./rule.js";

@@ -14,14 +14,14 @@ import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
+import type { Layout } from "../../placement/sampling/placer.js";
+import { type RepeatedStart, repeatedStart } from "../../placement/sampling/repeated-start.js";
 import { registryWith } from "../../policies/registry.js";
 import { type CompileOverrides, compile } from "../../scenario/compile/compile.js";
 import { validateFields } from "../../scenario/init/fields.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import type { Scenario, ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { Layout } from "../../snapshot/sampling/placer.js";
-import { type RepeatedStart, repeatedStart } from "../../snapshot/sampling/repeated-start.js";
 import { type Probe, withProbe } from "./probes.js";
 import type { TrialJob } from "./types.js";
 

@@ -6,8 +6,8 @@ import type { MultiPoolPlan, MultiPoolReport } from "../../capacity/multi-pool-r
 import type { CheckedCounts } from "../../capacity/plan.js";
 import { workersIn } from "../../capacity/pools.js";
 import { costOf, countsText, pointOf } from "../../capacity/search/space.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { constraintsOf } from "../../remedies/constraints.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
 import { againstToday, costToday, type Money, moneyOf } from "../plan/money.js";
 import { lossesText, shortfallText } from "../plan/words.js";
 import type { AnyChart, Quantity, ResponsePoint } from "./chart-types.js";

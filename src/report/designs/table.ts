@@ -10,7 +10,7 @@ import type { Assessment } from "../../capacity/designs/search.js";
 import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
 import { isRefuted } from "../../capacity/status.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { csvText } from "../data/csv.js";
 import { storeTexts } from "./changes.js";

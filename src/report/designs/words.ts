@@ -19,8 +19,8 @@ import { NO_FAILURE } from "../../capacity/designs/trial.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
+import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
-import type { PendingPod } from "../../snapshot/pools/pending-pods.js";
 import { riskClause } from "../risk-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;

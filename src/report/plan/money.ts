@@ -8,7 +8,7 @@ import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { type PricedPools, workersIn } from "../../capacity/pools.js";
 import { costOf, pointOf } from "../../capacity/search/space.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import { rounded } from "./words.js";
 
 export interface Money {

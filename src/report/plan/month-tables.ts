@@ -8,7 +8,7 @@ import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { type PlanPool, workersIn } from "../../capacity/pools.js";
 import { costOf, pointOf } from "../../capacity/search/space.js";
-import type { Counts } from "../../snapshot/pools/counts.js";
+import type { Counts } from "../../placement/pools/counts.js";
 import type { PlanTable } from "./answer.js";
 import { costToday, type Money } from "./money.js";
 import { kindsOf, limitText, monthName, type NodeKind, orderMonth } from "./months.js";

@@ -6,8 +6,8 @@ import { groupedBy } from "../../base/units/lists.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { MonthlyPlan, PlannedMonth } from "../../capacity/months/plan-months.js";
 import type { PlanPool, PricedPools } from "../../capacity/pools.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { constraintsOf } from "../../remedies/constraints.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 import type { Money } from "./money.js";
 import { inTerms, type Terms } from "./words.js";
 

@@ -5,8 +5,8 @@ import { placeText, type TopologyTerms, termFor } from "../../base/topology-term
 import { gatheringText, lossText } from "../../capacity/detail-text.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Survival } from "../../outages/survivals.js";
+import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { constraintsOf } from "../../remedies/constraints.js";
-import type { FitResult } from "../../snapshot/pools/plan-cluster.js";
 
 export type Terms = TopologyTerms | undefined;
 

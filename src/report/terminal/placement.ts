@@ -5,7 +5,7 @@
 
 import { counted, listLines } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { HeldPod, StrandingCause } from "../../snapshot/displacement.js";
+import type { HeldPod, StrandingCause } from "../../placement/displacement.js";
 import type { PlacementReport, PlacementRow } from "../../snapshot/queries/placement-report.js";
 import type { ResourceTotals, ZoneUtilisation } from "../../snapshot/utilisation.js";
 import { dryRunText } from "./autoscaler.js";

@@ -2,7 +2,7 @@
 
 import { counted, listLines } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { QueuedWorkload } from "../../snapshot/queues.js";
+import type { QueuedWorkload } from "../../placement/queues.js";
 
 export function admittedBlocks(workloads: readonly QueuedWorkload[]): string[][] {
   const admitted = workloads.filter(({ outcome }) => outcome === "admitted");

@@ -2,7 +2,7 @@
 
 import { stopOrWarn, type Warn } from "../../experiments/input/bad-input.js";
 import { Problems } from "../../kube/read/problems.js";
-import { type ChangedSnapshot, likeRunningPods, whatIf } from "../what-if.js";
+import { type ChangedSnapshot, likeRunningPods, whatIf } from "../../placement/what-if.js";
 import type { OpenedSnapshot } from "./scenario-snapshot.js";
 
 export interface ChangeOptions {

@@ -3,11 +3,11 @@
 import { withNamespace } from "../../base/metrics/subject.js";
 import { unknownName, unknownValue, type Warn } from "../../experiments/input/bad-input.js";
 import { presentState } from "../../kube/rules/snapshot/present-state.js";
-import { PlacementCluster } from "../cluster.js";
-import type { HeldPod } from "../displacement.js";
+import { PlacementCluster } from "../../placement/cluster.js";
+import type { HeldPod } from "../../placement/displacement.js";
+import { admitWorkloads, type QueuedWorkload } from "../../placement/queues.js";
+import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.js";
 import { Explainer, type Explanation } from "../explain.js";
-import { admitWorkloads, type QueuedWorkload } from "../queues.js";
-import { scheduleAfterChanges, withReturnsHeld } from "../schedule-after-changes.js";
 import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
 import { restricted, withLaunches } from "./autoscaler/explanations.js";
 import type { DryRun } from "./autoscaler/types.js";

@@ -5,11 +5,11 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { fileSource } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
-import type { PlacementCluster } from "../cluster.js";
-import { withSamplePod } from "../expand.js";
+import type { PlacementCluster } from "../../placement/cluster.js";
+import { withSamplePod } from "../../placement/expand.js";
+import { likeRunningPods, whatIf } from "../../placement/what-if.js";
 import { type Headroom, headroomFor, nextPods } from "../headroom.js";
 import { readObjects } from "../read.js";
-import { likeRunningPods, whatIf } from "../what-if.js";
 
 /**
  * Counts how many more copies of each wanted pod fit into the cluster. The counts are independent: each

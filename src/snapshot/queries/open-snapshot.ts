@@ -14,11 +14,11 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
 import { PriorityClasses } from "../../kube/rules/admission.js";
+import { VOLUME_KINDS } from "../../placement/cluster.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { defaultProfile } from "../../policies/profiles.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
 import { readSchedulerConfiguration } from "../../scenario/scheduler-configuration.js";
-import { VOLUME_KINDS } from "../cluster.js";
 import { type ReadObjects, readObjects } from "../read.js";
 import { isScenario, type OpenedSnapshot, scenarioSnapshot } from "./scenario-snapshot.js";
 

@@ -3,15 +3,15 @@
 import { parseNamespacedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { placeOf } from "../../kube/read/snapshot.js";
+import type { PlacementCluster } from "../../placement/cluster.js";
+import type { DisplacedPods } from "../../placement/displacement.js";
+import type { QueuedWorkload } from "../../placement/queues.js";
+import type { ScheduledChanges } from "../../placement/schedule-after-changes.js";
+import type { ChangedSnapshot } from "../../placement/what-if.js";
 import { withObstacles } from "../../policies/framework/obstacles.js";
 import { constraintOf } from "../../remedies/constraints.js";
-import type { PlacementCluster } from "../cluster.js";
-import type { DisplacedPods } from "../displacement.js";
 import { Explainer } from "../explain.js";
-import type { QueuedWorkload } from "../queues.js";
-import type { ScheduledChanges } from "../schedule-after-changes.js";
 import type { ZoneUtilisation } from "../utilisation.js";
-import type { ChangedSnapshot } from "../what-if.js";
 import type { DryRun } from "./autoscaler/types.js";
 
 export interface PlacementRow {

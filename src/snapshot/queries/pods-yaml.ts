@@ -5,8 +5,8 @@ import type { Pod } from "../../kube/api/pods.js";
 import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
 import { controllerKeyOf, keyOf } from "../../kube/rules/snapshot/controllers.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import type { PlacementCluster } from "../cluster.js";
-import { isDaemonPod } from "../nodes.js";
+import type { PlacementCluster } from "../../placement/cluster.js";
+import { isDaemonPod } from "../../placement/nodes.js";
 import type { RawObject, ReadObjects } from "../read.js";
 import type { PlacementRow } from "./placement-report.js";
 

@@ -6,9 +6,9 @@ import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { type NodeView, simulateNodeViews } from "../../cluster/node-views/node-views.js";
 import { objectsAt } from "../../cluster/store/objects-at.js";
 import { unknownValue } from "../../experiments/input/bad-input.js";
+import { PlacementCluster } from "../../placement/cluster.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
-import { PlacementCluster } from "../cluster.js";
 import { Explainer, type Explanation } from "../explain.js";
 
 /** One run: a compiled scenario, one of its policies, and a replication. */

@@ -13,11 +13,11 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import { DEFAULT_KUBERNETES_VERSION, type KubernetesVersion } from "../../kube/api/version.js";
 import type { FileSource } from "../../kube/read/file-source.js";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
+import { PlanCluster } from "../../placement/pools/plan-cluster.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
 import { loadScenario } from "../../scenario/compile/compile.js";
 import type { ScenarioFile } from "../../scenario/scenario.js";
 import { movedPod } from "../changes.js";
-import { PlanCluster } from "../pools/plan-cluster.js";
 import type { RawObject, ReadObjects } from "../read.js";
 
 /**

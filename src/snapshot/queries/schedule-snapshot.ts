@@ -1,10 +1,10 @@
 /** Places the Pending pods of a snapshot after optional changes. No time passes: pods start and stop at once. */
 
 import type { Warn } from "../../experiments/input/bad-input.js";
+import { PlacementCluster } from "../../placement/cluster.js";
+import { scheduleAfterChanges, withReturnsHeld } from "../../placement/schedule-after-changes.js";
 import type { ProfileSpec } from "../../policies/framework/profile-spec.js";
-import { PlacementCluster } from "../cluster.js";
 import type { Headroom } from "../headroom.js";
-import { scheduleAfterChanges, withReturnsHeld } from "../schedule-after-changes.js";
 import { utilisationOf } from "../utilisation.js";
 import { type AutoscalerOptions, autoscalerDryRun } from "./autoscaler/dry-run.js";
 import { type ChangeOptions, changedSnapshot, hasChanges } from "./change-options.js";

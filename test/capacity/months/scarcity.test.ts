@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { scarceResources } from "../../../src/capacity/months/scarcity.js";
 import type { Step } from "../../../src/capacity/months/schedule.js";
 import type { Planner } from "../../../src/capacity/plan.js";
-import type { FitResult } from "../../../src/snapshot/pools/plan-cluster.js";
+import type { FitResult } from "../../../src/placement/pools/plan-cluster.js";
 import { type Partly, partly } from "../../hand-made.js";
 import { demandWith } from "../demands.js";
 

@@ -4,7 +4,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
-import { admitWorkloads } from "../../../src/snapshot/queues.js";
+import { admitWorkloads } from "../../../src/placement/queues.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";
 import { configuration, flavor, gang, job, queue, RECLAIMING, template } from "./support.js";

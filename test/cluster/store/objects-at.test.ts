@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectsAt } from "../../../src/cluster/store/objects-at.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { PlacementCluster } from "../../../src/placement/cluster.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { PlacementCluster } from "../../../src/snapshot/cluster.js";
 import { Explainer } from "../../../src/snapshot/explain.js";
 
 /**

@@ -6,11 +6,11 @@
 import type { Node } from "../../../src/kube/api/nodes.js";
 import type { KubernetesObject } from "../../../src/kube/api/objects.js";
 import type { Pod } from "../../../src/kube/api/pods.js";
+import { type PlacementCluster, podKey } from "../../../src/placement/cluster.js";
 import type { EventNode, QueueEvent } from "../../../src/policies/framework/cluster-events.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
 import { isTaintEvent } from "../../../src/policies/framework/node-taints.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
-import { type PlacementCluster, podKey } from "../../../src/snapshot/cluster.js";
 import type { Differences } from "../decisions/differences.js";
 import type { RecordedEvent } from "./recording.js";
 

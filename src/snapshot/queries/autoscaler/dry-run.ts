@@ -4,10 +4,10 @@ import { timeUs } from "../../../cluster/autoscaling/rules/karpenter/from-object
 import { BadInput, type Warn } from "../../../experiments/input/bad-input.js";
 import { readPriceFile } from "../../../experiments/input/price-file.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
-import { Budgets } from "../../budgets.js";
+import { Budgets } from "../../../placement/budgets.js";
+import { hasEnded, type PlacementCluster } from "../../../placement/cluster.js";
+import type { ChangedSnapshot } from "../../../placement/what-if.js";
 import { movedPod } from "../../changes.js";
-import { hasEnded, type PlacementCluster } from "../../cluster.js";
-import type { ChangedSnapshot } from "../../what-if.js";
 import type { OpenedSnapshot } from "../scenario-snapshot.js";
 import { clusterAutoscalerDryRun } from "./cluster-autoscaler.js";
 import { karpenterDryRun } from "./karpenter.js";

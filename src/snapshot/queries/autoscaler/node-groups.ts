@@ -17,7 +17,7 @@ import { allocatableOf, labelsOf } from "../../../kube/machines/allocatable.js";
 import { machineType } from "../../../kube/machines/catalogue.js";
 import { defaultPodLimit } from "../../../kube/machines/pod-limit.js";
 import type { AutoscaledGroup, NodeGroup } from "../../../kube/read/node-groups.js";
-import { nodeLike } from "../../nodes.js";
+import { nodeLike } from "../../../placement/nodes.js";
 
 export interface SnapshotGroup {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
-import { HISTORIES } from "../../src/snapshot/sampling/histories.js";
+import { HISTORIES } from "../../src/placement/sampling/histories.js";
 import { partly } from "../hand-made.js";
 
 // A digit is a new pod, `-` the deletion of an old one, and `.` a pass of the scheduler.

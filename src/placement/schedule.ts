@@ -8,7 +8,6 @@ import type { QueuedPod } from "../policies/framework/plugin.js";
 import type { PodInfo } from "../policies/framework/pod-info.js";
 import { createdUsOf, keyOfInfo, type PlacedPod, type PlacementCluster } from "./cluster.js";
 import { recreated } from "./displacement.js";
-import { pendingPods } from "./explain.js";
 
 interface PendingOutcome {
   readonly kind: "pending";
@@ -296,4 +295,9 @@ class Scheduling {
 
 function queuedPod({ object, info }: PlacedPod, sequence: number): QueuedPod {
   return { pod: info, timestampUs: createdUsOf(object), sequence };
+}
+
+/** Returns the Pending pods that are not terminating, in the cluster's order. */
+export function pendingPods(cluster: PlacementCluster): PlacedPod[] {
+  return [...cluster.pods].filter(({ node, info }) => node === undefined && !info.terminating);
 }

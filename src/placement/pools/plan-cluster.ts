@@ -22,9 +22,9 @@ import {
 import type { Topology } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
 import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
-import { pendingPods as pendingInCluster } from "../explain.js";
 import { isDrained } from "../nodes.js";
 import { type Layout, Placer } from "../sampling/placer.js";
+import { pendingPods as pendingInCluster } from "../schedule.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
 import type { Counts } from "./counts.js";
 import { type Demand, demandOf } from "./demand.js";

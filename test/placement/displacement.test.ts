@@ -6,14 +6,14 @@ import type { Model } from "../../src/cluster/model/model.js";
 import { objectsAt } from "../../src/cluster/store/objects-at.js";
 import { TAINT_UNREACHABLE } from "../../src/kube/api/well-known.js";
 import { Problems } from "../../src/kube/read/problems.js";
+import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
+import { scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
+import { whatIf } from "../../src/placement/what-if.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
-import { PlanCluster } from "../../src/snapshot/pools/plan-cluster.js";
-import { scheduleAfterChanges } from "../../src/snapshot/schedule-after-changes.js";
-import { whatIf } from "../../src/snapshot/what-if.js";
 import { application } from "../check/fixes/applications.js";
 import { assessed } from "../check/harness.js";
-import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
-import { twoZones } from "./two-zones.js";
+import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
+import { twoZones } from "../snapshot/two-zones.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 const BRIEFLY =

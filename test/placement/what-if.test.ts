@@ -4,10 +4,10 @@
  */
 import { describe, expect, it } from "vitest";
 import { Problems } from "../../src/kube/read/problems.js";
+import { type ScheduledChanges, scheduleAfterChanges } from "../../src/placement/schedule-after-changes.js";
+import { type ChangedSnapshot, type SnapshotChanges, whatIf } from "../../src/placement/what-if.js";
 import { headroomFor } from "../../src/snapshot/headroom.js";
-import { type ScheduledChanges, scheduleAfterChanges } from "../../src/snapshot/schedule-after-changes.js";
-import { type ChangedSnapshot, type SnapshotChanges, whatIf } from "../../src/snapshot/what-if.js";
-import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
+import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 

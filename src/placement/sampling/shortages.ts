@@ -8,8 +8,8 @@ import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
 import { type PlacedPod, type PlacementCluster, podKey } from "../cluster.js";
-import { pendingPods } from "../explain.js";
 import { afterLoss, slotsOn } from "../pools/node-losses.js";
+import { pendingPods } from "../schedule.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** The loss of the nodes that share a label with `node`. */

@@ -5,7 +5,7 @@
  */
 import { groupedBy } from "../../base/units/lists.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { pendingPods } from "../explain.js";
+import { pendingPods } from "../schedule.js";
 
 /** Returns the Pending pods in that order. */
 export function inHardOrder(cluster: PlacementCluster, pods = pendingPods(cluster)): PlacedPod[] {

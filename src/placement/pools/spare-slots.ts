@@ -12,8 +12,7 @@ import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { type RandomStream, RandomStreams, shuffled } from "../../engine/random.js";
 import { controllerKeyOf } from "../../kube/rules/snapshot/controllers.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
-import { pendingPods } from "../explain.js";
-import { schedulePending } from "../schedule.js";
+import { pendingPods, schedulePending } from "../schedule.js";
 import {
   addCopy,
   byCpu,

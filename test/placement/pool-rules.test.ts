@@ -1,19 +1,19 @@
 /** Tests the parts of a plan's placement on hand-made clusters. */
 import { describe, expect, it } from "vitest";
-import { EvenSpread } from "../../src/snapshot/pools/even-spread.js";
-import type { LossRules } from "../../src/snapshot/pools/hard-cases.js";
-import { nodeLossCheck } from "../../src/snapshot/pools/node-losses.js";
+import { EvenSpread } from "../../src/placement/pools/even-spread.js";
+import type { LossRules } from "../../src/placement/pools/hard-cases.js";
+import { nodeLossCheck } from "../../src/placement/pools/node-losses.js";
 import {
   keepingBarePods,
   type PendingRuleOptions,
   PendingRules,
-} from "../../src/snapshot/pools/pending-pods.js";
-import { poolNodes, poolsOf } from "../../src/snapshot/pools/pool-nodes.js";
-import { rareShortfall } from "../../src/snapshot/pools/spare-slots.js";
-import { schedulePending } from "../../src/snapshot/schedule.js";
+} from "../../src/placement/pools/pending-pods.js";
+import { poolNodes, poolsOf } from "../../src/placement/pools/pool-nodes.js";
+import { rareShortfall } from "../../src/placement/pools/spare-slots.js";
+import { schedulePending } from "../../src/placement/schedule.js";
 import { LABEL_RACK } from "../../src/topology/topology.js";
 import { type Partly, partly, TOPOLOGY } from "../hand-made.js";
-import { clusterOf, nodeJson, objectsOf, podJson } from "./support.js";
+import { clusterOf, nodeJson, objectsOf, podJson } from "../snapshot/support.js";
 
 /** Each list has the CPUs of the pods on one node with 4 CPUs. Pods of one size share a ReplicaSet. */
 function placed(...nodes: number[][]) {

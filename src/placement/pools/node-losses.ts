@@ -4,7 +4,7 @@ import { present } from "../../base/assert.js";
 import type { Pod } from "../../kube/api/pods.js";
 import type { PlacementCluster } from "../cluster.js";
 import { Displacement, type ObjectLookup } from "../displacement.js";
-import type { pendingPods as pendingInCluster } from "../explain.js";
+import type { pendingPods as pendingInCluster } from "../schedule.js";
 import { schedulePending } from "../schedule.js";
 import { podsToPlace } from "./drains.js";
 import { keepingBarePods, type PendingRules } from "./pending-pods.js";

@@ -1,16 +1,16 @@
 /** Tests the sampling of placements on clusters of a few nodes with 8 CPUs each. Only their start is simulated. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { settleDescheduler } from "../../src/snapshot/sampling/descheduling.js";
-import { Rehearsal } from "../../src/snapshot/sampling/rehearsal.js";
+import { settleDescheduler } from "../../src/placement/sampling/descheduling.js";
+import { Rehearsal } from "../../src/placement/sampling/rehearsal.js";
 import {
   actualPlacement,
   type SampleOptions,
   samplePlacements,
   startedIn,
-} from "../../src/snapshot/sampling/samples.js";
-import { drainsWithLosses, shortagesOf } from "../../src/snapshot/sampling/shortages.js";
+} from "../../src/placement/sampling/samples.js";
+import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.js";
+import { registryWith } from "../../src/policies/registry.js";
 import { HOST, specOf, spread, textOf, ZONE } from "../challenges/support.js";
 import { compiledOf } from "../cluster/scenarios.js";
 import { modelWith, seconds } from "../hand-made.js";

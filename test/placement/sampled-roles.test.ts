@@ -1,7 +1,12 @@
 import { expect, it } from "vitest";
 import { type ApplicationModel, ROLES } from "../../src/cluster/applications/rules/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { firstRoles, type Member, type Roles, rolesAfterAbsence } from "../../src/snapshot/sampling/roles.js";
+import {
+  firstRoles,
+  type Member,
+  type Roles,
+  rolesAfterAbsence,
+} from "../../src/placement/sampling/roles.js";
 import { type Partly, partly } from "../hand-made.js";
 
 const member = (key: string): Member => ({
