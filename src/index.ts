@@ -4,6 +4,7 @@
  * commands, and everything that policy files import.
  */
 
+export type { AssessFilesOptions as AssessOptions } from "./app/experiments/assess.js";
 export { type CheckExecution, type CheckManifestsOptions, checkManifests } from "./app/experiments/check.js";
 export { type CheckFormat, formatCheck } from "./app/experiments/check-folder.js";
 export { type ClusterJobOptions, clusterJob } from "./app/experiments/cluster-job.js";
@@ -30,6 +31,7 @@ export type {
   Evaluation,
 } from "./capacity/bisection.js";
 export { findCapacity } from "./capacity/bisection.js";
+export type { DesignPlan } from "./capacity/designs/plan-designs.js";
 export type { MultiPoolPlan, MultiPoolReport } from "./capacity/multi-pool-report.js";
 export type { CapacityPlan } from "./capacity/plan-capacity.js";
 export { type PlanOptions, PlanStopped } from "./capacity/plan-options.js";
@@ -67,6 +69,8 @@ export type { Problem, Severity } from "./kube/read/problems.js";
 export { formatProblem, Problems } from "./kube/read/problems.js";
 export { TRACE_FORMATS } from "./kube/traces/formats.js";
 export {
+  type AssessedFiles,
+  assess,
   type CompiledScenario,
   compile,
   compileStarter,
@@ -102,6 +106,7 @@ export {
   writeEtcdResult,
   writeResult,
 } from "./library/calls.js";
+export { compareDrill, type DrillOptions, planDesign, writeDrillSheet } from "./library/decisions.js";
 export type { Divergence } from "./outages/search/divergence.js";
 export type { WorstCaseOptions } from "./outages/search/worst.js";
 export type { ClusterOptions, PlacedPod } from "./placement/cluster.js";
@@ -121,6 +126,7 @@ export { PolicyDefinitionError } from "./policies/policy-checks.js";
 export { defaultProfile } from "./policies/profiles.js";
 export { POLICY_REGISTRY, registryWith } from "./policies/registry.js";
 export { type BindingConstraint, bindingConstraints } from "./remedies/constraints.js";
+export type { Headline } from "./report/summary/types.js";
 export type { CompileOverrides, PlanRange } from "./scenario/compile/compile.js";
 export type { EtcdStudyOverrides } from "./scenario/etcd-study/etcd-study.js";
 export { type StarterOptions, type StarterScenario, starterScenario } from "./scenario/init/starter.js";

@@ -1,5 +1,6 @@
 /** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
 import type { Model } from "../cluster/model/model.js";
+import { placementOf, type RiskPlacement } from "../outages/risks.js";
 import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
 import type { MonthlyPlan } from "./months/plan-months.js";
 import type { Timeline } from "./months/timeline.js";
@@ -7,7 +8,7 @@ import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
 import { PlanStopped } from "./plan-options.js";
 import { type PlannedCounts, type PlannedFile, type PlanPromise, plannedPools } from "./planned.js";
 import { challengePools } from "./pool-risks.js";
-import type { ChallengeContext, PlanRisks } from "./risks.js";
+import { type ChallengeContext, type PlanRisks, refutingRisks } from "./risks.js";
 import type { PlanSetup } from "./setup.js";
 
 export interface ChosenNodes {
@@ -52,11 +53,31 @@ export async function withRisks(
       byMonth && timeline
         ? await challengeMonths(byMonth, promise, timeline, context)
         : await challengePools(promise, nodes, context);
-    return { ...plan, placements, isFeasible: placements?.inNewCluster !== "missed" };
+    const riskToday =
+      placements && !byMonth && (await riskOnCurrentNodes(plan.report, { promise, nodes }, context));
+    return {
+      ...plan,
+      report: { ...plan.report, ...(riskToday && { riskToday }) },
+      placements,
+      isFeasible: placements?.inNewCluster !== "missed",
+    };
   } catch (error) {
     if (!(error instanceof PlanStopped)) throw error;
     return { ...plan, report: { ...plan.report, stopped: true }, planned: undefined };
   }
+}
+
+/** Placement shows that today's nodes have the capacity, but not that they meet the objectives wherever the pods land. */
+async function riskOnCurrentNodes(
+  { plan, now }: MultiPoolReport,
+  { promise, nodes }: ChosenNodes,
+  context: ChallengeContext,
+): Promise<RiskPlacement | undefined> {
+  const isToday = Object.entries(nodes.counts).every(([pool, count]) => count === (now[pool] ?? 0));
+  if (!plan.now.fits || isToday || !promise.opened.parsed.scenario.spec.objectives?.length) return undefined;
+  const file = await plannedPools(promise, { ...nodes, counts: now }, context.folder.path);
+  const [risk] = await refutingRisks(file, context);
+  return risk && placementOf(risk);
 }
 
 async function challengeMonths(

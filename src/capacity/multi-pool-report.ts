@@ -1,6 +1,7 @@
 /** The result of a plan for several pools. The report is the content of plan.json. */
 
 import type { Reason } from "../outages/judgement/reasons.js";
+import type { RiskPlacement } from "../outages/risks.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { Bottleneck } from "./bottlenecks.js";
@@ -67,6 +68,8 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   /** With `drained`: the refusals of PodDisruptionBudgets that would keep a drain from ending. */
   readonly blockedDrains?: readonly string[];
   readonly plan: StaticPlan;
+  /** Set if today's nodes have the capacity, but a new cluster on them can get this placement, on which it fails. */
+  readonly riskToday?: RiskPlacement;
   /** If no counts are enough: the cause that the requirements show, or else the failure of the largest counts. */
   readonly obstacle?: string | FitResult;
   readonly sizes?: readonly SizeAnswer[];

@@ -11,7 +11,13 @@ import { withMeasuredLoad } from "./measured-load.js";
 import { planMultiPool } from "./multi-pool.js";
 import type { MultiPoolPlan } from "./multi-pool-report.js";
 import { type PlanFolder, withPlanFolder } from "./plan-folder.js";
-import { ALL_POOLS_OPTIONS, flagOf, type PlanExecution, type PlanOptions } from "./plan-options.js";
+import {
+  ALL_POOLS_OPTIONS,
+  flagOf,
+  omissionIn,
+  type PlanExecution,
+  type PlanOptions,
+} from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
@@ -70,6 +76,7 @@ async function planIn(
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const withVersion = (plan: SinglePoolPlan | MultiPoolPlan): CapacityPlan => ({
     ...plan,
+    omission: omissionIn(options) ?? plan.omission,
     kubernetesVersion: versionOf(opened.parsed.scenario.spec, options),
   });
   const found = await keepingWorkers<SinglePoolPlan | MultiPoolPlan>(() =>

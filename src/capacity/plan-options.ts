@@ -4,6 +4,7 @@ import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
+import type { Omission } from "../outages/risks.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";
@@ -131,6 +132,12 @@ export interface PlanResult<Kind, Report> {
   readonly planned: PlannedFile | undefined;
   /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
   readonly placements?: PlanRisks | undefined;
+  readonly omission?: Omission | undefined;
+}
+
+export function omissionIn({ simulate, challenge }: PlanOptions): Omission | undefined {
+  if (simulate === false) return { kind: "unsimulated" };
+  return challenge === false ? { kind: "declined" } : undefined;
 }
 
 export interface BestSoFar {

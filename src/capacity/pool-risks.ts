@@ -12,6 +12,7 @@ import {
   decidingMisses,
   type PlanRisks,
   REFUTED_TEXT,
+  refutingRisks,
 } from "./risks.js";
 import { objectiveKey } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
@@ -31,7 +32,7 @@ export function refuterOf(promise: PlanSetup & PlanPromise, context: ChallengeCo
   };
 }
 
-/** Returns undefined if the plan has simulated no loss. */
+/** Returns undefined if the plan has simulated no loss, or is not to be challenged. */
 export async function challengePools(
   promise: PlanSetup & PlanPromise,
   { counts, excused, setAside = [] }: PlannedCounts,
@@ -44,6 +45,7 @@ export async function challengePools(
   const fileOf = (nodes: Counts, resize = promise.resize) =>
     plannedPools({ ...promise, resize }, { counts: nodes, excused }, context.folder.path);
   const found = await challengePlanned(await fileOf(counts), context);
+  if (found === undefined) return undefined;
   const isSetAside = ({ objective, of }: Miss): boolean =>
     objective !== undefined &&
     setAside.some(
@@ -54,10 +56,7 @@ export async function challengePools(
 
   const curedOn = async (nodes: Counts, resize = promise.resize): Promise<readonly Risk[]> => {
     try {
-      const { text, options } = await fileOf(nodes, resize);
-      // The search chooses the placements, so more runs of the file itself would add nothing.
-      const file = { text, options: { ...options, replications: 1 } };
-      const others = missKeys((await challengePlanned(file, { ...context, isSideQuestion: true })).risks);
+      const others = missKeys(await refutingRisks(await fileOf(nodes, resize), context));
       return found.risks.filter((risk) => missedIn(risk).some((key) => !others.includes(key)));
     } catch (error) {
       if (error instanceof BadInput) return found.risks;

@@ -4,6 +4,9 @@
  */
 
 import { join } from "node:path";
+import { canChallenge, lacksFixedTimes } from "../assessment/assess.js";
+import { choose } from "../assessment/choose.js";
+import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { VERSION } from "../base/version.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
@@ -57,12 +60,13 @@ import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
 import {
-  canChallenge,
+  type ChallengeContext,
   challengePlanned,
   type PlanRisks,
   REFUTED_TEXT,
+  type RunnableText,
+  refutingRisks,
   saveRefutation,
-  unchallengedDoubts,
 } from "./risks.js";
 import { afterAutoscaling } from "./scaling.js";
 
@@ -170,22 +174,22 @@ export async function planSinglePool(
   const fileOf = ({ count, replications }: CountEvaluation) =>
     plannedPool(withReplications(opened, replications), { pool, count }, folder);
   const isChallenged = canChallenge(base.compiled.model) && opened.options.simulate !== false;
-  const challenge = async (one: CountEvaluation, isSideQuestion = false) =>
-    challengePlanned(await fileOf(one), { opened, folder: planFolder, execution, isSideQuestion });
-  const found = await findUnrefuted(
+  const context = { opened, folder: planFolder, execution };
+  const { found, placements } = await findUnrefuted(
     { opened, ...range, planFolder, journal, claim, execution, results },
-    isChallenged ? challenge : undefined,
+    fileOf,
+    isChallenged ? context : undefined,
   );
   const { enough } = found;
   const doubts = distinctDoubts(
-    enough ? [...(results.get(enough.count)?.judgement.reasons ?? []), ...unchallengedDoubts(base)] : [],
+    enough ? present(results.get(enough.count), "the count was simulated").judgement.reasons : [],
   );
   const run = { policy: opened.policies[0]?.name ?? "default", seed };
-  const placements = enough && isChallenged ? await challenge(enough) : undefined;
   return {
     kind: "singlePool",
     planned: enough ? await fileOf(enough) : undefined,
     placements,
+    omission: enough && lacksFixedTimes(base) ? { kind: "randomTimes" } : undefined,
     isFeasible: enough !== null && placements?.inNewCluster !== "missed",
     folder,
     report: {
@@ -209,28 +213,40 @@ export async function planSinglePool(
 /** Repeats the search without each answer that is refuted. The first stays if about twice its nodes do not help. */
 async function findUnrefuted(
   { min, max, ...search }: Search & PlanRange,
-  challenge?: (evaluation: CountEvaluation, isProbe?: boolean) => Promise<PlanRisks>,
-): Promise<CapacityResult<CountVerdict>> {
+  fileOf: (evaluation: CountEvaluation) => Promise<RunnableText>,
+  context: ChallengeContext | undefined,
+): Promise<{ readonly found: CapacityResult<CountVerdict>; readonly placements: PlanRisks | undefined }> {
   const known = new Map<number, CountVerdict>();
   const evaluate = async (count: number) => known.get(count) ?? evaluateCount(search, count);
   const onEvaluated = (one: CountEvaluation) => search.execution.onEvaluated?.(one);
   const first = await findCapacity({ min, max, evaluate, onEvaluated });
-  const ample = Math.min(max, 2 * (first.count ?? 0) + 1);
-  for (let found = first; found.enough !== null; found = await findCapacity({ min, max, evaluate })) {
-    const { enough, evaluations } = found;
-    const risks = await challenge?.(enough);
-    if (risks?.inNewCluster !== "missed") return found;
-    if (
-      enough.count >= ample ||
-      (await challenge?.({ ...enough, count: ample }, true))?.inNewCluster === "missed"
-    )
-      break;
-    const replay = saveRefutation(risks, enough.count, search.planFolder);
-    const failed = { ...enough, met: false, detail: REFUTED_TEXT, replay, headroomAfterLoss: undefined };
-    onEvaluated(failed);
-    for (const one of [...evaluations, failed]) known.set(one.count, one);
-  }
-  return first;
+  if (first.enough === null || context === undefined) return { found: first, placements: undefined };
+  const ample = Math.min(max, 2 * first.enough.count + 1);
+  let found = first;
+  const assessed = await choose<number, PlanRisks>(
+    async (done) => {
+      const { enough, evaluations } = found;
+      const risks = enough && done.get(enough.count);
+      if (enough && risks?.inNewCluster === "missed") {
+        const isHopeless =
+          enough.count >= ample ||
+          (await refutingRisks(await fileOf({ ...enough, count: ample }), context)).length > 0;
+        if (isHopeless) return [];
+        const replay = saveRefutation(risks, enough.count, search.planFolder);
+        const failed = { ...enough, met: false, detail: REFUTED_TEXT, replay, headroomAfterLoss: undefined };
+        onEvaluated(failed);
+        for (const one of [...evaluations, failed]) known.set(one.count, one);
+        found = await findCapacity({ min, max, evaluate });
+      }
+      return found.enough ? [found.enough.count] : [];
+    },
+    async () =>
+      challengePlanned(await fileOf(present(found.enough ?? undefined, "a contender is enough")), context),
+  );
+  const placements = found.enough ? assessed.get(found.enough.count) : undefined;
+  return placements?.inNewCluster === "met"
+    ? { found, placements }
+    : { found: first, placements: assessed.get(first.enough.count) };
 }
 
 /** Checks the sub-folders of all counts in the range, because the search can reach any of them. */

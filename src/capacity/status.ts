@@ -1,5 +1,5 @@
-/** Decides the label of a plan. It is never better than that of the trials which confirmed it. */
-import type { Status } from "../outages/judgement/judge.js";
+/** Collects what keeps a plan from a PASS. Its label is never better than that of the trials which confirmed it. */
+import { type Label, planLabelOf } from "../assessment/label.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import type { DesignPlan } from "./designs/plan-designs.js";
 import type { CapacityPlan } from "./plan-capacity.js";
@@ -8,25 +8,32 @@ import type { CapacityPlan } from "./plan-capacity.js";
 export function planStatus(
   plan: CapacityPlan,
   { isConfirmed, hasCaveats }: Readonly<Record<"isConfirmed" | "hasCaveats", boolean>>,
-): { readonly status: Status; readonly label?: string } {
-  const { stopped, uncounted, blockedDrains } = plan.kind === "multiPool" ? plan.report : {};
-  if (stopped === true) return { status: "warn", label: "INTERRUPTED" };
-  if (!plan.isFeasible) return { status: "fail", label: isRefuted(plan) ? "NOT CONFIRMED" : "NOT ENOUGH" };
-  if (uncounted !== undefined) return { status: "warn", label: "MAY BE TOO SMALL" };
-  if (blockedDrains?.length) return { status: "warn", label: "DRAIN BLOCKED" };
-  if (!isConfirmed) return { status: "warn", label: "NOT SIMULATED" };
-  if (hasCaveats || isInDoubt(plan)) return { status: "warn" };
-  return planDoubts(plan).length > 0 ? { status: "warn" } : { status: "pass", label: "CONFIRMED" };
+): Label {
+  const { stopped, uncounted, blockedDrains = [] } = plan.kind === "multiPool" ? plan.report : {};
+  const limits = {
+    isStopped: stopped === true,
+    isRefuted: isRefuted(plan),
+    isInfeasible: !plan.isFeasible,
+    hasUncountedPods: uncounted !== undefined,
+    hasBlockedDrain: blockedDrains.length > 0,
+    isUnsimulated: !isConfirmed,
+    isInDoubt: hasCaveats || isInDoubt(plan) || planDoubts(plan).length > 0,
+  };
+  return planLabelOf(limits, stopped === true ? { kind: "stopped" } : plan.omission);
 }
 
 export function planDoubts(plan: CapacityPlan): readonly Reason[] {
   return ((plan.kind === "multiPool" && plan.report.byMonth) || plan.report).doubts ?? [];
 }
 
-export function designStatus(plan: DesignPlan): Status {
-  const { best, doubts, untested } = plan;
-  if (best === undefined || isRefuted(plan)) return "fail";
-  return doubts.length + untested.length > 0 || isInDoubt(plan) ? "warn" : "pass";
+export function designStatus(plan: DesignPlan): Label {
+  const { best, doubts, untested, omission } = plan;
+  const limits = {
+    isRefuted: isRefuted(plan),
+    isInfeasible: best === undefined,
+    isInDoubt: doubts.length + untested.length > 0 || isInDoubt(plan),
+  };
+  return planLabelOf(limits, omission);
 }
 
 type Challenged = Pick<CapacityPlan, "placements">;

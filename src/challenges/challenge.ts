@@ -6,27 +6,22 @@
  * repeats it (witness.ts), and with the change that removes it (fixes.ts). The result depends only on the files.
  */
 
-import { cross } from "d3-array";
 import { present } from "../base/assert.js";
-import { groupedBy } from "../base/units/lists.js";
+import { groupedBy, sumOf } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { keepingWorkers } from "../experiments/runner/idle-workers.js";
 import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
+import { REQUIREMENTS } from "../outages/types.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
+import type { Objective } from "../scenario/objectives.js";
+import { unlessStopped } from "./errors.js";
 import { failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { findFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, type Finding, familiesToTry, runPass } from "./search.js";
-import {
-  ChallengeStopped,
-  isOnEveryRun,
-  placementFields,
-  type TrialOptions,
-  Trials,
-  type Version,
-} from "./trials.js";
+import { isOnEveryRun, placementFields, type TrialOptions, Trials } from "./trials.js";
 import { failureFields, witnessFile } from "./witness.js";
 
 export interface ChallengeOptions extends TrialOptions {
@@ -34,52 +29,66 @@ export interface ChallengeOptions extends TrialOptions {
   readonly isWanted?: (failure: FailureModel) => boolean;
   readonly skipsFixes?: boolean;
   readonly skipsHistory?: boolean;
+  /** If set, an objective that one subject misses under one failure is searched for no other. */
+  readonly skipsMissedObjectives?: boolean;
 }
 
-/** `version` is `opened`, compiled with its failures. Returns undefined if the search was interrupted. */
-export async function challengePlacements(
+/** `version` is `opened`, compiled with its failures and one policy. Returns undefined if the search was interrupted. */
+export function challengePlacements(
   opened: OpenedScenario,
-  { compiled, objectives }: Version,
+  version: Version,
   options: ChallengeOptions,
 ): Promise<Challenge | undefined> {
-  const parts: Challenge[] = [];
-  const witnessFiles = new Set<string>();
-  const { model } = compiled;
-  const timesUs = new Set(turnsOf(model).flatMap((one) => firstFailureUs(one, model) ?? []));
-  try {
-    for (const [policy, atUs] of cross(compiled.policies, timesUs)) {
-      const files = { ...opened, policies: opened.policies.filter(({ name }) => name === policy.name) };
-      const trials = new Trials({ compiled: { ...compiled, policies: [policy] }, objectives }, atUs, options);
-      parts.push(
-        await keepingWorkers(() => challengePolicy(files, trials, policy.name, witnessFiles, options)),
-      );
+  const { model, policies } = version.compiled;
+  const policy = present(policies[0], "a version has a policy").name;
+  const wanted = turnsOf(model).filter((one) => options.isWanted?.(one) ?? true);
+  const byTime = [...groupedBy(wanted, (one) => firstFailureUs(one, model))].flatMap(([atUs, turns]) =>
+    atUs === undefined ? [] : { turns, trials: new Trials(version, atUs, options) },
+  );
+  return unlessStopped(async () => {
+    const missed = new Set<Objective | undefined>();
+    for (const { turns, trials } of options.skipsMissedObjectives ? byTime : [])
+      for (const turn of turns) for (const one of await trials.certainMisses(turn)) missed.add(one);
+    const witnessFiles = new Set<string>();
+    const parts: Part[] = [];
+    for (const { turns, trials } of byTime) {
+      trials.settle([...missed]);
+      parts.push(await challengeTurns(opened, turns, trials, policy, witnessFiles, options));
     }
-  } catch (error) {
-    if (error instanceof ChallengeStopped) return undefined;
-    throw error;
-  }
-  return {
-    samples: parts.reduce((sum, { samples }) => sum + samples, 0),
-    simulations: parts.reduce((sum, { simulations }) => sum + simulations, 0),
-    risks: mergedRisks(parts.flatMap(({ risks }) => risks)),
-    untried: parts.flatMap(({ untried }) => untried),
-    chosenRuns: parts.flatMap(({ chosenRuns }) => chosenRuns),
-  };
+    return {
+      samples: sumOf(parts, ({ samples }) => samples),
+      simulations: sumOf(parts, ({ simulations }) => simulations),
+      risks: mergedRisks(parts.flatMap(({ risks }) => risks)),
+      untried: parts.flatMap(({ untried }) => untried),
+      searches: [
+        { policy, ...(missed.size > 0 && { missed: Array.from(missed, (one) => one ?? REQUIREMENTS) }) },
+      ],
+      chosenRuns: parts.flatMap(({ chosenRuns }) => chosenRuns),
+    };
+  });
 }
 
-async function challengePolicy(
+type Part = Omit<Challenge, "searches">;
+
+const NOTHING_SEARCHED: Part = { samples: 0, simulations: 0, risks: [], untried: [], chosenRuns: [] };
+
+/** The first failure of each of `turns` begins at the time of `trials`. */
+async function challengeTurns(
   files: OpenedScenario,
+  turns: readonly FailureModel[],
   trials: Trials,
   policy: string,
   witnessFiles: Set<string>,
-  { isWanted = () => true, skipsFixes, skipsHistory, skipsChosenRuns, countsOwnMisses }: ChallengeOptions,
-): Promise<Challenge> {
+  { skipsFixes, skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives }: ChallengeOptions,
+): Promise<Part> {
   const {
     compiled: { model },
     objectives,
   } = trials.original;
-  const turns = turnsOf(model).filter((one) => isWanted(one) && firstFailureUs(one, model) === trials.atUs);
   const families = failureFamilies(turns, model, files.options.eachFailure === true);
+  // Otherwise it would depend on the runs of this process whether the baselines are known.
+  const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
+  if (open.length === 0) return NOTHING_SEARCHED;
   const screened = trials.isUnoptimised
     ? undefined
     : {

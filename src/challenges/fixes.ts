@@ -7,6 +7,7 @@
 
 import { groupedBy } from "../base/units/lists.js";
 import { BadInput } from "../experiments/input/bad-input.js";
+import { compileWith } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { RiskFix } from "../outages/risks.js";
 import type { VersionResults } from "../remedies/improvements/effects.js";
@@ -15,7 +16,7 @@ import type { Change } from "../remedies/improvements/remedies/remedy.js";
 import { type Proposed, proposalsFor } from "./proposals.js";
 import { screenedSamples } from "./screened-samples.js";
 import { type FamilySearch, type Finding, familiesToTry, runPass } from "./search.js";
-import { compileWith, type Trials } from "./trials.js";
+import type { Trials } from "./trials.js";
 
 const ATTEMPTS_MAX = 5;
 

@@ -6,46 +6,37 @@ import type { CompactRun } from "../base/metrics/replication.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { scenarioPlan } from "../experiments/runner/experiment.js";
 import { runPlan } from "../experiments/runner/runner.js";
 import { heldRun, planRuns } from "../experiments/runner/runs.js";
-import { parseErrorText } from "../experiments/runner/worker-messages.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
-import type { LossTrial, LostPods, TriedPolicy } from "../outages/choices/loss-trials.js";
+import type { LossTrial, LostPods } from "../outages/choices/loss-trials.js";
 import { failuresToTry } from "../outages/each-failure.js";
 import { type LossKind, survivalOf } from "../outages/loss-kinds.js";
 import { BEFORE_FAILURE_US, settlingUs } from "../outages/settling.js";
 import { versionResults } from "../remedies/improvements/version-results.js";
 import { challengePlacements } from "./challenge.js";
+import { ChallengeStopped, resultOfTrial, unlessStopped } from "./errors.js";
 import { failuresWith, turnsOf } from "./failure-runs.js";
-import { ChallengeStopped, type TrialOptions, type Version } from "./trials.js";
+import type { TrialOptions } from "./trials.js";
 
 /** The search covers the placements that these few runs lack. */
 const ROUNDS_MAX = 2;
 
-export async function tryOtherLosses(
+/** `version` has one policy. Returns undefined if it was interrupted. */
+export function tryOtherLosses(
   opened: OpenedScenario,
-  { compiled, objectives }: Version,
-  policy: string,
+  version: Version,
   kinds: readonly LossKind[],
   options: TrialOptions,
-): Promise<TriedPolicy> {
-  const policies = compiled.policies.filter(({ name }) => name === policy);
-  const trials: LossTrial[] = [];
-  try {
-    for (const kind of kinds)
-      trials.push(await tryKind(opened, { compiled: { ...compiled, policies }, objectives }, kind, options));
-    return { policy, trials };
-  } catch (error) {
-    // The user's policy can throw in a situation that the scenario does not have. The comparison keeps its results.
-    const text = error instanceof Error ? error.message : String(error);
-    return {
-      policy,
-      trials: [],
-      error: error instanceof ChallengeStopped ? "stopped" : parseErrorText(text).summary,
-    };
-  }
+): Promise<LossTrial[] | undefined> {
+  return unlessStopped(async () => {
+    const trials: LossTrial[] = [];
+    for (const kind of kinds) trials.push(await tryKind(opened, version, kind, options));
+    return trials;
+  });
 }
 
 async function tryKind(
@@ -57,27 +48,23 @@ async function tryKind(
   const { survival, isLoss } = kind;
   const { compiled, originals } = await inEachPlace(given, kind);
   if (originals.length === 0) return { survival, isLoss, others: [], searched: [] };
-  const [turns, policy] = [turnsOf(given.model), given.policies[0]?.name ?? ""];
+  const turns = turnsOf(given.model);
   const planned = planRuns(1, compiled.replications);
   const runs = planned.map(({ replication }) => {
     const original = originals[replication % originals.length];
     const round = Math.floor(replication / originals.length);
-    return original && known?.(policy, round * turns.length + turns.indexOf(original));
+    return original && known?.(round * turns.length + turns.indexOf(original));
   });
   const missing = planned.filter(({ replication }) => runs[replication] === undefined);
   const plan = scenarioPlan(compiled, missing, ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run);
-  for (const outcome of await runPlan(plan, runner)) {
-    if (outcome.status !== "done")
-      throw outcome.status === "failed" ? new Error(outcome.error) : new ChallengeStopped();
-    runs[outcome.replication] = outcome.read();
-  }
+  for (const outcome of await runPlan(plan, runner)) runs[outcome.replication] = resultOfTrial(outcome);
   const version = { compiled, objectives };
   // As with `--each-failure`, the machines that were selected stand for all.
   const files = { ...opened, options: { ...opened.options, eachFailure: isOfMachines(kind) } };
   const findings = await challengePlacements(files, version, {
     ...runner,
     skipsFixes: true,
-    known: (_, replication) => runs[replication],
+    known: (replication) => runs[replication],
   });
   if (findings === undefined) throw new ChallengeStopped();
   const ended = runs.flatMap((run, replication) =>

@@ -2,6 +2,7 @@
 import { range } from "d3-array";
 import { present } from "../base/assert.js";
 import type { Micros } from "../base/units/time.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import {
   actualPlacement,
@@ -11,7 +12,6 @@ import {
   startedIn,
 } from "../placement/sampling/samples.js";
 import { type Division, placeOfLoss, Screening } from "./exposures.js";
-import type { Version } from "./trials.js";
 
 interface ScreenedSamples {
   /** The placements of the scenario's own runs. */

@@ -1,4 +1,5 @@
 /** Simulates one failure on one placement, and says which objectives it misses that the scenario's own runs meet. */
+
 import { range } from "d3-array";
 import { present } from "../base/assert.js";
 import type { CompactRun, PodRow } from "../base/metrics/replication.js";
@@ -6,16 +7,11 @@ import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { RunOptions, ScenarioModel } from "../cluster/model/model.js";
-import { stopOnErrors } from "../experiments/input/bad-input.js";
-import {
-  compileOpened,
-  type OpenedScenario,
-  type ValidatedScenario,
-} from "../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../experiments/input/options.js";
+import { compileWith, type Version } from "../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { type RunnerOptions, runPlan } from "../experiments/runner/runner.js";
 import { heldRun } from "../experiments/runner/runs.js";
-import { Problems } from "../kube/read/problems.js";
+import { isMissed } from "../outages/judgement/judge.js";
 import type { Miss } from "../outages/risks.js";
 import { REQUIREMENTS } from "../outages/types.js";
 import type { SampledPlacement } from "../placement/sampling/samples.js";
@@ -23,17 +19,14 @@ import type { VersionResults } from "../remedies/improvements/effects.js";
 import { versionResults } from "../remedies/improvements/version-results.js";
 import { isOnLatency, type Objective } from "../scenario/objectives.js";
 import { fullReference } from "../scenario/scalars.js";
-import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import { resultOfTrial } from "./errors.js";
 import type { AimedFailure } from "./failure-families.js";
 import { failuresWith, turnsOf } from "./failure-runs.js";
-import { withFields } from "./witness.js";
-
-export type Version = Pick<ValidatedScenario, "compiled" | "objectives">;
 
 export interface TrialOptions extends RunnerOptions {
   /** Returns a run of the scenario itself, if it has been simulated. That saves time, and changes no result. */
-  readonly known?: (policy: string, replication: number) => CompactRun | undefined;
+  readonly known?: (replication: number) => CompactRun | undefined;
   /** Set if nothing else evaluates the scenario's own runs. Their placements and misses then count like any other. */
   readonly countsOwnMisses?: boolean;
   /** Set if the caller reads only the risks, so that no run is compared with the scenario's own, or shown. */
@@ -68,19 +61,24 @@ export interface TrialResult {
   readonly pods: readonly PodRow[];
 }
 
+/** What is required of one subject. Without `objective`, it is `spec.requirements`. */
+type Bound = Omit<Miss, "failure">;
+
 /** The scenario's own runs of one failure. */
-export interface Baseline {
+interface OwnRuns {
   readonly results: readonly VersionResults[];
+  readonly bounds: readonly Bound[];
   readonly missed: ReadonlySet<string>;
-  /** Whether something is required under the failure, and whether some of that is met. */
+}
+
+export interface Baseline extends Pick<OwnRuns, "results"> {
+  /** Whether a placement can change the answer only by a miss, and whether something that is required is still met. */
   readonly isBounded: boolean;
   readonly isOpen: boolean;
 }
 
 /** The runs that the search takes into account. A shard has to repeat them. */
 const ROUNDS_MAX = 3;
-
-export class ChallengeStopped extends Error {}
 
 export class Trials {
   simulations = 0;
@@ -89,7 +87,8 @@ export class Trials {
   readonly rounds: number;
   readonly isUnoptimised: boolean;
   readonly #options: TrialOptions;
-  readonly #baselines = new Map<FailureModel, Baseline>();
+  readonly #baselines = new Map<FailureModel, OwnRuns>();
+  #settled: readonly Bound["objective"][] = [];
   readonly #credited = new WeakMap<CompactRun, VersionResults>();
 
   /** `original` has one policy. The trials are for the runs whose first failure begins at `atUs`. */
@@ -103,6 +102,39 @@ export class Trials {
   }
 
   async baseline(failure: FailureModel): Promise<Baseline> {
+    const own = await this.#ownRuns(failure);
+    return {
+      results: own.results,
+      isBounded: own.bounds.length > 0 || this.#settled.length > 0,
+      isOpen: own.bounds.some((one) => this.#isOpen(one, own)),
+    };
+  }
+
+  /** Returns what the own runs of a failure show to be missed, whatever the further runs are. */
+  async certainMisses(failure: FailureModel): Promise<Bound["objective"][]> {
+    const { model, replications } = this.original.compiled;
+    const { results, missed } = await this.#ownRuns(failure);
+    const hasAllRuns = this.rounds * turnsOf(model).length >= replications;
+    return results.flatMap(({ verdicts, unmet = [] }) => [
+      ...verdicts.flatMap((one) => {
+        const isDecided =
+          isOnEveryRun(one.objective) || (hasAllRuns && missed.has(keyOf(one, this.original.objectives)));
+        return isMissed(one) && one.runs > 0 && isDecided ? one.objective : [];
+      }),
+      ...unmet.slice(0, 1).map(() => undefined),
+    ]);
+  }
+
+  /** From now on, these objectives count as missed for every subject and failure. */
+  settle(missed: readonly Bound["objective"][]): void {
+    this.#settled = missed;
+  }
+
+  #isOpen(bound: Bound, { missed }: OwnRuns): boolean {
+    return !this.#settled.includes(bound.objective) && !missed.has(keyOf(bound, this.original.objectives));
+  }
+
+  async #ownRuns(failure: FailureModel): Promise<OwnRuns> {
     const cached = this.#baselines.get(failure);
     if (cached !== undefined) return cached;
     const { objectives } = this.original;
@@ -130,14 +162,9 @@ export class Trials {
         ? [{ of: "cluster" }]
         : []),
     ];
-    const baseline = {
-      results,
-      missed,
-      isBounded: bounds.length > 0,
-      isOpen: bounds.some((one) => !missed.has(keyOf(one, objectives))),
-    };
-    this.#baselines.set(failure, baseline);
-    return baseline;
+    const own = { results, bounds, missed };
+    this.#baselines.set(failure, own);
+    return own;
   }
 
   /** Returns the baseline only if it takes no simulation. */
@@ -172,7 +199,7 @@ export class Trials {
       )
     ).entries()) {
       const { own } = present(trials[index], "a run has a trial").failure;
-      const { missed } = await this.baseline(own);
+      const ownRuns = await this.#ownRuns(own);
       const version = present(versions[index], "a run has a version");
       const results = resultsOf(version, run);
       found.push({
@@ -180,9 +207,7 @@ export class Trials {
         run,
         pods,
         results,
-        misses: missesIn(results, own.name).filter(
-          (one) => !missed.has(keyOf(one, this.original.objectives)),
-        ),
+        misses: missesIn(results, own.name).filter((one) => this.#isOpen(one, ownRuns)),
       });
     }
     return found;
@@ -210,12 +235,9 @@ export class Trials {
 
   /** Returns the scenario's own run of each round, where this process has it. */
   #knownRuns(failure: FailureModel): (CompactRun | undefined)[] {
-    const { model, policies } = this.original.compiled;
+    const turns = turnsOf(this.original.compiled.model);
     return range(this.rounds).map((round) =>
-      this.#options.known?.(
-        policies[0]?.name ?? "",
-        round * model.failures.length + model.failures.indexOf(failure),
-      ),
+      this.#options.known?.(round * turns.length + turns.indexOf(failure)),
     );
   }
 
@@ -246,12 +268,7 @@ export class Trials {
       },
       runner,
     );
-    return outcomes.map((outcome) => {
-      if (outcome.status === "done") return outcome.read();
-      throw outcome.status === "failed"
-        ? new Error(`a run on a sampled placement failed: ${outcome.error}`)
-        : new ChallengeStopped();
-    });
+    return outcomes.map(resultOfTrial);
   }
 }
 
@@ -282,25 +299,6 @@ export function placementFields(
   });
   const others = workload?.placement?.filter(({ of }) => !pods.has(fullReference(of))) ?? [];
   return { workload: { placement: [...others, ...placement] } };
-}
-
-export function compileWith(
-  files: OpenedScenario<ExperimentInputOptions>,
-  fields: ScenarioFields,
-  horizon?: Micros,
-): Version {
-  const { horizon: _, ...own } = files.options;
-  const options = {
-    ...own,
-    replications: 1,
-    ...(horizon !== undefined && { horizon }),
-    ...(fields.seed !== undefined && { seed: String(fields.seed) }),
-  };
-  const parsed = withDerivedScenario(files.parsed, withFields(files.parsed.scenario, fields));
-  const problems = new Problems();
-  const version = compileOpened({ ...files, parsed, options }, options.nodes ?? [], problems);
-  stopOnErrors(problems);
-  return present(version, "a scenario without errors compiles");
 }
 
 export function isOnEveryRun(objective: Objective | undefined): boolean {
@@ -338,6 +336,6 @@ function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): Mi
   ];
 }
 
-function keyOf({ of, objective }: Omit<Miss, "failure">, objectives: readonly Objective[]): string {
+function keyOf({ of, objective }: Bound, objectives: readonly Objective[]): string {
   return `${objective ? objectives.indexOf(objective) : -1} ${of}`;
 }

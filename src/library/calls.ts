@@ -1,5 +1,6 @@
 /** The functions and types of the library whose data has former names. Each translates, and calls the real one. */
 
+import * as assessment from "../app/experiments/assess.js";
 import * as etcd from "../app/experiments/etcd.js";
 import * as merge from "../app/experiments/merge.js";
 import type * as open from "../app/experiments/open.js";
@@ -19,6 +20,7 @@ import type { WritableRun } from "../experiments/results/run-table.js";
 import * as experiment from "../experiments/runner/experiment.js";
 import * as divergence from "../outages/search/divergence.js";
 import * as worst from "../outages/search/worst.js";
+import type { Headline } from "../report/summary/types.js";
 import * as compiler from "../scenario/compile/compile.js";
 import * as etcdStudy from "../scenario/etcd-study/etcd-study.js";
 import * as starter from "../scenario/init/starter.js";
@@ -39,7 +41,11 @@ export type ExperimentResult<Run = Replication> = Former<
   experiment.ExperimentResult<Run>,
   typeof NAMES.RESULT
 >;
-export type Execution<Details> = Former<execution.Execution<Details>, typeof NAMES.EXECUTION>;
+export type Execution<Details> = Former<execution.Execution<Details>, typeof NAMES.EXECUTION> & {
+  /** It is absent if `details` is. */
+  readonly verdict?: Headline;
+};
+export type AssessedFiles = Former<assessment.AssessedFiles, typeof NAMES.EXECUTION>;
 export type ExperimentDetails = Former<open.ExperimentDetails, typeof NAMES.EXECUTION.details>;
 export type WorstCase = Former<worst.WorstCase, typeof NAMES.WORST_CASE>;
 export type EtcdVariant = Former<etcdModel.EtcdVariant, typeof NAMES.ETCD_VARIANT>;
@@ -57,7 +63,7 @@ export const firstDivergence = taking(divergence.firstDivergence, NAMES.WITH_MOD
 export const explainPendingAt = taking(runState.explainPendingAt, NAMES.WITH_MODEL);
 export const nodeViews = taking(runState.nodeViews, NAMES.WITH_MODEL);
 export const searchWorstCase = returning(worst.searchWorstCase, NAMES.WORST_CASE);
-export const mergeShards = returning(merge.mergeShards, NAMES.EXECUTION);
+export const assess = returning(assessment.assessFiles, NAMES.EXECUTION);
 export const loadEtcdStudy = returning(etcdStudy.loadEtcdStudy, NAMES.WITH_ETCD_STUDY);
 export const runEtcdVariant = taking(etcdRun.runEtcdVariant, NAMES.ETCD_STUDY);
 export const runEtcdExperiment = returning(
@@ -68,7 +74,17 @@ export const runEtcdExperiment = returning(
 export async function executeExperiment<Details, Setup, Result>(
   ...args: Parameters<typeof execution.executeExperiment<Details, Setup, Result>>
 ): Promise<Execution<Details>> {
-  return withFormerNames(await execution.executeExperiment(...args), NAMES.EXECUTION);
+  return withVerdict(await execution.executeExperiment(...args));
+}
+
+export function mergeShards(...args: Parameters<typeof merge.mergeShards>) {
+  return withVerdict(merge.mergeShards(...args));
+}
+
+function withVerdict<Details>(ended: execution.Execution<Details>): Execution<Details> {
+  // A program can define a kind of experiment, whose details have no answer.
+  const { answer } = (ended.details ?? {}) as Partial<open.ExperimentDetails>;
+  return { ...(answer && { verdict: answer.verdict }), ...withFormerNames(ended, NAMES.EXECUTION) };
 }
 
 export function writeResult(
@@ -98,9 +114,10 @@ export interface PlanExecution extends Omit<planOptions.PlanExecution, "onSearch
   readonly onSearch?: (range: compiler.PlanRange, compiled: ScenarioModel) => void;
 }
 
-export function planCapacity(file: string, options: planOptions.PlanOptions, hooks: PlanExecution) {
-  return planning.planCapacity(file, options, {
+export async function planCapacity(file: string, options: planOptions.PlanOptions, hooks: PlanExecution) {
+  const plan = await planning.planCapacity(file, options, {
     ...hooks,
     onSearch: (range, compiled) => hooks.onSearch?.(range, withFormerNames(compiled, NAMES.WITH_MODEL)),
   });
+  return { verdict: planning.planVerdict(plan), ...plan };
 }

@@ -48,6 +48,7 @@ export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[
         missed,
         downtimePerYear,
         atRisk,
+        isSearched,
       }) => [
         policy,
         failure,
@@ -67,7 +68,7 @@ export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[
         missed.join(" "),
         derived(downtimePerYear?.seconds ?? null),
         downtimePerYear?.certainty ?? null,
-        atRisk === true,
+        atRisk ?? (isSearched ? false : null),
       ],
     ),
   );

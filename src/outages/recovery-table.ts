@@ -28,6 +28,7 @@ import {
   wasStarting,
 } from "./recovery-time.js";
 import { openMisses, type PlacementFindings } from "./risks.js";
+import { type SearchedRuns, searchOf, wasSearched } from "./searched-rows.js";
 import { disasterResults } from "./timeline.js";
 import type { FailureFacts, TrialFacts } from "./trial-facts.js";
 import {
@@ -75,6 +76,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       shared: [...quorumDoubts(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
       needsQuorum: own.some(needsHelpForQuorum),
       facts: sources.failures?.find(({ name }) => name === failure),
+      search: searchOf(sources, policy, injectedIn(own)),
     }),
   );
   if (failures.length === 0) return null;
@@ -116,6 +118,7 @@ interface FailureSources extends RecoverySources {
   /** Whether etcd lost its quorum and did not get it back by itself. */
   readonly needsQuorum: boolean;
   readonly facts: FailureFacts | undefined;
+  readonly search: SearchedRuns | undefined;
 }
 
 /** The downtime is that of `yearlyService` under every failure, so that it adds up to its total. */
@@ -187,11 +190,12 @@ function outcomeOf(
 /** A risk that belongs to no row counts against all of them. */
 function withRisks(
   outcome: FailureOutcome,
-  { placements, verdicts, runs }: RecoverySources,
+  { placements, verdicts, runs, separateFailures = [] }: RecoverySources,
   policy: string,
 ): FailureOutcome {
+  const turn = separateFailures.length > 1 ? outcome.failure : undefined;
   const misses = (placements?.risks ?? [])
-    .flatMap((risk) => (risk.policy === policy ? openMisses(risk, outcome.failure, verdicts) : []))
+    .flatMap((risk) => (risk.policy === policy ? openMisses(risk, turn, verdicts) : []))
     .filter(({ objective }) => objective !== undefined || !outcome.missed.includes(REQUIREMENTS));
   if (misses.length === 0) return outcome;
   const concerned = misses.flatMap(({ of }) => {
@@ -348,7 +352,7 @@ function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
 function judged(
   row: MeasuredRow,
   workloads: readonly string[],
-  { verdicts, bounded, didOccur, shared, facts }: FailureSources,
+  { verdicts, bounded, didOccur, shared, facts, search, recovery }: FailureSources,
 ): RecoveryRow {
   const isOwn = ({ of }: Pick<Measurement, "of">): boolean => of === row.of || workloads.includes(of);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
@@ -358,7 +362,8 @@ function judged(
     { verdicts: verdicts.filter(isOwn), doubts },
     bounded.filter(isOwn),
   );
-  return { ...measured, ...result };
+  const isSearched = didOccur && wasSearched(search, bounded.filter(isOwn), verdicts, recovery !== undefined);
+  return { ...measured, ...result, ...(isSearched && { isSearched }) };
 }
 
 const COLUMN_VALUES = { missed: "missed", undecided: "missed", untested: "warn", warn: "warn" } as const;

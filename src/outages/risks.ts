@@ -8,6 +8,7 @@ import type { Objective } from "../scenario/objectives.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import type { Measurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
+import type { REQUIREMENTS } from "./types.js";
 
 /** How a cluster gets a placement. `several` is a series of the other events. */
 export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
@@ -89,19 +90,57 @@ export interface PlacementFindings {
   readonly risks: readonly Risk[];
   /** The subjects with a suspect placement that could not be simulated. */
   readonly untried: readonly { readonly policy: string; readonly of: string; readonly failure: string }[];
+  /** The policies that were searched. The shards of version 0.5.0 lack it. */
+  readonly searches?: readonly Search[];
 }
+
+export interface Search {
+  readonly policy: string;
+  /** What was left out, because the scenario's own runs miss it. */
+  readonly missed?: readonly (Objective | typeof REQUIREMENTS)[];
+}
+
+/** Why an answer lacks the challenge, or a part of it. */
+export type Omission =
+  | {
+      readonly kind:
+        | "declined"
+        | "unsimulated"
+        | "oneReplication"
+        | "witness"
+        | "notStored"
+        | "stopped"
+        | "randomTimes";
+    }
+  | { readonly kind: "policyError"; readonly policy: string; readonly error: string };
 
 /** An answer names only the file of a witness, whose fields list the node of every pod. */
 export interface ReportedRisk extends Omit<Risk, "witness"> {
   readonly witness: { readonly file: string };
 }
 
-export interface ReportedFindings extends Omit<PlacementFindings, "risks"> {
+export interface ReportedFindings extends Omit<PlacementFindings, "risks" | "searches"> {
   readonly risks: readonly ReportedRisk[];
 }
 
-export function reportedRisk(risk: Risk): ReportedRisk {
-  return { ...risk, witness: { file: risk.witness.file } };
+export function reportedFindings({
+  samples,
+  simulations,
+  risks,
+  untried,
+}: PlacementFindings): ReportedFindings {
+  const reported = risks.map((risk) => ({ ...risk, witness: { file: risk.witness.file } }));
+  return { samples, simulations, risks: reported, untried };
+}
+
+/** Keeps what concerns one of the failures that take turns. */
+export function findingsUnder(findings: PlacementFindings, failure: string): PlacementFindings {
+  const isOwn = (one: { readonly failure: string }): boolean => one.failure === failure;
+  return {
+    ...findings,
+    risks: findings.risks.map((risk) => ({ ...risk, misses: risk.misses.filter(isOwn) })),
+    untried: findings.untried.filter(isOwn),
+  };
 }
 
 /** Such a run can be the worst, but is part of no mean or median. It has no recording and no row in the run tables. */
@@ -121,21 +160,24 @@ export interface ChosenRun {
   readonly fields: ScenarioFields;
 }
 
-/** Returns the misses that put something at risk under a failure: those that its `verdicts` do not have already. */
+/**
+ * Returns the misses that put something at risk: those that `verdicts` do not have already. `failure` is undefined unless
+ * the failures take turns.
+ */
 export function openMisses(
   { misses, policy }: Risk,
-  failure: string,
+  failure: string | undefined,
   verdicts: readonly Measurement[],
 ): Miss[] {
   return misses.filter(
     (miss) =>
-      miss.failure === failure &&
+      miss.failure === (failure ?? miss.failure) &&
       !verdicts.some(
         (one) =>
           !one.met &&
           one.policy === policy &&
           one.of === miss.of &&
-          (one.failure ?? failure) === failure &&
+          (one.failure ?? miss.failure) === miss.failure &&
           isDeepEqual(one.objective, miss.objective),
       ),
   );
@@ -145,33 +187,36 @@ export function openMisses(
 export function placementDoubts(
   { risks, untried }: PlacementFindings,
   policy: string,
-  failure: string,
+  failure: string | undefined,
   verdicts: readonly Measurement[],
 ): Reason[] {
   const atRisk = risks.flatMap((risk) => {
-    const { of, history, kind, count, size, place, dependent } = risk;
-    const placement = { of, history, kind, count, size, place, dependent };
+    const [{ of }, placement] = [risk, placementOf(risk)];
     return (risk.policy === policy ? openMisses(risk, failure, verdicts) : []).map(
       ({ objective }): Reason => ({ kind: "atRisk", of, placement, ...(objective && { objective }) }),
     );
   });
-  const own = untried.filter((one) => one.policy === policy && one.failure === failure);
+  const own = untried.filter((one) => one.policy === policy && one.failure === (failure ?? one.failure));
   return [...atRisk, ...own.map(({ of }): Reason => ({ kind: "untriedPlacement", of }))];
 }
 
 export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place" | "dependent">;
 
-/** Numbers the chosen runs as further rounds of their failures, after the `planned` runs of each policy. */
+export function placementOf({ of, history, kind, count, size, place, dependent }: Risk): RiskPlacement {
+  return { of, history, kind, count, size, place, dependent };
+}
+
+/** Numbers the chosen runs as further rounds, after the `planned` runs of each policy. `failures` are those that take turns. */
 export function numberedRuns(
   chosen: readonly ChosenRun[],
   failures: readonly string[],
   planned: number,
 ): CompactRun[] {
+  const turns = Math.max(1, failures.length);
   return [...groupedBy(chosen, ({ failure, run }) => `${run.policy} ${failure}`).values()].flatMap((own) =>
     own.map(({ failure, run }, index) => ({
       ...run,
-      replication:
-        (Math.ceil(planned / failures.length) + index) * failures.length + failures.indexOf(failure),
+      replication: (Math.ceil(planned / turns) + index) * turns + Math.max(0, failures.indexOf(failure)),
       facts: { ...run.facts, hasChosenPlacement: true },
     })),
   );

@@ -19,7 +19,7 @@ import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/
 import type { TriedPolicy } from "./choices/loss-trials.js";
 import type { PolicyNeed } from "./choices/policy-needs.js";
 import { recoveryTable, worstTable } from "./recovery-table.js";
-import type { PlacementFindings } from "./risks.js";
+import { findingsUnder, type Omission, type PlacementFindings } from "./risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "./trial-facts.js";
 import type { RecoveryTable } from "./types.js";
 
@@ -121,6 +121,7 @@ export interface ScenarioResults {
   readonly recovery?: readonly RecoveryTable[];
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
+  readonly omission?: Omission | undefined;
   /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */
   readonly tried?: readonly TriedPolicy[];
   /** Set with `--survive`. */
@@ -216,6 +217,7 @@ export function inputUnder(input: ScenarioResults, failure: string): ScenarioRes
     failure,
     separateFailures: [],
     ...(input.trialFacts && { trialFacts: factsUnder(input.trialFacts, failure, separateFailures) }),
+    ...(input.placements && { placements: findingsUnder(input.placements, failure) }),
     replications: Math.ceil(input.replications / separateFailures.length),
     runs,
     summary: rows,

@@ -164,6 +164,8 @@ export interface RecoveryRow {
   readonly isUndecided?: true;
   /** Set if an objective that is met here is missed on another placement. */
   readonly atRisk?: true;
+  /** Set if other placements were searched for a miss of what this row meets. */
+  readonly isSearched?: true;
   /** Set if the RTO rests on too few pods, whose overload is not simulated. See `carriedLoad`. */
   readonly assumesCapacity?: true;
   /** The metrics whose objectives were missed. */

@@ -43,6 +43,7 @@ const ANALYSES = [
   "placement",
   "snapshot",
   "challenges",
+  "assessment",
   "capacity",
   "check",
   "drill",
@@ -319,6 +320,14 @@ describe("the architecture", () => {
       ).map(([name]) => `${file.path}: ${name.source}`),
     );
     expect(violations).toEqual([]);
+  });
+
+  it("lets only the assessment start a challenge", () => {
+    const importers = SOURCES.filter(
+      (file) =>
+        !isWithin(file.path, "challenges") && localImports(file).some((path) => isWithin(path, "challenges")),
+    );
+    expect(new Set(importers.map(({ path }) => path.split("/")[0]))).toEqual(new Set(["assessment"]));
   });
 
   it("keeps judgement out of report, which only words it", () => {

@@ -127,6 +127,7 @@ export function addRunOptions(command: Command): Command {
       "in place of the file's failures, lose each node, rack, centre, site and link, and isolate each centre; --replications counts the runs of each",
     )
     .addOption(failOnRiskOption())
+    .addOption(noChallengeOption())
     .option(
       "--published-rates",
       "with --each-failure: use the published failure rates where the file has none",
@@ -216,6 +217,13 @@ export function strictOption(): Option {
     "--strict",
     "fail instead of warning if the manifests have an object or field that is invalid or not simulated",
   );
+}
+
+export function noChallengeOption(): Option {
+  return new Option(
+    "--no-challenge",
+    "try no other placements of the pods; it is faster, but gives no PASS",
+  ).conflicts("failOnRisk");
 }
 
 export function failOnRiskOption(): Option {

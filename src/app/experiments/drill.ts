@@ -1,4 +1,5 @@
 /** Writes the sheet of a drill, or compares a drill with its scenario. Neither contacts a cluster. */
+
 import { join, relative, resolve } from "node:path";
 import { commandLine } from "../../base/command-line.js";
 import { quoted } from "../../base/shell-word.js";
@@ -24,15 +25,19 @@ import {
   withResultsFolder,
 } from "../../experiments/results/results-folder.js";
 import { realPathOf, withSlashes } from "../../kube/read/files.js";
+import { statusOf } from "../../outages/judgement/judge.js";
 import {
   coarseWarnings,
   STAGES_FILE,
   stagesTable,
   unexplainedTexts,
   unreproducedTexts,
+  verdictSentences,
 } from "../../report/drill/comparison.js";
 import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.js";
 import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.js";
+import { verdictOf } from "../../report/summary/prose.js";
+import type { Headline } from "../../report/summary/types.js";
 
 export interface DrillOptions extends RecordOptions, PredictOptions {
   readonly seed?: string;
@@ -40,11 +45,12 @@ export interface DrillOptions extends RecordOptions, PredictOptions {
   readonly warn: Warn;
 }
 
-/** `sameRuns` are the flags with which the comparison repeats the runs of the sheet. */
+/** The runs behind the expected times, by default and at most. The event logs of all are kept in memory. */
+export const [DRILL_RUNS, DRILL_RUNS_MAX] = [5, 100];
+
 export async function writeSheet(
   file: string,
   options: DrillOptions,
-  sameRuns: readonly string[],
 ): Promise<{ sheet: Sheet; folder: string; command: string }> {
   const { opened, valid, folder } = await open(file, options);
   const exercise = chooseExercise(valid.compiled.model, options.failure);
@@ -62,7 +68,7 @@ export async function writeSheet(
       `${path}: this sheet has been filled in or edited, and stays as it is; compare it with --measured, or choose another place for a new one with --out`,
     ]);
   const sheet = sheetOf(await predict(valid, exercise, options));
-  const command = commandLine(["drill", file, "--measured", path, ...sameRuns]);
+  const command = commandLine(["drill", file, "--measured", path, ...sameRunsFlags(options)]);
   write(folder, claim, [
     csvFile(sheetTable(sheet)),
     { path: SHEET_PAGE, text: sheetHtml(sheet, command, VERSION) },
@@ -70,12 +76,21 @@ export async function writeSheet(
   return { sheet, folder, command };
 }
 
+/** The flags with which the comparison repeats the runs of the sheet. */
+function sameRunsFlags({ seed, replications, out }: DrillOptions): string[] {
+  return [
+    ...(seed === undefined ? [] : ["--seed", seed]),
+    ...(replications === DRILL_RUNS ? [] : ["--replications", String(replications)]),
+    ...(out === undefined ? [] : ["--out", out]),
+  ];
+}
+
 const UNEXPLAINED_LISTED_MAX = 10;
 
 export async function compareDrill(
   file: string,
   options: DrillOptions,
-): Promise<{ comparison: DrillComparison; folder: string }> {
+): Promise<{ verdict: Headline; comparison: DrillComparison; folder: string }> {
   const { opened, valid, folder } = await open(file, options);
   const { scenario, file: own } = opened.parsed;
   const { model } = valid.compiled;
@@ -105,7 +120,8 @@ export async function compareDrill(
   );
   for (const warning of coarseWarnings(comparison, records.sheet?.file ?? "")) options.warn(warning);
   write(folder, claim, [csvFile(stagesTable(comparison)), { path: CALIBRATED_FILE, text }]);
-  return { comparison, folder };
+  const verdict = verdictOf(statusOf(comparison.judgement), verdictSentences(comparison));
+  return { verdict, comparison, folder };
 }
 
 async function open(file: string, options: DrillOptions) {

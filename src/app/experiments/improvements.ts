@@ -1,9 +1,8 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs. */
 
+import { type Assessment, assess, type Subject } from "../../assessment/assess.js";
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
-import { challengePlacements } from "../../challenges/challenge.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
@@ -19,16 +18,12 @@ import { runsUnder } from "../../remedies/improvements/screening.js";
 import { CHANGES_MAX, findImprovements, type Simulate } from "../../remedies/improvements/search.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import { versionResults } from "../../remedies/improvements/version-results.js";
-import type { ChallengedScenario } from "./challenge.js";
 
-type Scenario = Pick<ValidatedScenario, "compiled" | "objectives">;
-
-/** `outcomes` are the completed runs of the unchanged scenario. */
+/** `outcomes` are the completed runs of the unchanged scenario. Without its assessment, no change gets one either. */
 export function tryFixes(
-  opened: OpenedScenario,
-  original: Scenario,
-  outcomes: readonly RunOutcome<CompactRun>[],
-  { progressOf, challenged, ...runner }: FollowUpOptions & { readonly challenged?: ChallengedScenario },
+  { opened, outcomes = [], ...original }: Subject,
+  challenged: Assessment | undefined,
+  { progressOf, ...runner }: FollowUpOptions,
   screens = true,
 ): Promise<Improvements> {
   const isEachFailure = opened.options.eachFailure === true;
@@ -53,16 +48,12 @@ export function tryFixes(
       // A screening recommends nothing, so it needs no challenge.
       const doubtful = challenged && !failures ? doubtfulFailures(before, after, challenged) : [];
       if (doubtful.length === 0) return after;
-      const findings = await challengePlacements(files.edited(), scenario, {
+      const assessed = await assess({ ...scenario, opened: files.edited(), outcomes: ended }, "change", {
         ...options,
-        skipsFixes: true,
         isWanted: ({ name }) => doubtful.includes(comparedAs(name, after)),
-        known: (_, replication) => after.runs.find((run) => run.replication === replication),
       });
-      return (
-        findings &&
-        versionResults(scenario, ended, isEachFailure, { findings, chosenRuns: findings.chosenRuns })
-      );
+      if (assessed?.omission?.kind === "policyError") return { error: assessed.omission.error };
+      return assessed && versionResults(scenario, ended, isEachFailure, assessed);
     };
   };
   return keepingWorkers(() => findImprovements(new EditedFiles(opened), before, simulate, screens));
@@ -72,7 +63,7 @@ export function tryFixes(
 function doubtfulFailures(
   before: VersionResults,
   after: VersionResults,
-  { chosenRuns }: ChallengedScenario,
+  { chosenRuns }: Assessment,
 ): string[] {
   if (missedIn(after) === 0 && missedIn(before) > 0)
     return after.model.failures.map(({ name }) => comparedAs(name, after));

@@ -1,69 +1,48 @@
-/** Challenges the placements of the layouts that decide a comparison. */
+/** Assesses the layouts that decide a comparison. */
 
-import type { Version } from "../../challenges/trials.js";
+import { type Assessment, assess } from "../../assessment/assess.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
 import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
 import type { LayoutsView } from "../../outages/choices/layouts-view.js";
+import { fails } from "../../outages/judgement/judge.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
-import type { ChallengedCandidate } from "./candidate-challenges.js";
-import type { ChallengedScenario } from "./challenge.js";
 
-/** By the name of the layout. */
-export type LayoutChallenges = ReadonlyMap<string, ChallengedScenario>;
-
-/**
- * Returns the next layout to challenge. A challenge can cost the winner its place, so `view` must include those that are
- * `done`. With `needsAll`, the result of every layout decides the exit code.
- */
-export function nextToChallenge(
-  view: LayoutsView,
-  done: LayoutChallenges,
-  needsAll: boolean,
-): string | undefined {
+/** With `areBinding`, a miss of any layout fails the command, so each that passes its own runs is assessed too. */
+export function contendingLayouts(view: LayoutsView, areBinding: boolean): string[] {
   const { chosen, ranked } = rankLayouts(withWorstLosses(view));
-  return (needsAll ? ranked : chosen).find(({ name }) => !done.has(name))?.name;
+  const passing = areBinding ? ranked.filter((layout) => !fails(judgeLayouts({ layouts: [layout] }))) : [];
+  return [...chosen, ...passing].map(({ name }) => name);
 }
 
 /** As in the comparison, each failure has `replications` runs of its own, under the first policy. */
-export async function challengeLayout(
+export function assessLayout(
   opened: OpenedScenario,
   { compiled, objectives }: Version,
   runner: FollowUpOptions,
-): Promise<ChallengedScenario> {
-  // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengeScenario } = await import("./challenge.js");
+): Promise<Assessment | undefined> {
   const { scenario } = opened.parsed;
   const { model, policies, replications } = compiled;
   const spec = { ...scenario.spec, failures: scenario.spec.failures?.map(inOwnRuns) };
-  return challengeScenario(
-    {
+  const subject = {
+    opened: {
       ...opened,
       parsed: withDerivedScenario(opened.parsed, { ...scenario, spec }),
       policies: opened.policies.slice(0, 1),
     },
-    {
-      compiled: {
-        ...compiled,
-        model: { ...model, failures: model.failures.map(inOwnRuns) },
-        policies: policies.slice(0, 1),
-        replications: replications * model.failures.length,
-      },
-      objectives,
+    compiled: {
+      ...compiled,
+      model: { ...model, failures: model.failures.map(inOwnRuns) },
+      policies: policies.slice(0, 1),
+      replications: replications * model.failures.length,
     },
-    [],
-    runner,
-  );
+    objectives,
+  };
+  return assess(subject, "candidate", runner);
 }
 
 function inOwnRuns<Failure>(failure: Failure): Failure & { separateRuns: true } {
   return { ...failure, separateRuns: true };
-}
-
-/** The best layout comes first. */
-export function layoutCandidates(challenges: LayoutChallenges, view: LayoutsView): ChallengedCandidate[] {
-  return rankLayouts(view).ranked.flatMap(({ name }) => {
-    const challenge = challenges.get(name);
-    return challenge ? { ...challenge, name, filePrefix: name } : [];
-  });
 }

@@ -5,6 +5,9 @@
  */
 
 import { basename } from "node:path";
+import { type Assessment, needsAssessment } from "../../assessment/assess.js";
+import { asCandidate, joined } from "../../assessment/candidates.js";
+import { choose, chooseFrom } from "../../assessment/choose.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
@@ -18,6 +21,7 @@ import type {
   VariantVerdict,
 } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import type { Version } from "../../experiments/input/derived-scenario.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
 import { inputsOfScenario, policyFiles } from "../../experiments/input/provenance.js";
@@ -40,25 +44,30 @@ import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranki
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { combined, withDoubts } from "../../outages/judgement/judge.js";
-import { requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
-import { inputReasons } from "../../outages/judgement/results.js";
+import { inputReasons, RUN_ERROR, stoppedDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
-import { numberedRuns, openMisses } from "../../outages/risks.js";
+import {
+  findingsUnder,
+  numberedRuns,
+  type Omission,
+  openMisses,
+  reportedFindings,
+} from "../../outages/risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
 import { sketchOf } from "../../report/layout-sketch.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
+import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { layoutsAnswer } from "../../report/summary/variants.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
-import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
-import type { ChallengedScenario } from "./challenge.js";
-import { challengeLayout, layoutCandidates, nextToChallenge } from "./layout-challenges.js";
+import { assessLayout, contendingLayouts } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
 import { reportFile } from "./report-page.js";
+import { witnessFiles } from "./witness-files.js";
 
 interface Layout {
   readonly header: ExperimentHeader;
@@ -87,20 +96,36 @@ interface LayoutVariant {
 interface Setup {
   readonly layouts: readonly Layout[];
   readonly variants: readonly LayoutVariant[];
-  /** By the index of the layout. A shard cannot know the winner, so it has more of them than are used. */
-  readonly challenged?: Readonly<Record<number, ChallengedScenario>>;
+  /** By the name of the layout. It is absent if no placement can change the answer, or with `omission`. */
+  readonly assessed?: readonly (readonly [string, Assessment])[];
+  readonly omission?: Omission;
 }
 
 type Kind = "clusterSummary" | "commitLatency";
 type LayoutRun = SimulationOutputs[Kind];
 type LayoutsExperiment = Experiment<LayoutsDetails, Setup, LayoutRun>;
-type Challenger = (runner: FollowUpOptions) => Promise<ChallengedScenario>;
+type Assessor = (runner: FollowUpOptions) => Promise<Assessment | undefined>;
 
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
   evaluate(setup, outcomes, { inputs }) {
-    const { all, verdicts, challenges } = evaluateLayouts(setup, outcomes, inputs);
+    const evaluateWith = layoutsEvaluator(setup, outcomes, inputs);
+    const stored = new Map(setup.assessed);
+    const { assessed, isComplete } = chooseFrom<string, Assessment>(
+      (some) => (setup.assessed ? evaluateWith(some).contenders : []),
+      (name) => stored.get(name),
+    );
+    const { all, verdicts } = evaluateWith(assessed);
     const view = withWorstLosses(all);
     const complete = outcomes.every(({ status }) => status === "done");
+    const hasError = outcomes.some(({ status }) => status === "failed");
+    // The risks of the best layout come first.
+    const evidence = joined(
+      rankLayouts(view).ranked.flatMap(({ name }) => {
+        const own = assessed.get(name);
+        return own ? asCandidate(own, name, name) : [];
+      }),
+    );
+    const omission = setup.omission ?? (isComplete ? evidence?.omission : { kind: "stopped" });
     // Layouts usually share their manifests.
     const unmodelled = new Map(
       setup.layouts.flatMap((layout) => layout.unmodelled ?? []).map((one) => [JSON.stringify(one), one]),
@@ -115,13 +140,15 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
         judgeLayouts({ ...view, layouts: binding }),
         { result: risks.length > 0 ? "warn" : "none", reasons: risks },
       ]),
-      inputReasons([...unmodelled.values()]),
+      [...inputReasons([...unmodelled.values()]), ...(hasError ? [RUN_ERROR] : stoppedDoubts(omission))],
     );
-    const challenged = layoutCandidates(challenges, view);
     const caveats = setup.layouts.flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
-      ...withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]),
-      ...(challenges.size > 0 && { placements: candidateFindings(challenged) }),
+      ...withLabel(
+        withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]),
+        omission,
+      ),
+      ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
     return {
@@ -131,7 +158,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       write: (folder) =>
         writeLayoutResults(folder, all, complete, verdicts, [
           reportFile(layoutsReport(details)),
-          ...candidateWitnesses(challenged, folder),
+          ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
         ]),
     };
   },
@@ -158,7 +185,8 @@ export async function openLayoutsExperiment(
   const scenarios: ScenarioModel[] = [];
   const layouts: Layout[] = [];
   const warnings: string[] = [];
-  const challengers: Challenger[] = [];
+  const assessors = new Map<string, Assessor>();
+  const versions: Version[] = [];
   const isComparedWithClusters = opened.some(({ parsed }) => hasSeveralClusters(parsed.scenario));
   for (const layout of opened) {
     const {
@@ -172,9 +200,9 @@ export async function openLayoutsExperiment(
     const { name, seed, kubernetesVersion, warmUpUs, horizonUs } = scenario.model;
     const policies = scenario.policies.slice(0, 1).map((policy) => policy.name);
     scenarios.push(scenario);
-    challengers.push((runner) =>
-      challengeLayout({ ...layout, isComparedWithClusters }, { compiled: scenario, objectives }, runner),
-    );
+    const version = { compiled: scenario, objectives };
+    versions.push(version);
+    assessors.set(name, (runner) => assessLayout({ ...layout, isComparedWithClusters }, version, runner));
     layouts.push({
       header: {
         name,
@@ -220,6 +248,7 @@ export async function openLayoutsExperiment(
           ...opened.map(({ parsed }) => basename(parsed.file)),
           ...(options.eachFailure === true ? ["--each-failure"] : []),
           ...(options.publishedRates === true ? ["--published-rates"] : []),
+          ...(options.challenge === false ? ["--no-challenge"] : []),
         ]),
         // Each path is relative to its layout's folder, so two layouts can have the same path. The layout's
         // name is appended to tell them apart.
@@ -238,33 +267,23 @@ export async function openLayoutsExperiment(
     },
     warnings: [...new Set(warnings)],
   };
-  const canPass = layouts.some(({ objectives, facts = {} }) =>
-    requiresAnything(requirementsOf(objectives, facts)),
-  );
-  return canPass || options.eachFailure === true ? withChallenges(experiment, challengers) : experiment;
-}
-
-function withChallenges(
-  experiment: LayoutsExperiment,
-  challengers: readonly Challenger[],
-): LayoutsExperiment {
+  if (options.challenge === false)
+    return { ...experiment, setup: { layouts, variants, omission: { kind: "declined" } } };
+  if (!versions.some((one) => needsAssessment(one, options.eachFailure))) return experiment;
   return {
     ...experiment,
+    setup: { layouts, variants, assessed: [] },
     followsUpInShard: "first",
-    async followUp(outcomes, runner) {
-      const challenged: Record<number, ChallengedScenario> = {};
-      const setup = { ...experiment.setup, challenged };
-      const planned = setup.variants.reduce(
-        (sum, { layout, failure }) => sum + (failure ? (setup.layouts[layout]?.header.replications ?? 0) : 1),
-        0,
+    async followUp(outcomes, runner, shard) {
+      // A shard has too few runs to rank the layouts.
+      const evaluateWith = shard
+        ? undefined
+        : layoutsEvaluator(experiment.setup, outcomes, experiment.head.inputs);
+      const assessed = await choose<string, Assessment>(
+        (some) => evaluateWith?.(some).contenders ?? [...assessors.keys()],
+        (name) => present(assessors.get(name), "every layout can be assessed")(runner),
       );
-      const next = (): number =>
-        outcomes.length < planned
-          ? setup.layouts.findIndex((_, index) => !(index in challenged))
-          : evaluateLayouts(setup, outcomes, experiment.head.inputs).unchallenged;
-      for (let index = next(); index >= 0; index = next())
-        challenged[index] = await present(challengers[index], "every layout can be challenged")(runner);
-      return setup;
+      return { layouts, variants, assessed: [...assessed] };
     },
   };
 }
@@ -314,41 +333,36 @@ function layoutsPlan(
   };
 }
 
-/** Applies the challenge of each winner in turn. `unchallenged` is the index of the first that `setup` lacks, or -1. */
-function evaluateLayouts(
+/** Returns a function that evaluates all layouts with the assessments of some. */
+function layoutsEvaluator(
   setup: Setup,
   outcomes: readonly RunOutcome<LayoutRun>[],
   { overrides }: LayoutsExperiment["head"]["inputs"],
 ) {
-  const evaluated = setup.layouts.map((_, layout) => evaluateLayout(setup, layout, outcomes));
-  const challenges = new Map<string, ChallengedScenario>();
-  for (;;) {
+  const known = new Map<Layout | Assessment, ReturnType<typeof evaluateLayout>>();
+  return (assessed: ReadonlyMap<string, Assessment>) => {
+    const evaluated = setup.layouts.map((layout, index) => {
+      const own = assessed.get(layout.header.name);
+      const found = known.get(own ?? layout) ?? evaluateLayout(setup, index, outcomes, own);
+      known.set(own ?? layout, found);
+      return found;
+    });
     const all: LayoutsView = {
       replications: Math.max(...setup.layouts.map(({ header }) => header.replications)),
       isEachFailure: "each-failure" in overrides,
       isExhaustive: "published-rates" in overrides,
       layouts: evaluated.map(({ view }) => view),
     };
-    const name = setup.challenged && nextToChallenge(all, challenges, "objectives" in overrides);
-    const index = all.layouts.findIndex((layout) => layout.name === name);
-    const challenge = setup.challenged?.[index];
-    if (name === undefined || challenge === undefined)
-      return {
-        all,
-        verdicts: evaluated.flatMap(({ verdicts }) => verdicts),
-        challenges,
-        unchallenged: index,
-      };
-    challenges.set(name, challenge);
-    evaluated[index] = evaluateLayout(setup, index, outcomes, challenge);
-  }
+    const verdicts = evaluated.flatMap((one) => one.verdicts);
+    return { all, verdicts, contenders: contendingLayouts(all, "objectives" in overrides) };
+  };
 }
 
 function evaluateLayout(
   setup: Setup,
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
-  { findings, chosenRuns = [] }: Partial<ChallengedScenario> = {},
+  { findings, chosenRuns = [] }: Partial<Assessment> = {},
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
   const {
     header,
@@ -409,7 +423,7 @@ function evaluateLayout(
     const placements = failure.hasRandomTimes
       ? undefined
       : findings && {
-          ...findings,
+          ...findingsUnder(findings, failure.name),
           risks: findings.risks.map((risk) => ({
             ...risk,
             misses: openMisses(risk, failure.name, evaluated),

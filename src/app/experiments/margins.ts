@@ -1,18 +1,16 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
+import type { Subject } from "../../assessment/assess.js";
 import { present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
-import { compileWith } from "../../challenges/trials.js";
-import { withFields } from "../../challenges/witness.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import type { OpenedScenario, ValidatedScenario } from "../../experiments/input/open-scenario.js";
+import { compileWith, withFields } from "../../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
-import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { type ChosenRun, numberedRuns } from "../../outages/risks.js";
 import { type Challenge, challengedScenario } from "../../remedies/margins/challenge.js";
@@ -24,11 +22,9 @@ import { withDerivedScenario } from "../../scenario/scenario.js";
 
 /** `outcomes` are the completed runs of the unchanged scenario, and `chosenRuns` those on its worst placements. */
 export async function marginsOf(
-  opened: OpenedScenario,
-  { compiled, objectives }: Pick<ValidatedScenario, "compiled" | "objectives">,
-  outcomes: readonly RunOutcome<CompactRun>[],
-  { progressOf, ...runner }: FollowUpOptions,
+  { opened, compiled, objectives, outcomes = [] }: Subject,
   chosenRuns: readonly ChosenRun[],
+  { progressOf, ...runner }: FollowUpOptions,
 ): Promise<Margins> {
   const own = outcomes.flatMap((outcome) => (outcome.status === "done" ? outcome.read() : []));
   const placed = numberedRuns(chosenRuns, separateFailuresOf(compiled.model), own.length);
@@ -54,7 +50,9 @@ export async function marginsOf(
       for (const [replication, run] of chosen) {
         if (run === undefined || !missing.includes(replication)) continue;
         const scenario = onPlacement(opened, compiled, run, challenge);
-        for (const sample of await simulateRuns(scenario, [0], objectives, options))
+        // A witness keeps all failures if no single one can stand for that of its run.
+        const turn = Math.max(0, separateFailuresOf(scenario.model).indexOf(run.failure));
+        for (const sample of await simulateRuns(scenario, [turn], objectives, options))
           known.set(`${key}/${replication}`, sample);
       }
     }

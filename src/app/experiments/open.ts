@@ -42,7 +42,6 @@ export async function openFile(
   file: string,
   { defaultPolicies = "all", expectRuns, ...options }: OpenExperimentOptions,
 ): Promise<Experiment<ExperimentDetails>> {
-  requireSearchForRisks(options);
   const from = userFiles();
   // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
@@ -56,6 +55,7 @@ export async function openFile(
     const unsupported = [
       "eachFailure",
       "publishedRates",
+      "failOnRisk",
       "policy",
       "primary",
       "until",
@@ -85,22 +85,13 @@ export async function openComparison(
   const files = layoutFiles(names, userFiles());
   const [file] = files;
   if (file === undefined) throw new BadInput(["expected at least one file"]);
-  if (files.length === 1) {
-    requireSearchForRisks(options);
-    return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
-  }
+  if (files.length === 1) return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
   refuseOptions(
     options,
     ["primary", "until", "margins", "survive"],
     `expected one scenario, got ${files.length} layouts`,
   );
   return (await import("./layouts.js")).openLayoutsExperiment(files, options);
-}
-
-/** Only a comparison of layouts looks for risks under the file's own failures. */
-function requireSearchForRisks({ failOnRisk, eachFailure }: ExperimentInputOptions): void {
-  if (failOnRisk === true && eachFailure !== true)
-    throw new BadInput(["--fail-on-risk: expected --each-failure as well"]);
 }
 
 function refuseOptions(

@@ -8,6 +8,7 @@ import { type DesignExecution, type DesignPlan, findDesign } from "../../capacit
 import { worstValue } from "../../capacity/designs/trade-offs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import { designStatus } from "../../capacity/status.js";
 import { withUnwritten } from "../../experiments/input/files.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { runPlan } from "../../experiments/runner/runner.js";
@@ -18,6 +19,8 @@ import { stricterOf } from "../../report/designs/improvement.js";
 import { designRow, designsCsv } from "../../report/designs/table.js";
 import { monthly, objectiveText } from "../../report/designs/words.js";
 import { placementsJson } from "../../report/plan/risks.js";
+import { verdictOf } from "../../report/summary/prose.js";
+import type { Headline } from "../../report/summary/types.js";
 import { writePlanFiles } from "./plan.js";
 import { reportFile } from "./report-page.js";
 import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
@@ -47,6 +50,11 @@ async function prepareFiles(
     [PLAN_FILES.replay]: replay && page(replay.report),
   };
   return (folder) => writePlanFiles(texts, plan.placements, folder);
+}
+
+export function designVerdict(plan: DesignPlan): Headline {
+  const label = designStatus(plan);
+  return { ...verdictOf(label.status, designAnswer(plan).verdict), ...label };
 }
 
 /** The content of `plan.json`. */
@@ -79,7 +87,10 @@ export function designJson(plan: DesignPlan): string {
     pricePerMonth: designRow(otherCapacity.best, plan).pricePerMonth,
   };
   const designs = plan.designs.map((one) => designRow(one, plan));
+  const { status, challenged } = designStatus(plan);
   const answer = {
+    status,
+    challenged,
     verdict: verdict.join(" "),
     warnings,
     chosen: best ? designRow(best, plan) : null,

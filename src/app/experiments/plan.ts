@@ -12,8 +12,11 @@ import { planReport } from "../../report/data/plan.js";
 import { monthsCsv } from "../../report/data/plan-months.js";
 import { ordersCsv } from "../../report/data/plan-orders.js";
 import { usageCsv } from "../../report/data/plan-usage.js";
+import { planAnswer } from "../../report/plan/answer.js";
 import { plannedComment } from "../../report/plan/planned.js";
 import { placementsJson } from "../../report/plan/risks.js";
+import { verdictOf } from "../../report/summary/prose.js";
+import type { Headline } from "../../report/summary/types.js";
 import { reportFile } from "./report-page.js";
 import { witnessFiles } from "./witness-files.js";
 
@@ -54,9 +57,16 @@ export function writePlanFiles(
     if (!texts[path]) unlessSystemError(() => folder.removeEarlier(path));
 }
 
+export function planVerdict(plan: CapacityPlan): Headline {
+  const { status, label, challenged, verdict } = planAnswer(plan);
+  return { ...verdictOf(status, verdict), ...(label !== undefined && { label }), challenged };
+}
+
 /** The content of `plan.json`. */
-export function planJson({ report, kubernetesVersion, isFeasible, placements }: CapacityPlan): string {
-  const head = { seatrial: VERSION, kubernetesVersion, isFeasible };
+export function planJson(plan: CapacityPlan): string {
+  const { report, kubernetesVersion, isFeasible, placements } = plan;
+  const { status, challenged } = planAnswer(plan);
+  const head = { seatrial: VERSION, kubernetesVersion, isFeasible, status, challenged };
   return JSON.stringify(
     { ...head, ...report, placements: placements && placementsJson(placements) },
     omitReasons,

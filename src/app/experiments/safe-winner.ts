@@ -1,6 +1,8 @@
 /** Finds the best variant of a tuning study that is no less safe than its baseline, on new seeds and under other losses. */
+import { assessUnderOtherLosses } from "../../assessment/assess.js";
+import { choose } from "../../assessment/choose.js";
+import { present } from "../../base/assert.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { objectivesOf } from "../../experiments/execution/study-plan.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { baselineFinder, variantNamer } from "../../experiments/results/rankings.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
@@ -10,9 +12,8 @@ import type { EndedRun } from "../../experiments/runner/runs.js";
 import { type TriedPolicy, weaknessOf } from "../../outages/choices/loss-trials.js";
 import { lossKindsOf } from "../../outages/loss-kinds.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
-import type { ChallengedVariant } from "./study-challenges.js";
-import { withAppliedObjectives } from "./study-failures.js";
-import { summariseStudy } from "./summarise-study.js";
+import { type ChallengedVariant, subjectOf } from "./study-challenges.js";
+import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
 
 export interface TunedStudy {
   /** It is undefined if the runs were interrupted. */
@@ -23,6 +24,12 @@ export interface TunedStudy {
   readonly tried?: readonly TriedPolicy[];
 }
 
+/** What became of a variant that led the study. */
+interface LeaderResult {
+  readonly tuning?: Tuning | undefined;
+  readonly lessSafe?: LessSafe;
+}
+
 export async function findSafeWinner(
   opened: OpenedStudy,
   head: StudyHead,
@@ -31,53 +38,40 @@ export async function findSafeWinner(
   challenged: readonly ChallengedVariant[],
   runner: FollowUpOptions,
 ): Promise<TunedStudy> {
-  const refuted: LessSafe[] = [];
-  const tried: TriedPolicy[] = [];
-  const triedOnce = async (one: Entrant): Promise<TriedPolicy> => {
-    const found = tried.find(({ policy }) => policy === one.name) ?? (await tryEntrant(opened, one, runner));
-    if (!tried.includes(found)) tried.push(found);
+  const tried = new Map<string, TriedPolicy>();
+  const triedOnce = async (one: Entrant): Promise<TriedPolicy | undefined> => {
+    const subject = subjectOf(opened, one);
+    const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossKindsOf(subject.compiled.model);
+    const found = tried.get(one.name) ?? (await assessUnderOtherLosses(subject, kinds, runner, one.name));
+    if (found !== undefined) tried.set(one.name, found);
     return found;
   };
-  for (;;) {
-    const summarised = summariseStudy(head, ended, challenged, refuted);
-    const entrants = entrantsOf(head, summarised);
-    if (entrants === undefined) return { tuning: { outcome: "noWinner" }, refuted, tried };
-    const [baseline, winner] = entrants;
-    // A less safe variant wins only if each of the others misses an objective or leaves work undone.
-    if (summarised.choice.lessSafe?.some(({ name }) => name === winner.name))
-      return { tuning: { outcome: "noWinner" }, refuted, tried };
-    const [own, rival] = [await triedOnce(winner), await triedOnce(baseline)];
-    if (runner.signal?.aborted === true) return {};
-    const weakness = weaknessOf(own, rival);
-    const error = own.error ?? rival.error;
-    if (weakness !== undefined || error !== undefined) {
-      refuted.push({ name: winner.name, weakness, error });
-      continue;
-    }
-    const tuning = await confirmWinner(opened, head, extend, ended, entrants, runner);
-    if (tuning?.slower === undefined) return { tuning, refuted, tried };
-    refuted.push({ name: winner.name, slower: tuning.slower });
-  }
-}
-
-async function tryEntrant(
-  opened: OpenedStudy,
-  { variant, policy, name }: Entrant,
-  { progressOf, ...runner }: FollowUpOptions,
-): Promise<TriedPolicy> {
-  const { plan, compiledVariant } = opened;
-  const compiled = { ...compiledVariant(variant), replications: plan.replications };
-  const kinds = plan.eachFailure ? [] : lossKindsOf(compiled.model);
-  if (kinds.length === 0) return { policy: name, trials: [] };
-  // This module loads the simulator, which the main thread otherwise does not need.
-  const { tryOtherLosses } = await import("../../challenges/other-losses.js");
-  const onProgress = progressOf?.(`${name} under other losses`);
-  const version = { compiled, objectives: objectivesOf(plan, variant) };
-  const options = { ...runner, ...(onProgress && { onProgress }) };
-  return {
-    ...(await tryOtherLosses(withAppliedObjectives(opened, variant), version, policy, kinds, options)),
-    policy: name,
-  };
+  const refutedIn = (all: ReadonlyMap<string, LeaderResult>): LessSafe[] =>
+    [...all.values()].flatMap(({ lessSafe }) => lessSafe ?? []);
+  let leading: readonly [Entrant, Entrant] | undefined;
+  const trials = await choose<string, LeaderResult>(
+    (done) => {
+      const summarised = summariseStudy(head, ended, challenged, refutedIn(done));
+      const entrants = entrantsOf(head, summarised);
+      // A less safe variant wins only if each of the others misses an objective or leaves work undone.
+      leading = summarised.choice.lessSafe?.some(({ name }) => name === entrants?.[1].name)
+        ? undefined
+        : entrants;
+      return leading ? [leading[1].name] : [];
+    },
+    async (name) => {
+      const entrants = present(leading, "the winner has a baseline");
+      const [own, rival] = [await triedOnce(entrants[1]), await triedOnce(entrants[0])];
+      if (own === undefined || rival === undefined) return undefined;
+      const [weakness, error] = [weaknessOf(own, rival), own.error ?? rival.error];
+      if (weakness !== undefined || error !== undefined) return { lessSafe: { name, weakness, error } };
+      const tuning = await confirmWinner(opened, head, extend, ended, entrants, runner);
+      return tuning?.slower === undefined ? { tuning } : { lessSafe: { name, slower: tuning.slower } };
+    },
+  );
+  if (runner.signal?.aborted === true) return {};
+  const tuning = leading ? trials.get(leading[1].name)?.tuning : ({ outcome: "noWinner" } as const);
+  return { tuning, refuted: refutedIn(trials), tried: [...tried.values()] };
 }
 
 /** Returns the baseline and the winner, or undefined if the study has no other winner than the baseline. */

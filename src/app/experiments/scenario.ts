@@ -3,6 +3,10 @@
  * compare` use it for a Scenario file, and for a single variant of a Study.
  */
 
+import { type Assessment, needsAssessment } from "../../assessment/assess.js";
+import type { Evidence } from "../../assessment/candidates.js";
+import { assessPolicies, evidenceOf, tryContenders, withTrials } from "../../assessment/policies.js";
+import { isWitness } from "../../assessment/witnesses.js";
 import { commandLine } from "../../base/command-line.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
@@ -13,6 +17,7 @@ import type { Experiment, ExperimentKind } from "../../experiments/execution/kin
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { unsettledWarnings, untilSettled } from "../../experiments/execution/until-settled.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import {
   openScenario,
   type RepeatOptions,
@@ -37,21 +42,19 @@ import {
   scenarioOutcome,
   scenarioPlan,
 } from "../../experiments/runner/experiment.js";
-import { objectiveContext } from "../../experiments/runner/objective-context.js";
-import { evaluateObjectives } from "../../experiments/runner/objectives.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
-import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { constantWarnings, withChosenRuns } from "../../experiments/statistics/summary.js";
+import { constantWarnings } from "../../experiments/statistics/summary.js";
 import type { FileSource } from "../../kube/read/file-source.js";
+import { challengedResults } from "../../outages/challenged-results.js";
 import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials.js";
 import { gainOf } from "../../outages/choices/policy-doubts.js";
 import { NEEDS_FILE, type PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { lossKindsOf } from "../../outages/loss-kinds.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
-import { numberedRuns } from "../../outages/risks.js";
-import { type ScenarioResults, scenarioResultsOf } from "../../outages/scenario-results.js";
+import type { Omission } from "../../outages/risks.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -66,8 +69,6 @@ import type { Summary } from "../../report/summary/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { ChallengedScenario } from "./challenge.js";
-import { tryContenders, withTrials } from "./policy-trials.js";
 import { reportFile } from "./report-page.js";
 import { writeResult } from "./scenario-files.js";
 import { witnessFiles } from "./witness-files.js";
@@ -101,7 +102,9 @@ interface Setup {
   readonly improvements?: Improvements;
   readonly margins?: Margins;
   readonly until?: number;
-  readonly challenged?: ChallengedScenario;
+  /** It is absent if no placement can change the answer, or with `omission`. */
+  readonly assessed?: readonly Assessment[];
+  readonly omission?: Omission | undefined;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
   /** It is absent if there are no other losses to try, and in older shards. */
@@ -112,8 +115,9 @@ interface Setup {
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(setup, outcomes) {
     const { scenario, until, inputs, warnings, repeat, nodes, skippedPolicies = 0 } = setup;
-    const { settingLines, improvements, challenged, margins, tried } = setup;
-    const { result, verdicts, report: own } = resultsOf(setup, outcomes);
+    const { settingLines, improvements, margins, tried } = setup;
+    const result = ownResult(setup, outcomes);
+    const { verdicts, report: own, evidence } = assessedResults(setup, result);
     const report = tried ? withTrials(own, tried) : own;
     const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
@@ -165,7 +169,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           },
           [
             reportFile(scenarioReport(details)),
-            ...witnessFiles(challenged?.findings.risks ?? [], challenged?.bases ?? {}, folder),
+            ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
           ],
         ),
     };
@@ -182,43 +186,28 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
 
-function resultsOf(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]) {
-  const {
-    scenario: planned,
-    question,
-    objectives,
-    repeat,
-    nodes,
-    settingLines,
-    challenged,
-    margins,
-    needs,
-  } = setup;
+function ownResult({ scenario, repeat, nodes }: Setup, outcomes: readonly RunOutcome<RenderedRun>[]) {
   // `--until` can add replications.
-  const replications = Math.max(planned.replications, outcomes.length / planned.policies.length);
-  const scenario = { ...planned, replications };
-  const result = resultOf(scenario, outcomes.map(scenarioOutcome), (run) =>
+  const replications = Math.max(scenario.replications, outcomes.length / scenario.policies.length);
+  return resultOf({ ...scenario, replications }, outcomes.map(scenarioOutcome), (run) =>
     repeatCommand(repeat, run, nodes),
   );
-  const chosen = numberedRuns(challenged?.chosenRuns ?? [], separateFailuresOf(scenario.model), replications);
-  const counted = {
-    ...result,
-    replications: [...result.replications, ...chosen],
-    summary: withChosenRuns(result.summary, chosen),
-  };
-  const verdicts = evaluateObjectives(
-    objectives,
-    result.header.policies,
-    counted.summary,
-    objectiveContext(scenario.model, result.replications),
-  );
+}
+
+function resultsWith({ scenario, objectives, margins }: Setup, result: CompactResult, evidence?: Evidence) {
+  const compiled = { ...scenario, replications: result.header.replications };
   const hasBusyMargin = margins?.objectives.some((one) => one.margins.some(({ input }) => input === "busy"));
-  const report = {
-    ...scenarioResultsOf(counted, verdicts, question, scenario, challenged?.findings, hasBusyMargin),
-    settingLines,
-    needs,
-  };
-  return { result, verdicts, report };
+  return challengedResults({ compiled, objectives }, result, evidence, hasBusyMargin);
+}
+
+function assessedResults(setup: Setup, result: CompactResult) {
+  const { question, settingLines, needs, assessed } = setup;
+  const { evidence, isComplete = true } = assessed
+    ? evidenceOf(result.header.policies, assessed, (some) => resultsWith(setup, result, some).results)
+    : {};
+  const omission = setup.omission ?? (isComplete ? evidence?.omission : ({ kind: "stopped" } as const));
+  const { verdicts, results } = resultsWith(setup, result, evidence);
+  return { verdicts, evidence, report: { ...results, question, settingLines, needs, omission } };
 }
 
 function planHintOf(
@@ -294,9 +283,11 @@ export async function openScenarioExperiment(
   if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options);
   if (options.margins === true) checkFollowUp("--margins", file, scenario, options, objectives);
   if (survive !== undefined) checkSurvive(file, scenario, options);
-  const isChallenged =
-    scenario.policies.length > 1 && replication === undefined && options.eachFailure !== true;
-  const kinds = isChallenged ? lossKindsOf(scenario.model, survive) : [];
+  const omission = omissionOf(opened, options);
+  const isAssessed = omission === undefined && needsAssessment({ compiled, objectives }, options.eachFailure);
+  const hasOtherLosses =
+    omission === undefined && scenario.policies.length > 1 && options.eachFailure !== true;
+  const kinds = hasOtherLosses ? lossKindsOf(scenario.model, survive) : [];
   const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
       checkMeasured(primary, run.metrics);
@@ -316,6 +307,8 @@ export async function openScenarioExperiment(
       settingLines,
       skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
       ...(until !== undefined && { until }),
+      ...(isAssessed && { assessed: [] }),
+      ...(omission && { omission }),
       ...(kinds.length > 0 && { tried: [], namesPolicies: !isDefaultChoice }),
     },
     plan: until === undefined ? plan : untilSettled(plan, scenario, until),
@@ -327,8 +320,7 @@ export async function openScenarioExperiment(
     warnings,
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
-  const challenges = options.eachFailure === true && replication === undefined;
-  if (options.tryFixes !== true && options.margins !== true && !challenges && kinds.length === 0)
+  if (options.tryFixes !== true && options.margins !== true && !isAssessed && kinds.length === 0)
     return experiment;
   return {
     ...experiment,
@@ -339,34 +331,38 @@ export async function openScenarioExperiment(
     ],
     ...(!options.tryFixes && !options.margins && { followsUpInShard: "first" }),
     followUp: async (outcomes, runner, shard) => {
-      const given = [opened, { compiled, objectives }, outcomes, runner] as const;
-      const challenged = challenges && (await (await import("./challenge.js")).challengeScenario(...given));
+      const subject = { opened, compiled, objectives, outcomes };
+      // A shard has too few runs to rank the policies.
+      const result = shard ? undefined : ownResult(experiment.setup, outcomes);
+      const ranked = result && ((some?: Evidence) => resultsWith(experiment.setup, result, some).results);
+      const assessed = isAssessed ? await assessPolicies(subject, ranked, runner) : undefined;
+      const [only] = assessed ?? [];
       const improvements =
-        options.tryFixes &&
-        (await (
-          await import("./improvements.js")
-        ).tryFixes(opened, { compiled, objectives }, outcomes, {
-          ...runner,
-          ...(challenged && { challenged }),
-        }));
+        options.tryFixes && (await (await import("./improvements.js")).tryFixes(subject, only, runner));
       const margins =
         options.margins &&
-        (await (await import("./margins.js")).marginsOf(...given, challenged ? challenged.chosenRuns : []));
+        (await (await import("./margins.js")).marginsOf(subject, only?.chosenRuns ?? [], runner));
       const needs =
         survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
-      const setup = { ...experiment.setup, needs };
+      const setup = { ...experiment.setup, needs, ...(assessed && { assessed }) };
       const tried =
         kinds.length > 0 &&
-        (await tryContenders(...given, kinds, shard ? undefined : resultsOf(setup, outcomes).report));
+        (await tryContenders(subject, kinds, result && assessedResults(setup, result).report, runner));
       return {
         ...setup,
         ...(tried && { tried }),
-        ...(challenged && { challenged }),
         ...(margins && { margins }),
         ...(improvements && { improvements }),
       };
     },
   };
+}
+
+function omissionOf({ parsed }: OpenedScenario, options: ExperimentInputOptions): Omission | undefined {
+  if (options.challenge === false) return { kind: "declined" };
+  if (options.replication !== undefined) return { kind: "oneReplication" };
+  const asksForMore = options.eachFailure === true || options.survive !== undefined;
+  return isWitness(parsed.scenario) && !asksForMore ? { kind: "witness" } : undefined;
 }
 
 function checkFollowUp(
@@ -390,13 +386,14 @@ function checkFollowUp(
 function checkSurvive(
   file: string,
   { policies }: ScenarioModel,
-  { replication, eachFailure }: ExperimentInputOptions,
+  { replication, eachFailure, challenge }: ExperimentInputOptions,
 ): void {
   const errors = [
     policies.length < 2 && "expected at least two policies; for one, use seatrial plan --survive",
     file === "-" && "expected a file, got the standard input",
     replication !== undefined && "expected all replications, got only one",
     eachFailure === true && "cannot be used with --each-failure",
+    challenge === false && "cannot be used with --no-challenge",
   ].filter((error) => error !== false);
   if (errors.length > 0) throw new BadInput(errors.map((error) => `--survive: ${error}`));
 }

@@ -1,14 +1,16 @@
 /**
- * Challenges the placements of a study's variants under `--each-failure`, as `--variant` does for one.
+ * Assesses the variants of a study, as `--variant` does for one.
  *
- * Only a variant that passes its own runs needs that. A shard cannot tell which do, so it challenges its part of all
+ * Only a variant that passes its own runs needs that. A shard cannot tell which do, so it assesses its part of all
  * variants, and stores the results for `seatrial merge`.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { present } from "../../base/assert.js";
+import { type Assessment, assess, type Subject } from "../../assessment/assess.js";
+import { asCandidate, joined } from "../../assessment/candidates.js";
+import { choose } from "../../assessment/choose.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { objectivesOf } from "../../experiments/execution/study-plan.js";
+import { objectivesOf, replicationsOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { variantNamer } from "../../experiments/results/rankings.js";
@@ -19,83 +21,83 @@ import type { Shard } from "../../experiments/runner/runs.js";
 import type { MeasuredRun } from "../../experiments/statistics/summary.js";
 import { numberedRuns } from "../../outages/risks.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
-import type { ChallengedCandidate } from "./candidate-challenges.js";
-import type { ChallengedScenario } from "./challenge.js";
-import { type JudgedHead, outcomeJsonOf, requiresAnythingOf } from "./study-judgement.js";
+import { withAppliedObjectives } from "./study-failures.js";
+import { hasBounds, type JudgedHead, outcomeJsonOf } from "./study-judgement.js";
 
 export interface VariantPolicy {
   readonly variant: number;
   readonly policy: string;
 }
 
-export interface ChallengedVariant extends VariantPolicy, Omit<ChallengedScenario, "chosenRuns"> {
+export interface ChallengedVariant extends VariantPolicy, Omit<Assessment, "chosenRuns"> {
   /** What a study keeps of the runs on the worst placements of a new cluster. */
   readonly chosenRuns: readonly (MeasuredRun & Pick<StudyRun, "outcomeJson">)[];
 }
 
 /** The result lacks the variants that an interrupt has left out. */
-export async function challengeVariants(
-  { plan, openedVariant, compiledVariant }: OpenedStudy,
+export async function assessVariants(
+  opened: OpenedStudy,
   wanted: readonly VariantPolicy[],
   runner: FollowUpOptions,
 ): Promise<ChallengedVariant[]> {
-  // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengeScenario } = await import("./challenge.js");
-  const challenged: ChallengedVariant[] = [];
-  for (const { variant, policy } of wanted) {
-    const [opened, compiled] = [openedVariant(variant), compiledVariant(variant)];
-    const isOwn = ({ name }: { readonly name: string }): boolean => name === policy;
-    const { chosenRuns, ...rest } = await challengeScenario(
-      {
-        ...opened,
-        policies: opened.policies.filter(isOwn),
-        options: { ...opened.options, policy: [policy] },
-      },
-      {
-        compiled: { ...compiled, policies: compiled.policies.filter(isOwn) },
-        objectives: objectivesOf(plan, variant),
-      },
-      [],
-      runner,
-    );
-    if (runner.signal?.aborted === true) break;
-    const facts = trialFactsOf(compiled.model);
-    const failures = present(plan.separateFailures?.[variant], "the standard failures take turns");
-    const kept = numberedRuns(chosenRuns, failures, compiled.replications).map((run) => ({
-      policy,
-      replication: run.replication,
-      metrics: run.metrics,
-      facts: { hasChosenPlacement: true } as const,
-      outcomeJson: outcomeJsonOf(run, facts),
-    }));
-    challenged.push({ ...rest, variant, policy, chosenRuns: kept });
-  }
-  return challenged;
+  const assessed = await choose<VariantPolicy, ChallengedVariant>(
+    () => wanted,
+    async (one) => {
+      const subject = subjectOf(opened, one);
+      const found = await assess(subject, "candidate", runner);
+      if (found === undefined) return undefined;
+      const { model, replications } = subject.compiled;
+      const facts = trialFactsOf(model);
+      const chosenRuns = numberedRuns(found.chosenRuns, facts.separateFailures ?? [], replications).map(
+        (run) => ({
+          policy: one.policy,
+          replication: run.replication,
+          metrics: run.metrics,
+          facts: { hasChosenPlacement: true } as const,
+          outcomeJson: outcomeJsonOf(run, facts),
+        }),
+      );
+      return { ...found, ...one, chosenRuns };
+    },
+  );
+  return [...assessed.values()];
 }
 
-/** Returns what one shard challenges. */
+export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy): Subject {
+  const { plan, compiledVariant } = study;
+  const opened = withAppliedObjectives(study, variant);
+  return {
+    opened: { ...opened, options: { ...opened.options, policy: [policy] } },
+    compiled: { ...compiledVariant(variant), replications: replicationsOf(plan, variant) },
+    objectives: objectivesOf(plan, variant),
+    policy,
+  };
+}
+
+/** Returns what one shard assesses. */
 export function partOf(head: JudgedHead, { index, count }: Shard): VariantPolicy[] {
-  const all = (head.eachFailure ?? []).flatMap((_, variant) =>
+  const all = valueIndicesOf(head).flatMap((_, variant) =>
     head.policies.map((policy) => ({ variant, policy })),
   );
-  return all.filter(
-    ({ variant }, position) => position % count === index && requiresAnythingOf(head, variant),
-  );
+  return all.filter(({ variant }, position) => position % count === index && hasBounds(head, variant));
 }
 
-/** The chosen variants come first. */
-export function variantCandidates(
+/** The risks of the chosen variants come first. */
+export function joinedVariants(
   head: StudyHead,
   challenged: readonly ChallengedVariant[],
   chosen: readonly string[],
-): ChallengedCandidate[] {
+) {
   const nameOf = variantNamer(head);
-  return challenged
-    .map((one) => {
-      const policy = head.policies.length > 1 ? `-policy-${head.policies.indexOf(one.policy)}` : "";
-      return { ...one, name: nameOf(one), filePrefix: `variant-${one.variant}${policy}` };
-    })
-    .sort((a, b) => Number(chosen.includes(b.name)) - Number(chosen.includes(a.name)));
+  const isChosen = (one: VariantPolicy): number => Number(chosen.includes(nameOf(one)));
+  return joined(
+    challenged
+      .toSorted((a, b) => isChosen(b) - isChosen(a))
+      .map((one) => {
+        const policy = head.policies.length > 1 ? `-policy-${head.policies.indexOf(one.policy)}` : "";
+        return asCandidate(one, nameOf(one), `variant-${one.variant}${policy}`);
+      }),
+  );
 }
 
 export function challengeFiles(challenged: readonly ChallengedVariant[]): ResultFile[] {

@@ -49,11 +49,11 @@ export function judgeVariant(
   variant: number,
   runs: readonly Pick<StudyRun, "outcomeJson">[],
   verdicts: readonly Measurement[],
-  doubtsUnder: (failure: string) => Reason[],
+  doubtsUnder: (failure: string | undefined) => Reason[],
 ): Judgement {
   const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? [])).map((one) => ({
     ...one,
-    doubts: [...(one.doubts ?? []), ...doubtsUnder(one.failure ?? "")],
+    doubts: [...(one.doubts ?? []), ...doubtsUnder(one.hasOwnRuns ? one.failure : undefined)],
   }));
   const { result, reasons } = withDoubts(
     judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
@@ -67,11 +67,17 @@ export function judgeVariant(
 }
 
 export function hasRequirements(head: JudgedHead): boolean {
-  return valueIndicesOf(head).some((_, variant) => requiresAnythingOf(head, variant));
+  return valueIndicesOf(head).some((_, variant) => requiresAnything(requiredOf(head, variant)));
 }
 
-export function requiresAnythingOf(head: JudgedHead, variant: number): boolean {
-  return requiresAnything(requiredOf(head, variant));
+/** Whether the variant can miss something. Even a generated objective can be missed. */
+export function hasBounds(head: JudgedHead, variant: number): boolean {
+  return requiresAnything({ ...requiredOf(head, variant), areAssumed: false });
+}
+
+/** Whether a failure occurred. That is unknown for the runs of an earlier version, which stored no outcome. */
+export function mayHaveFailed(run: Pick<StudyRun, "outcomeJson">): boolean {
+  return storedOutcomes(run)?.some(({ failure }) => failure !== undefined) ?? true;
 }
 
 function requiredOf(head: JudgedHead, variant: number): Requirements {

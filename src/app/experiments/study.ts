@@ -51,28 +51,30 @@ import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
 import { combined, withDoubts } from "../../outages/judgement/judge.js";
-import { inputReasons } from "../../outages/judgement/results.js";
+import { inputReasons, stoppedDoubts } from "../../outages/judgement/results.js";
+import { type Omission, reportedFindings } from "../../outages/risks.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
+import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
-import { candidateFindings, candidateWitnesses } from "./candidate-challenges.js";
 import type { ExtendStudy } from "./confirm-winner.js";
 import { reportFile } from "./report-page.js";
 import { findSafeWinner, type TunedStudy } from "./safe-winner.js";
 import {
+  assessVariants,
   type ChallengedVariant,
   challengeFiles,
-  challengeVariants,
+  joinedVariants,
   partOf,
   readChallenges,
-  variantCandidates,
 } from "./study-challenges.js";
 import { withStandardFailures } from "./study-failures.js";
 import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
-import { summariseStudy } from "./summarise-study.js";
+import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
+import { witnessFiles } from "./witness-files.js";
 
 interface Setup extends TunedStudy {
   /** The study's file as the user named it. It is unknown when shards are merged. */
@@ -97,10 +99,18 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       choice,
       warnings,
       challenged,
+      unchallenged,
     } = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
-    const candidates = variantCandidates(head, challenged, choice.chosen);
+    const evidence = joinedVariants(head, challenged, choice.chosen);
+    const omission = omissionOf(head, setup, unchallenged.length > 0) ?? evidence?.omission;
+    // With `--each-failure`, each variant that lacks its challenge has a doubt of its own.
+    const stopped =
+      head.eachFailure || ended.some(({ status }) => status === "failed") ? [] : stoppedDoubts(omission);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
-    const judgement = withDoubts(combined([...judgements.values()]), inputReasons(head.caveats?.unmodelled));
+    const judgement = withDoubts(combined([...judgements.values()]), [
+      ...inputReasons(head.caveats?.unmodelled),
+      ...stopped,
+    ]);
     const answer = withUnmodelled(
       studyAnswer(
         { ...head, tuning, ...(hasRequirements(head) && { judgements }) },
@@ -113,7 +123,10 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const details: StudyDetails = {
       kind: "Study",
       head,
-      answer: { ...answer, ...(candidates.length > 0 && { placements: candidateFindings(candidates) }) },
+      answer: {
+        ...withLabel(answer, omission),
+        ...(evidence && { placements: reportedFindings(evidence.findings) }),
+      },
       summary,
       runs,
       verdicts,
@@ -133,7 +146,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
         ? [
             ...tuningFiles(tuning),
             reportFile(studyReport(details)),
-            ...candidateWitnesses(candidates, folder),
+            ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
           ]
         : challengeFiles(setup.challenged ?? []);
     return {
@@ -151,7 +164,8 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   },
   files(_, head) {
     const { shard, objectives = [], eachFailure = [{ objectives }] } = head as StudyHead;
-    if (shard !== undefined) return [...STUDY_TABLES, ...("eachFailure" in head ? [PLACEMENTS_FILE] : [])];
+    if (shard !== undefined)
+      return [...STUDY_TABLES, ...(isJudged(head as StudyHead) ? [PLACEMENTS_FILE] : [])];
     return [
       ...STUDY_TABLES,
       DIFFERENCES_FILE,
@@ -198,6 +212,11 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   },
 };
 
+function omissionOf(head: StudyHead, { file }: Setup, lacksSome: boolean): Omission | undefined {
+  if (isChallengeDeclined(head)) return { kind: "declined" };
+  return lacksSome ? { kind: file === undefined ? "notStored" : "stopped" } : undefined;
+}
+
 export async function openStudyExperiment(
   file: string,
   options: ScenarioOptions,
@@ -218,6 +237,7 @@ export async function openStudyExperiment(
   const given = {
     "each-failure": eachFailure || undefined,
     "published-rates": publishedRates || undefined,
+    "no-challenge": options.challenge === false || undefined,
     seed,
     replications: replications?.toString(),
     horizon: horizon === undefined ? undefined : formatDuration(horizon),
@@ -245,18 +265,19 @@ export async function openStudyExperiment(
       plan: studyRunPlan(longer),
     };
   };
+  const isAssessed = isJudged(plan) && opened.hasFailures && options.challenge !== false;
   return {
     kind: STUDY,
     head,
     setup,
     plan: runPlan,
     ...(plan.tunedAxes && { followUpFiles: [CONFIRMATION_FILE, TUNED_FILE, LOSSES_FILE] }),
-    ...(eachFailure && { followsUpInShard: "each" }),
-    ...((eachFailure || plan.tunedAxes) && {
+    ...(isAssessed && { followsUpInShard: "each" }),
+    ...((isAssessed || plan.tunedAxes) && {
       followUp: async (outcomes, runner, shard) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");
         const wanted = shard ? partOf(head, shard) : summariseStudy(head, ended).unchallenged;
-        const challenged = await challengeVariants(opened, wanted, runner);
+        const challenged = isAssessed ? await assessVariants(opened, wanted, runner) : [];
         if (shard || !plan.tunedAxes) return { ...setup, challenged };
         const tuned = await findSafeWinner(
           opened,

@@ -24,10 +24,17 @@ import {
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { fails, type Judgement, ofCandidate, withDoubts } from "../../outages/judgement/judge.js";
+import { RUN_ERROR } from "../../outages/judgement/results.js";
 import { type PlacementFindings, placementDoubts } from "../../outages/risks.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import type { ChallengedVariant, VariantPolicy } from "./study-challenges.js";
-import { type JudgedHead, judgeVariant, requiresAnythingOf, storedOutcomes } from "./study-judgement.js";
+import {
+  hasBounds,
+  type JudgedHead,
+  judgeVariant,
+  mayHaveFailed,
+  storedOutcomes,
+} from "./study-judgement.js";
 
 type JudgedRun = ChallengedVariant["chosenRuns"][number];
 
@@ -48,7 +55,7 @@ export function summariseStudy(
   readonly judgements: ReadonlyMap<string, Judgement>;
   readonly choice: VariantChoice;
   readonly warnings: readonly string[];
-  /** The variants that pass their own runs under `--each-failure`, by whether `available` has them. */
+  /** The variants that pass their own runs, by whether `available` has them. */
   readonly challenged: readonly ChallengedVariant[];
   readonly unchallenged: readonly VariantPolicy[];
 } {
@@ -95,11 +102,12 @@ export function summariseStudy(
         );
       };
       let judgement = judged();
-      if (plan.eachFailure !== undefined && requiresAnythingOf(plan, variant) && !fails(judgement)) {
+      if (hasBounds(plan, variant) && !fails(judgement) && ofVariant.some(mayHaveFailed)) {
         const challenge = challenges.get(variant)?.find(isOwn);
         if (challenge === undefined) {
           unchallenged.push({ variant, policy });
-          judgement = withDoubts(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
+          if (plan.eachFailure !== undefined && !isChallengeDeclined(plan))
+            judgement = withDoubts(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
         } else {
           challenged.push(challenge);
           counted.push(...challenge.chosenRuns);
@@ -107,7 +115,7 @@ export function summariseStudy(
           judgement = judged(challenge.findings);
         }
       }
-      const errors = withErrors.has(name) ? [{ kind: "runError", of: "cluster" } as const] : [];
+      const errors = withErrors.has(name) ? [RUN_ERROR] : [];
       judgements.set(name, ofCandidate(withDoubts(judgement, errors), name));
     }
     ofVariant = [];
@@ -149,6 +157,10 @@ export function summariseStudy(
     challenged,
     unchallenged,
   };
+}
+
+export function isChallengeDeclined({ inputs }: StudyHead): boolean {
+  return "no-challenge" in inputs.overrides;
 }
 
 function variantVerdicts(plan: StudyHead, variant: number, runs: readonly JudgedRun[]): Verdict[] {

@@ -1,9 +1,10 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
 
 import { parseDuration } from "../../base/units/time.js";
+import { evaluateInMemory } from "../../experiments/execution/in-memory.js";
 import type { Evaluation, Experiment } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { type RunProgress, runPlan } from "../../experiments/runner/runner.js";
+import type { RunProgress } from "../../experiments/runner/runner.js";
 import { type ExperimentDetails, openExperiment } from "../experiments/open.js";
 import { changedFolder } from "./changed-scenario.js";
 import type { Change } from "./changes.js";
@@ -67,7 +68,6 @@ async function run(
   { workers, onProgress }: EngineOptions,
 ): Promise<Evaluated> {
   const experiment = await openFolder(folder, choice);
-  const { kind, head, setup, plan, source, warnings } = experiment;
   const step = choice.eachFailure === true ? "Simulating each failure" : "Simulating";
   onProgress(step, 0);
   const report = ({ finished, total, running = 0 }: RunProgress): void =>
@@ -75,21 +75,17 @@ async function run(
       total === 1 ? step : `${step}: ${finished} of ${total} runs finished`,
       (finished + running) / total,
     );
-  const outcomes = await runPlan(plan, { workers, onProgress: report, onRunning: report });
-  for (const outcome of outcomes) {
-    if (outcome.status !== "failed") continue;
-    const { repeat, error } = kind.describeFailure(setup, outcome, head);
-    throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
-  }
-  const challenges = head.kind !== "Study" && experiment.followUp !== undefined;
-  if (challenges) onProgress("Trying other placements", 1);
-  const challenged = challenges ? await experiment.followUp?.(outcomes, { workers }) : undefined;
-  const evaluation = kind.evaluate(challenged ?? setup, outcomes, head);
-  const read = new Set(source.files.map((path) => normalize(path)));
+  const evaluation = await evaluateInMemory(experiment, {
+    workers,
+    onProgress: report,
+    progressOf: () => {
+      onProgress("Trying other placements", 1);
+      return () => {};
+    },
+  });
+  const read = new Set(experiment.source.files.map((path) => normalize(path)));
   return {
-    details: evaluation.details,
-    verdicts: evaluation.verdicts,
-    warnings: [...new Set([...warnings, ...evaluation.warnings])],
+    ...evaluation,
     folder: { ...folder, files: folder.files.filter(({ path }) => read.has(path)) },
   };
 }

@@ -1,11 +1,15 @@
 /** Finds the cheapest design that passes its trials, and also holds on the other placements of a new cluster. */
 
+import { choose } from "../../assessment/choose.js";
 import { present } from "../../base/assert.js";
+import type { Risk } from "../../outages/risks.js";
 import { decidingMisses, type PlanRisks } from "../risks.js";
+import type { Design } from "./design.js";
 import type { Assessment, DesignSearch, SearchResult } from "./search.js";
 import { LAST_STAGE } from "./trial-runner.js";
 
-export type ChallengeDesign = (design: Assessment) => Promise<PlanRisks>;
+/** Returns the risks for which a design fails. */
+export type ScreenDesign = (design: Assessment) => Promise<readonly Risk[]>;
 
 /** Each needs all stages of its trials, and a weakness of the manifests is often common to all designs. */
 const CHALLENGED_MAX = 4;
@@ -13,35 +17,48 @@ const CHALLENGED_MAX = 4;
 /** If none of the challenged designs holds, the cheapest is the answer, with its risks. */
 export async function challengedChoice(
   search: DesignSearch,
-  challenge: ChallengeDesign,
-): Promise<SearchResult & { readonly placements?: PlanRisks }> {
-  let first: { readonly best: Assessment; readonly placements: PlanRisks } | undefined;
-  let all: SearchResult["all"] = [];
-  for (let count = 0; count < CHALLENGED_MAX; count++) {
-    const found = await search.cheapest(search.goal.objectives, LAST_STAGE);
-    const { best } = found;
-    if (best === undefined && first === undefined) return found;
-    if (best === undefined) break;
-    const placements = await challenge(best);
-    const risk = placements.risks.find((one) => decidingMisses(one).length > 0);
-    if (risk === undefined) return { ...found, placements };
-    first ??= { best, placements };
-    search.refuted.set(best.design, risk);
-    all = found.all.map((one) => search.unlessRefuted(one));
-  }
-  const { best, placements } = present(first, "a design was challenged");
+  challenge: (design: Assessment) => Promise<PlanRisks | undefined>,
+): Promise<SearchResult & { readonly placements?: PlanRisks | undefined }> {
+  const cheapest = () => search.cheapest(search.goal.objectives, LAST_STAGE);
+  const first = await cheapest();
+  let found = first;
+  const assessed = await choose<Design, PlanRisks>(
+    async ({ size }) => {
+      if (size >= CHALLENGED_MAX) return [];
+      if (found.best && search.refuted.has(found.best.design)) {
+        const next = await cheapest();
+        if (next.best !== undefined) found = next;
+      }
+      return found.best ? [found.best.design] : [];
+    },
+    async (design) => {
+      const placements = await challenge(present(found.best, "a contender is the cheapest design"));
+      const risk = placements?.risks.find((one) => decidingMisses(one).length > 0);
+      if (risk !== undefined) search.refuted.set(design, risk);
+      return placements;
+    },
+  );
+  const holds = found.best !== undefined && !search.refuted.has(found.best.design);
+  const best = holds ? found.best : first.best;
+  if (best === undefined) return first;
+  const placements = assessed.get(best.design);
+  if (holds) return { ...found, placements };
   search.refuted.delete(best.design);
-  return { best, placements, all: all.map((one) => (one.design === best.design ? best : one)) };
+  return {
+    best,
+    placements,
+    all: found.all.map((one) => (one.design === best.design ? best : search.unlessRefuted(one))),
+  };
 }
 
 /** A design that is shown beside the answer must not pass by a lucky placement either. */
 export async function challenged(
   one: Assessment,
   search: DesignSearch,
-  challenge: ChallengeDesign,
+  screen: ScreenDesign,
 ): Promise<Assessment> {
   if (one.result === "passes" && !search.refuted.has(one.design)) {
-    const risk = (await challenge(one)).risks.find((found) => decidingMisses(found).length > 0);
+    const [risk] = await screen(one);
     if (risk !== undefined) search.refuted.set(one.design, risk);
   }
   return search.unlessRefuted(one);

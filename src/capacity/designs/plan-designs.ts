@@ -9,6 +9,7 @@ import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { choose } from "../../experiments/statistics/choice.js";
 import { judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
+import type { Omission as ChallengeOmission } from "../../outages/risks.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
@@ -18,16 +19,17 @@ import { peakAssumptions } from "../peak-traffic.js";
 import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
+  omissionIn,
   type PlanExecution,
   type PlanOptions,
   PlanStopped,
   SEARCH_OPTIONS,
 } from "../plan-options.js";
-import { challengePlanned, type PlanRisks } from "../risks.js";
+import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.js";
 import { atPeakTraffic } from "../variant.js";
 import { type Basis, basisOf } from "./basis.js";
 import type { Omission } from "./candidates.js";
-import { type ChallengeDesign, challenged, challengedChoice } from "./challenged-choice.js";
+import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.js";
 import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
@@ -71,6 +73,7 @@ export interface DesignPlan {
   readonly planned: PlannedDesign | undefined;
   /** What other placements in the answer show. */
   readonly placements: PlanRisks | undefined;
+  readonly omission: ChallengeOmission | undefined;
   /** What the known fixes reach on the answer, or on the nearest design, and the file that has them. */
   readonly improvement: Improvement | undefined;
   readonly improved: PlannedDesign | undefined;
@@ -162,11 +165,10 @@ async function planFor(
   const fileOf = (one: Assessment | undefined, name: string) =>
     one?.nodes && plannedDesign(scenarioOf(one.design, one.nodes, basis, goal), basis, goal, folder, name);
   const context = { opened: basis.opened, folder: planFolder, execution };
+  const plannedFor = async (one: Assessment) =>
+    present(await fileOf(one, PLAN_FILES.planned), "a design that passes has nodes");
   const { best, all, placements } = await challengedChoice(search, async (one) =>
-    challengePlanned(
-      present(await fileOf(one, PLAN_FILES.planned), "a design that passes has nodes"),
-      context,
-    ),
+    challengePlanned(await plannedFor(one), context),
   );
   const planned = await fileOf(best, PLAN_FILES.planned);
   const untested = compileObjectives(
@@ -191,21 +193,8 @@ async function planFor(
   const found = best ? [] : await conflictIn(search, searchWithout);
   const stricter = tradeOffs.flatMap((one) => one.stricter?.assessment ?? []);
   onPhase?.("Comparing the layouts");
-  const { designs, shown } = await comparedByLayout(
-    search,
-    basis,
-    best,
-    [...all, ...stricter],
-    async (one) => {
-      const { text, options } = present(
-        await fileOf(one, PLAN_FILES.planned),
-        "a design that passes has nodes",
-      );
-      return challengePlanned(
-        { text, options: { ...options, replications: 1 } },
-        { ...context, isSideQuestion: true },
-      );
-    },
+  const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter], async (one) =>
+    refutingRisks(await plannedFor(one), context),
   );
   const conflict = best ? [] : await explained(found, search, { designs, shown });
   onPhase?.(best ? "Improving the answer" : "Improving the nearest design");
@@ -235,6 +224,7 @@ async function planFor(
     doubts: best ? doubtsAbout(best.trials, goal) : [],
     planned,
     placements,
+    omission: omissionIn(basis.opened.options),
     improvement,
     improved: await fileOf(improvement?.reached?.assessment, PLAN_FILES.improved),
   };
@@ -260,7 +250,7 @@ async function comparedByLayout(
   basis: Basis,
   best: Assessment | undefined,
   assessed: readonly Assessment[],
-  challenge: ChallengeDesign,
+  screen: ScreenDesign,
 ): Promise<Pick<DesignPlan, "designs" | "shown">> {
   const { goal } = search;
   const known = new Map<Design, Assessment>();
@@ -282,7 +272,7 @@ async function comparedByLayout(
         : await challenged(
             await search.completed(chosen, goal.places.length > 0 ? "sites" : COMPARED_STAGE),
             search,
-            challenge,
+            screen,
           );
     known.set(assessment.design, assessment);
     shown.push({ assessment, model: await modelOf(assessment, basis, goal) });

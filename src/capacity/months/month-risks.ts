@@ -1,10 +1,10 @@
 /** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
 import { least } from "d3-array";
+import { asCandidate, joinedFindings } from "../../assessment/candidates.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
-import { groupedBy, sumOf } from "../../base/units/lists.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { ofCandidate } from "../../challenges/witness.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { type ChallengeContext, decidingMisses, type PlanRisks } from "../risks.js";
 import type { Proof } from "../verifier.js";
@@ -30,14 +30,13 @@ export function extremeMonths(months: readonly number[], timeline: Timeline): nu
   return chosen;
 }
 
-/** History takes most of the time and adds no nodes, so only the extreme months get it. */
 export function challengeContextIn(
   month: number,
   months: readonly number[],
   timeline: Timeline,
   context: ChallengeContext,
 ): ChallengeContext {
-  return { ...context, skipsHistory: !extremeMonths(months, timeline).includes(month) };
+  return { ...context, depth: extremeMonths(months, timeline).includes(month) ? "plan" : "planWhenNew" };
 }
 
 /** Explains a missed objective in a month whose low load leaves a workload with a single replica. */
@@ -72,25 +71,22 @@ export function monthlyRisks(
     .map(([month, found]): PlanRisks => {
       if (month === peak) return found;
       const name = `the load of ${start === undefined ? `month ${month}` : monthText(start + month - 1)}`;
-      return {
-        ...found,
-        risks: found.risks.map((risk) => ofCandidate(risk, name, `month-${month}`)),
-        bases: Object.fromEntries(Object.values(found.bases).map((base) => [name, base])),
-      };
+      const { findings, bases } = asCandidate(
+        { findings: found, bases: found.bases },
+        name,
+        `month-${month}`,
+      );
+      return { ...findings, bases };
     })
     .sort((a, b) => WORST_FIRST.indexOf(a.inNewCluster) - WORST_FIRST.indexOf(b.inNewCluster));
-  const bySubject = groupedBy(
-    parts.flatMap(({ risks }) => risks),
-    ({ of }) => of,
-  );
+  const all = joinedFindings(parts);
+  const bySubject = groupedBy(all.risks, ({ of }) => of);
   return {
     ...present(parts[0], "a month was challenged"),
-    samples: sumOf(parts, ({ samples }) => samples),
-    simulations: sumOf(parts, ({ simulations }) => simulations),
+    ...all,
     risks: [...bySubject.values()].flatMap(
       (own) => own.find((risk) => decidingMisses(risk).length > 0) ?? own.slice(0, 1),
     ),
-    untried: parts.flatMap(({ untried }) => untried),
     bases: Object.fromEntries(parts.flatMap(({ bases }) => Object.entries(bases))),
   };
 }

@@ -25,7 +25,9 @@ export interface ScenarioOptions {
    * centre. `replications` then counts the runs of each failure.
    */
   readonly eachFailure?: boolean;
-  /** It affects only the exit code. An experiment that looks for no risks refuses it. */
+  /** If false, only the scenario's own runs are judged, and the answer is no PASS. Default: true. */
+  readonly challenge?: boolean;
+  /** It affects only the exit code. */
   readonly failOnRisk?: boolean;
   /** With `eachFailure`: gives the published rates to the failures for which the scenario has none. */
   readonly publishedRates?: boolean;

@@ -138,6 +138,7 @@ function overridesOf(
     ["variant", variantOf?.variant.toString()],
     ["each-failure", options.eachFailure || undefined],
     ["published-rates", options.publishedRates || undefined],
+    ["no-challenge", options.challenge === false || undefined],
     ["seed", seed],
     ["replications", replications?.toString()],
     ["replication", replication?.toString()],

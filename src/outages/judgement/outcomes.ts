@@ -51,7 +51,12 @@ export function outcomesOf(
           ({ kind }) => kind !== "noFailure",
         ),
         ...(sources.placements
-          ? placementDoubts(sources.placements, policy, measured.failure, verdicts)
+          ? placementDoubts(
+              sources.placements,
+              policy,
+              separateFailures.length > 1 ? measured.failure : undefined,
+              verdicts,
+            )
           : []),
       ]),
       harms: harmsIn(runs, measured, sources),

@@ -89,7 +89,7 @@ interface Details {
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };
   /** `secondsAnyway` is its length, if no failure caused it. */
   uncoveredOutage: { readonly workloads: readonly string[]; readonly secondsAnyway?: number };
-  /** Without `variant`, the failures have random times. */
+  /** Without `variant`, the challenge was interrupted. */
   unchallenged: { readonly variant?: number };
   overload: { readonly seconds: number };
   /**

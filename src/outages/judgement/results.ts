@@ -1,10 +1,13 @@
 /** Judges the results of a scenario: each policy, each objective, and the whole. */
+import { assert } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
+import type { Omission } from "../risks.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import type { TrialFacts } from "../trial-facts.js";
 import {
   combined,
+  fails,
   type Judgement,
   type Measurement,
   type Outcome,
@@ -16,18 +19,29 @@ import type { Reason } from "./reasons.js";
 import { type Requirements, requirementsOf } from "./requirements.js";
 
 export function judgeResults(results: ScenarioResults, isChoiceDoubtful = false): Judgement {
-  const { policies, failedRuns = [], unmodelled } = results;
+  const { policies, failedRuns = [], unmodelled, omission, placements } = results;
   const parts = policies.map((policy) =>
     policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
   );
-  return withDoubts(combined(parts), [
-    ...(failedRuns.length > 0 ? [{ kind: "runError", of: "cluster" } as const] : []),
+  const whole = combined(parts);
+  assert(
+    fails(whole) || failedRuns.length > 0 || !placements?.searches?.some(({ missed }) => missed),
+    "the challenge leaves out only objectives that are missed",
+  );
+  return withDoubts(whole, [
+    ...(failedRuns.length > 0 ? [RUN_ERROR] : stoppedDoubts(omission)),
     ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
     ...inputReasons(unmodelled),
   ]);
 }
 
+export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
 export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
+
+/** A challenge that was interrupted must not look like one that found nothing. */
+export function stoppedDoubts(omission: Omission | undefined): Reason[] {
+  return omission?.kind === "stopped" ? [{ kind: "unchallenged", of: "cluster" }] : [];
+}
 
 export function unmodelledDoubts(unmodelled: readonly Unmodelled[] = []): Reason[] {
   return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];

@@ -61,7 +61,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
     kind: "plan",
     name: basis.model.name,
     verdict: {
-      status: designStatus(plan),
+      ...designStatus(plan),
       question: "Which is the cheapest design that meets the objectives?",
       headline: verdict.join(" "),
       detail: "",

@@ -10,6 +10,7 @@ import type { Assessment } from "../../capacity/designs/search.js";
 import type { Alternative } from "../../capacity/designs/trade-offs.js";
 import { addedLatencyText } from "../added-latency.js";
 import { conditionText, untriedWarnings } from "../plan/risks.js";
+import { omissionSentence } from "../summary/omissions.js";
 import { assumptionsOf, unsearchedTexts, warningsOf } from "./caveats.js";
 import { changesFromToday, storeTexts } from "./changes.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
@@ -49,7 +50,11 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   const model = shown.find(({ assessment }) => assessment === best)?.model;
   return {
     verdict: best ? [choiceText({ ...plan, best })] : conflictTexts(plan),
-    warnings: [...warningsOf(plan), ...untriedWarnings(plan.placements)],
+    warnings: [
+      ...warningsOf(plan),
+      ...untriedWarnings(plan.placements),
+      ...(best && plan.omission ? [omissionSentence(plan.omission)] : []),
+    ],
     table: designTable(plan),
     reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,

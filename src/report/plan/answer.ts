@@ -1,11 +1,13 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
+import type { Label } from "../../assessment/label.js";
 import type { TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { planDoubts, planStatus } from "../../capacity/status.js";
 import type { Note, VerdictData } from "../data/report.js";
+import { omissionSentence } from "../summary/omissions.js";
 import { planDoubtSentences } from "../summary/reason-text.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { drainSavingText } from "./drain-saving.js";
@@ -43,9 +45,7 @@ export interface SearchAnswer {
   readonly context: readonly Note[];
 }
 
-export interface PlanAnswer
-  extends SearchAnswer,
-    Pick<VerdictData, "status" | "label" | "question" | "assumptions"> {
+export interface PlanAnswer extends SearchAnswer, Label, Pick<VerdictData, "question" | "assumptions"> {
   /** Whether the plan was confirmed, and the command that tests it. */
   readonly checks: readonly Note[];
   readonly questions: readonly PlanBlock[];
@@ -66,9 +66,11 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     isConfirmed && setAside.length > 0
       ? ` That leaves out the missed ${setAside.length === 1 ? "objective" : "objectives"}.`
       : "";
+  const unchallenged =
+    confirmation !== undefined && plan.omission ? ` ${omissionSentence(plan.omission)}` : "";
   const check: Note = {
-    text: (confirmation ?? NOT_SIMULATED) + exception + headroomText(plan),
-    health: isConfirmed && exception === "" ? "ok" : "degraded",
+    text: (confirmation ?? NOT_SIMULATED) + exception + unchallenged + headroomText(plan),
+    health: isConfirmed && exception + unchallenged === "" ? "ok" : "degraded",
   };
   const isOfPools = plan.kind === "multiPool";
   return {

@@ -18,6 +18,7 @@ import type { Counts } from "../../placement/pools/counts.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import { objectiveSubject } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";
+import { riskClause } from "../risk-text.js";
 import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { autoscalerWarnings } from "./autoscalers.js";
@@ -54,10 +55,18 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: bo
   };
 }
 
-/** Only placement has checked today's nodes. That says nothing if a simulation has rejected as many. */
-function todayNotes({ plan, proofs, now }: MultiPoolReport, terms: Terms, isRefuted: boolean): Note[] {
+/** That the pods fit on today's nodes says nothing if a simulation has rejected as many. */
+function todayNotes(
+  { plan, proofs, now, riskToday }: MultiPoolReport,
+  terms: Terms,
+  isRefuted: boolean,
+): Note[] {
   if (!plan.now.fits)
     return [{ text: `The current nodes are not enough: ${shortfallText(plan.now, terms)}.` }];
+  if (riskToday !== undefined && !isRefuted)
+    return [
+      { text: `The current nodes have the capacity, but can miss an objective: ${riskClause(riskToday)}.` },
+    ];
   const hasMore = (counts: Counts): boolean =>
     Object.entries(now).some(([pool, count]) => count > (counts[pool] ?? 0));
   const isInDoubt = isRefuted || proofs.some(({ met, counts }) => !met && !hasMore(counts));

@@ -2,7 +2,7 @@
 
 import { listText, nameText } from "../../base/words.js";
 import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
-import { reportedRisk } from "../../outages/risks.js";
+import { reportedFindings } from "../../outages/risks.js";
 import { reasonSentence } from "../summary/reason-text.js";
 
 /** For example `only with the fix for shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
@@ -22,6 +22,7 @@ export function untriedWarnings(placements: PlanRisks | undefined): string[] {
 }
 
 /** The key `placements` of plan.json. */
-export function placementsJson({ bases: _, risks, ...findings }: PlanRisks) {
-  return { ...findings, risks: risks.map(reportedRisk) };
+export function placementsJson(placements: PlanRisks) {
+  const { inNewCluster, needMoreNodes } = placements;
+  return { ...reportedFindings(placements), inNewCluster, needMoreNodes };
 }

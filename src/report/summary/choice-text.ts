@@ -395,6 +395,7 @@ export function openingOf({
   ]);
   return {
     verdict: {
+      ...verdict,
       ...verdictOf(status, [...opening]),
       ...(label === undefined ? failLabel(missing, figures.length) : { label }),
     },

@@ -148,7 +148,7 @@ function clauseOf(reason: Reason): string {
       return `${name} can have a worse placement than was simulated${when}; require its spread`;
     case "unchallenged":
       return reason.variant === undefined
-        ? "No worse placement was tried under the failures with random times; add --each-failure"
+        ? "The search for a worse placement did not finish"
         : `The placements were not challenged; add --variant ${reason.variant} to look for a worse one`;
     case "missedRuns":
       return `${objective} is missed in some runs${when}`;

@@ -7,7 +7,7 @@ import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
 import { fails, isMissed, REQUEST_METRICS, reliesOn } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
-import { isChosen, reportedRisk } from "../../outages/risks.js";
+import { isChosen, reportedFindings } from "../../outages/risks.js";
 import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf } from "../incidents.js";
@@ -18,6 +18,7 @@ import type { FactSources } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
 import { openedWith, withFailedRuns } from "./failed-runs.js";
 import { objectiveResults, worstVerdict } from "./objectives.js";
+import { withLabel } from "./omissions.js";
 import { findingsOf, statedSentences } from "./prose.js";
 import { scenarioVerdict } from "./scenario-verdict.js";
 import { failureRows, isHarmed, serviceRows } from "./services.js";
@@ -64,13 +65,10 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     policies,
     objectiveResults(verdicts, input),
   );
-  const risks = (input.placements?.risks ?? [])
-    .filter(({ policy }) => input.policies.includes(policy))
-    .map(reportedRisk);
   const summary = {
     ...verdict,
     judgement,
-    ...(input.placements && { placements: { ...input.placements, risks } }),
+    ...(input.placements && { placements: reportedFindings(input.placements) }),
     question,
     rankings,
     ...(answer.choice && { choice: answer.choice }),
@@ -98,7 +96,8 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     ).concat(fails(judgement) || reliesOn(judgement, "unlimitedPods") ? [] : busyAssumptions(input)),
   };
   const { unmodelled } = input;
-  return withFailedRuns(openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled)), input);
+  const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
+  return withLabel(withFailedRuns(qualified, input), input.omission);
 }
 
 /** `inputs` has the runs of each failure. */

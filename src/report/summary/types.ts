@@ -22,8 +22,10 @@ import type { RankedFact } from "./facts/table.js";
 
 export interface Headline {
   readonly status: Status;
-  /** Replaces the status where it is shown, if that concerns only some of the candidates. */
+  /** Replaces the status where it is shown, if that concerns only some of the candidates, or was not challenged. */
   readonly label?: string;
+  /** False if a placement that was not tried could change the status. An EtcdStudy has no placements. */
+  readonly challenged?: boolean;
   /** One short sentence that answers the question. */
   readonly headline: string;
   /** The sentences that support the headline, or "". */
@@ -49,6 +51,8 @@ export interface Answer {
   readonly unmodelled?: readonly Unmodelled[];
   /** Set if the placements were challenged. */
   readonly placements?: ReportedFindings;
+  /** The sentence of the verdict that says why they were not. */
+  readonly unchallenged?: string;
 }
 
 export interface Summary extends Answer {

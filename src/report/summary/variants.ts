@@ -194,12 +194,6 @@ export function layoutsAnswer(
     0,
     ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
   );
-  const isSampled = ranking.chosen.every(({ cells }) =>
-    cells.every(({ result }) => result.placements !== undefined),
-  );
-  // The search leaves out failures with random times, and older shards lack it.
-  if (ranking.passes && ranking.hasObjectives && !view.isEachFailure && !isSampled)
-    sentences.push("Other placements of the pods were not tried; add --each-failure.");
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
   const label = fails(judgement) && failLabel(missing, view.layouts.length);

@@ -98,6 +98,7 @@ export function summaryParagraphs(
   const { sentences, reasons, notes } = fittingOpening(summary, width);
   const caveats = [
     [whole(0, showAll ? [] : prose(unmodelledSentences(summary.unmodelled ?? [])))],
+    [whole(0, showAll || summary.unchallenged === undefined ? [] : prose([summary.unchallenged]))],
     [whole(0, prose([...disasterCaveats(summary), ...deciding]))],
     [whole(0, prose(selectionSentences(table ?? {})))],
   ];
@@ -154,7 +155,9 @@ export function summaryParagraphs(
     course === table?.failures[0] &&
     course.timeline?.stages.length !== 0 &&
     !course.missed.includes("rto");
-  const verdict = showAll ? summary.verdict : verdictOf(summary.verdict.status, sentences);
+  const verdict = showAll
+    ? summary.verdict
+    : { ...summary.verdict, ...verdictOf(summary.verdict.status, sentences) };
   const expiries = summary.facts.filter(({ kind }) => kind === "expiry").slice(0, showAll ? undefined : 1);
   const findings = summary.facts.filter(
     ({ kind, isFinding, isStated, warns, diagnosis, explainsLabel }) =>
@@ -250,11 +253,15 @@ function assumptionSection(assumptions: Summary["assumptions"], width: number, s
   return forms.filter(({ lines }, index) => index === 0 || lines.length <= PARAGRAPH_LINES);
 }
 
-export function verdictLines({ status, label: own, headline, detail }: Headline, width: number): Line[] {
+export function verdictLines(
+  { status, label: own, challenged, headline, detail }: Headline,
+  width: number,
+): Line[] {
   const line = proseWidth(width);
   if (status === "none")
     return [...styledLines(wrapped(headline, line, "  "), "bold"), ...wrapped(detail, line, "  ")];
-  const label = { text: `${own ?? STATUS_LABELS[status]}  `, style: STATUS_STYLES[status] };
+  const style = status === "pass" && challenged === false ? "bold" : STATUS_STYLES[status];
+  const label = { text: `${own ?? STATUS_LABELS[status]}  `, style };
   return [
     ...labelledLines(label, { text: headline, style: "bold" }, line),
     ...labelledLines({ text: " ".repeat(label.text.length) }, { text: detail }, line),

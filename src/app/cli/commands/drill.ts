@@ -4,29 +4,30 @@ import type { Command } from "commander";
 import { withProgram } from "../../../base/command-line.js";
 import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
-import { fails, statusOf } from "../../../outages/judgement/judge.js";
+import { fails } from "../../../outages/judgement/judge.js";
 import {
   STAGES_FILE,
   stagesTable,
   unexplainedTexts,
   unreproducedTexts,
-  verdictSentences,
 } from "../../../report/drill/comparison.js";
 import { SHEET_FILE } from "../../../report/drill/sheet.js";
 import { SHEET_PAGE } from "../../../report/drill/sheet-html.js";
 import { comparisonLines, sheetLines } from "../../../report/terminal/drill.js";
 import { commandLines } from "../../../report/terminal/wrap.js";
-import { compareDrill, type DrillOptions, writeSheet } from "../../experiments/drill.js";
+import {
+  compareDrill,
+  DRILL_RUNS,
+  DRILL_RUNS_MAX,
+  type DrillOptions,
+  writeSheet,
+} from "../../experiments/drill.js";
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, type OutputOptions, poolOf, type WorkerOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
 type Options = DrillOptions & WorkerOptions & OutputOptions;
-
-const RUNS = 5;
-/** The event logs of all runs are kept in memory. */
-const RUNS_MAX = 100;
 
 const EXAMPLES = `
 Examples:
@@ -57,7 +58,11 @@ export function addDrillCommand(program: Command, run: Run): void {
     .option("--after <file>", "the later output of kubectl get nodes,pods -A -o yaml")
     .option("--began <time>", "when the failure began, e.g. 2027-03-01T22:15:00Z")
     .option("--seed <text>", "random seed, in place of the scenario's")
-    .addOption(wholeNumber("--replications <n>", "runs behind the expected times", 1, RUNS_MAX).default(RUNS))
+    .addOption(
+      wholeNumber("--replications <n>", "runs behind the expected times", 1, DRILL_RUNS_MAX).default(
+        DRILL_RUNS,
+      ),
+    )
     .option("--out <folder>", "folder for the files (default: results/<name>-drill)")
     .option("--details", "print every stage")
     .option("--json", "print the result as JSON");
@@ -73,14 +78,10 @@ export function addDrillCommand(program: Command, run: Run): void {
 }
 
 async function showSheet(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const { began, seed, replications, out, json, details = false } = options;
+  const { began, json, details = false } = options;
   if (began !== undefined)
     throw new BadInput(["--began: expected --measured, --cluster-events or --after as well"]);
-  const { sheet, folder, command } = await writeSheet(file, options, [
-    ...(seed === undefined ? [] : ["--seed", seed]),
-    ...(replications === RUNS ? [] : ["--replications", String(replications)]),
-    ...(out === undefined ? [] : ["--out", out]),
-  ]);
+  const { sheet, folder, command } = await writeSheet(file, options);
   const { width, program } = terminal;
   const footer = [
     `To print, with when to abort and how to undo it: ${join(folder, SHEET_PAGE)}`,
@@ -93,11 +94,15 @@ async function showSheet(file: string, options: Options, terminal: Terminal): Pr
 }
 
 async function showComparison(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const { comparison, folder } = await compareDrill(file, options);
+  const {
+    verdict: { status, text },
+    comparison,
+    folder,
+  } = await compareDrill(file, options);
   const { judgement, prediction, unexpected, calibrations, notes } = comparison;
   if (options.json) {
     const { header, rows } = stagesTable(comparison);
-    const verdict = { status: statusOf(judgement), text: verdictSentences(comparison).join(" ") };
+    const verdict = { status, text };
     const stages = rows.map((row) => Object.fromEntries(header.map((column, index) => [column, row[index]])));
     const findings = {
       unexpected,

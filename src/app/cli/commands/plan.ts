@@ -23,6 +23,7 @@ import { openReport } from "../open-page.js";
 import {
   addStudyOptions,
   failOnRiskOption,
+  noChallengeOption,
   openOption,
   parseFraction,
   poolOf,
@@ -194,6 +195,7 @@ export function addPlanCommand(program: Command, run: Run): void {
       ),
     )
     .addOption(failOnRiskOption().conflicts("simulate"))
+    .addOption(noChallengeOption())
     .option("--out <dir>", "folder for the results (default: results/NAME-plan)")
     .option("--resume", "keep the simulations that finished before the same command was stopped or killed")
     .addOption(openOption());

@@ -1,19 +1,19 @@
 /** Turns a scenario that a plan simulated into a file of its results folder, which `seatrial run` accepts. */
 
-import type { TopologyTerms } from "../base/topology-terms.js";
-import { formatDuration } from "../base/units/time.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { writtenSnapshot } from "../experiments/input/written-manifests.js";
-import { type PortableScenario, portableText } from "../experiments/results/portable-scenario.js";
-import { Problems } from "../kube/read/problems.js";
-import { generatedDocument } from "../kube/read/yaml-document.js";
-import { withExplicitLoad } from "../scenario/compile/compile.js";
-import { DEFAULT_POLICY } from "../scenario/compile/policies.js";
-import { objectivesWithoutReplacedNames } from "../scenario/failure-classes.js";
-import { rulesForReducedCopy } from "../scenario/init/derived-rules.js";
-import { clusterFacts } from "../scenario/init/facts.js";
-import { reducedManifests } from "../scenario/init/piped.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { TopologyTerms } from "../../base/topology-terms.js";
+import { formatDuration } from "../../base/units/time.js";
+import { Problems } from "../../kube/read/problems.js";
+import { generatedDocument } from "../../kube/read/yaml-document.js";
+import { withExplicitLoad } from "../../scenario/compile/compile.js";
+import { DEFAULT_POLICY } from "../../scenario/compile/policies.js";
+import { objectivesWithoutReplacedNames } from "../../scenario/failure-classes.js";
+import { rulesForReducedCopy } from "../../scenario/init/derived-rules.js";
+import { clusterFacts } from "../../scenario/init/facts.js";
+import { reducedManifests } from "../../scenario/init/piped.js";
+import type { ScenarioFields } from "../../scenario/schema/scenario.js";
+import { type PortableScenario, portableText } from "../results/portable-scenario.js";
+import type { OpenedScenario } from "./open-scenario.js";
+import { writtenSnapshot } from "./written-manifests.js";
 
 /** The paths in the text are relative to `folder`. The file replaces every option but `--horizon` and `--traces`. */
 export function scenarioText(

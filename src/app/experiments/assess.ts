@@ -1,0 +1,24 @@
+/** The answer of `seatrial run` or `seatrial compare` for a program, without result files. */
+import { evaluateInMemory, type InMemoryOptions } from "../../experiments/execution/in-memory.js";
+import type { Evaluation } from "../../experiments/execution/kind.js";
+import type { Headline } from "../../report/summary/types.js";
+import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.js";
+
+export interface AssessFilesOptions
+  extends Omit<OpenExperimentOptions, "survive" | "expectRuns" | "failOnRisk">,
+    Partial<Pick<InMemoryOptions, "workers" | "signal" | "onProgress">> {}
+
+export interface AssessedFiles extends Omit<Evaluation<ExperimentDetails>, "write"> {
+  readonly verdict: Headline;
+}
+
+/** As in `seatrial run`, a scenario has its first policy by default. Throws `BadInput`, or the error of a run. */
+export async function assessFiles(
+  files: string | readonly string[],
+  { workers = 0, signal, onProgress, ...options }: AssessFilesOptions = {},
+): Promise<AssessedFiles> {
+  const experiment = await openExperiment([files].flat(), { defaultPolicies: "first", ...options });
+  const runner = { workers, ...(signal && { signal }), ...(onProgress && { onProgress }) };
+  const evaluation = await evaluateInMemory(experiment, runner);
+  return { verdict: evaluation.details.answer.verdict, ...evaluation };
+}

@@ -1,0 +1,168 @@
+/**
+ * The only way from a scenario to the evidence that a PASS needs. A command names a candidate and a depth, and this module
+ * decides what to challenge.
+ *
+ * An assessment depends only on the files, and not on which runs the process has. A shard can therefore store it, and
+ * `seatrial merge` judges it with the runs of all shards (outages/challenged-results.ts) without simulating anything.
+ */
+import { present } from "../base/assert.js";
+import type { CompactRun } from "../base/metrics/replication.js";
+import type { ChallengeOptions } from "../challenges/challenge.js";
+import { failureFamilies } from "../challenges/failure-families.js";
+import { firstFailureUs, turnsOf } from "../challenges/failure-runs.js";
+import type { Model } from "../cluster/model/model.js";
+import type { FollowUpOptions } from "../experiments/execution/kind.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../experiments/input/options.js";
+import type { RunOutcome } from "../experiments/runner/runs.js";
+import type { TriedPolicy } from "../outages/choices/loss-trials.js";
+import type { LossKind } from "../outages/loss-kinds.js";
+import type { ChosenRun, Omission, PlacementFindings } from "../outages/risks.js";
+import { policyErrorOf } from "./policy-errors.js";
+import { type WitnessBases, witnessBases } from "./witnesses.js";
+
+/** What is assessed: the files, compiled with their failures, under one of their policies. */
+export interface Subject extends Version {
+  readonly opened: OpenedScenario<ExperimentInputOptions>;
+  /** The default is the first. */
+  readonly policy?: string;
+  /** The scenario's own runs that this process has. They save time, and change no result. */
+  readonly outcomes?: readonly RunOutcome<CompactRun>[];
+}
+
+/** It is plain data, which a shard stores. */
+export interface Assessment {
+  readonly policy: string;
+  readonly findings: PlacementFindings;
+  readonly chosenRuns: readonly ChosenRun[];
+  readonly bases: WitnessBases;
+  /** Set if some of the challenge was not possible. */
+  readonly omission?: Omission;
+}
+
+const DEPTHS = {
+  /** One scenario. An objective that it misses already needs no other placement. */
+  scenario: { skipsMissedObjectives: true },
+  /** One of several. A comparison reports each Service, so a miss of one does not end the search for the others. */
+  candidate: {},
+  /** The files with a change that is being tried. */
+  change: { skipsFixes: true },
+  /** A plan, whose own trials have been judged. It reads only the risks. */
+  plan: { skipsChosenRuns: true },
+  /** The same for a month that is no extreme. History takes most of the time, and adds no nodes. */
+  planWhenNew: { skipsChosenRuns: true, skipsHistory: true },
+  /** It can only discard a candidate. Nothing else has judged its own runs, so their misses count too. */
+  screening: { skipsChosenRuns: true, skipsHistory: true, skipsFixes: true, countsOwnMisses: true },
+} as const satisfies Record<string, Omit<ChallengeOptions, "workers">>;
+
+export type Depth = keyof typeof DEPTHS;
+
+export type AssessOptions = FollowUpOptions & Pick<ChallengeOptions, "isWanted" | "unoptimised">;
+
+/** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
+export async function assess(
+  subject: Subject,
+  depth: Depth,
+  { progressOf, ...runner }: AssessOptions,
+): Promise<Assessment | undefined> {
+  if (runner.signal?.aborted === true) return undefined;
+  const { opened, version, policy, known } = underPolicy(subject);
+  const empty: Assessment = {
+    policy: policy.name,
+    findings: { samples: 0, simulations: 0, risks: [], untried: [], searches: [{ policy: policy.name }] },
+    chosenRuns: [],
+    bases: {},
+    ...(lacksFixedTimes(version) && { omission: { kind: "randomTimes" } }),
+  };
+  if (!canChallenge(version.compiled.model)) return empty;
+  // This module loads the simulator, which the main thread otherwise does not need.
+  const { challengePlacements } = await import("../challenges/challenge.js");
+  const isOneOfSeveral = subject.compiled.policies.length > 1;
+  const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
+  try {
+    const options = { ...runner, ...DEPTHS[depth], known, ...(onProgress && { onProgress }) };
+    const challenge = await challengePlacements(opened, version, options);
+    if (challenge === undefined) return undefined;
+    const { chosenRuns, ...findings } = challenge;
+    const bases = findings.risks.length > 0 ? witnessBases(opened, version.compiled.model.terms) : {};
+    return { ...empty, findings, chosenRuns, bases };
+  } catch (error) {
+    // A plan has no results of its own runs to keep.
+    if ("skipsChosenRuns" in DEPTHS[depth]) throw error;
+    const omission = {
+      kind: "policyError",
+      policy: policy.name,
+      error: policyErrorOf(error, policy),
+    } as const;
+    return { ...empty, findings: { ...empty.findings, searches: [] }, omission };
+  }
+}
+
+/** Moves the scenario's failures to every other place of their kinds. Returns undefined if it was interrupted. */
+export async function assessUnderOtherLosses(
+  subject: Subject,
+  kinds: readonly LossKind[],
+  { progressOf, ...runner }: AssessOptions,
+  name?: string,
+): Promise<TriedPolicy | undefined> {
+  if (runner.signal?.aborted === true) return undefined;
+  const { opened, version, policy, known } = underPolicy(subject);
+  const candidate = name ?? policy.name;
+  if (kinds.length === 0) return { policy: candidate, trials: [] };
+  const { tryOtherLosses } = await import("../challenges/other-losses.js");
+  const onProgress = progressOf?.(`${candidate} under other losses`);
+  try {
+    const options = { ...runner, known, ...(onProgress && { onProgress }) };
+    const trials = await tryOtherLosses(opened, version, kinds, options);
+    return trials && { policy: candidate, trials };
+  } catch (error) {
+    return { policy: candidate, trials: [], error: policyErrorOf(error, policy) };
+  }
+}
+
+/** Whether a placement can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
+export function needsAssessment(
+  { compiled: { model }, objectives }: Version,
+  isEachFailure = false,
+): boolean {
+  const isRequired = objectives.length > 0 || model.requirements !== undefined;
+  return model.failures.length > 0 && (isRequired || isEachFailure);
+}
+
+/** Whether a placement can decide one of the runs whose failures have fixed times. */
+export function canChallenge(model: Model): boolean {
+  const fixed = turnsOf(model).filter((one) => firstFailureUs(one, model) !== undefined);
+  return failureFamilies(fixed, model, false).length > 0;
+}
+
+/**
+ * On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss.
+ * That leaves a gap only if something is required of every run.
+ */
+export function lacksFixedTimes({ compiled: { model }, objectives }: Version): boolean {
+  const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
+  const coversEveryRun =
+    model.requirements !== undefined || objectives.some(({ runsFraction }) => runsFraction === 1);
+  return coversEveryRun && failureFamilies(random, model, false).length > 0;
+}
+
+function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: Subject) {
+  const index = compiled.policies.findIndex((one) => one.name === (name ?? one.name));
+  const policy = present(compiled.policies[index], "a subject names one of its policies");
+  const own = new Map(outcomes.flatMap((one) => (one.policyIndex === index ? [[one.replication, one]] : [])));
+  return {
+    policy,
+    opened: {
+      ...opened,
+      policies: opened.policies.filter((one) => one.name === policy.name),
+      // A witness must name its policy, unless that is the file's first.
+      options: { ...opened.options, ...(opened.policies.length > 1 && { policy: [policy.name] }) },
+    },
+    version: { compiled: { ...compiled, policies: [policy] }, objectives },
+    known: (replication: number): CompactRun | undefined => {
+      const outcome = own.get(replication);
+      return outcome?.status === "done" ? outcome.read() : undefined;
+    },
+  };
+}

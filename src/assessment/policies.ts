@@ -1,0 +1,93 @@
+/** Assesses a scenario under its policies. With several, the choice among them is also tried under the other losses. */
+import type { CompactRun } from "../base/metrics/replication.js";
+import type { RunOutcome } from "../experiments/runner/runs.js";
+import type { TriedPolicy } from "../outages/choices/loss-trials.js";
+import { untriedContenders } from "../outages/choices/policy-challenge.js";
+import { choosePolicy } from "../outages/choices/policy-choice.js";
+import { fails } from "../outages/judgement/judge.js";
+import { judgePolicy } from "../outages/judgement/results.js";
+import type { LossKind } from "../outages/loss-kinds.js";
+import type { ScenarioResults } from "../outages/scenario-results.js";
+import {
+  type Assessment,
+  type AssessOptions,
+  assess,
+  assessUnderOtherLosses,
+  type Subject,
+} from "./assess.js";
+import { type Evidence, joined } from "./candidates.js";
+import { type Contenders, choose, chooseFrom } from "./choose.js";
+
+type Policies = Subject & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
+
+/** Judges the scenario's runs together with some evidence. A shard has too few runs for that. */
+type ResultsWith = (evidence: Evidence | undefined) => ScenarioResults;
+
+export async function assessPolicies(
+  subject: Policies,
+  resultsWith: ResultsWith | undefined,
+  runner: AssessOptions,
+): Promise<Assessment[]> {
+  const names = subject.compiled.policies.map(({ name }) => name);
+  const depth = names.length === 1 ? "scenario" : "candidate";
+  const assessed = await choose(resultsWith ? contendersAmong(names, resultsWith) : () => names, (policy) =>
+    assess({ ...subject, policy }, depth, runner),
+  );
+  return [...assessed.values()];
+}
+
+/** Returns the evidence that counts, from what {@link assessPolicies} has returned in any process. */
+export function evidenceOf(
+  names: readonly string[],
+  stored: readonly Assessment[],
+  resultsWith: ResultsWith,
+): { readonly evidence: Evidence | undefined; readonly isComplete: boolean } {
+  const { assessed, isComplete } = chooseFrom(contendersAmong(names, resultsWith), (name) =>
+    stored.find(({ policy }) => policy === name),
+  );
+  return { evidence: joinedPolicies(names, assessed), isComplete };
+}
+
+/** A miss of any policy fails a comparison, so each that passes its own runs is assessed. So is the choice. */
+function contendersAmong(names: readonly string[], resultsWith: ResultsWith): Contenders<string, Assessment> {
+  return (assessed) => {
+    if (names.length === 1 || assessed.size === names.length) return names;
+    const results = resultsWith(joinedPolicies(names, assessed));
+    const passing = names.filter((name) => !fails(judgePolicy(results, name)));
+    return [...passing, ...choosePolicy(results).chosen];
+  };
+}
+
+function joinedPolicies(
+  names: readonly string[],
+  assessed: ReadonlyMap<string, Assessment>,
+): Evidence | undefined {
+  const all = names.flatMap((name) => assessed.get(name) ?? []);
+  const whole = joined(all);
+  return whole && { ...whole, chosenRuns: all.flatMap(({ chosenRuns }) => chosenRuns) };
+}
+
+/** A shard has no `results` that name a winner, so it tries every policy. */
+export async function tryContenders(
+  subject: Policies,
+  kinds: readonly LossKind[],
+  results: ScenarioResults | undefined,
+  runner: AssessOptions,
+): Promise<TriedPolicy[]> {
+  const names = subject.compiled.policies.map(({ name }) => name);
+  const tried = await choose(results ? nextToTry(results) : () => names, (policy) =>
+    assessUnderOtherLosses({ ...subject, policy }, kinds, runner),
+  );
+  return [...tried.values()];
+}
+
+/** Adds the trials that count, from what {@link tryContenders} has returned in any process. */
+export function withTrials(results: ScenarioResults, stored: readonly TriedPolicy[]): ScenarioResults {
+  const { assessed } = chooseFrom(nextToTry(results), (name) => stored.find(({ policy }) => policy === name));
+  return { ...results, tried: [...assessed.values()] };
+}
+
+/** One at a time, because each trial can change who the winner's rivals are. */
+function nextToTry(results: ScenarioResults): Contenders<string, TriedPolicy> {
+  return (tried) => untriedContenders({ ...results, tried: [...tried.values()] }).slice(0, 1);
+}

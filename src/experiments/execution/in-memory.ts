@@ -1,0 +1,31 @@
+/** Runs an experiment with its challenge, but without a journal or result files. */
+import { type RunProgress, runPlan } from "../runner/runner.js";
+import type { Evaluation, Experiment, FollowUpOptions } from "./kind.js";
+
+export interface InMemoryOptions extends FollowUpOptions {
+  /** Called as each run ends, and from time to time during a long run. */
+  readonly onProgress?: (progress: RunProgress) => void;
+}
+
+/** Throws if a run fails. */
+export async function evaluateInMemory<Details, Setup, Result>(
+  experiment: Experiment<Details, Setup, Result>,
+  options: InMemoryOptions,
+): Promise<Omit<Evaluation<Details>, "write">> {
+  const { kind, head, setup, plan } = experiment;
+  const { onProgress, ...runner } = options;
+  const outcomes = await runPlan(plan, {
+    ...runner,
+    ...(onProgress && { onProgress, onRunning: onProgress }),
+  });
+  for (const outcome of outcomes) {
+    if (outcome.status !== "failed") continue;
+    const { repeat, error } = kind.describeFailure(setup, outcome, head);
+    throw new Error(repeat === undefined ? error : `${repeat}: ${error}`);
+  }
+  options.signal?.throwIfAborted();
+  const assessed = (await experiment.followUp?.(outcomes, runner)) ?? setup;
+  options.signal?.throwIfAborted();
+  const { details, verdicts, warnings } = kind.evaluate(assessed, outcomes, head);
+  return { details, verdicts, warnings: [...new Set([...experiment.warnings, ...warnings])] };
+}

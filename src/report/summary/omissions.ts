@@ -1,0 +1,47 @@
+/** Gives an answer its label, and says so if it lacks the challenge. */
+import { labelOf } from "../../assessment/label.js";
+import { unreachable } from "../../base/assert.js";
+import type { Omission } from "../../outages/risks.js";
+import { verdictOf } from "./prose.js";
+import type { Answer } from "./types.js";
+
+export function withLabel<Result extends Answer>(answer: Result, omission: Omission | undefined): Result {
+  const { verdict, judgement } = answer;
+  const label = labelOf(judgement, omission);
+  // A WARN for the missing challenge has its own sentence. Without a label, a single run needs no reservation.
+  const isSilent =
+    omission === undefined ||
+    judgement.reasons.some(({ kind }) => kind === "unchallenged") ||
+    (label.status === "none" && ["oneReplication", "stopped"].includes(omission.kind));
+  if (isSilent) return { ...answer, verdict: { ...verdict, ...label } };
+  const unchallenged = omissionSentence(omission);
+  const worded = verdictOf(label.status, [...verdict.sentences, unchallenged]);
+  return { ...answer, verdict: { ...verdict, ...worded, ...label }, unchallenged };
+}
+
+export function omissionSentence(omission: Omission): string {
+  return `Not challenged on other placements of the pods, because ${causeOf(omission)}.`;
+}
+
+function causeOf(omission: Omission): string {
+  switch (omission.kind) {
+    case "declined":
+      return "of --no-challenge";
+    case "unsimulated":
+      return "of --no-simulate";
+    case "oneReplication":
+      return "this is a single replication";
+    case "witness":
+      return "this file repeats a single placement; run the original scenario to test a fix";
+    case "notStored":
+      return "the shards have no challenge; run them again";
+    case "stopped":
+      return "the runs did not finish";
+    case "randomTimes":
+      return "the failures have random times; add --each-failure";
+    case "policyError":
+      return `${omission.policy} failed on one of them: ${omission.error.replace(/^\w*Error: |\.$/g, "")}`;
+    default:
+      return unreachable(omission);
+  }
+}
