@@ -1,5 +1,6 @@
 /** Simulates and evaluates node counts for both searches, and adds replications while the result is undecided. */
 
+import { assert } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import {
@@ -65,6 +66,7 @@ export async function simulateCounts(
   execution.onFailedRuns?.(runs.result.failed);
   save?.(runs.readResult);
   if (runs.result.failed.length > 0) throw new PlanStopped(folder);
+  assert(runs.result.complete && runs.result.replications.length > 0, "counts are judged by all their runs");
   return runs;
 }
 

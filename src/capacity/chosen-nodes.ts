@@ -1,4 +1,5 @@
 /** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
+import { present } from "../base/assert.js";
 import type { Model } from "../cluster/model/model.js";
 import { placementOf, type RiskPlacement } from "../outages/risks.js";
 import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
@@ -109,7 +110,7 @@ function chosenIn(
   return {
     promise: { ...setup, cluster: timeline.plannerIn(month).cluster, resize },
     nodes: {
-      counts: months[month]?.counts ?? {},
+      counts: present(months[month], "a chosen month was planned").counts,
       setAside,
       excused: simulated.length > 0 ? excused : undefined,
     },

@@ -1,3 +1,4 @@
+import { assert, present } from "../base/assert.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
 import { parseNamespacedName } from "../base/metrics/subject.js";
@@ -69,7 +70,8 @@ export function findingsOf(
   scenario: Pick<ScenarioModel, "model" | "unmodelled">,
 ): Findings {
   const { model } = scenario;
-  const [runs, facts, [policy = ""]] = [result.replications, trialFactsOf(model), result.header.policies];
+  const [runs, facts] = [result.replications, trialFactsOf(model)];
+  const policy = present(result.header.policies[0], "a plan has a policy");
   const verdicts = all.map(ofOneLoss);
   const requirements = requirementsOf(
     verdicts.map(({ objective }) => objective),
@@ -80,6 +82,7 @@ export function findingsOf(
     verdicts: [...one.verdicts, ...verdicts.filter(({ untested }) => untested)],
     doubts: [...(one.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)],
   }));
+  assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
   const unmet = outcomes.flatMap((one) => unmetHarms(judge(one, requirements)));
   const abandoned = [...new Set(runs.flatMap(abandonedClustersIn))];
   const layouts = outcomes[0]?.failure === undefined ? runs.map(layoutOf) : [];

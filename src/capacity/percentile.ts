@@ -6,6 +6,7 @@
  * (pkg/recommender/model/aggregate_container_state.go), which hides one busy pod, such as a primary, among idle ones.
  * Both size memory by its peaks, because a container that lacks memory is killed and not slowed down.
  */
+import { present } from "../base/assert.js";
 import { quantileSorted } from "../base/metrics/quantiles.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { PodUsage } from "../kube/read/usage.js";
@@ -42,7 +43,11 @@ export function measuredUse(usage: readonly PodUsage[], percentile: number | und
 function ofBusiest(pods: readonly (readonly number[])[], percentile: number): number {
   const isLong = ({ length }: readonly number[]): boolean => length >= samplesNeeded(percentile);
   const series = [...pods, pods.filter((samples) => !isLong(samples)).flat()].filter(isLong);
-  return highest(series.map((one) => quantileSorted(Float64Array.from(one).sort(), percentile / 100) ?? 0));
+  return highest(
+    series.map((one) =>
+      present(quantileSorted(Float64Array.from(one).sort(), percentile / 100), "a series has samples"),
+    ),
+  );
 }
 
 /** With fewer samples, the part above the percentile is less than one sample. */

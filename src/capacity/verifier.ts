@@ -1,4 +1,5 @@
 /** Decides by simulation whether one set of node counts is enough. */
+import { assert } from "../base/assert.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import type { Model } from "../cluster/model/model.js";
@@ -153,6 +154,7 @@ export class Verifier {
         if (seed === 0) proofs.push(passed(one, findings));
       }
     }
+    assert(proofs.length > 0, "counts that pass were simulated");
     if (isQuick) return result(0);
     const seen = confirming.flatMap(({ replicas }) => [...replicas]).sort((a, b) => a[1] - b[1]);
     const scaledTo = Object.fromEntries(seen);

@@ -2,7 +2,9 @@
  * The pods that survive a loss take over the work of the others. The same number of them can therefore cope or not,
  * depending on which of them share a node. CPU requests stand for the work here, and the simulation decides.
  */
+
 import { greatest, sum } from "d3-array";
+import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { milliValue } from "../base/units/quantity.js";
 import type { Model } from "../cluster/model/model.js";
@@ -36,9 +38,10 @@ export function mostCrowded(
   const serving = survivors.filter(({ workload }) => sizes.workloads.has(workload));
   const peers = groupedBy(serving, ({ workload }) => workload);
   const workOf = ({ workload }: Layout[number]): number =>
-    (sizes.workloads.get(workload) ?? 0) / (peers.get(workload)?.length ?? 1);
+    present(sizes.workloads.get(workload), "a serving workload has a size") /
+    present(peers.get(workload), "a pod is among its workload's pods").length;
   const crowded = [...groupedBy(serving, ({ node }) => node)].flatMap(([node, pods]) => {
-    const ratio = sum(pods, workOf) / (sizes.nodes.get(node) ?? Infinity);
+    const ratio = sum(pods, workOf) / present(sizes.nodes.get(node), "a pod's node is in the topology");
     if (pods.length < 2 || ratio <= 1) return [];
     const busiestFirst = pods.toSorted((a, b) => workOf(b) - workOf(a));
     return { workloads: [...new Set(busiestFirst.map(({ workload }) => workload))], ratio };

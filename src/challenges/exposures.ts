@@ -3,6 +3,7 @@
  * agree in this are equivalent for the loss of that place, and more of it is never better.
  */
 
+import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
@@ -75,7 +76,7 @@ export class Screening {
       (model.load ?? model.requirements) !== undefined ||
       objectives.some(({ metric }) => !["rto", ...DATA_METRICS].includes(metric));
     this.#groups = clustersOf(model).map((cluster, index) =>
-      podGroups(cluster.model, started[index]?.workloads ?? [], objectives),
+      podGroups(cluster.model, present(started[index], "every cluster was started").workloads, objectives),
     );
   }
 
@@ -86,10 +87,12 @@ export class Screening {
       const podsOf = (workloads: readonly string[]): Layout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
       const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
-      const ofGroups = (this.#groups[cluster] ?? []).map((group) => ({
-        group,
-        found: this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
-      }));
+      const ofGroups = present(this.#groups[cluster], "a placement has only the model's clusters").map(
+        (group) => ({
+          group,
+          found: this.#ofGroup(group, podsOf(group.workloads), division, keyOf),
+        }),
+      );
       return [
         ...this.#ofShortages(placement, podsOf, division, keyOf),
         ...this.#ofPending(cluster, podsOf, division, keyOf),
@@ -186,7 +189,8 @@ export class Screening {
     { placeOf }: Division,
     keyOf: KeyOf,
   ): Placed[] {
-    return (this.#workloads[cluster] ?? []).flatMap(({ name: of, replicas, services }): Placed[] => {
+    const workloads = present(this.#workloads[cluster], "every cluster was started");
+    return workloads.flatMap(({ name: of, replicas, services }): Placed[] => {
       const size = replicas.length;
       const pendingAnyway = replicas.filter(({ node }) => node === undefined).length;
       const count = size - podsOf([of]).length;

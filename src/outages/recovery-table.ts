@@ -1,6 +1,6 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
 
-import { present } from "../base/assert.js";
+import { assert, present } from "../base/assert.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
@@ -320,12 +320,13 @@ function serviceRecovery(
   if (runs.some((run) => wasDownBefore(run, of) && !(wasStarting(run, of) && misses(run))))
     return { rto: null, failing: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, sources) }));
-  const [slowest] = times.toSorted((a, b) => slowerFirst(a.rto, b.rto));
+  for (const { rto } of times) assert(rto.value >= 0, "an RTO is a number, and is not negative");
+  const slowest = present(times.toSorted((a, b) => slowerFirst(a.rto, b.rto))[0], "a failure has a run");
   const downtime = downtimePerYear(runs, of);
   return {
     ...(downtime && { downtimePerYear: downtime }),
-    rto: slowest?.rto ?? null,
-    failing: slowest === undefined ? null : failingFractionOf(slowest.run, of, slowest.rto),
+    rto: slowest.rto,
+    failing: failingFractionOf(slowest.run, of, slowest.rto),
     wasDown: false,
     manualAction: needsQuorum
       ? "yes"

@@ -1,5 +1,6 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
+import { present } from "../base/assert.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import { type CauseName, type ConditionRow, isPlacedFailover } from "../base/metrics/conditions.js";
@@ -51,7 +52,7 @@ export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repa
 /** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
 export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
   const { censored, preShare, minShare, outageAfterUs, isUnattributed } = row;
-  const rtoUs = row.rtoUs ?? row.rtoAtLeastUs ?? 0;
+  const rtoUs = censored ? present(row.rtoAtLeastUs, "a censored RTO has a lower bound") : (row.rtoUs ?? 0);
   return (
     row.services?.find((service) => service.of === of) ?? {
       of,

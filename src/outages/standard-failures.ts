@@ -58,7 +58,10 @@ export function standardFailures(
   const kinds = nodeKinds(model);
   const ofMachines = (machines: readonly Machine[]): StandardFailure[] => {
     const keyOf = (one: Machine): string =>
-      JSON.stringify([sortTexts(one.nodes.map((node) => kinds[node] ?? "")), ratesOf(one.target)]);
+      JSON.stringify([
+        sortTexts(one.nodes.map((node) => present(kinds[node], "every node has a kind"))),
+        ratesOf(one.target),
+      ]);
     if (states.length === 0) return [];
     if (placements !== undefined) {
       const groupOf = ({ target, nodes: [first = -1] }: Machine): string => {

@@ -12,7 +12,7 @@
  * may end differently.
  */
 
-import { present } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.js";
@@ -346,6 +346,10 @@ export class DesignSearch {
         : []),
     ];
     const result = misses.length > 0 ? "fails" : untried.length > 0 ? "open" : "passes";
+    assert(
+      result !== "passes" || stages.length === 0 || trials.length > 0,
+      "a stage is passed by its trials",
+    );
     return {
       design,
       result,

@@ -130,7 +130,7 @@ export class TrialRunner {
       onProgress: (progress, run) => {
         onProgress?.({ ...progress, outcome: scenarioOutcome(run) });
         const { own, rounds, goal, id } = caseOf(run.variant);
-        const runs = ended[run.variant] ?? [];
+        const runs = present(ended[run.variant], "a run belongs to a case");
         if (runs.push(run) < rounds.length) return;
         const result = resultOf(own, runs.sort((a, b) => a.replication - b.replication).map(scenarioOutcome));
         hasFailed ||= result.failed.length > 0;

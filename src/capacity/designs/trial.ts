@@ -69,7 +69,7 @@ export function trialOf(
 ): DesignTrial {
   const { model } = scenario;
   const [failure] = model.failures;
-  const [policy = ""] = result.header.policies;
+  const policy = present(result.header.policies[0], "a design has a policy");
   const sources = { ...trialFactsOf(model), runs: result.replications, verdicts: [] };
   const recovery = present(sources.recovery, "the scenario of a design has requirements");
   const failures = recoveryTable(sources, policy)?.failures ?? [];

@@ -4,6 +4,7 @@
  * the nodes of the peak and no more load is left out, unless a Service or a workload is busiest in it, or a workload has
  * its fewest replicas in it.
  */
+import { assert, present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import type { KnownOutage } from "../../outages/survivals.js";
@@ -72,7 +73,8 @@ async function simulate(
   const { timeline } = months;
   const supplied = suppliedMonths(placed);
   const peak = peakMonth(timeline, supplied);
-  const countsIn = (month: number): Counts => placed[month - 1]?.counts ?? {};
+  const countsIn = (month: number): Counts =>
+    present(placed[month - 1], "a month to confirm was planned").counts;
   const setAside: SetAside[] = [];
   const outages = new Map<string, KnownOutage>();
   const excused: Excused[] = [];
@@ -87,7 +89,7 @@ async function simulate(
   let failure: Confirmation["failure"];
   const passed = new Map<number, Counts>();
   const confirm: Confirm = async (month, given, most) => {
-    if (isSame(given, passed.get(month))) return given;
+    if (passed.has(month) && isSame(given, passed.get(month))) return given;
     const own = timeline.plannerIn(month);
     const plannerUpTo = (limits: Counts) =>
       new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given, limits) });
@@ -147,6 +149,7 @@ async function simulate(
     const least = placed.map(({ counts }) => counts);
     const steps = await follow({ ...months, length: placed.length }, { least }, confirm);
     const simulated = suppliedMonths(steps);
+    for (const one of simulated) assert(passed.has(one), "a confirmed month has passed its simulation");
     return {
       steps,
       simulated,

@@ -1,4 +1,5 @@
 /** Plans the nodes of each month, what they cost, and when they must be ordered. */
+import { present } from "../../base/assert.js";
 import type { CalendarMonth } from "../../base/units/calendar.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
@@ -143,7 +144,7 @@ async function growthCase(asked: Months, change: number): Promise<GrowthCase> {
   const { months: costs, commitments } = costsOf(pools, steps);
   const months = steps.map(({ counts, missing }, index) => ({
     nodes: workersIn(pools, counts),
-    cost: costs[index] ?? 0,
+    cost: present(costs[index], "every month has a cost"),
     isShort: missing !== undefined,
   }));
   return { change, months, orders: ordersOf(pools, steps), commitments };

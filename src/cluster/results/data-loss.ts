@@ -1,6 +1,6 @@
 /** Turns the losses of a store's acknowledged writes into metrics and conditions. */
 
-import { present } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -36,6 +36,7 @@ export function dataLossMetrics(
   writesPerSecond: number | undefined,
   { losses, stoppedUs, strandedUs = 0, isHypothetical }: LossTotals,
 ): Measurement[] {
+  for (const { missingUs } of losses) assert(!Number.isNaN(missingUs), "the lost writes are known");
   // If neither a replica nor a backup survived, everything is lost. The run does not know how much that is, so it
   // reports the writes since its own start as a lower bound.
   const total = losses.find(({ missingUs }) => missingUs === Number.POSITIVE_INFINITY);

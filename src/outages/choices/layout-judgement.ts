@@ -1,5 +1,6 @@
 /** Judges layouts, and each of them under each failure. */
 
+import { present } from "../../base/assert.js";
 import {
   combined,
   fails,
@@ -37,7 +38,7 @@ function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement
 }
 
 function outcomeIn({ failure, result }: LayoutCell): Outcome {
-  const [outcome] = outcomesIn(result, result.policies[0] ?? "");
+  const [outcome] = outcomesIn(result, present(result.policies[0], "a layout has a policy"));
   const absent = { verdicts: result.objectives, doubts: [{ kind: "didNotOccur", of: failure }] } as const;
   return { ...(outcome?.failure === undefined ? absent : outcome), failure, hasOwnRuns: true };
 }

@@ -1,4 +1,5 @@
 /** Finds the harms that count only if a recovery is required. Those of several runs can be concatenated. */
+import { assert, present } from "../../base/assert.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
@@ -229,7 +230,8 @@ function lossesIn({ facts }: OutageRun) {
 
 function capacitiesIn(run: OutageRun, sites: readonly string[]): Harm[] {
   return lossesIn(run).map(({ fits, repairedUs }) => {
-    const fraction = fittingFraction(fits.at(-1)?.bottleneck ?? null);
+    const fraction = fittingFraction(present(fits.at(-1), "a recorded loss was measured").bottleneck);
+    assert(fraction >= 0, "the fraction of the load that fits is a number, and is not negative");
     return {
       kind: "capacity",
       of: "cluster",

@@ -1,4 +1,5 @@
 /** Divides the runs of a policy into one outcome for each failure, and judges them together. */
+import { assert } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../data-losses.js";
@@ -100,7 +101,9 @@ export function judgeOutcomes(
     verdicts: verdicts.filter((one) => !placed.has(one)),
     doubts: [...unmeasured(verdicts), ...untriedRequirements(outcomes, requirements)],
   };
-  return combined([...parts, rest].map((part) => judge(part, requirements)));
+  const judgement = combined([...parts, rest].map((part) => judge(part, requirements)));
+  assert(judgement.result !== "met" || verdicts.every(({ met }) => met), "a pass meets every objective");
+  return judgement;
 }
 
 /** An objective is tested if it was for any of its subjects, under any of its failures. */

@@ -116,7 +116,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const { out } = options;
   if (out !== undefined) checkSingleResult(out, UNSEALED_STUDY);
   const untested = new Set(objectives);
-  const policy = scenario.policies[0]?.name ?? "";
+  const policy = present(scenario.policies[0], "a scenario has a policy").name;
   const simplifications = new Map<string, Reason>();
   const missesIn = async (candidates: readonly ScheduleRun[]): Promise<Miss[][]> =>
     (await runCandidates(opened, candidates, options)).map(({ rows, context, facts, outcome }) => {
@@ -164,17 +164,17 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       simplifications: [...simplifications.values()],
     };
   const { failures } = worst;
-  const [miss] = await missedBy([failures]);
+  const miss = present((await missedBy([failures]))[0], "a schedule that missed an objective does so again");
   if (out !== undefined) {
     const text = studyText(
-      { failures, horizonUs: miss?.horizonUs },
+      { failures, horizonUs: miss.horizonUs },
       opened.parsed.file,
       out,
       firstObjective?.metric ?? "podsPendingAtEnd",
     );
     writeSingleResult(out, text, UNSEALED_STUDY, options.onSetAside);
   }
-  return { kind: "found", failures, detail: miss?.detail ?? "", tried };
+  return { kind: "found", failures, detail: miss.detail, tried };
 }
 
 /**
@@ -188,7 +188,7 @@ async function firstMisses(
 ): Promise<({ readonly detail: string; readonly horizonUs?: Micros } | undefined)[]> {
   const first = await missesIn(schedules.map((failures) => ({ failures })));
   const longer = schedules.flatMap((failures, index) => {
-    const misses = first[index] ?? [];
+    const misses = present(first[index], "every schedule was simulated");
     if (misses.length === 0 || !misses.every(({ isUndecided }) => isUndecided)) return [];
     const { model } = compiledWith(opened, { failures });
     const horizonUs = Math.max(...model.failures.map((failure) => settledAtUs(model, failure)));
@@ -200,7 +200,8 @@ async function firstMisses(
     const rerun = longer[place];
     if (rerun === undefined) return misses.find((one) => !one.isUndecided) ?? misses[0];
     // Other objectives, such as the availability, are about a run of the scenario's length.
-    const miss = second[place]?.find(({ objective }) => misses.some((one) => one.objective === objective));
+    const again = present(second[place], "every longer run was simulated");
+    const miss = again.find(({ objective }) => misses.some((one) => one.objective === objective));
     return miss && { detail: miss.detail, horizonUs: rerun.horizonUs };
   });
 }
@@ -217,7 +218,7 @@ interface ScheduleFacts {
 
 interface ScheduleResult {
   readonly rows: readonly SummaryRow[];
-  readonly outcome: Outcome | undefined;
+  readonly outcome: Outcome;
 }
 
 /** Simulates one replication for each failure schedule. */
@@ -239,7 +240,10 @@ async function runCandidates(
       runs: () => planRuns(1, 1),
       keep: ({ series: _, ...run }, { variant }) => ({
         rows: summarise([run.policy], [run]).rows,
-        outcome: outcomesOf({ ...factsOf(variant).facts, runs: [run], verdicts: [] }, run.policy)[0],
+        outcome: present(
+          outcomesOf({ ...factsOf(variant).facts, runs: [run], verdicts: [] }, run.policy)[0],
+          "a run has an outcome",
+        ),
       }),
     },
     options,
