@@ -1,6 +1,7 @@
 /** Chooses among layouts. They are compared on the failures that all of them have, so that none gains by what its file leaves out. */
 
 import type { FailureClass } from "../../base/failures/failure-selectors.js";
+import { SUBJECT_FORMS } from "../../base/metrics/metric-definition.js";
 import { SECOND, YEAR } from "../../base/units/time.js";
 import {
   type Choice,
@@ -99,7 +100,7 @@ export function rankLayouts(view: LayoutsView): LayoutRanking {
     fewest(["manual"]),
     capacity(finished),
     // Which failure hits a primary is chance, so only the worst loss and the slowest recovery count.
-    measured("data", lostSeconds),
+    dataCriterion(finished),
     ...writeCriteria(finished),
     measured("recovery", recoverySeconds, 5),
     ...price,
@@ -211,10 +212,15 @@ export function fastestWriters(layouts: readonly RatedLayout[]): readonly RatedL
   return choose(layouts, [], writeCriteria(layouts)).chosen;
 }
 
+/** A latency counts only if every layout has one. That of a managed control plane, for example, is unknown. */
 function writeCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
+  const slowest = (valuesOf: (layout: RatedLayout) => number[], resolution: number): LayoutCriterion[] =>
+    layouts.every((layout) => valuesOf(layout).length > 0)
+      ? [measured("writes", (layout) => Math.max(...valuesOf(layout)), resolution)]
+      : [];
   return [
-    measured("writes", (layout) => replicationMs(layout, layouts), 1),
-    measured("writes", ({ latencies }) => Math.max(0, ...latencies.map(({ medianUs }) => medianUs)), 1_000),
+    ...slowest((layout) => replicationMs(layout, layouts), 1),
+    ...slowest(({ latencies }) => latencies.map(({ medianUs }) => medianUs), 1_000),
   ];
 }
 
@@ -349,6 +355,15 @@ function downtimeSeconds({ year }: RatedLayout): number {
     : downtime.seconds + (failingAnyway * YEAR) / SECOND;
 }
 
+/** A layout whose file describes no data has an unknown loss. That counts as the highest, so it cannot win. */
+function dataCriterion(layouts: readonly RatedLayout[]): LayoutCriterion {
+  // The objects of etcd have a row only after a restore, whatever the file describes.
+  const isMeasured = ({ outcomes }: RatedLayout): boolean =>
+    outcomes.some(({ stores }) => stores.some(({ store }) => store !== SUBJECT_FORMS.etcdObjects));
+  const highest = Math.max(0, ...layouts.filter(isMeasured).map(lostSeconds));
+  return measured("data", (layout) => Math.max(lostSeconds(layout), isMeasured(layout) ? 0 : highest));
+}
+
 /** The loss of every copy counts as a year of writes, once for each failure. */
 function lostSeconds({ outcomes }: RatedLayout): number {
   const rpos = outcomes.flatMap(lossesOf).flatMap(({ rpo }) => rpo ?? []);
@@ -361,15 +376,12 @@ function recoverySeconds({ outcomes }: RatedLayout): number {
   return Math.max(0, ...outcomes.map(({ rto }) => (rto?.course === "recovers" ? rto.value : 0)));
 }
 
-/** The write latency of the slowest application that the layouts replicate differently. */
-function replicationMs({ cells }: RatedLayout, layouts: readonly RatedLayout[]): number {
+/** The write latencies of the applications that the layouts replicate differently. */
+function replicationMs({ cells }: RatedLayout, layouts: readonly RatedLayout[]): number[] {
   const rows = cells.flatMap(({ result }) =>
     result.summary.filter(({ metric }) => metric === "writeLatency"),
   );
-  return Math.max(
-    0,
-    ...rows.flatMap(({ of, mean }) => (isReplicatedDifferently(of, layouts) ? (mean ?? []) : [])),
-  );
+  return rows.flatMap(({ of, mean }) => (isReplicatedDifferently(of, layouts) ? (mean ?? []) : []));
 }
 
 /** Whether the choice is a recommendation. It is none if all tie, or if the best recovers from nothing and is no more available. */
