@@ -5,7 +5,7 @@ import { counted } from "../base/text-table.js";
 import type { Model } from "../cluster/model/model.js";
 import { harmText, outagesText } from "../outages/judgement/harm-text.js";
 import type { Reason } from "../outages/judgement/reasons.js";
-import { mustRecover } from "../outages/judgement/shortfalls.js";
+import { mustRecover, untriedRecoveries } from "../outages/judgement/shortfalls.js";
 import type { KnownOutage, Outage } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { type Gathering, gatheringOf } from "../placement/pools/gathering.js";
@@ -14,7 +14,7 @@ import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import { ampleCounts, Baseline } from "./baseline.js";
 import { type Bottleneck, bottlenecksOf } from "./bottlenecks.js";
 import { gatheringText, objectivesText, strandedText } from "./detail-text.js";
-import { doubtsOf } from "./doubts.js";
+import { distinctDoubts, doubtsOf } from "./doubts.js";
 import type { ExcusableHarm, Findings } from "./findings.js";
 import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
@@ -204,10 +204,13 @@ export class Verifier {
   #doubts(all: readonly Findings[]): Pick<Verification, "doubts"> {
     const own = this.#required?.recoverFrom;
     const recovery = all[0]?.recovery;
-    const doubts = doubtsOf(
-      all.flatMap(({ outcomes }) => outcomes),
-      recovery && { ...recovery, recoverFrom: own && distinct([...own, ...this.#planner.cluster.survive]) },
-    );
+    const { survive } = this.#planner.cluster;
+    const outcomes = all.flatMap((one) => one.outcomes);
+    const doubts = distinctDoubts([
+      ...doubtsOf(outcomes, recovery && { ...recovery, recoverFrom: own && distinct([...own, ...survive]) }),
+      // The topology can lack a kind of place that the plan must survive, such as racks.
+      ...untriedRecoveries(outcomes, survive),
+    ]);
     return doubts.length > 0 ? { doubts } : {};
   }
 

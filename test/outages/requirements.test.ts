@@ -187,6 +187,13 @@ describe("spec.requirements", () => {
     expect(plan.report).toMatchObject({ count: 2 });
   });
 
+  it("of a plan has a doubt about the loss of a rack, if there are no racks", async () => {
+    const file = fileWith(undefined, 1);
+    const options = { survive: ["anyRack", "anyCentre"], out: `${file}-racks` } as const;
+    const { report } = await findPlan(file, options, { workers: 0 });
+    expect(report.doubts).toContainEqual({ kind: "untriedRecovery", of: "cluster", failures: ["anyRack"] });
+  });
+
   it("gives a plan a warning if it names a failure that the plan does not try", async () => {
     const file = fileWith({ recoverFrom: ["anyCentre", "anyLink"] });
     const { status, warnings } = planAnswer(await findPlan(file, { out: `${file}-plan` }, { workers: 0 }));

@@ -35,18 +35,30 @@ export function failsRequirement(reason?: Reason): reason is Reason<"requirement
 /** Returns a doubt for each requirement whose failure none of the outcomes had. */
 export function untriedRequirements(outcomes: readonly Outcome[], { recovery }: Requirements): Reason[] {
   const { recoverFrom = [], sites = [], needsLoss } = recovery ?? {};
-  const isUntried = (one: FailureSelector) => !outcomes.some((outcome) => isUnder([one], outcome));
   const required = outcomes.filter((one) => mustRecover(one, recovery));
   const measured = required.flatMap(({ harms = [] }) => harms.filter((harm) => harm.kind === "capacity"));
   const hasLoss =
     measured.length > 0 || required.some((one) => isUnder(["anyCentre", "anySite", "anyIsolation"], one));
   const places = sites.flatMap((site) => (measured.some((one) => one.sites?.includes(site)) ? [] : { site }));
-  const doubt = (kind: "untriedRecovery" | "untriedCapacity", failures: FailureSelector[]): Reason[] =>
-    failures.length === 0 ? [] : [{ kind, of: "cluster", failures }];
   return [
-    ...doubt("untriedRecovery", recoverFrom.filter(isUntried)),
-    ...doubt("untriedCapacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : places.filter(isUntried)),
+    ...untriedRecoveries(outcomes, recoverFrom),
+    ...doubt("untriedCapacity", needsLoss && !hasLoss ? ["anyCentre", "anySite"] : untried(places, outcomes)),
   ];
+}
+
+export function untriedRecoveries(
+  outcomes: readonly Outcome[],
+  required: readonly FailureSelector[],
+): Reason[] {
+  return doubt("untriedRecovery", untried(required, outcomes));
+}
+
+function untried(selectors: readonly FailureSelector[], outcomes: readonly Outcome[]): FailureSelector[] {
+  return selectors.filter((one) => !outcomes.some((outcome) => isUnder([one], outcome)));
+}
+
+function doubt(kind: "untriedRecovery" | "untriedCapacity", failures: FailureSelector[]): Reason[] {
+  return failures.length === 0 ? [] : [{ kind, of: "cluster", failures }];
 }
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
