@@ -219,7 +219,10 @@ describe("the findings of a plan's runs", () => {
       { failures: [failureRow()], conditions: [conditionRow("etcd", "noLeader", 100, null)] },
       ["quorum etcd 1"],
     ],
-    [{ failures: [failureRow({ censored: true })] }, [`service ${SERVICE} 1`]],
+    [
+      { failures: [failureRow({ rtoUs: null, censored: true, rtoAtLeastUs: seconds(900) })] },
+      [`service ${SERVICE} 1`],
+    ],
     [{ failures: [failureRow({ preShare: 0 })] }, [`down ${SERVICE} 0`]],
   ])("have the outages that do not end in case %#", (run, expected) => {
     expect(findingsFor(run).harms.map(({ key, replication }) => `${key} ${replication}`)).toEqual(expected);
