@@ -199,3 +199,22 @@ describe("the judgement", () => {
     expect([verdict.status, objectives[0]?.outcome]).toEqual(["pass", "met (not affected)"]);
   });
 });
+
+describe("a required recovery without objectives", () => {
+  const recovery = { allowPending: [], standbys: [], except: [], capacities: [], endlessJobs: [] };
+  const judgementOf = (runs: readonly Run[]) =>
+    judgeRuns({ ...FACTS, recovery, runs, verdicts: [] }, "default", { objectives: [], recovery });
+
+  it("is met by a run that recovers, and is untested if no run has finished", () => {
+    expect(judgementOf([runOf(0, [{ name: "web", seconds: 60, low: 0.5 }])]).result).toBe("met");
+    expect(judgementOf([])).toEqual({ result: "untested", reasons: [{ kind: "noRun", of: "cluster" }] });
+  });
+});
+
+it.each([
+  [{ rtoUs: Number.NaN }, "an RTO is a number"],
+  [{ rtoUs: -1 }, "is not negative"],
+  [{ rtoUs: null, censored: true }, "a censored RTO has a lower bound"],
+])("a run with %j stops the judgement, instead of counting as a quick recovery", (fields, message) => {
+  expect(() => judged([web(60), withFailure(web(60, 1), fields)], [])).toThrow(message);
+});

@@ -97,9 +97,12 @@ export function judgeOutcomes(
 ): Judgement {
   const parts = withVerdicts(outcomes, verdicts);
   const placed = new Set(parts.flatMap((part) => part.verdicts));
+  // A required recovery has no verdict, so without this the lack of any run would count as a lack of harm.
+  const noRun: Reason[] =
+    outcomes.length === 0 && requirements.recovery ? [{ kind: "noRun", of: "cluster" }] : [];
   const rest = {
     verdicts: verdicts.filter((one) => !placed.has(one)),
-    doubts: [...unmeasured(verdicts), ...untriedRequirements(outcomes, requirements)],
+    doubts: [...noRun, ...unmeasured(verdicts), ...untriedRequirements(outcomes, requirements)],
   };
   const judgement = combined([...parts, rest].map((part) => judge(part, requirements)));
   assert(judgement.result !== "met" || verdicts.every(({ met }) => met), "a pass meets every objective");
