@@ -9,7 +9,6 @@ import type { PodRecord } from "../store/records.js";
 
 /** `model` is that of the whole scenario, which can have several clusters. */
 export function dataPodsOf(model: Model, cluster: Cluster): DataPod[] {
-  if (model.failures.length === 0 && model.metrics.latencyBounds === undefined) return [];
   const members = (model.applications ?? []).flatMap(instancesOf).flatMap((one) => one.members);
   const stores = new Set([
     ...members.map(({ workload }) => workload),
