@@ -107,6 +107,7 @@ async function show(
   const { review, folder, files, writeErrors, diff } = execution;
   const { format, details = false, quiet } = options;
   const report = files.includes(REPORT_FILE) ? join(folder, REPORT_FILE) : undefined;
+  terminal.onJson?.(formatCheck(execution, "json", details));
   if (diff !== undefined) {
     if (diff !== "") terminal.out(diff);
   } else if (format !== "text") terminal.out(formatCheck(execution, format, details).trimEnd());

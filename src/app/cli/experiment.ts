@@ -61,6 +61,7 @@ export async function show(
 ): Promise<number> {
   const { details, runs, warnings, writeErrors, failed, verdicts, folder, files } = execution;
   if (details !== undefined || runs.skipped === 0) {
+    terminal.onJson?.(JSON.stringify(jsonDocument(execution)));
     if (options.json === true) terminal.out(JSON.stringify(jsonDocument(execution), undefined, 2));
     else if (options.quiet !== true) {
       for (const warning of warnings) terminal.err(`warning: ${warning}`);

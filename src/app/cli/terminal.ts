@@ -28,6 +28,8 @@ export interface Terminal {
   readonly width: number;
   /** The shell words that start Seatrial in this terminal. The default is `seatrial`. */
   readonly program?: string | undefined;
+  /** Receives what `--json` prints, whichever format was asked for, so that one simulation can give both. */
+  readonly onJson?: (text: string) => void;
 }
 
 /** The line width when standard output is a file or a pipe. */

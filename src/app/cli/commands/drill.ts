@@ -1,8 +1,10 @@
 /** `seatrial drill` writes the sheet for a rehearsal, and compares the rehearsal or a real incident with the model. */
+
 import { join } from "node:path";
 import type { Command } from "commander";
 import { withProgram } from "../../../base/command-line.js";
 import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
+import type { DrillComparison } from "../../../drill/types.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
 import { fails } from "../../../outages/judgement/judge.js";
 import {
@@ -13,6 +15,7 @@ import {
 } from "../../../report/drill/comparison.js";
 import { SHEET_FILE } from "../../../report/drill/sheet.js";
 import { SHEET_PAGE } from "../../../report/drill/sheet-html.js";
+import type { Headline } from "../../../report/summary/types.js";
 import { comparisonLines, sheetLines } from "../../../report/terminal/drill.js";
 import { commandLines } from "../../../report/terminal/wrap.js";
 import {
@@ -88,33 +91,19 @@ async function showSheet(file: string, options: Options, terminal: Terminal): Pr
     `Fill in the column "measured" of ${SHEET_FILE}, and compare it:`,
     ...commandLines(withProgram(command, program), width),
   ];
+  terminal.onJson?.(JSON.stringify(sheet));
   if (json) terminal.out(JSON.stringify(sheet, null, 2));
   else terminal.styled(sheetLines(sheet, { width, details, footer }));
   return EXIT.success;
 }
 
 async function showComparison(file: string, options: Options, terminal: Terminal): Promise<number> {
-  const {
-    verdict: { status, text },
-    comparison,
-    folder,
-  } = await compareDrill(file, options);
-  const { judgement, prediction, unexpected, calibrations, notes } = comparison;
-  if (options.json) {
-    const { header, rows } = stagesTable(comparison);
-    const verdict = { status, text };
-    const stages = rows.map((row) => Object.fromEntries(header.map((column, index) => [column, row[index]])));
-    const findings = {
-      unexpected,
-      calibrations,
-      unexplained: unexplainedTexts(comparison),
-      unreproduced: unreproducedTexts(comparison),
-      notes,
-    };
-    terminal.out(
-      JSON.stringify({ failure: prediction.exercise.name, verdict, ...findings, stages }, null, 2),
-    );
-  } else {
+  const { verdict, comparison, folder } = await compareDrill(file, options);
+  const { judgement, prediction } = comparison;
+  const json = comparisonJson(comparison, verdict);
+  terminal.onJson?.(json);
+  if (options.json) terminal.out(json);
+  else {
     const flags = prediction.exercise.isStandard ? ["--each-failure"] : [];
     const footer = [
       `Every stage: ${join(folder, STAGES_FILE)}`,
@@ -126,4 +115,19 @@ async function showComparison(file: string, options: Options, terminal: Terminal
     );
   }
   return fails(judgement) ? EXIT.missed : EXIT.success;
+}
+
+function comparisonJson(comparison: DrillComparison, { status, text }: Headline): string {
+  const { prediction, unexpected, calibrations, notes } = comparison;
+  const { header, rows } = stagesTable(comparison);
+  const verdict = { status, text };
+  const stages = rows.map((row) => Object.fromEntries(header.map((column, index) => [column, row[index]])));
+  const findings = {
+    unexpected,
+    calibrations,
+    unexplained: unexplainedTexts(comparison),
+    unreproduced: unreproducedTexts(comparison),
+    notes,
+  };
+  return JSON.stringify({ failure: prediction.exercise.name, verdict, ...findings, stages }, null, 2);
 }

@@ -275,6 +275,7 @@ async function planNodes(
       remainingLines = rangeLines;
     },
   });
+  terminal.onJson?.(planJson(found));
   if (options.json === true) terminal.out(planJson(found));
   if (printsText(options)) terminal.styled(remainingLines(found, terminal.program));
   if (options.failOnRisk === true && found.planned && !found.placements)
@@ -305,6 +306,7 @@ async function planLayouts(
       printedCount = lines.length;
     },
   });
+  terminal.onJson?.(designJson(found));
   if (options.json === true) terminal.out(designJson(found));
   if (printsText(options)) terminal.styled(designLines(found, terminal.program).slice(printedCount));
   await openReport(options, join(found.folder, REPORT_FILE), terminal);
