@@ -77,6 +77,7 @@ export default defineConfig(({ mode }) => {
       projects: [
         ...quickProjects.map(sharingModules),
         { test: { ...COMMON, name: "mocking", include: MOCKING } },
+        sharingModules({ name: "answers", include: ["test/answers/*.answers.ts"], globalSetup }),
         sharingModules({ name: "slow", include: SLOW, exclude: SLOW_MOCKING, globalSetup }),
         {
           plugins: plugins(),

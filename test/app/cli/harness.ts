@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../src/app/cli/program.js";
+import type { Terminal } from "../../../src/app/cli/terminal.js";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { type Line, plainText } from "../../../src/report/terminal/styles.js";
 import { WORKER_COMMANDS } from "../../worker-commands.js";
@@ -92,14 +93,18 @@ export class Workspace {
   }
 
   /** Like `inFolder`, and calls `onStatus` whenever the command sets its status line. */
-  async observed(args: readonly string[], onStatus: (text: string) => void): Promise<CommandResult> {
-    const before = process.cwd();
-    process.chdir(this.folder);
-    try {
-      return await runMain(args, onStatus);
-    } finally {
-      process.chdir(before);
-    }
+  observed(args: readonly string[], onStatus: (text: string) => void): Promise<CommandResult> {
+    return runMainIn(this.folder, args, { status: onStatus });
+  }
+
+  /** Like `inFolder`, in a folder of the workspace. It also returns what `--json` would have printed. */
+  async withJson(args: readonly string[], folder = "."): Promise<CommandResult & { readonly json: unknown }> {
+    let json: unknown;
+    const onJson = (text: string) => {
+      json = JSON.parse(text);
+    };
+    const result = await runMainIn(join(this.folder, folder), args, { onJson });
+    return { ...result, json };
   }
 
   /**
@@ -147,17 +152,31 @@ function withCommand(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: [join(ROOT, "test/app/cli/bin"), process.env.PATH].join(delimiter) };
 }
 
-async function runMain(
+type Observers = Partial<Pick<Terminal, "status" | "onJson">>;
+
+async function runMainIn(
+  folder: string,
   args: readonly string[],
-  status: (text: string) => void = () => {},
+  observers: Observers,
 ): Promise<CommandResult> {
+  const before = process.cwd();
+  process.chdir(folder);
+  try {
+    return await runMain(args, observers);
+  } finally {
+    process.chdir(before);
+  }
+}
+
+async function runMain(args: readonly string[], observers: Observers = {}): Promise<CommandResult> {
   const [stdout, stderr]: [string[], string[]] = [[], []];
   const terminal = {
     out: (text: string) => stdout.push(`${text}\n`),
     styled: (lines: readonly Line[]) => stdout.push(...lines.map((line) => `${plainText(line)}\n`)),
     err: (text: string) => stderr.push(`${text}\n`),
-    status,
+    status: () => {},
     width: 80,
+    ...observers,
   };
   const code = await main(withoutDefaultWorkers(args), terminal);
   return { code, stdout: stdout.join(""), stderr: stderr.join("") };

@@ -1,0 +1,30 @@
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: three-nodes }
+spec:
+  extends: ../../common/three-zones.yaml
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: 3
+          template:
+            spec:
+              topologySpreadConstraints:
+                - maxSkew: 1
+                  topologyKey: topology.kubernetes.io/zone
+                  whenUnsatisfiable: DoNotSchedule
+                  nodeTaintsPolicy: Honor
+                  labelSelector: { matchLabels: { app: web } }
+  topology:
+    regions:
+      - name: region
+        zones:
+          - { name: a, nodePools: [{ name: apps, count: 1 }] }
+          - { name: b, nodePools: [{ name: apps, count: 1 }] }
+          - { name: c, nodePools: [{ name: apps, count: 1 }] }
+  horizon: 20m
+  failures: [{ name: a-lost, kind: power, scope: { zone: a }, at: 2m }]
+  objectives: [{ metric: rto, of: deployment/default/web, atMost: 2m, over: worst }]

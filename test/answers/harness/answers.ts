@@ -1,0 +1,41 @@
+/** Declares a test for each folder of answers. README.md in the folder above describes them. */
+import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ROOT, Workspace } from "../../app/cli/harness.js";
+import { type Command, PARTS } from "./parts.js";
+import { mismatches, readRightAnswer } from "./right-answer.js";
+import { transcript } from "./transcript.js";
+
+const ANSWERS = join(ROOT, "test/answers");
+
+export function testAnswers(command: Command): void {
+  // Commands write their results beside their input, so they run in a copy.
+  let workspace: Workspace;
+  beforeAll(() => {
+    workspace = new Workspace();
+    for (const folder of ["common", command])
+      cpSync(join(ANSWERS, folder), join(workspace.folder, folder), { recursive: true });
+  });
+  afterAll(() => workspace.remove());
+
+  for (const name of readdirSync(join(ANSWERS, command)).sort()) {
+    const folder = `${command}/${name}`;
+    it(folder, async () => {
+      const right = readRightAnswer(readFileSync(join(ANSWERS, folder, "answer.yaml"), "utf8"));
+      const args = [command, ...right.arguments.split(/\s+/)];
+      const outcome = await workspace.withJson(args, folder);
+      // This comes first, so that a wrong answer is never written.
+      expect(
+        mismatches(right, outcome),
+        `${right.calculation}\n\n${outcome.stderr}${outcome.stdout}`,
+      ).toEqual([]);
+
+      const output = join(ANSWERS, folder, "output.txt");
+      // Outside CI, Vitest would write a missing file and pass.
+      const isRewriting = expect.getState().snapshotState.snapshotUpdateState === "all";
+      expect(isRewriting || existsSync(output), "output.txt exists; --update writes it").toBe(true);
+      await expect(transcript(args, outcome, PARTS[command])).toMatchFileSnapshot(output);
+    });
+  }
+}

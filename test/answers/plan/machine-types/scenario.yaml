@@ -1,0 +1,13 @@
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: shop }
+spec:
+  extends: ../../common/three-zones.yaml
+  provider: eks
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: 12

@@ -1,0 +1,21 @@
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: shop }
+spec:
+  extends: ../../common/three-zones.yaml
+  horizon: 3m
+  topology:
+    regions:
+      - name: region
+        zones:
+          - { name: b, nodePools: [{ name: apps, count: 0 }] }
+          - { name: c, nodePools: [{ name: apps, count: 0 }] }
+  workload:
+    objects:
+      - apiVersion: apps/v1
+        kind: Deployment
+        metadata: { name: web }
+        spec:
+          replicas: 20
+  objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
+  plan: { pool: a/apps, min: 1, max: 8 }

@@ -1,0 +1,8 @@
+arguments: scenario.yaml
+calculation: >
+  The node is NotReady 40 s to 55 s after the failure, depending on its last heartbeat. The only pod tolerates that
+  for 300 s, and its replacement starts within 15 s: 340 s to 370 s. No objective limits it, so the command succeeds.
+exitCode: 0
+figures:
+  answer.recovery.failures[0].rto.value: { from: 340, to: 370 }
+  answer.judgement.result: none
