@@ -30,7 +30,7 @@ const SPARE_POOL = {
 const SPARE_NODE = { node: "east-bystander-0" };
 
 testLaw("a bystander changes no RTO and no blame", {
-  seeds: [3, 9, 10, 12, 14, 17, 24, 25],
+  seeds: [3, 9, 10, 12, 14, 17, 24, 25, 20270157, 20270230],
   decidedFractionMin: 0.3,
   check,
 });

@@ -9,7 +9,8 @@ import { mergeHistories } from "../requests/success-history.js";
 import { comparedUntilUs } from "./comparisons.js";
 import { counterfactualsOf, type Suspect } from "./counterfactuals.js";
 import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.js";
-import { type BlameContext, ServiceBlame, TRIED_FAILURES_MAX } from "./service-blame.js";
+import { type BlameContext, ServiceBlame } from "./service-blame.js";
+import { triedAmong, triedOutages } from "./tried-failures.js";
 
 export class RunBlame {
   readonly context: BlameContext;
@@ -29,14 +30,12 @@ export class RunBlame {
       horizonUs: model.horizonUs,
       lagUs: 2 * (model.load?.stepUs ?? 0),
     };
-    const untilUs = comparedUntilUs(
-      [...record.histories.values()].flatMap((one) => outagesIn(one, rules)),
-      rules,
-    );
-    const untried = { fromUs: 0, untilUs: suspects[TRIED_FAILURES_MAX]?.atUs ?? untilUs };
-    const singlyUntilUs = Math.min(untilUs, comparedUntilUs([untried], rules));
+    const outages = [...record.histories.values()].flatMap((one) => outagesIn(one, rules));
+    const tried = triedAmong(suspects);
+    const untilUs = comparedUntilUs(outages, rules);
+    const singlyUntilUs = comparedUntilUs(triedOutages(outages, tried, rules), rules);
     const runs = paired && counterfactualsOf(model, suspects, paired, { untilUs, singlyUntilUs });
-    this.context = { suspects, rules, detectionUs, runs, isReference: paired?.isReference === true };
+    this.context = { suspects, tried, rules, detectionUs, runs, isReference: paired?.isReference === true };
     this.#record = record;
     this.#warmUpUs = model.warmUpUs;
   }

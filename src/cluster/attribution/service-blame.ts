@@ -25,13 +25,12 @@ import {
   type Stretch,
   type UserView,
 } from "./outage-periods.js";
-
-/** Each failure costs a run. Beyond this number, outages are assigned by traced links. */
-export const TRIED_FAILURES_MAX = 8;
+import type { TriedFailures } from "./tried-failures.js";
 
 export interface BlameContext {
   /** In order of time. */
   readonly suspects: readonly Suspect[];
+  readonly tried: TriedFailures;
   readonly rules: OutageRules;
   /** A failure's first outage counts from the failure if it begins within this time. It decides no blame. */
   readonly detectionUs: Micros;
@@ -151,6 +150,7 @@ export class ServiceBlame {
     // If each of several failures suffices, none of them is needed.
     if (starters.length === 0 && runs !== undefined && !isUnconfirmed)
       starters = earlier.filter((suspect) => {
+        if (!this.#context.tried.suspects.has(suspect)) return false;
         const others = earlier.filter((one) => one !== suspect);
         return others.length === 0 || !this.#compared.addedBy(others, runs, part).some(isStart);
       });
@@ -176,16 +176,17 @@ export class ServiceBlame {
 
   /** Returns the times for which each failure made the part worse. */
   #effectsOn(part: AddedOutage, begun: readonly Suspect[], runs: Counterfactuals | undefined): Charge[] {
-    const { rules, isReference } = this.#context;
+    const { rules, tried, isReference } = this.#context;
     const [atStart, traced] = [this.#compared.atStartOf(part), this.#compared.tracedIn(part)];
     const tracedUs = new Set(begun.flatMap(({ failure, atUs }) => (traced.has(failure) ? atUs : [])));
     const effectsOf = (suspect: Suspect): readonly AddedOutage[] => {
       const { atUs, overUs, failure } = suspect;
       const isSoleStart = atStart.length === 1 && atStart[0] === suspect;
-      if (isSoleStart && !(isReference && runs)) return [part];
+      const isTried = runs !== undefined && tried.suspects.has(suspect);
+      if (isSoleStart && !(isReference && isTried)) return [part];
       // A failure that is over has decided where the pods are, as chance has. That is no part in the harm of the next.
       if (atStart.length > 0 && overUs < part.fromUs - rules.lagUs && !traced.has(failure)) return [];
-      if (runs !== undefined) return this.#compared.addedBy([suspect], runs, part);
+      if (isTried) return this.#compared.addedBy([suspect], runs, part);
       if (!traced.has(failure) && tracedUs.has(atUs)) return [];
       if (atUs <= part.fromUs) return traced.has(failure) || atStart.includes(suspect) ? [part] : [];
       return traced.has(failure) || dropsAt(this.own.history, atUs, rules)
@@ -196,6 +197,7 @@ export class ServiceBlame {
     if (runs === undefined || effects.every(({ suspect }) => suspect === effects[0]?.suspect)) return effects;
     return effects.filter(
       (one) =>
+        !tried.suspects.has(one.suspect) ||
         traced.has(one.suspect.failure) ||
         this.#compared.atStartOf(one).includes(one.suspect) ||
         this.#compared.isRepeatable([one.suspect], runs, one),
@@ -225,7 +227,7 @@ export class ServiceBlame {
         .flatMap(({ suspect }) => (suspect.atUs <= Math.min(row.fromUs + lagUs, row.untilUs) ? suspect : []))
         .sort((a, b) => a.atUs - b.atUs);
       const isNeeded = (one: Suspect): boolean =>
-        runs === undefined
+        runs === undefined || !this.#context.tried.suspects.has(one)
           ? one.atUs >= row.fromUs - lagUs
           : !this.#compared.occursIn(runs.without([one]), row);
       const suspect = blamed.findLast((one) => one === blamed[0] || atStart.includes(one) || isNeeded(one));
@@ -233,10 +235,10 @@ export class ServiceBlame {
     }
   }
 
-  /** Returns undefined if too many failures have begun to try each. */
-  #runsFor({ untilUs }: Stretch): Counterfactuals | undefined {
-    const { suspects, runs } = this.#context;
-    return (suspects[TRIED_FAILURES_MAX]?.atUs ?? untilUs) < untilUs ? undefined : runs;
+  /** Returns undefined if too many failures precede the part to try each. */
+  #runsFor({ fromUs }: Stretch): Counterfactuals | undefined {
+    const { tried, runs } = this.#context;
+    return fromUs < tried.untilUs ? runs : undefined;
   }
 }
 

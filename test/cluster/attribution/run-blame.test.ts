@@ -289,6 +289,24 @@ describe("paired runs", () => {
     });
     expect(found.simulated).toEqual(["none", "none2"]);
   });
+
+  /** Only `b` is needed for an outage that begins at 300s, and nothing links the two. */
+  function blamedAmong(times: number[], first: Partial<Suspect> = {}) {
+    const [own, all] = ["300=0:noQuorum 600=1", "abcdefghi".slice(0, times.length)];
+    const others = [...all].map((name) => [all.replace(name, ""), name === "b" ? "" : own]);
+    return blamed(own, Object.fromEntries(others), times, first).outages;
+  }
+
+  it("still decide an outage during which a ninth failure begins", () => {
+    expect(blamedAmong([100, 101, 102, 103, 104, 105, 106, 107])).toBe("failure b");
+    expect(blamedAmong([100, 101, 102, 103, 104, 105, 106, 107, 500])).toBe("failure b");
+  });
+
+  it("are not used up by a failure that takes nothing", () => {
+    const times = [100, 101, 102, 103, 104, 105, 106, 107, 108];
+    expect(blamedAmong(times)).toBe("notAttributed");
+    expect(blamedAmong(times, { mayNeedRunbook: false })).toBe("failure b");
+  });
 });
 
 describe("the run without a failure from 100s to 200s", () => {
