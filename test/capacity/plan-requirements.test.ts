@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { canChallenge, lacksFixedTimes } from "../../src/assessment/assess.js";
 import {
   type Excused,
   plannedRequirements,
   requiredSurvivals,
 } from "../../src/capacity/plan-requirements.js";
 import { poolPlacement } from "../../src/capacity/pool-placement.js";
-import { canChallenge, unchallengedDoubts } from "../../src/capacity/risks.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import type { Survival } from "../../src/outages/survivals.js";
 import type { Objective } from "../../src/scenario/objectives.js";
@@ -147,19 +147,19 @@ describe("a failure with random times", () => {
     ...fixed,
     failures: fixed.failures.map((one) => ({ ...one, occurrence: partly({}) })),
   };
-  const doubtsOf = (model: Model, objectives: Partly<Objective>[]) =>
-    unchallengedDoubts(partly({ compiled: { model }, objectives })).map(({ kind }) => kind);
+  const hasGap = (model: Model, objectives: Partly<Objective>[]) =>
+    lacksFixedTimes(partly({ compiled: { model }, objectives }));
 
   it("cannot be challenged", () => {
     expect([fixed, random].map(canChallenge)).toEqual([true, false]);
   });
 
-  it("leaves a doubt if something is required of every run", () => {
-    expect(doubtsOf(random, [{}, { runsFraction: 1 }])).toEqual(["unchallenged"]);
-    expect(doubtsOf({ ...random, requirements: partly<NonNullable<Model["requirements"]>>({}) }, [])).toEqual(
-      ["unchallenged"],
+  it("leaves a gap in the challenge if something is required of every run", () => {
+    expect(hasGap(random, [{}, { runsFraction: 1 }])).toBe(true);
+    expect(hasGap({ ...random, requirements: partly<NonNullable<Model["requirements"]>>({}) }, [])).toBe(
+      true,
     );
-    expect(doubtsOf(random, [{ runsFraction: 0.9 }])).toEqual([]);
-    expect(doubtsOf(fixed, [{ runsFraction: 1 }])).toEqual([]);
+    expect(hasGap(random, [{ runsFraction: 0.9 }])).toBe(false);
+    expect(hasGap(fixed, [{ runsFraction: 1 }])).toBe(false);
   });
 });

@@ -84,9 +84,9 @@ describe("the risks of a plan", () => {
     const found = await withPlanFolder({ file, options, execution }, async (folder) => {
       folder.claim("small");
       const planned = await plannedPool(opened, { pool: "a/app", count: 1 }, folder.path);
-      return challengePlanned(planned, { opened, folder, execution, isSideQuestion: true });
+      return challengePlanned(planned, { opened, folder, execution, depth: "screening" });
     });
-    expect(found.inNewCluster).toBe("missed");
+    expect(found?.inNewCluster).toBe("missed");
   });
 
   it("keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {
@@ -130,7 +130,7 @@ describe("the risks of a plan", () => {
         opened,
         folder,
         execution,
-        isSideQuestion: true,
+        depth: "screening",
       });
     });
     expect(found?.inNewCluster).toBe(expected);

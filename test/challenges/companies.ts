@@ -76,7 +76,17 @@ export function companyOf(seed: number, disguise = 0) {
   return { spec, isGuaranteed };
 }
 
-/** Counts the seeds on which plain runs miss an objective, by `FAILURE SUBJECT`. */
+export function centreLosses(at: string) {
+  return ["a", "b", "c"].map((centre) => ({
+    name: centre,
+    kind: "power",
+    scope: { centre },
+    at,
+    separateRuns: true,
+  }));
+}
+
+/** Counts the seeds on which runs without the challenge miss an objective, by `FAILURE SUBJECT`. */
 export async function plainMisses(
   spec: object,
   seeds: number,
@@ -87,21 +97,18 @@ export async function plainMisses(
     at: "3m",
     do: [{ upgrade: { nodes: { site: "city" }, duration: "30s" } }],
   };
-  const { report } = await resultOf({
-    ...spec,
-    seed: "plain",
-    replications: 3 * seeds,
-    ...(isUpgraded
-      ? { actors: [upgrade], kubelet: { boot: "30s" }, warmUp: "29m", horizon: "35m" }
-      : { horizon: "8m" }),
-    failures: ["a", "b", "c"].map((centre) => ({
-      name: centre,
-      kind: "power",
-      scope: { centre },
-      at: isUpgraded ? "30m" : "3m",
-      separateRuns: true,
-    })),
-  });
+  const { report } = await resultOf(
+    {
+      ...spec,
+      seed: "plain",
+      replications: 3 * seeds,
+      ...(isUpgraded
+        ? { actors: [upgrade], kubelet: { boot: "30s" }, warmUp: "29m", horizon: "35m" }
+        : { horizon: "8m" }),
+      failures: centreLosses(isUpgraded ? "30m" : "3m"),
+    },
+    { challenge: false },
+  );
   return new Map(
     report.objectives.flatMap(({ failure, of, missedRuns }) =>
       missedRuns > 0 ? [[`centre ${failure} lost ${of}`, missedRuns]] : [],

@@ -1,11 +1,10 @@
 /** The search covers the failures of a file as they are written, and no others. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../src/base/units/time.js";
-import { unchallengedDoubts } from "../../src/capacity/risks.js";
 import { failureFamilies } from "../../src/challenges/failure-families.js";
 import { turnsOf } from "../../src/challenges/failure-runs.js";
 import { screenedSamples } from "../../src/challenges/screened-samples.js";
-import { withFields } from "../../src/challenges/witness.js";
+import { withFields } from "../../src/experiments/input/derived-scenario.js";
 import { riskClause, riskGroups } from "../../src/report/risk-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
 import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
@@ -117,18 +116,6 @@ describe("two pods that can share a node", () => {
   it("are not at risk if only a node fails on which they cannot run", async () => {
     expect(await risksUnder(power({ node: "b-w-0" }))).toEqual([]);
   });
-});
-
-it.each([
-  ["worst", 1],
-  ["mean", 0],
-])("random failures under an objective on the %s run leave %i doubts", async (over, count) => {
-  const failures = [{ kind: "power", scope: { eachNode: true }, timeToFailure: "1h", timeToRepair: "5m" }];
-  const { version } = await openedOf(
-    specOf(webWith({}), { failures, objectives: [{ ...objectives[0], over }] }),
-    false,
-  );
-  expect(unchallengedDoubts(version)).toHaveLength(count);
 });
 
 describe("the samples", () => {

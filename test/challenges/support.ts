@@ -1,13 +1,14 @@
 /** Runs `--each-failure` and its challenge on small scenarios that exist only in memory. */
+
 import { resolve } from "node:path";
 import { openScenarioExperiment } from "../../src/app/experiments/scenario.js";
 import { present } from "../../src/base/assert.js";
 import { type ChallengeOptions, challengePlacements } from "../../src/challenges/challenge.js";
 import type { FailureModel } from "../../src/cluster/model/failures.js";
+import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
 import { withUnwritten } from "../../src/experiments/input/files.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
-import { runPlan } from "../../src/experiments/runner/runner.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
 
 export const ZONE = "topology.kubernetes.io/zone";
@@ -83,13 +84,7 @@ export async function challengeOf(spec: object, options: Partial<ChallengeOption
 
 /** Does what `seatrial run` does, without writing files. */
 export async function resultOf(spec: object, options: ExperimentInputOptions = {}) {
-  const { kind, plan, setup, head, followUp } = await openScenarioExperiment(
-    FILE,
-    { playback: false, ...options },
-    "first",
-    undefined,
-    filesOf(spec),
-  );
-  const outcomes = await runPlan(plan, { workers: 0 });
-  return kind.evaluate((await followUp?.(outcomes, { workers: 0 })) ?? setup, outcomes, head).details;
+  const input = { playback: false, ...options };
+  const experiment = await openScenarioExperiment(FILE, input, "first", undefined, filesOf(spec));
+  return (await evaluateInMemory(experiment, { workers: 0 })).details;
 }

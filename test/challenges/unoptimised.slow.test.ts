@@ -18,7 +18,7 @@ async function bothChallengesOf(spec: object) {
   const runs = model.failures.map((one, index) =>
     isCentreLoss(one) ? simulate(model, policy, index) : undefined,
   );
-  const options = { workers: 0, isWanted: isCentreLoss, known: (_: string, index: number) => runs[index] };
+  const options = { workers: 0, isWanted: isCentreLoss, known: (index: number) => runs[index] };
   const challenge = (unoptimised: boolean) =>
     countWork(() => challengePlacements(opened, version, { ...options, unoptimised }));
   return [await challenge(false), await challenge(true)] as const;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { placementFields } from "../../src/challenges/trials.js";
-import { failureFields, withFields, witnessFile } from "../../src/challenges/witness.js";
+import { failureFields, witnessFile } from "../../src/challenges/witness.js";
+import { withFields } from "../../src/experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../src/experiments/input/open-scenario.js";
 import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
 import { constant, DB, type Partly, partly, seconds, WEB } from "../hand-made.js";

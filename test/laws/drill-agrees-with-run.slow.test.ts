@@ -57,7 +57,7 @@ testLaw(
         out: at("out"),
         warn: () => {},
       };
-      await writeSheet(at("scenario.yaml"), options, []);
+      await writeSheet(at("scenario.yaml"), options);
       const rows: Record<string, string>[] = parse(workspace.read(`${seed}/out/drill.csv`), {
         columns: true,
       });

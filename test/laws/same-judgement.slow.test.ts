@@ -1,14 +1,16 @@
-/** A scenario that runs alone, as a policy, as a variant or as a layout has the same runs, so it must be judged alike. */
+/**
+ * Law 3. A scenario that runs alone, as a policy, as a variant or as a layout has the same runs and the same challenge, so it
+ * must be judged alike. The web page evaluates it with the same function as the library.
+ */
 
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll } from "vitest";
-import { runAndShow } from "../../src/app/cli/experiment.js";
-import { openComparison } from "../../src/app/experiments/open.js";
-import { type Judgement, statusOf } from "../../src/outages/judgement/judge.js";
-import { type CommandResult, Workspace } from "../app/cli/harness.js";
+import { assess } from "../../src/index.js";
+import { statusOf } from "../../src/outages/judgement/judge.js";
+import type { Answer } from "../../src/report/summary/types.js";
+import { Workspace } from "../app/cli/harness.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
-import { partly } from "../hand-made.js";
 import { testLaw } from "./law.js";
 
 const workspace = new Workspace();
@@ -18,6 +20,7 @@ const COMMANDS = {
   run: ["run", "scenario.yaml"],
   policies: ["compare", "policies.yaml"],
   study: ["run", "study.yaml"],
+  layouts: ["compare", "scenario.yaml", "copy.yaml", "--objectives"],
 };
 
 testLaw("the same outcome and requirements get the same result in every command", {
@@ -25,24 +28,37 @@ testLaw("the same outcome and requirements get the same result in every command"
   decidedFractionMin: 0.4,
   async check(seed) {
     if (!writeInputs(seed)) return { isDecided: false, violations: [] };
-    const answers = [];
-    for (const [command, args] of Object.entries(COMMANDS))
-      answers.push({
-        command,
-        answer: answerOf(
-          command,
-          await workspace.inFolder(...args, "--out", `${command}-${seed}`, "--json", "--workers", "0"),
-        ),
-      });
-    answers.push({
-      command: "layouts",
-      answer: answerOf("layouts", await compareLayouts(`layouts-${seed}`)),
-    });
-    const expected = answers[0]?.answer;
-    const violations = answers.filter(({ answer }) => !isDeepStrictEqual(answer, expected));
-    return { isDecided: true, violations: violations.map((one) => ({ ...one, expected })) };
+    const answers = await answersOf(seed, true);
+    const isMissed = answers[0]?.code === 1;
+    if (!isMissed || differing(answers).length === 0)
+      return { isDecided: true, violations: differing(answers) };
+    // After a miss, only a comparison goes on to search for further ones. The reasons of the own runs must still agree.
+    const labels = answers.map(({ command, code, status }) => ({ command, code, status }));
+    return {
+      isDecided: true,
+      violations: [...differing(labels), ...differing(await answersOf(seed, false))],
+    };
   },
 });
+
+async function answersOf(seed: number, challenge: boolean) {
+  const answers = [];
+  for (const [command, args] of Object.entries(COMMANDS)) {
+    const flags = ["--out", `${command}-${seed}`, "--json", ...(challenge ? [] : ["--no-challenge"])];
+    const { code, stdout, stderr } = await workspace.inFolder(...args, ...flags);
+    if (code > 1) throw new Error(`${command}: ${stderr}`);
+    answers.push(summaryOf(command, code, JSON.parse(stdout).answer));
+  }
+  const { verdict, details } = await assess(join(workspace.folder, "scenario.yaml"), { challenge });
+  return [...answers, summaryOf("library", Number(verdict.status === "fail"), details.answer)];
+}
+
+function differing(answers: readonly { readonly command: string }[]): object[] {
+  const [expected] = answers;
+  return answers.flatMap((one) =>
+    isDeepStrictEqual(one, { ...expected, command: one.command }) ? [] : { ...one, expected },
+  );
+}
 
 /** A comparison of layouts tries each failure alone, so only one is kept. Returns false if there is none. */
 function writeInputs(seed: number): boolean {
@@ -72,26 +88,13 @@ function writeInputs(seed: number): boolean {
   return true;
 }
 
-/** Leaves out the search for other placements, because it adds runs that the other commands do not have. */
-async function compareLayouts(out: string): Promise<CommandResult> {
-  const files = ["scenario.yaml", "copy.yaml"].map((file) => join(workspace.folder, file));
-  const { followUp: _, ...experiment } = await openComparison(files, { objectives: true });
-  const [stdout, stderr]: [string[], string[]] = [[], []];
-  const terminal = {
-    out: (text: string) => stdout.push(text),
-    err: (text: string) => stderr.push(text),
-    status() {},
-  };
-  const options = { out: join(workspace.folder, out), json: true, quiet: true, workers: 0 };
-  const code = await runAndShow(experiment, options, partly(terminal));
-  return { code, stdout: stdout.join("\n"), stderr: stderr.join("\n") };
-}
-
-function answerOf(command: string, { code, stdout, stderr }: CommandResult): object {
-  if (code > 1) throw new Error(`${command}: ${stderr}`);
-  const { verdict, judgement }: { verdict: { status: string }; judgement: Judgement } =
-    JSON.parse(stdout).answer;
-  if (verdict.status !== statusOf(judgement)) throw new Error(`${command} has a label of its own`);
+function summaryOf(
+  command: string,
+  code: number,
+  { verdict, judgement }: Pick<Answer, "verdict" | "judgement">,
+) {
+  const { status, challenged } = verdict;
+  if (status !== statusOf(judgement)) throw new Error(`${command} has a label of its own`);
   const reasons = [...new Set(judgement.reasons.map(({ kind, of }) => `${kind} ${of}`))].sort();
-  return { code, result: judgement.result, reasons };
+  return { command, code, status, challenged, result: judgement.result, reasons };
 }

@@ -1,20 +1,24 @@
 /** Law 9. The generated objectives are far from any recovery time, so only a placement can decide them. */
 
 import { fails, isAtRisk } from "../../src/outages/judgement/judge.js";
-import { companyOf, plainMisses } from "../challenges/companies.js";
+import { centreLosses, companyOf, plainMisses } from "../challenges/companies.js";
 import { resultOf } from "../challenges/support.js";
 import { testLaw } from "./law.js";
 
 const SEEDS = 60;
 
-testLaw("the seed, the names and the order of the manifests do not change a verdict of --each-failure", {
+testLaw("the seed, the names and the order of the manifests do not change a verdict", {
   seeds: [2, 3, 4, 6],
   decidedFractionMin: 0.25,
   async check(seed) {
     const verdicts: string[] = [];
-    const specs = [1, 2].map((disguise) => companyOf(seed, disguise).spec);
-    for (const spec of specs) {
-      const { judgement } = (await resultOf(spec, { eachFailure: true, replications: 1 })).answer;
+    const specs = [1, 2, 3].map((disguise) => companyOf(seed, disguise).spec);
+    for (const [index, spec] of specs.entries()) {
+      // The last has the losses that the objectives cover as failures of its own.
+      const { answer } = await (index < 2
+        ? resultOf(spec, { eachFailure: true, replications: 1 })
+        : resultOf({ ...spec, replications: 3, failures: centreLosses("3m") }));
+      const { judgement } = answer;
       verdicts.push(fails(judgement) ? "missed" : isAtRisk(judgement) ? "at risk" : "met");
     }
     const violations = [];

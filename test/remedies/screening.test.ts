@@ -42,7 +42,12 @@ async function searchesIn(files: Files) {
     const outcomes = await runPlan(plan, { workers: 0 });
     const search = async (screens: boolean) => {
       const simulate = vi.spyOn(Cluster.prototype, "run");
-      const improvements = await tryFixes(opened, scenario, outcomes, { workers: 0 }, screens);
+      const improvements = await tryFixes(
+        { opened, ...scenario, outcomes },
+        undefined,
+        { workers: 0 },
+        screens,
+      );
       const runs = simulate.mock.calls.length;
       simulate.mockRestore();
       return { ...improvements, runs };

@@ -190,7 +190,7 @@ describe("--try-fixes", () => {
       scenarioPlan(scenario.compiled, planRuns(1, 1), (run) => run),
       { workers: 0 },
     );
-    const { helpful } = await tryFixes(opened, scenario, outcomes, { workers: 0 }, true);
+    const { helpful } = await tryFixes({ opened, ...scenario, outcomes }, undefined, { workers: 0 }, true);
     expect(helpful.filter(({ missed }) => missed === 0).flatMap((one) => one.changes)).toEqual(changes);
   });
 });

@@ -29,16 +29,16 @@ it.each([
   ["centre c lost", 0],
 ])("the sheet for '%s' has %i warnings that other failures are left out", async (failure, count) => {
   const warnings: string[] = [];
-  await writeSheet(file, optionsFor("sheets", failure, warnings), []);
+  await writeSheet(file, optionsFor("sheets", failure, warnings));
   expect(warnings.filter((line) => line.includes("other failures are left out"))).toHaveLength(count);
   expect(workspace.read("sheets/drill.csv")).toContain(`begin/${failure}`);
 });
 
 it("replaces neither a filled-in sheet nor the scenario that it reads", async () => {
   const options = optionsFor("held", "a");
-  await writeSheet(file, options, []);
+  await writeSheet(file, options);
   const measured = join(workspace.folder, workspace.write("held/drill.csv", "id,measured\ndetection,20m\n"));
-  await expect(writeSheet(file, options, [])).rejects.toThrow("has been filled in or edited");
+  await expect(writeSheet(file, options)).rejects.toThrow("has been filled in or edited");
 
   await compareDrill(file, { ...options, measured });
   expect(workspace.read("held/stages.csv")).toMatch(/^detection,.*,longer,/m);

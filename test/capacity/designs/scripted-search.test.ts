@@ -1,11 +1,7 @@
 /** Tests the search for a design and for its fixes without simulations: a function says how each trial ends. */
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { present } from "../../../src/base/assert.js";
-import {
-  type ChallengeDesign,
-  challenged,
-  challengedChoice,
-} from "../../../src/capacity/designs/challenged-choice.js";
+import { challenged, challengedChoice } from "../../../src/capacity/designs/challenged-choice.js";
 import { improvedAnswer, improvedNearest } from "../../../src/capacity/designs/improvement.js";
 import { DesignSearch } from "../../../src/capacity/designs/search.js";
 import type { Sizer } from "../../../src/capacity/designs/sizes.js";
@@ -136,7 +132,7 @@ describe("the search", () => {
 
 describe("a placement that refutes", () => {
   const refutingBelow =
-    (count: number): ChallengeDesign =>
+    (count: number): Parameters<typeof challengedChoice>[1] =>
     async ({ nodes }) =>
       partly({
         risks: [{ history: (nodes?.standing["a/app"] ?? 0) < count ? "new" : "upgrade", misses: [{}] }],
@@ -155,8 +151,8 @@ describe("a placement that refutes", () => {
   it("a design beside the answer makes it fail too", async () => {
     const { search, cheapest } = scripted(() => 60);
     const design = present((await cheapest()).best, "a design passes");
-    expect((await challenged(design, search, refutingBelow(0))).result).toBe("passes");
-    expect((await challenged(design, search, refutingBelow(10))).misses).toMatchObject([
+    expect((await challenged(design, search, async () => [])).result).toBe("passes");
+    expect((await challenged(design, search, async () => [partly({ misses: [{}] })])).misses).toMatchObject([
       { kind: "placement" },
     ]);
   });

@@ -40,7 +40,9 @@ describe("the extreme months", () => {
   it("are the only ones that are challenged with history", () => {
     const [months, timeline] = [[1, 2, 3], timelineOf({ web: [3, 3, 9, 2] })];
     expect(
-      months.filter((month) => challengeContextIn(month, months, timeline, partly({})).skipsHistory),
+      months.filter(
+        (month) => challengeContextIn(month, months, timeline, partly({})).depth === "planWhenNew",
+      ),
     ).toEqual([1]);
   });
 });
