@@ -307,8 +307,9 @@ async function evaluateCount(
   });
   const { replications } = result.header;
   const sources = { ...trialFactsOf(compiled.model), runs: result.replications, verdicts };
+  const policy = present(result.header.policies[0], "a plan has a policy");
   const judgement = withDoubts(
-    judgeRuns(sources, result.header.policies[0] ?? "", requirementsOf(objectives, sources)),
+    judgeRuns(sources, policy, requirementsOf(objectives, sources)),
     unmodelledDoubts(compiled.unmodelled),
   );
   results.set(count, { replications, verdicts, judgement, summary });

@@ -24,8 +24,9 @@ export function judgeResults(results: ScenarioResults, isChoiceDoubtful = false)
     policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
   );
   const whole = combined(parts);
+  const isWhole = results.failure === undefined && failedRuns.length === 0;
   assert(
-    fails(whole) || failedRuns.length > 0 || !placements?.searches?.some(({ missed }) => missed),
+    fails(whole) || !isWhole || !placements?.searches?.some(({ missed }) => missed),
     "the challenge leaves out only objectives that are missed",
   );
   return withDoubts(whole, [

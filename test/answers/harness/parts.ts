@@ -11,7 +11,7 @@ const RECOVERY =
   "capacity.course capacity.missingPods capacity.pendingPods";
 
 const EXPERIMENT: Parts = {
-  "answer.verdict.status": "",
+  "answer.verdict": "status challenged",
   "answer.judgement.result": "",
   "answer.judgement.reasons[*]": "kind name candidate failure of metric condition field placement",
   "answer.objectives[*]": "label status reached spareSeconds untested",
@@ -37,6 +37,8 @@ const EXPERIMENT: Parts = {
 
 const PLAN: Parts = {
   isFeasible: "",
+  status: "",
+  challenged: "",
   // One pool.
   count: "",
   "evaluations[*]": "count met binding.kind binding.pods binding.moreNodesHelp",

@@ -23,7 +23,7 @@ const RIGHT_ANSWER = z
     arguments: z.string().min(1),
     calculation: z.string().trim().min(1),
     exitCode: z.int(),
-    label: z.enum(["PASS", "WARN", "FAIL"]).optional(),
+    label: z.enum(["PASS", "MET", "WARN", "FAIL"]).optional(),
     figures: z.record(z.string(), FIGURE).default({}),
     error: z.string().min(1).optional(),
   })
