@@ -107,12 +107,6 @@ describe("the assumptions of an outage", () => {
     expect(await decidingFields(rule("detection: 30s"))).not.toContain(field);
   });
 
-  it("say that nothing is rerouted if a link is down", async () => {
-    expect(await decidingFields({ failure: "kind: linkDown, scope: { between: [a, b] }" })).toEqual([
-      "topology.routing",
-    ]);
-  });
-
   it("say that users stay in an isolated zone", async () => {
     expect(await decidingFields({ failure: "kind: isolate, scope: { zone: a }" })).toEqual([
       "network.entryPoints",

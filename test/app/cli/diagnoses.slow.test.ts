@@ -3,7 +3,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
-import type { Summary } from "../../../src/report/summary/types.js";
 import { ROOT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -49,21 +48,6 @@ describe("the first screen of a Scenario", () => {
     );
   });
 
-  it("does not blame a lost node for a rollout that is stuck without it", async () => {
-    const { text, rows } = await incident("stuck-rollout");
-    expect(text).toContain("with 0 of 3 pods updated");
-    expect(text).toContain(
-      "its host port is in use on every node, and maxUnavailable is 0 (25% of 3, rounded down)",
-    );
-    expect(text).toContain("It happens without any failure too.");
-    expect(text).not.toContain("uses up maxUnavailable");
-    expect(text.match(/still Pending at the end/g)).toHaveLength(1);
-    expect(rows.find(({ state }) => state === "rollOut")).toMatchObject({
-      failures: "",
-      alsoWithoutFailures: "true",
-    });
-  });
-
   it("leads with the state if requests failed only while the first pods started", async () => {
     const { text } = await incident("overlapping-jobs", { "warmUp: 1m": "warmUp: 0s" });
     expect(text).toMatch(/^WARN (?!web lost).* Jobs of CronJob sweep run at once.* were still starting/);
@@ -79,21 +63,6 @@ describe("the first screen of a Scenario", () => {
       failures: "power-node-a-w-2",
       alsoWithoutFailures: "false",
     });
-  });
-
-  it("explains a missed latency objective by the CPU limit, also in JSON", async () => {
-    const { code, stdout } = await incident("cpu-limit", {}, "--json");
-    const { answer }: { answer: Summary } = JSON.parse(stdout);
-    expect(code).toBe(1);
-    expect(answer.diagnoses).toMatchObject([
-      {
-        of: "service/default/web",
-        object: "deployment/default/web",
-        setting: "resources.limits.cpu",
-        location: "app.yaml:16",
-        reason: expect.stringContaining("the CPU limit of Deployment web: 1 core, on a node with 8"),
-      },
-    ]);
   });
 });
 

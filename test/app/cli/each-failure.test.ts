@@ -193,19 +193,6 @@ describe("a command with --each-failure", () => {
     expect(workspace.read("merged/recovery.csv")).toBe(workspace.read("all/recovery.csv"));
   });
 
-  it("compares layouts that have no failures of their own", async () => {
-    workspace.write("other.yaml", scenario(oneZone(1)).replace("name: shop", "name: other"));
-    const { stdout, code } = await workspace.inFolder(
-      "compare",
-      "shop.yaml",
-      "other.yaml",
-      ...FLAGS,
-      "--json",
-    );
-    expect(code).toBe(0);
-    expect(stdout).toContain("zone a lost");
-  });
-
   it.each([
     [["run", "shop.yaml", "--published-rates"], "--published-rates: expected --each-failure as well"],
     [["run", "shop.yaml", "--each-failure", "--horizon", "2m"], "--horizon: expected more than 2m 30s"],

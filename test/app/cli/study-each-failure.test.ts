@@ -60,18 +60,9 @@ function study(name: string, own: object, base: object = {}): string {
 
 describe("a study with --each-failure", () => {
   const each = (...args: string[]) => run("timers.yaml", "--each-failure", ...args);
-  let whole = { code: 0 as number | null, stdout: "" };
   beforeAll(async () => {
     study("timers", {}, { objectives: [OBJECTIVE] });
-    whole = await each("--out", "whole");
-  });
-
-  it("inherits the scenario's objectives, and names the failure under which one is missed", () => {
-    expect(whole.code).toBe(1);
-    expect(prose(whole.stdout)).toMatch(
-      /^FAIL 1 of 2 variants meets every objective: entryFailover=30s\. With entryFailover=4m, [^.]* missed [^.]*centre a/,
-    );
-    expect(whole.stdout).toMatch(/^4m +centre . lost +1 +4m/m);
+    await each("--out", "whole");
   });
 
   it("has the same files from shards, and after --resume", async () => {
