@@ -8,7 +8,7 @@ const RISKS = "policy of history kind count size place misses witness fix.change
 const RECOVERY =
   "failure runs of result atRisk missed course rto.value rto.censored rto.end failing wasDown manualAction " +
   "store rpo.value rpo.isUpperBound lostWrites.value noQuorum.value assumesCapacity carriedLoad.fraction " +
-  "capacity.course capacity.missingPods capacity.pendingPods";
+  "capacity.course capacity.missingPods capacity.pendingPods downtimePerYear.seconds";
 
 const EXPERIMENT: Parts = {
   "answer.verdict": "status challenged",

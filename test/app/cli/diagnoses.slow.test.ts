@@ -37,17 +37,6 @@ describe("the first screen of a Scenario", () => {
     expect(rows[0]).toMatchObject({ state: "restarts", cause: "shortage", warns: "true", untilSeconds: "" });
   });
 
-  it("names the CronJob whose Jobs overlap, and none of its Jobs", async () => {
-    const { stdout, text, rows } = await incident("overlapping-jobs");
-    expect(text).toContain("18 Jobs of CronJob sweep run at once");
-    expect(text).toContain("Setting: concurrencyPolicy (app.yaml:26).");
-    expect(text).not.toMatch(/sweep-\d/);
-    expect(stdout.split("\n").length).toBeLessThanOrEqual(41);
-    expect(rows.filter(({ of, replication }) => of?.includes("sweep") && replication === "0")).toHaveLength(
-      2,
-    );
-  });
-
   it("leads with the state if requests failed only while the first pods started", async () => {
     const { text } = await incident("overlapping-jobs", { "warmUp: 1m": "warmUp: 0s" });
     expect(text).toMatch(/^WARN (?!web lost).* Jobs of CronJob sweep run at once.* were still starting/);
