@@ -7,6 +7,8 @@ export type StepTrait =
   | "routine"
   /** It can itself cause an outage or lose data. */
   | "disruptive"
+  /** It can take pods, traffic or a primary away, so it tests a recovery even if no request fails. */
+  | "interrupts"
   /** It declares nodes dead, which no operator does without a failure. */
   | "fencesNodes"
   /** After a repair, it belongs to the way back to normal operation. */
@@ -25,41 +27,41 @@ export type StepTrait =
 const STEP_KINDS = {
   wait: ["passive", "routine", "shared"],
   waitUntil: ["passive", "routine", "returning", "ambiguous"],
-  shiftTrafficFrom: ["shared"],
+  shiftTrafficFrom: ["shared", "interrupts"],
   restoreTrafficTo: ["shared", "returning"],
   cordon: ["routine"],
   uncordon: ["routine", "returning"],
-  drain: ["routine"],
-  upgrade: ["routine"],
-  outOfService: ["fencesNodes"],
+  drain: ["routine", "interrupts"],
+  upgrade: ["routine", "interrupts"],
+  outOfService: ["fencesNodes", "interrupts"],
   inService: ["returning"],
-  deleteNode: ["routine"],
+  deleteNode: ["routine", "interrupts"],
   addNodes: [],
-  deletePods: ["routine", "ambiguous"],
-  scale: ["routine", "ambiguous"],
+  deletePods: ["routine", "ambiguous", "interrupts"],
+  scale: ["routine", "ambiguous", "interrupts"],
   scaleUp: ["ambiguous"],
-  rolloutUndo: ["routine", "ambiguous"],
+  rolloutUndo: ["routine", "ambiguous", "interrupts"],
   reconfigure: ["routine", "ambiguous"],
   addMember: ["returning"],
   promote: [],
   removeMember: [],
   backup: ["passive", "routine"],
   /** A scenario writes it as `fence` with `of: etcd`. */
-  fenceEtcd: ["disruptive"],
-  forceNewCluster: ["disruptive", "rollsBackEtcd"],
-  restore: ["disruptive", "rollsBackEtcd", "ambiguous"],
+  fenceEtcd: ["disruptive", "interrupts"],
+  forceNewCluster: ["disruptive", "rollsBackEtcd", "interrupts"],
+  restore: ["disruptive", "rollsBackEtcd", "ambiguous", "interrupts"],
   deleteKeys: ["ambiguous"],
   compact: ["ambiguous"],
   defragment: ["ambiguous"],
   disarm: ["ambiguous"],
-  fence: ["onData", "shared", "disruptive"],
-  promoteReplica: ["onData", "shared", "disruptive", "leavesMembersOut"],
+  fence: ["onData", "shared", "disruptive", "interrupts"],
+  promoteReplica: ["onData", "shared", "disruptive", "leavesMembersOut", "interrupts"],
   relaxReplication: ["onData", "shared"],
   restoreReplication: ["onData", "shared", "returning"],
-  forceQuorum: ["onData", "shared", "disruptive", "leavesMembersOut"],
-  restoreData: ["onData", "shared", "disruptive", "leavesMembersOut"],
+  forceQuorum: ["onData", "shared", "disruptive", "leavesMembersOut", "interrupts"],
+  restoreData: ["onData", "shared", "disruptive", "leavesMembersOut", "interrupts"],
   rebuildReplica: ["onData", "shared", "returning"],
-  switchover: ["onData", "shared", "returning"],
+  switchover: ["onData", "shared", "returning", "interrupts"],
 } as const satisfies Record<string, readonly StepTrait[]>;
 
 export type StepKind = keyof typeof STEP_KINDS;

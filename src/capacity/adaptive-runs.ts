@@ -95,7 +95,7 @@ async function runUntilDecided(
       objectiveContext(scenario.model, result.replications),
     );
     const summary = result.summary
-      .filter(({ metric }) => objectives.some((one) => one.metric === metric))
+      .filter(({ metric }) => metric === "failureRto" || objectives.some((one) => one.metric === metric))
       .flatMap((row): FailureSummaryRow[] =>
         failures.length > 1
           ? Array.from(rowsByFailure(row, failures), ([failure, own]) => ({ ...own, failure }))

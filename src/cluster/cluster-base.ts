@@ -114,6 +114,7 @@ export abstract class ClusterBase<Store extends ClusterStore> {
       components.warnings(),
       this.options.pendingReasons,
       paired,
+      runbooks,
     );
     const end = (model.finishJobs ?? model.earlyEnd) && {
       endUs: model.horizonUs,

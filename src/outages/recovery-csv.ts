@@ -25,6 +25,7 @@ export const RECOVERY_COLUMNS = [
   "downtimePerYearSeconds",
   "downtimeCertainty",
   "atRisk",
+  "step",
 ] as const;
 
 /** Returns no table if nothing failed. */
@@ -69,6 +70,7 @@ export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[
         derived(downtimePerYear?.seconds ?? null),
         downtimePerYear?.certainty ?? null,
         atRisk ?? (isSearched ? false : null),
+        rto?.step ?? null,
       ],
     ),
   );

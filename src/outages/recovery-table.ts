@@ -184,7 +184,9 @@ function outcomeOf(
     ...assumed,
     rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
   };
-  return sources.recovery && didOccur ? withRequirements(outcome, sources) : outcome;
+  return sources.recovery && didOccur && injectedIn(runs).length > 0
+    ? withRequirements(outcome, sources)
+    : outcome;
 }
 
 /** A risk that belongs to no row counts against all of them. */
@@ -312,12 +314,14 @@ function serviceRecovery(
 ): Pick<RecoveryRow, "rto" | "failing" | "wasDown" | "manualAction" | "downtimePerYear"> {
   const { runs, didOccur, needsQuorum } = sources;
   if (!didOccur) return NO_TRAFFIC;
-  // A failure during the start cannot show that an RTO is met, but it can show that one is missed.
+  // A failure during the start, or during the outage of a step, cannot show that an RTO is met, only that it is missed.
   const misses = ({ backends }: OutageRun): boolean =>
     sources.verdicts.some(
       (one) => one.objective.metric === "rto" && isMissed(one) && backends?.[of]?.includes(one.of),
     );
-  if (runs.some((run) => wasDownBefore(run, of) && !(wasStarting(run, of) && misses(run))))
+  const canMiss = (run: OutageRun): boolean =>
+    wasStarting(run, of) || recoveryTimeOf(run, of, sources).step !== undefined;
+  if (runs.some((run) => wasDownBefore(run, of) && !(canMiss(run) && misses(run))))
     return { rto: null, failing: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, sources) }));
   for (const { rto } of times) assert(rto.value >= 0, "an RTO is a number, and is not negative");

@@ -8,9 +8,11 @@ import { isDown } from "../base/metrics/down.js";
 import {
   type FailureRow,
   type InjectedFailure,
+  isOfStep,
   outageStartUs,
   type Replication,
   type ServiceRecovery,
+  withoutStepRows,
 } from "../base/metrics/replication.js";
 import { type EndedOutage, idleSinceUs } from "../base/metrics/runbooks.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
@@ -69,13 +71,19 @@ export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
 /** Returns the time of the run's first failure, or Infinity if it had none. */
 export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failures" | "unfelt">): Micros {
   return [...failures, ...unfelt].reduce(
-    (first, { atUs }) => Math.min(first, atUs),
+    (first, one) => (isOfStep(one) ? first : Math.min(first, one.atUs)),
     Number.POSITIVE_INFINITY,
   );
 }
 
+/** Leaves out the rows of the steps, unless the run had no failure. */
+export function withFailuresFirst(run: OutageRun): OutageRun {
+  return firstFailureUs(run) < Infinity ? withoutStepRows(run) : run;
+}
+
 /** Whether the failures tested nothing, because the Service was down anyway. */
-export function wasDownBefore(run: OutageRun, service: string): boolean {
+export function wasDownBefore(given: OutageRun, service: string): boolean {
+  const run = withFailuresFirst(given);
   if (run.outages?.some(({ of, hides }) => of === service && hides !== undefined)) return true;
   const atUs = firstFailureUs(run);
   const rows = rowsOf(run, service).map((row) => ({ row, ...recoveryIn(row, service) }));
@@ -128,7 +136,8 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
   const times = rowsOf(run, service).map((row) => {
     const { rtoUs, censored } = recoveryIn(row, service);
     // A harmless failure just before the end of the run is censored at 0.
-    return timeOf(rtoUs, rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs));
+    const end = rtoUs === 0 ? "automatic" : censored ? "none" : endOf(run, row, service, rtoUs);
+    return { ...timeOf(rtoUs, end), ...(isOfStep(row) && rtoUs > 0 && { step: row.failure }) };
   });
   // In a run that version 0.4.0 or earlier stored, the rows can lack a lasting outage that follows from a failure.
   const last = run.outages === undefined ? lastOutage(run, service) : undefined;
@@ -163,7 +172,7 @@ export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
  * `needsStep`, it outlasts the repair, although users may still be moved away from it.
  */
 export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean, needsStep = false): Course {
-  const injected = [...run.failures, ...(run.unfelt ?? [])];
+  const injected = disturbancesIn(run);
   const endUs = run.endUs ?? facts.horizonUs;
   const isSettled = injected.every((failure) => {
     const own = prospectOf(run, facts, failure);
@@ -177,18 +186,30 @@ export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean,
 
 /** Returns when the last failure of the run, or its repair, has settled. */
 export function settledAtUs(run: OutageRun, facts: TrialFacts): Micros {
-  return [...run.failures, ...(run.unfelt ?? [])].reduce(
+  return disturbancesIn(run).reduce(
     (last, one) => Math.max(last, prospectOf(run, facts, one)?.settledUs ?? one.endedUs ?? one.atUs),
     0,
   );
 }
 
+/** A step matters to the end of the run only while its outage lasts. */
+function disturbancesIn({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {
+  return [...failures.filter((row) => !isOfStep(row) || row.censored), ...unfelt];
+}
+
 /** Returns when a failure has settled, and whether help can still come. Runbooks that have stopped need no more time. */
 function prospectOf(
-  { runbooks = [] }: OutageRun,
+  { runbooks = [], endUs }: OutageRun,
   facts: TrialFacts,
-  { failure, atUs, endedUs }: InjectedFailure,
+  { failure, kind, atUs, endedUs }: InjectedFailure,
 ): { readonly settledUs: Micros; readonly getsHelp: boolean } | undefined {
+  if (kind === "step" && facts.stepSettlingUs !== undefined) {
+    const busyUs = runbooks.reduce(
+      (us, one) => Math.max(us, idleSinceUs(one) ?? endUs ?? facts.horizonUs),
+      atUs,
+    );
+    return { settledUs: busyUs + facts.stepSettlingUs, getsHelp: true };
+  }
   const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
   if (own === undefined) return undefined;
   const { settlingUs, getsHelp, unaided } = own;

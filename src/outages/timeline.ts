@@ -1,12 +1,17 @@
 /** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
 import { fittingFraction } from "../base/metrics/remaining-capacity.js";
-import { type FailureRow, type InjectedFailure, outageStartUs } from "../base/metrics/replication.js";
+import {
+  type FailureRow,
+  type InjectedFailure,
+  isOfStep,
+  outageStartUs,
+} from "../base/metrics/replication.js";
 import { idleSinceUs, interventionOf, type RunbookRun, type RunbookStep } from "../base/metrics/runbooks.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
-import { type OutageRun, recoveryIn, recoveryTimeOf, rowsOf } from "./recovery-time.js";
+import { type OutageRun, recoveryIn, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.js";
 import type {
   CarriedLoad,
   RecoveryTimeline,
@@ -19,12 +24,14 @@ import type { FailureOutcome, RecoveryRow } from "./types.js";
 
 /** `shown` is the row whose recovery the results describe. They are empty if they do not apply. */
 export function disasterResults(
-  runs: readonly OutageRun[],
-  shown: Pick<RecoveryRow, "of" | "rto">,
+  all: readonly OutageRun[],
+  { of, rto }: Pick<RecoveryRow, "of" | "rto">,
   facts: TrialFacts,
 ): Pick<FailureOutcome, "timeline" | "carriedLoad"> {
-  const run = runs.find(({ replication }) => replication === shown.rto?.replication) ?? runs[0];
+  const runs = all.map(withFailuresFirst);
+  const run = runs.find(({ replication }) => replication === rto?.replication) ?? runs[0];
   if (run === undefined) return {};
+  const shown = { of, rto: rto?.step === undefined ? rto : recoveryTimeOf(run, of, facts) };
   const { row, failure } = failureBehind(run, shown);
   if (failure === undefined) return {};
   const stages = row && shown.rto?.course === "recovers" ? recoveryStages(run, row, shown.of) : [];
@@ -91,7 +98,7 @@ function timelineOf(
   if (names.size === 0 || isUnrecorded) return undefined;
   // What begins after a further failure belongs to that one.
   const overUs = Math.max(endedUs ?? Infinity, atUs + (stages.at(-1)?.toSeconds ?? 0) * SECOND);
-  const nextUs = run.failures.find((one) => one.atUs > overUs)?.atUs ?? Infinity;
+  const nextUs = run.failures.find((one) => one.atUs > overUs && !isOfStep(one))?.atUs ?? Infinity;
   const runbooks = (run.runbooks ?? []).filter(
     ({ actor, triggeredUs, endUs }) =>
       names.has(actor) && (endUs ?? Infinity) >= atUs && triggeredUs < nextUs,

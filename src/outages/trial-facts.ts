@@ -44,6 +44,8 @@ export interface TrialFacts {
   readonly untimedServices?: readonly { readonly of: string; readonly slowSeconds: number }[];
   /** The actors that react to a state, or that have a step of a recovery or of the way back. */
   readonly runbooks?: readonly string[];
+  /** The time to settle after the last step. It is set if there are actors. */
+  readonly stepSettlingUs?: Micros;
   readonly disruptiveRunbooks?: readonly DisruptiveRunbook[];
   readonly failures?: readonly FailureFacts[];
   readonly simplifications?: SimplificationFacts;
@@ -108,6 +110,7 @@ export function trialFactsOf(model: Model): TrialFacts {
     placeholders: placeholdersOf(model),
     ...(model.load && { untimedServices: untimedServicesOf(model) }),
     runbooks: model.actors.filter(isRunbook).map(({ name }) => name),
+    ...(model.actors.length > 0 && { stepSettlingUs: settlingUs(model) }),
     disruptiveRunbooks: model.actors.flatMap(disruptiveRunbookOf),
     failures: failureFactsOf(model),
     simplifications: simplificationFactsOf(model),

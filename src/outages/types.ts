@@ -48,6 +48,8 @@ export function courseOfEnd(end: OutageEnd): Course | undefined {
 export interface RecoveryTime extends Measured {
   readonly end: OutageEnd;
   readonly course: Course;
+  /** Set if a step of a runbook caused the outage: its name in failures.csv. */
+  readonly step?: string;
 }
 
 /** etcd or an application under one failure, in its worst run. */

@@ -14,7 +14,7 @@ import { durationText } from "../base/units/duration-text.js";
 import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import type { Micros } from "../base/units/time.js";
-import { listText, subjectText } from "../base/words.js";
+import { capitalised, countText, listText, subjectText } from "../base/words.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import { at } from "./condition-sentences.js";
 
@@ -35,6 +35,11 @@ export interface Incident {
   readonly slow?: FailureSubject["slow"];
 }
 
+/** A step of a runbook that caused an outage. Its `scope` is the text of the step. */
+export interface StepIncident extends Pick<Incident, "name" | "scope" | "atUs"> {
+  readonly kind: "step";
+}
+
 /**
  * If there are more failures than this, and they differ in kind or time, the sentence lists only their names.
  */
@@ -48,7 +53,7 @@ export function incidentsOf({ runs }: Pick<ScenarioResults, "runs">): Incident[]
       ...run.failures,
       ...(run.unfelt ?? []),
     ]) {
-      if (!incidents.has(failure))
+      if (kind !== "step" && !incidents.has(failure))
         incidents.set(failure, {
           name: failure,
           kind: kindOfRecorded(kind),
@@ -61,6 +66,36 @@ export function incidentsOf({ runs }: Pick<ScenarioResults, "runs">): Incident[]
     }
   }
   return [...incidents.values()].sort((a, b) => a.atUs - b.atUs);
+}
+
+/** Returns the failures and the steps of a run that have these names, in order of time. */
+export function incidentsNamed(
+  run: ScenarioResults["runs"][number],
+  names: readonly string[],
+): (Incident | StepIncident)[] {
+  return [...incidentsOf({ runs: [run] }), ...stepIncidentsOf({ runs: [run] })]
+    .filter(({ name }) => names.includes(name))
+    .sort((a, b) => a.atUs - b.atUs);
+}
+
+export function stepIncidentsOf({ runs }: Pick<ScenarioResults, "runs">): StepIncident[] {
+  const rows = runs.flatMap(({ failures }) => failures.filter(({ kind }) => kind === "step"));
+  return Array.from(groupedBy(rows, ({ failure }) => failure).values())
+    .flatMap((own) => own.slice(0, 1))
+    .map(({ failure, scope, atUs }): StepIncident => ({ name: failure, kind: "step", scope, atUs }))
+    .sort((a, b) => a.atUs - b.atUs);
+}
+
+/** For example `Runbook "drill" began to drain node a at 5m.` Returns "" without steps. */
+export function stepSentence([first, ...others]: readonly StepIncident[]): string {
+  if (first === undefined) return "";
+  const more =
+    others.length === 0 ? "" : `, and ${countText(others.length, "later step")} caused an outage too`;
+  return `${capitalised(stepClause(first))} at ${at(first.atUs)}${more}.`;
+}
+
+function stepClause({ name, scope }: StepIncident): string {
+  return `runbook "${name.slice(0, name.lastIndexOf("/"))}" began to ${scope}`;
 }
 
 /** Returns one sentence that describes the failures, or "" if nothing failed. */
@@ -87,10 +122,12 @@ export function incidentSentence(incidents: readonly Incident[], terms?: Topolog
  * Returns undefined if that takes more than two clauses.
  */
 export function incidentClause(
-  incidents: readonly Incident[],
+  all: readonly (Incident | StepIncident)[],
   withNames: boolean,
   terms?: TopologyTerms,
 ): string | undefined {
+  const incidents = all.flatMap((one) => (one.kind === "step" ? [] : one));
+  const steps = new Set(all.flatMap((one) => (one.kind === "step" ? stepClause(one) : [])));
   const byKind = groupedBy(incidents, ({ kind }) => kind);
   const clauses = [...byKind].map(([kind, alike]) => {
     const targets = distinctTargets(alike, terms);
@@ -100,6 +137,7 @@ export function incidentClause(
       ? ""
       : FAILURE_KINDS[kind].summary({ ...subject, text, slow: sharedSlowdown(alike) });
   });
+  clauses.push(...steps);
   const isDescribable = clauses.length > 0 && clauses.length <= DESCRIBED_MAX && !clauses.includes("");
   return isDescribable ? clauses.join(" and ") : undefined;
 }

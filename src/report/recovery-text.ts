@@ -1,5 +1,6 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
 
+import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
@@ -48,6 +49,19 @@ export function horizonText(failures: readonly FailureOutcome[]): string {
   const seconds = open.reduce((longest, { settlingHorizon = 0 }) => Math.max(longest, settlingHorizon), 0);
   const horizon = seconds === 0 ? "a longer --horizon" : `--horizon ${Math.ceil(seconds / 60)}m`;
   return `Where the RTO is unknown, the run ended first; try ${horizon}.`;
+}
+
+/** Names the steps of runbooks whose outages decide an RTO that stands under a failure, or returns "". */
+export function stepsText(failures: readonly FailureOutcome[]): string {
+  const own = failures.flatMap(({ failure, rows }) =>
+    rows.flatMap(({ of, rto }) =>
+      rto?.step === undefined || failure.includes(failureNameOf(rto.step)) ? [] : { of, step: rto.step },
+    ),
+  );
+  if (own.length === 0) return "";
+  const services = listText([...new Set(own.map(({ of }) => nameText(of)))], 2);
+  const steps = listText([...new Set(own.map(({ step }) => step))], 2);
+  return `The RTO of ${services} includes the outage that the step ${steps} causes.`;
 }
 
 export function sharedText(failures: readonly string[]): string {

@@ -240,6 +240,11 @@ export function hasTrait(kind: FailureKindName, trait: FailureTrait): boolean {
   return FAILURE_KINDS[kind].traits.includes(trait);
 }
 
+/** A step of a runbook, which can have a row in the results too, has no traits of a failure. */
+export function hasRecordedTrait(kind: RecordedKind | "step", trait: FailureTrait): boolean {
+  return kind !== "step" && hasTrait(kindOfRecorded(kind), trait);
+}
+
 function required<Group extends keyof FailureParameters>(
   parameters: FailureParameters,
   group: Group,

@@ -2,7 +2,7 @@
 import type { Micros } from "../units/time.js";
 
 /** Only `anyway` and `planned` outages have no part in the RTO. docs/concepts/causes.md explains each. */
-export type Attribution = "failure" | "together" | "notAttributed" | "anyway" | "planned";
+export type Attribution = "failure" | "together" | "step" | "notAttributed" | "anyway" | "planned";
 
 export interface OutageRow {
   /** `service/NAMESPACE/NAME` */
@@ -14,7 +14,7 @@ export interface OutageRow {
   readonly ongoing: boolean;
   readonly minShare: number;
   readonly attribution: Attribution;
-  /** The failures that began it or made it worse, named as in failures.csv. */
+  /** The failures and steps that began it or made it worse, named as in failures.csv. */
   readonly failures: readonly string[];
   /** The failures that were not tested, because it hid their harm. */
   readonly hides?: readonly string[];

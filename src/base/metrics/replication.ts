@@ -69,15 +69,17 @@ export interface RunValue {
   readonly censored: boolean;
   /** Set if every seed gives this value. */
   readonly isExact?: true;
+  /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */
+  readonly ofFailures?: Pick<RunValue, "value" | "censored">;
 }
 
 /** What differs between seeds: the arriving pods, only the cluster's delays and decisions, or nothing. */
 export type Randomness = "arrivals" | "cluster" | "none";
 
-/** One occurrence of a failure. */
+/** One occurrence of a failure. A step of a runbook that caused an outage is recorded like one, with its text as `scope`. */
 export interface InjectedFailure {
   readonly failure: string;
-  readonly kind: RecordedKind;
+  readonly kind: RecordedKind | "step";
   readonly scope: string;
   readonly atUs: Micros;
   /** The time at which the failure was repaired, or null if the run ended first. */
@@ -126,6 +128,17 @@ export interface FailureRow extends InjectedFailure {
   /** The breakdown of `rtoUs` into stages. It is empty if `rtoUs` is null or 0. */
   readonly users?: readonly UserSpan[];
   readonly capacity?: CapacityLoss;
+}
+
+export function isOfStep({ kind }: Pick<InjectedFailure, "kind">): boolean {
+  return kind === "step";
+}
+
+/** Returns the run with only the rows of the failures that were injected. */
+export function withoutStepRows<Run extends Pick<Replication, "failures">>(run: Run): Run {
+  return run.failures.some(isOfStep)
+    ? { ...run, failures: run.failures.filter((row) => !isOfStep(row)) }
+    : run;
 }
 
 /** Returns the time from which the recovery time of a row counts. */

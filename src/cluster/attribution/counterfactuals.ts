@@ -11,10 +11,10 @@ import type { PairedRuns, RunChange, UserRecord } from "../paired-runs.js";
 import { mergeHistories } from "../requests/success-history.js";
 import { levelBefore } from "./outage-periods.js";
 
-/** One occurrence of a failure. */
+/** One occurrence of a failure, or a step of a runbook. */
 export interface Suspect extends Pick<InjectedFailure, "failure" | "atUs"> {
-  /** The index in `model.failures`. */
-  readonly index: number;
+  /** The index in `model.failures`. A step has none. */
+  readonly index?: number;
   /** When it was repaired and its pods were back, or Infinity. */
   readonly overUs: Micros;
   /** Set for a slow or lossy network: when it was repaired, or Infinity. */

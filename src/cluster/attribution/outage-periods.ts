@@ -31,6 +31,27 @@ export function outagesIn(history: SuccessHistory, rules: OutageRules): Stretch[
   return [...stretchesOf(intervals, ({ successRate }) => isBelow(successRate, 1, rules), rules)];
 }
 
+/** Returns the parts of an outage in which requests failed, and that lie in none of the `excluded` stretches. */
+export function outagesOutside(
+  history: SuccessHistory,
+  outage: Stretch,
+  excluded: readonly Stretch[],
+  rules: OutageRules,
+): Stretch[] {
+  const gaps: Stretch[] = [];
+  let fromUs = outage.fromUs;
+  for (const one of excluded.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    gaps.push({ fromUs, untilUs: Math.min(one.fromUs, outage.untilUs) });
+    fromUs = Math.max(fromUs, one.untilUs);
+  }
+  return [...gaps, { fromUs, untilUs: outage.untilUs }]
+    .filter((gap) => gap.fromUs < gap.untilUs)
+    .flatMap((gap) => {
+      const intervals = intervalsOf(history, gap.fromUs, gap.untilUs, rules.horizonUs);
+      return [...stretchesOf(intervals, ({ successRate }) => isBelow(successRate, 1, rules), rules)];
+    });
+}
+
 /** Joins the bad intervals that are less than the hold time apart. It reads no further than it must. */
 export function* stretchesOf<Part extends Interval>(
   intervals: Iterable<Part>,

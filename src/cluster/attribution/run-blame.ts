@@ -1,7 +1,8 @@
-/** Assigns the outages of all Services of a run to its failures, and returns the answers as rows. */
+/** Assigns the outages of all Services of a run to its failures and to the steps of its runbooks, and returns the answers as rows. */
 import { present } from "../../base/assert.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
 import type { OutageRow } from "../../base/metrics/outages.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import type { PairedRuns, UserRecord } from "../paired-runs.js";
@@ -10,12 +11,12 @@ import { comparedUntilUs } from "./comparisons.js";
 import { counterfactualsOf, type Suspect } from "./counterfactuals.js";
 import { isOngoing, lowestRate, type OutageRules, outagesIn, type UserView } from "./outage-periods.js";
 import { type BlameContext, ServiceBlame } from "./service-blame.js";
+import { type SuspectedStep, stepTrialsOf } from "./step-trials.js";
 import { triedAmong, triedOutages } from "./tried-failures.js";
 
 export class RunBlame {
   readonly context: BlameContext;
   readonly #record: UserRecord;
-  readonly #warmUpUs: Micros;
   readonly #blames = new Map<string, ServiceBlame>();
 
   constructor(
@@ -24,6 +25,7 @@ export class RunBlame {
     suspects: readonly Suspect[],
     detectionUs: Micros,
     paired: PairedRuns | undefined,
+    runbooks: readonly RunbookRun[] = [],
   ) {
     const rules: OutageRules = {
       ...model.metrics,
@@ -35,9 +37,10 @@ export class RunBlame {
     const untilUs = comparedUntilUs(outages, rules);
     const singlyUntilUs = comparedUntilUs(triedOutages(outages, tried, rules), rules);
     const runs = paired && counterfactualsOf(model, suspects, paired, { untilUs, singlyUntilUs });
-    this.context = { suspects, tried, rules, detectionUs, runs, isReference: paired?.isReference === true };
+    const stepTrials = paired ? stepTrialsOf(model, runbooks, paired, untilUs) : [];
+    const [{ warmUpUs }, isReference] = [model, paired?.isReference === true];
+    this.context = { suspects, tried, stepTrials, rules, detectionUs, warmUpUs, runs, isReference };
     this.#record = record;
-    this.#warmUpUs = model.warmUpUs;
   }
 
   /** Several Services count as one, weighted by their request rates. Each is named `service/NAMESPACE/NAME`. */
@@ -55,11 +58,20 @@ export class RunBlame {
     return blame;
   }
 
+  /** The steps that have acted, in order of time. */
+  get steps(): SuspectedStep[] {
+    return this.context.stepTrials.flatMap(({ steps }) => steps);
+  }
+
+  hasCausedOutage(step: SuspectedStep): boolean {
+    return [...this.#record.histories.keys()].some((of) => this.of(of).chargesOf(step).length > 0);
+  }
+
   /** The time before the first pods are Ready is no outage, unless it outlasts the warm-up. */
   outages(): OutageRow[] {
     return [...this.#record.histories].flatMap(([of, history]) =>
       this.of(of)
-        .outages.filter(({ untilUs, charges }) => untilUs > this.#warmUpUs || charges.length > 0)
+        .outages.filter(({ untilUs, charges }) => untilUs > this.context.warmUpUs || charges.length > 0)
         .map(({ charges, ...outage }) => ({
           of,
           ...outage,

@@ -3,7 +3,7 @@
  *
  * The run without any failure shows which parts of an outage the failures added. The runs without one failure each then
  * show which of them a part needed. A run is skipped if its answer is certain: the runs are identical until a failure, so
- * a drop at its very instant is its own.
+ * a drop at its very instant is its own. What the failures leave unexplained is then tried on the steps of runbooks.
  */
 import { present } from "../../base/assert.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
@@ -21,16 +21,21 @@ import {
   lastTimeAbove,
   levelBefore,
   type OutageRules,
+  outagesOutside,
   overlap,
   type Stretch,
   type UserView,
 } from "./outage-periods.js";
+import type { StepTrial } from "./step-trials.js";
 import type { TriedFailures } from "./tried-failures.js";
 
 export interface BlameContext {
   /** In order of time. */
   readonly suspects: readonly Suspect[];
   readonly tried: TriedFailures;
+  readonly stepTrials: readonly StepTrial[];
+  /** An outage that is over by this time is part of the set-up, if a step caused it. */
+  readonly warmUpUs: Micros;
   readonly rules: OutageRules;
   /** A failure's first outage counts from the failure if it begins within this time. It decides no blame. */
   readonly detectionUs: Micros;
@@ -40,7 +45,7 @@ export interface BlameContext {
   readonly isReference: boolean;
 }
 
-/** A time that counts towards the RTO of a failure. */
+/** A time that counts towards the RTO of a failure or a step. */
 export interface Charge extends AddedOutage {
   readonly suspect: Suspect;
   /** Set if the failure is not to blame, but only holds an outage that must count somewhere. */
@@ -58,11 +63,18 @@ export class ServiceBlame {
   readonly failureOfCause = new Map<CauseRow, Suspect>();
   readonly #context: BlameContext;
   readonly #compared: Comparisons;
+  readonly #comparedWith: (trial: StepTrial) => Comparisons;
   readonly #charges = new Map<Suspect, Charge[]>();
 
   /** `viewOf` selects the Service in the record of a run. */
   constructor(record: UserRecord, viewOf: (record: UserRecord) => UserView, context: BlameContext) {
     this.#compared = new Comparisons(record, viewOf, context.suspects, context.rules);
+    const byTrial = new Map<StepTrial, Comparisons>();
+    this.#comparedWith = (trial) => {
+      const compared = byTrial.get(trial) ?? new Comparisons(record, viewOf, trial.steps, context.rules);
+      byTrial.set(trial, compared);
+      return compared;
+    };
     this.#context = context;
     this.own = this.#compared.own;
     this.outages = this.#compared.outages.map((outage) => this.#blame(outage));
@@ -74,8 +86,21 @@ export class ServiceBlame {
   }
 
   #blame(outage: Stretch): BlamedOutage {
+    const { parts, charges: own } = this.#blameFailures(outage);
+    const hides = this.#hiddenIn(outage, own);
+    const ofSteps = this.#blameSteps(outage, [...parts, ...own]);
+    const charges = [...own.map((one) => this.#prolonged(one, ofSteps)), ...ofSteps];
+    return {
+      ...outage,
+      charges,
+      attribution: own.length === 0 && ofSteps.length > 0 ? "step" : attributionOf(parts, charges),
+      ...(hides.length > 0 && { hides }),
+    };
+  }
+
+  #blameFailures(outage: Stretch): { parts: readonly Stretch[]; charges: readonly Charge[] } {
     const firstUs = this.#context.suspects[0]?.atUs ?? Infinity;
-    if (firstUs >= outage.untilUs) return { ...outage, attribution: "anyway", charges: [] };
+    if (firstUs >= outage.untilUs) return { parts: [], charges: [] };
     const runs = this.#needsNoControl(outage) ? undefined : this.#context.runs;
     const parts = runs
       ? this.#compared.addedByAll(runs, outage)
@@ -84,17 +109,65 @@ export class ServiceBlame {
       .filter((part) => !this.#isPlanned(part))
       .flatMap((part) => {
         const own = this.#chargesFor(part);
-        for (const one of own) this.#charges.set(one.suspect, [...this.chargesOf(one.suspect), one]);
+        for (const one of own) this.#add(one);
         this.#labelCauses(part, own, runs?.without(this.#context.suspects));
         return own;
       });
-    const hides = this.#hiddenIn(outage, charges);
-    return {
-      ...outage,
-      charges,
-      attribution: attributionOf(parts, charges),
-      ...(hides.length > 0 && { hides }),
-    };
+    return { parts, charges };
+  }
+
+  #add(charge: Charge): void {
+    this.#charges.set(charge.suspect, [...this.chargesOf(charge.suspect), charge]);
+  }
+
+  /** Tries the steps from the last to the first, for as long as some harm after them is unexplained. */
+  #blameSteps(outage: Stretch, explained: readonly Stretch[]): Charge[] {
+    const { stepTrials, rules, warmUpUs } = this.#context;
+    const charges: Charge[] = [];
+    for (const trial of outage.untilUs > warmUpUs ? stepTrials.toReversed() : []) {
+      const { steps, runs } = trial;
+      const { atUs } = present(steps[0], "a trial has a step");
+      if (atUs >= outage.untilUs) continue;
+      const open = outagesOutside(this.own.history, outage, [...explained, ...charges], rules).filter(
+        (one) => one.untilUs > atUs && !this.#isPlanned(one),
+      );
+      if (open.length === 0) break;
+      const compared = this.#comparedWith(trial);
+      for (const part of compared.addedByAll(runs, outage)) {
+        if (this.#isPlanned(part) || !open.some((one) => overlap(one, part))) continue;
+        const suspect = present(
+          steps.findLast((one) => one.atUs <= part.fromUs),
+          "the runs are identical until the first step",
+        );
+        const charge = { ...part, suspect, fromUs: this.#startUnder(suspect, part) };
+        this.#add(charge);
+        charges.push(charge);
+        for (const row of this.own.causes) {
+          const isOwn = overlap(row, part) && row.fromUs + rules.lagUs >= suspect.atUs;
+          if (!isOwn || row.failure !== undefined || this.failureOfCause.has(row)) continue;
+          if (row.untilUs >= suspect.atUs && !compared.occursIn(runs.without(steps), row))
+            this.failureOfCause.set(row, suspect);
+        }
+      }
+    }
+    return charges.sort((a, b) => a.fromUs - b.fromUs);
+  }
+
+  /** A Service has not recovered from a failure if a step takes it down before the hold time has passed. */
+  #prolonged(charge: Charge, ofSteps: readonly Charge[]): Charge {
+    const { recoveryHoldUs } = this.#context.rules;
+    const untilUs = ofSteps.reduce(
+      (lastUs, { opening, untilUs: ownUs }) =>
+        opening.fromUs > charge.fromUs && opening.fromUs < lastUs + recoveryHoldUs
+          ? Math.max(lastUs, ownUs)
+          : lastUs,
+      charge.untilUs,
+    );
+    if (untilUs === charge.untilUs) return charge;
+    const longer = { ...charge, untilUs };
+    const all = this.chargesOf(charge.suspect);
+    this.#charges.set(charge.suspect, all.with(all.indexOf(charge), longer));
+    return longer;
   }
 
   /** Returns the failures whose lost pods failed requests while the Service was down anyway. */

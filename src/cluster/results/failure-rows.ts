@@ -12,10 +12,13 @@ import {
   STAGES,
   type StageName,
 } from "../../base/metrics/replication.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import { parseSubject } from "../../base/metrics/subject.js";
+import { isStep } from "../../base/step-kinds.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Suspect } from "../attribution/counterfactuals.js";
 import { RunBlame } from "../attribution/run-blame.js";
+import type { SuspectedStep } from "../attribution/step-trials.js";
 import { locationsOf, nameOf } from "../failures/failure-targets.js";
 import type { FailureModel } from "../model/failures.js";
 import type { Model } from "../model/model.js";
@@ -31,6 +34,9 @@ export interface RowContext {
   readonly longestGraceUs: Micros;
   readonly record: UserRecord;
   readonly paired: PairedRuns | undefined;
+  readonly runbooks?: readonly RunbookRun[];
+  /** The workloads that receive traffic. */
+  readonly workloads: readonly string[];
   /** Returns the Services with traffic that a workload backs. */
   servicesOf(workload: string): readonly string[];
   /** Splits the recovery time that users saw (`rtoUs`) into stages. */
@@ -41,8 +47,8 @@ export interface RowContext {
 export function failureRows(
   occurrences: readonly Occurrence[],
   context: RowContext,
-): { failures: FailureRow[]; blame: RunBlame } {
-  const { model, record, paired, longestGraceUs, shortfallOf } = context;
+): { failures: FailureRow[]; harmless: FailureRow[]; blame: RunBlame } {
+  const { model, record, paired, runbooks, longestGraceUs, shortfallOf } = context;
   const all = occurrences.map((open) => {
     const leaders = controlPlaneMilestones(open);
     const losses = Array.from(open.workloads, ([workload, loss]) => {
@@ -74,16 +80,69 @@ export function failureRows(
     all.map(({ suspect }) => suspect),
     longestGraceUs + SETTLE_US,
     paired,
+    runbooks,
   );
   const failures = all.flatMap(({ open, injected, losses, suspect }) =>
     losses.map(({ workload, capacity }) => ({
       ...injected,
       workload,
-      ...userRecovery(open, suspect, workload, blame, context),
+      ...userRecovery(courseOf(open, workload), suspect, workload, blame, context),
       capacity,
     })),
   );
-  return { failures, blame };
+  const ofSteps = blame.steps.flatMap((one) =>
+    blame.hasCausedOutage(one) ? stepRows(one, blame, context) : [],
+  );
+  const harmless = model.failures.length + ofSteps.length === 0 ? harmlessRows(blame, context) : [];
+  return { failures: [...failures, ...ofSteps], harmless, blame };
+}
+
+function stepRows(suspect: SuspectedStep, blame: RunBlame, context: RowContext): FailureRow[] {
+  const { failure, atUs, step } = suspect;
+  const fault = { targets: [], atUs, endedUs: null, leaders: [], milestonesOfPod: () => undefined };
+  return context.workloads.map((workload) => ({
+    failure,
+    kind: "step",
+    scope: step.text,
+    atUs,
+    endedUs: null,
+    workload,
+    ...userRecovery({ fault, reached: {} }, suspect, workload, blame, context),
+  }));
+}
+
+/**
+ * In a scenario without failures, steps that fail no request have an RTO of 0. If the run ended too soon to show their
+ * harm, the rows have no scope, like those of a failure that found no target.
+ */
+function harmlessRows(blame: RunBlame, context: RowContext): FailureRow[] {
+  const {
+    steps,
+    context: { rules, detectionUs, warmUpUs },
+  } = blame;
+  const last = steps.findLast(({ step, atUs }) => isStep(step.kind, "interrupts") && atUs >= warmUpUs);
+  if (last === undefined) return [];
+  const isOver = context.runbooks?.every(
+    ({ endUs, steps: own }) => endUs !== null && own.every(({ refusal }) => refusal === undefined),
+  );
+  const isTested = isOver && (last.step.endUs ?? Infinity) + detectionUs <= rules.horizonUs;
+  return stepRows(last, blame, context).map((row) => (isTested ? row : { ...row, scope: "" }));
+}
+
+/** What the cluster went through after a failure or a step. */
+interface Course {
+  readonly fault: FaultTimes;
+  readonly reached: Partial<Record<StageName, Micros>>;
+}
+
+function courseOf(open: Occurrence, workload: string): Course {
+  const loss = present(open.workloads.get(workload), "the row is of a tracked workload");
+  const fault: FaultTimes = {
+    ...open,
+    leaders: controlPlaneMilestones(open),
+    milestonesOfPod: (pod) => loss.milestonesOfPod(pod),
+  };
+  return { fault, reached: { ...loss.reached, ...open.leaders } };
 }
 
 function holdsEtcd(model: Model, open: Occurrence): boolean {
@@ -94,13 +153,12 @@ function holdsEtcd(model: Model, open: Occurrence): boolean {
 }
 
 function userRecovery(
-  open: Occurrence,
+  { fault, reached }: Course,
   suspect: Suspect,
   workload: string,
   blame: RunBlame,
   { servicesOf, userBreakdownOf }: RowContext,
 ): Omit<FailureRow, keyof InjectedFailure | "workload" | "capacity"> {
-  const loss = present(open.workloads.get(workload), "the row is of a tracked workload");
   const names = servicesOf(workload);
   const recoveryIn = (...services: readonly string[]) =>
     recoveryOf(blame.of(...services), suspect, blame.context.rules);
@@ -112,15 +170,11 @@ function userRecovery(
   ]);
   const { rtoUs, outageAfterUs = 0 } = recovery;
   const recoveredUs = rtoUs === null ? null : outageAfterUs + rtoUs;
-  const stages = Object.fromEntries(
-    STAGES.map((stage) => [stage, open.leaders[stage] ?? loss.reached[stage] ?? null]),
-  ) as Record<StageName, Micros | null>;
+  const stages = Object.fromEntries(STAGES.map((stage) => [stage, reached[stage] ?? null])) as Record<
+    StageName,
+    Micros | null
+  >;
   const services = differingRecoveries(byService);
-  const fault: FaultTimes = {
-    ...open,
-    leaders: controlPlaneMilestones(open),
-    milestonesOfPod: (pod) => loss.milestonesOfPod(pod),
-  };
   return {
     stages: { ...stages, recovered: recoveredUs },
     ...recovery,

@@ -239,7 +239,7 @@ export class ClusterRecorder implements Observer {
     const column = this.#trackers.users.columnOf(service);
     this.#trackers.usage.successRate(column, now, successRate);
     const before = this.#trackers.users.answered(column, successRate, now);
-    if (successRate > before && this.#trackers.recovery.hasOpenFailures)
+    if (successRate > before && this.#trackers.recovery.mayRecover)
       this.#trackers.causes.improved(service, cause, now, via);
     this.#trackers.log.successRate(service, successRate, now);
   }

@@ -2,7 +2,7 @@
 
 import { isDown } from "../../base/metrics/down.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
-import { type FailureRow, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
+import { type FailureRow, isOfStep, type ServiceRecovery, STAGES } from "../../base/metrics/replication.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { sumOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
@@ -127,7 +127,19 @@ export function differingRecoveries(
  * is used. The workload's worst RTO is then marked as censored (only a lower bound).
  */
 export function recoveryMetrics(failures: readonly FailureRow[], horizonUs: Micros): Measurement[] {
-  return [...userMetrics(failures), ...capacityMetrics(failures, horizonUs)];
+  return [...userMetrics(failures), ...failureMetrics(failures), ...capacityMetrics(failures, horizonUs)];
+}
+
+/** Returns the RTOs without the outages of steps, if the run has both failures and such outages. */
+function failureMetrics(rows: readonly FailureRow[]): Measurement[] {
+  const injected = rows.filter((row) => !isOfStep(row));
+  if (injected.length === 0 || injected.length === rows.length) return [];
+  const rtos = userMetrics(injected).filter(({ metric }) => metric === "rto");
+  return Array.from(new Set(rows.filter(isOfStep).map(({ workload }) => workload)), (of) => {
+    // The failures have no RTO for a workload that was down anyway. The judgement reports that as untested.
+    const own = rtos.find((one) => one.of === of);
+    return measurement("failureRto", of, own?.value ?? 0, own?.censored === true);
+  });
 }
 
 /**
@@ -187,7 +199,7 @@ function userMetrics(failures: readonly FailureRow[]): Measurement[] {
 /** Whether the failure cost the workload a pod or lowered its success rate. */
 function isAffected(row: FailureRow): boolean {
   const { capacity, rtoUs, rtoAtLeastUs = 0, minShare, preShare } = row;
-  // A row without capacity data is assumed to be affected.
-  if (capacity === undefined || capacity.lostPods > 0) return true;
+  // A failure without capacity data is assumed to have affected it.
+  if (capacity === undefined ? !isOfStep(row) : capacity.lostPods > 0) return true;
   return (rtoUs ?? rtoAtLeastUs) > 0 || minShare < preShare;
 }

@@ -351,18 +351,21 @@ export class RecoveryTracker {
     }
   }
 
-  /** Whether the recovery from any failure is still being tracked. */
-  get hasOpenFailures(): boolean {
-    return this.#open.length > 0;
+  /** Whether a rise in the success rate can be the recovery from a failure or from a step. */
+  get mayRecover(): boolean {
+    return this.#open.length > 0 || this.#model.actors.length > 0;
   }
 
   /** Returns the rows of failures.csv, and the blame for the outages. */
-  rows(users: Omit<RowContext, "model" | "longestGraceUs" | "shortfallOf">): ReturnType<typeof failureRows> {
+  rows(
+    users: Omit<RowContext, "model" | "longestGraceUs" | "workloads" | "shortfallOf">,
+  ): ReturnType<typeof failureRows> {
     this.#settle(this.#model.horizonUs);
     return failureRows(this.#occurrences, {
       ...users,
       model: this.#model,
       longestGraceUs: this.#longestGraceUs,
+      workloads: this.#trafficWorkloads,
       shortfallOf: (loss) => this.#shortfallOf(loss),
     });
   }

@@ -3,6 +3,7 @@
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { Replication } from "../../base/metrics/replication.js";
+import type { RunbookRun } from "../../base/metrics/runbooks.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
 import type { PairedRuns, UserRecord } from "../paired-runs.js";
@@ -102,11 +103,13 @@ export class Trackers {
     warnings: readonly string[],
     pendingReasons = false,
     paired?: PairedRuns,
+    runbooks: readonly RunbookRun[] = [],
   ): Replication {
     const { horizonUs } = this.#model;
-    const { failures, blame } = this.recovery.rows({
+    const { failures, harmless, blame } = this.recovery.rows({
       record: this.userRecord(),
       paired,
+      runbooks,
       servicesOf: (workload) => [
         ...this.users.namesOf(workload),
         ...this.#placed.filter((of) => of === workload),
@@ -135,7 +138,7 @@ export class Trackers {
         ...this.#countMetrics(),
         ...this.pods.completions(),
         ...jobMetrics(jobs),
-        ...recoveryMetrics(failures, horizonUs),
+        ...recoveryMetrics([...failures, ...harmless], horizonUs),
         ...[...podGroups].flatMap(([of, waits]) => schedulingWaitMetrics(of, waits)),
         ...[...jobGroups].flatMap(([of, waits]) => jobWaitMetrics(of, waits)),
       ],

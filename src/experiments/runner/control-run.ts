@@ -1,6 +1,6 @@
 /** The run without failures. All failures of a round share it, for their outages, bad states and yearly downtime. */
 import { impliesFailure, isBadState, isQueueing } from "../../base/metrics/bad-states.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import { type Replication, withoutStepRows } from "../../base/metrics/replication.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import type { PairedRuns, RunChange, UserRecord } from "../../cluster/paired-runs.js";
@@ -57,7 +57,7 @@ export function sharingControlRuns(
  */
 export function withControlRun(run: Replication, ended: EndedSimulation): Replication {
   const endUs = run.endUs ?? ended.model.horizonUs;
-  const firstUs = [...run.failures, ...(run.unfelt ?? [])].reduce(
+  const firstUs = [...withoutStepRows(run).failures, ...(run.unfelt ?? [])].reduce(
     (min, { atUs }) => Math.min(min, atUs),
     endUs,
   );

@@ -130,7 +130,9 @@ function verdictsUnder(
   context: ObjectiveContext,
 ): Verdict[] {
   const groups = coveredRuns(objective.under ?? [], context);
-  const all = rows.flatMap((row) => verdictsOf(objective, row, finishedRuns, context.separateFailures));
+  const all = rows.flatMap((row) =>
+    verdictsOf(objective, withoutSteps(row), finishedRuns, context.separateFailures),
+  );
   const verdicts = groups.flatMap(({ failure, others }) => {
     if (rows.length === 0) return [missing(objective, policy)];
     return rows.map(({ of }): Verdict => {
@@ -176,6 +178,17 @@ function verdictsOf(
     const verdict = verdictOf(objective, own, Math.max(runsEach, own.n + own.censored));
     return { ...verdict, failure, detail: `under ${failure}, ${verdict.detail}` };
   });
+}
+
+/** An objective that names failures does not cover the outage that a runbook's step causes without them. */
+function withoutSteps(row: SummaryRow): SummaryRow {
+  const { runs = [], chosenRuns } = row;
+  if (![...runs, ...(chosenRuns ?? [])].some(({ ofFailures }) => ofFailures)) return row;
+  const own = (run: RunValue): RunValue => ({ ...run, ...run.ofFailures });
+  return {
+    ...summaryRow(row.policy, row, new Map(runs.map((run) => [run.replication, own(run)]))),
+    ...(chosenRuns && { chosenRuns: chosenRuns.map(own) }),
+  };
 }
 
 /** A run without an outage must not make up for a slow recovery in another. */

@@ -4,7 +4,7 @@
  */
 
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import { type InjectedFailure, isOfStep, type Replication } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -27,7 +27,7 @@ export function failureOfRun(replication: number, separateFailures: readonly str
 
 /**
  * Returns the runs of each failure that has any, in the order of the scenario. Failures that share their runs form one
- * group. There is no group if nothing failed.
+ * group. If nothing failed, the steps that caused an outage form the group, and without those there is none.
  */
 export function runsByFailure<Run extends Pick<Replication, "replication" | "failures" | "unfelt">>(
   runs: readonly Run[],
@@ -40,15 +40,23 @@ export function runsByFailure<Run extends Pick<Replication, "replication" | "fai
       return own === undefined ? [] : [{ failure, runs: own }];
     });
   }
-  const names = injectedIn(runs);
+  const injected = injectedIn(runs);
+  const names = injected.length > 0 ? injected : namesIn(runs, isOfStep);
   return names.length === 0 ? [] : [{ failure: listText(names, 2), runs }];
 }
 
 /** Returns the names of the failures that occurred and found a target, in order of time. */
 export function injectedIn(runs: readonly Pick<Replication, "failures" | "unfelt">[]): string[] {
+  return namesIn(runs, (one) => one.scope !== "" && !isOfStep(one));
+}
+
+function namesIn(
+  runs: readonly Pick<Replication, "failures" | "unfelt">[],
+  matches: (one: InjectedFailure) => boolean,
+): string[] {
   const injected = runs
     .flatMap(({ failures, unfelt = [] }) => [...failures, ...unfelt])
-    .filter(({ scope }) => scope !== "")
+    .filter(matches)
     .sort((a, b) => a.atUs - b.atUs);
   return [...new Set(injected.map(({ failure }) => failureNameOf(failure)))];
 }

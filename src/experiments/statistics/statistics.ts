@@ -16,6 +16,7 @@ export interface Observation {
   readonly value: number;
   readonly censored: boolean;
   readonly isExact?: true;
+  readonly ofFailures?: Pick<Observation, "value" | "censored">;
 }
 
 /** The statistics of one metric over replications. A statistic that is not defined is null. */

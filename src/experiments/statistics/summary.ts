@@ -168,7 +168,9 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
   for (const run of replications) {
     const { policy, replication, metrics } = run;
     const isExact = isExactRun(run);
+    const failureRtos = metrics.filter(({ metric }) => metric === "failureRto");
     for (const value of metrics) {
+      const own = value.metric === "rto" && failureRtos.find(({ of }) => of === value.of);
       const column = columnOf(columns, value);
       const values = column.byPolicy.get(policy) ?? new Map<number, Observation>();
       column.byPolicy.set(policy, values);
@@ -181,6 +183,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
           value: value.value,
           censored: value.censored === true,
           ...(isExact && { isExact }),
+          ...(own && { ofFailures: { value: own.value, censored: own.censored === true } }),
         });
     }
   }

@@ -145,16 +145,16 @@ function harmsIn(outcomes: readonly FailureOutcome[], isSampled = false): Harm[]
 
 export const LOSSES_FILE = "losses.csv";
 
-export const LOSS_COLUMNS = [...RECOVERY_COLUMNS, "placement", "failingShare"] as const;
+export const LOSS_COLUMNS = RECOVERY_COLUMNS.flatMap((name): readonly string[] =>
+  name === "atRisk" ? [name, "placement", "failingShare"] : [name],
+);
 
 export function lossesCsv(tried: readonly TriedPolicy[] = []): Table[] {
   const rowsOf = (policy: string, placement: string, failures: readonly FailureOutcome[]) => {
     const failing = failures.flatMap((one) => one.rows.map((row) => derived(row.failing)));
-    return recoveryCsvRows({ policy, failures }).map((cells, row) => [
-      ...cells,
-      placement,
-      failing[row] ?? null,
-    ]);
+    return recoveryCsvRows({ policy, failures }).map((cells, row) =>
+      cells.toSpliced(LOSS_COLUMNS.indexOf("placement"), 0, placement, failing[row] ?? null),
+    );
   };
   const rows = tried.flatMap(({ policy, trials }) =>
     trials.flatMap(({ others, searched }) => [

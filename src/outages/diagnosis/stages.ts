@@ -225,7 +225,11 @@ function lostPodsRow({ failures = [] }: DiagnosedRun, rows: readonly CauseRow[])
     .filter(({ kind }) => LOST_PODS.includes(kind))
     .sort((a, b) => b.failedRequests - a.failedRequests);
   return (
-    main && failures.find(({ failure, workload }) => failure === main.failure && workload === main.object)
+    main &&
+    failures.find(
+      ({ kind, failure, workload }) =>
+        kind !== "step" && failure === main.failure && workload === main.object,
+    )
   );
 }
 

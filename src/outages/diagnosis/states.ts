@@ -31,7 +31,7 @@ export function diagnoseStates(run: DiagnosedRun, endUs: Micros): StateDiagnosis
   const own = new RunConditions(run.conditions ?? []);
   const rows = run.facts?.conditionsWithoutFailures;
   const control = rows && new RunConditions(rows);
-  const injected = [...(run.failures ?? []), ...(run.unfelt ?? [])];
+  const injected = [...(run.failures ?? []).filter(({ kind }) => kind !== "step"), ...(run.unfelt ?? [])];
   const states = (run.conditions ?? []).filter((row) => isBadState(row, endUs));
   return states.map((row) => {
     const withoutFailures = control && sameState(row, control, endUs);

@@ -1,6 +1,7 @@
 /** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
+import { withoutStepRows } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../data-losses.js";
 import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
@@ -14,10 +15,11 @@ import { absentFailures, lateFailures } from "./untested-failures.js";
 
 /** `measured` is undefined if no failure found a target. */
 export function doubtsIn(
-  runs: readonly OutageRun[],
+  all: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
   facts: TrialFacts,
 ): Reason[] {
+  const runs = all.map(withoutStepRows);
   return [
     ...(measured ? recoveryDoubts(measured) : []),
     ...quorumDoubts(runs),
@@ -122,9 +124,8 @@ function totalOutagesIn(run: OutageRun): Reason[] {
     const doubt = { kind: "uncoveredOutage", of, workloads } as const;
     // An outage at time 0 is the start of the first pods.
     const anywayUs = (run.outages ?? [])
-      .filter(
-        (one) => one.of === of && one.attribution === "anyway" && one.fromUs > 0 && isDown(one.minShare),
-      )
+      .filter(({ attribution }) => attribution === "anyway" || attribution === "step")
+      .filter((one) => one.of === of && one.fromUs > 0 && isDown(one.minShare))
       .reduce((max, { fromUs, untilUs }) => Math.max(max, untilUs - fromUs), 0);
     return anywayUs > 0 ? [doubt, { ...doubt, secondsAnyway: anywayUs / SECOND }] : [doubt];
   });

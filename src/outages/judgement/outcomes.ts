@@ -1,12 +1,13 @@
 /** Divides the runs of a policy into one outcome for each failure, and judges them together. */
 import { assert } from "../../base/assert.js";
+import { withoutStepRows } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
 import { placementDoubts } from "../risks.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
-import { doubtsIn, lossesWithoutFailure, UNANIMOUS_KINDS, unaccepted } from "./doubts.js";
+import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS, unaccepted } from "./doubts.js";
 import { harmsIn } from "./harms.js";
 import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";
 import { type Reason, ranked } from "./reasons.js";
@@ -28,12 +29,19 @@ export function outcomesOf(
   const all = sources.runs.filter((run) => run.policy === policy);
   if (all.length === 0) return [];
   const verdicts = sources.verdicts.filter((one) => one.policy === policy);
-  if (failures.length === 0) {
+  if (failures.length === 0 || (separateFailures.length < 2 && injectedIn(all).length === 0)) {
+    // A step of a runbook can cause an outage without any failure.
+    const [ofSteps] = failures;
     const doubts = ranked([
+      ...(ofSteps?.rows.flatMap(rowDoubts) ?? []),
       ...doubtsIn(all, undefined, sources),
       ...lossesWithoutFailure(dataLosses(all), sources),
     ]);
-    return withVerdicts([{ verdicts: [], doubts, harms: harmsIn(all, undefined, sources) }], verdicts);
+    const harms = harmsIn(all.map(withoutStepRows), undefined, sources);
+    return withVerdicts(
+      [{ verdicts: [], ...(ofSteps && { course: ofSteps.course }), doubts, harms }],
+      verdicts,
+    );
   }
   const turns = groupedBy(all, ({ replication }) => failureOfRun(replication, separateFailures));
   const facts = new Map(sources.failures?.map((one) => [one.name, one]));

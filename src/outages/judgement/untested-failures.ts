@@ -1,5 +1,5 @@
 /** A failure without harm counts as survived only if it occurred, found its target, and had the time to do harm. */
-import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
@@ -33,7 +33,7 @@ export function lateFailures(runs: readonly OutageRun[], facts: TrialFacts): Rea
     if (ageUs <= (facts.graceUs ?? 0)) return true;
     // The eviction of a pod that has stopped anyway does no harm.
     return (
-      !hasTrait(kindOfRecorded(kind), "stopsNodes") &&
+      !hasRecordedTrait(kind, "stopsNodes") &&
       ageUs < (factsOf(failureNameOf(failure))?.settlingUs ?? 0) &&
       (run.conditions ?? []).some(({ cause, untilUs }) => cause === "tolerated" && untilUs === null)
     );

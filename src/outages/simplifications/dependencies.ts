@@ -1,5 +1,5 @@
 /** The simplifications that leave out a dependency which the manifests show (scenario/evidence). */
-import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import type { HiddenDependency, Needed } from "../../cluster/model/dependencies.js";
@@ -126,7 +126,7 @@ function totalLosses(
   const isLost = (of: string, { atUs, kind }: FailureRow): boolean => {
     const count = run.facts?.workloadPods?.find((one) => one.of === of)?.countBefore ?? Infinity;
     // A drain can evict the replicas one after the other.
-    if (count > 1 && hasTrait(kindOfRecorded(kind), "isMaintenance")) return false;
+    if (count > 1 && hasRecordedTrait(kind, "isMaintenance")) return false;
     const lost = lostPodsAt(rowsWithLosses([of], run), atUs);
     return stores.some((one) => one.workloads.includes(of)) ? 2 * lost > count : lost >= count;
   };

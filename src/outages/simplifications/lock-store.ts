@@ -1,5 +1,5 @@
 /** The simplification that Patroni's lock does not depend on another workload. */
-import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { nameText } from "../../base/words.js";
 import { failuresOf, lostPodsAt, SERVING, type Simplification } from "./row.js";
 
@@ -12,7 +12,7 @@ export const lockStore: Simplification = {
       const rows = run.failures.filter((row) => row.workload === of);
       return failuresOf(run).some(
         ({ kind, atUs }) =>
-          hasTrait(kindOfRecorded(kind), "partitionsNetwork") || 2 * lostPodsAt(rows, atUs) >= replicas,
+          hasRecordedTrait(kind, "partitionsNetwork") || 2 * lostPodsAt(rows, atUs) >= replicas,
       );
     });
     if (affected === undefined) return [];

@@ -2,7 +2,12 @@
 
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
-import type { DataPod, FailureRow, InjectedFailure } from "../../base/metrics/replication.js";
+import {
+  type DataPod,
+  type FailureRow,
+  type InjectedFailure,
+  isOfStep,
+} from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { MeasuredFailure } from "../types.js";
@@ -60,7 +65,8 @@ export function dependentsOf(
 }
 
 export function failuresOf({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {
-  return [...new Map([...failures, ...unfelt].map((one) => [one.failure, one])).values()];
+  const injected = [...failures.filter((row) => !isOfStep(row)), ...unfelt];
+  return [...new Map(injected.map((one) => [one.failure, one])).values()];
 }
 
 /** Returns the links of each `slow` failure. The factors of overlapping failures multiply. */

@@ -1,5 +1,5 @@
 /** The simplifications of where data is: in volumes, in declared copies and in partitions. */
-import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { Store } from "./facts.js";
@@ -172,7 +172,7 @@ function survivingPartitions(run: OutageRun, store: Store): Use[] {
 export function memberLosses(run: OutageRun, holders: readonly string[]) {
   const rows = run.failures.filter(
     ({ workload, kind, lostClusters }) =>
-      holders.includes(workload) && hasTrait(kindOfRecorded(kind), "disruptsPods") && !lostClusters,
+      holders.includes(workload) && hasRecordedTrait(kind, "disruptsPods") && !lostClusters,
   );
   const losses = run.facts?.centreLosses ?? [];
   const zonesAt = (us: number): number[] =>

@@ -1,6 +1,6 @@
 /** The simplification that a store's own settings do no harm unless its serving rule has them. */
 import { max, sum } from "d3-array";
-import { hasTrait, kindOfRecorded } from "../../base/failures/failure-kinds.js";
+import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import type { DataPod, InjectedFailure } from "../../base/metrics/replication.js";
 import { nameText } from "../../base/words.js";
 import type { StoreRisk } from "../../cluster/model/store-risks.js";
@@ -52,7 +52,7 @@ function occurred({ after, tolerates = 0 }: StoreRisk, holders: readonly string[
     case "partition":
       return failuresOf(run).some(isPartition);
     case "nodeLoss":
-      return failuresOf(run).some(({ kind }) => ["power", "isolate"].includes(kindOfRecorded(kind)));
+      return failuresOf(run).some(({ kind }) => kind === "power" || kind === "isolate");
     case "zoneLoss":
       return run.facts?.centreLosses?.some(({ centres }) => centres.length > 0) === true;
   }
@@ -68,5 +68,5 @@ function mostDeleted(pods: readonly DataPod[]): number {
 }
 
 function isPartition({ kind }: Pick<InjectedFailure, "kind">): boolean {
-  return hasTrait(kindOfRecorded(kind), "partitionsNetwork");
+  return hasRecordedTrait(kind, "partitionsNetwork");
 }

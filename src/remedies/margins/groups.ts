@@ -34,7 +34,8 @@ export function samplesOf(
     replication: run.replication,
     // The metrics of the cluster show how many runs there are.
     metrics: run.metrics.filter(
-      ({ metric, of }) => of === "cluster" || objectives.some((one) => one.metric === metric),
+      ({ metric, of }) =>
+        of === "cluster" || metric === "failureRto" || objectives.some((one) => one.metric === metric),
     ),
     doubts: [
       ...overloadsIn([run], facts),

@@ -20,6 +20,7 @@ import {
   rpoCell,
   rtoCell,
   selectionSentences,
+  stepsText,
   storeNames,
   yearlyCell,
   yearlySentences,
@@ -115,6 +116,7 @@ export function recoveryOf(input: ScenarioResults, remarks: readonly string[] = 
       markText(outcomes.flatMap(({ outcome }) => [outcome, ...outcome.rows])),
       ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
       horizonText(outcomes.map(({ outcome }) => outcome)),
+      stepsText(outcomes.map(({ outcome }) => outcome)),
     ].filter(Boolean),
   };
 }

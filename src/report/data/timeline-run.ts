@@ -44,7 +44,11 @@ function failureMarks(injected: readonly InjectedFailure[]): Mark[] {
       if (atUs === null) return [];
       const names = listText([...new Set(failures.map(({ failure }) => failure))]);
       const kinds = listText([
-        ...new Set(failures.map((one) => FAILURE_KINDS[kindOfRecorded(one.kind)].label)),
+        ...new Set(
+          failures.map(({ kind, scope }) =>
+            kind === "step" ? scope : FAILURE_KINDS[kindOfRecorded(kind)].label,
+          ),
+        ),
       ]);
       return { at: atUs / SECOND, kind, text: kind === "failure" ? `${names} (${kinds})` : `${names} ends` };
     });

@@ -135,7 +135,7 @@ function decidingDefaults(outage: Outage, all: readonly OutageDefault[]): Outage
   const [service] = services;
   if (service === undefined || !isHarmed(service)) return [];
   const { stages, row } = slowestRecovery(results, service);
-  const kind = row && kindOfRecorded(row.kind);
+  const kind = row && row.kind !== "step" && kindOfRecorded(row.kind);
   const outlasted = isUnrecovered(service) || stages.some(({ stage }) => stage === "repaired");
   const isCutOff = outlasted && ownCauses(outage).some((cause) => cause.kind === "partition");
   const decided: (Decided | undefined)[] = [

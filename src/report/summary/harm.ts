@@ -5,6 +5,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, listText, subjectText } from "../../base/words.js";
 import { type RankedCause, rankCauses } from "../causes.js";
+import { incidentsOf } from "../incidents.js";
 import { harmHeadline, lostRequestsClause, SIMILAR_RATE_MAX } from "./headline.js";
 import { furtherOutageSentence, lateRecovery, lateStartSentence, scalingSentence } from "./outage-course.js";
 import { isHarmed, isUnrecovered, runHarms } from "./services.js";
@@ -22,7 +23,8 @@ export function harmSentences(
   const headline = harmHeadline(results, first, results.missesRto(first.of));
   const rest = othersSentence(results, others, services.length);
   if (!headline.isAboutFailure) {
-    const recovery = hasRecoveryTime(first) ? `After the failures, ${briefHarm(results, first)}.` : "";
+    const events = incidentsOf(results).length > 0 ? "failures" : "steps of the runbooks";
+    const recovery = hasRecoveryTime(first) ? `After the ${events}, ${briefHarm(results, first)}.` : "";
     const sentences = [headline.text, recovery, rest];
     return { sentences: sentences.filter((text) => text !== ""), namesFailure: false };
   }

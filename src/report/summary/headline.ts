@@ -10,11 +10,18 @@ import { amountText, requestsText } from "../../base/metrics/metric-text.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import { recoveryIn, rowsOf } from "../../outages/recovery-time.js";
 import { failingTimeText } from "../causes.js";
-import { type Incident, incidentClause, incidentsOf } from "../incidents.js";
+import {
+  type Incident,
+  incidentClause,
+  incidentsNamed,
+  incidentsOf,
+  type StepIncident,
+} from "../incidents.js";
 import { isUnrecovered, type RunHarm, rowOfService, runHarms, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
@@ -103,8 +110,8 @@ interface Outage extends RunValue {
   readonly isLater: boolean;
   /** A lower bound on the longest time for which it was down, in whole intervals of the time series. */
   readonly longestDownUs: number;
-  /** The failures that are to blame. It is empty if the outage is not attributed. */
-  readonly incidents: readonly Incident[];
+  /** The failures and steps that are to blame. It is empty if the outage is not attributed. */
+  readonly incidents: readonly (Incident | StepIncident)[];
 }
 
 function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): Outage | undefined {
@@ -121,7 +128,7 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
     const startUs = one.atUs + outageAfterUs;
     return !isUnattributed && rtoUs > 0 && startUs < untilUs && startUs + rtoUs > fromUs ? one.failure : [];
   });
-  const incidents = incidentsOf({ runs: [run] }).filter(({ name }) => blamed.includes(name));
+  const incidents = incidentsNamed(run, blamed);
   const rates = isDown(minShare) ? successRates(run, service, fromUs, untilUs) : [];
   const stayedDown = rates.length > 0 && isDown(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
@@ -178,17 +185,18 @@ function failureText(
     const [text] = clauses;
     if (clauses.size === 1 && text !== undefined) return { text, isClause: true };
   }
-  const names = [
-    ...new Set(runs.flatMap(({ incidents }) => incidents.map(({ name }) => failureNameOf(name)))),
-  ];
-  const [first, second] = names;
+  const all = runs.flatMap(({ incidents }) => incidents);
   const conjunction = runs.every(({ incidents }) => incidents.length === 1) ? "or" : "and";
-  if (names.length > 2)
-    return { text: `${conjunction === "or" ? "any of " : ""}${names.length} failures`, isClause: false };
-  return {
-    text: `failure ${first}${second === undefined ? "" : ` ${conjunction} ${second}`}`,
-    isClause: false,
-  };
+  const parts = Array.from(
+    groupedBy(all, ({ kind }) => (kind === "step" ? "step" : "failure")),
+    ([noun, own]) => {
+      const names = [...new Set(own.map(({ name }) => failureNameOf(name)))];
+      return names.length > 2
+        ? `${conjunction === "or" ? "any of " : ""}${names.length} ${noun}s`
+        : `${noun} ${names.join(` ${conjunction} `)}`;
+    },
+  );
+  return { text: parts.join(`, ${conjunction} `), isClause: false };
 }
 
 /** Describes harm that no injected failure caused, in the run that lost the most requests. */

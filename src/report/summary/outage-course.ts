@@ -9,7 +9,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
-import { incidentClause, incidentsOf } from "../incidents.js";
+import { incidentClause, incidentsNamed } from "../incidents.js";
 import { rowOfService, slowestFailure } from "./services.js";
 import type { PolicyResults } from "./spread.js";
 import type { ServiceRow } from "./types.js";
@@ -39,7 +39,9 @@ export function lateStartSentence(row: FailureRow): string {
   const startUs = outageStartUs(row);
   if (startUs === row.atUs || row.isUnattributed) return "";
   const [event, eventUs] =
-    row.endedUs !== null && row.endedUs <= startUs ? ["repair", row.endedUs] : ["failure", row.atUs];
+    row.endedUs !== null && row.endedUs <= startUs
+      ? ["repair", row.endedUs]
+      : [row.kind === "step" ? "step" : "failure", row.atUs];
   return `The outage began ${startUs - eventUs < SECOND ? "with" : `${durationText(startUs - eventUs)} after`} the ${event}.`;
 }
 
@@ -59,7 +61,7 @@ export function furtherOutageSentence(
     );
   const other = slowestFailure(separate, service)?.row;
   if (other === undefined) return "";
-  const incidents = incidentsOf({ runs: [run] }).filter(({ name }) => name === other.failure);
+  const incidents = incidentsNamed(run, [other.failure]);
   const lateUs = recoveryTimeUs(other) - (other.endedUs ?? Number.POSITIVE_INFINITY);
   return [
     `${outageStartUs(other) > outageStartUs(row) ? "Later" : "Earlier"}, requests failed for ${durationText(other.rtoUs ?? 0)}`,

@@ -10,7 +10,7 @@ import { worstTable } from "../../outages/recovery-table.js";
 import { isChosen, reportedFindings } from "../../outages/risks.js";
 import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
-import { incidentSentence, incidentsOf } from "../incidents.js";
+import { incidentSentence, incidentsOf, stepIncidentsOf, stepSentence } from "../incidents.js";
 import { assumptionsOf, busyAssumptions } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import { missedRtoExpiry } from "./facts/expiry.js";
@@ -156,10 +156,11 @@ function incidentText(input: ScenarioResults, results: PolicyResults): string {
   const incidents = incidentsOf(input);
   const scopes = new Map(incidents.map(({ name, scope }) => [name, scope]));
   const varies = input.runs.some(({ failures }) =>
-    failures.some(({ failure, scope }) => scopes.get(failure) !== scope),
+    failures.some(({ failure, kind, scope }) => kind !== "step" && scopes.get(failure) !== scope),
   );
   const note = varies ? " The target differs between runs." : "";
-  return capitalised(incidentSentence(incidents, input.terms)) + note;
+  const failures = capitalised(incidentSentence(incidents, input.terms)) + note;
+  return `${failures} ${stepSentence(stepIncidentsOf(input))}`.trim();
 }
 
 function worstRunOf(

@@ -19,6 +19,7 @@ import {
   rpoCell,
   rtoCell,
   sharedText,
+  stepsText,
   storeNames,
   yearlyCell,
 } from "../recovery-text.js";
@@ -88,6 +89,7 @@ export function recoverySection(
   const scope = [
     markText(failures.flatMap((outcome) => (failures.length > 1 && !showAll ? outcome : outcome.rows))),
     horizonText(failures),
+    stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     Math.max(...runs) > 1 ? `Worst of ${rangeText(runs, "run")}${failures.length > 1 ? " each" : ""}.` : "",
     sampledText(placements),

@@ -28,7 +28,8 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
   const names = [...new Set(rows.map(({ of }) => nameText(of)))];
   if (names.length === 0) return [];
   const [verb, its] = names.length === 1 ? ["was", "its"] : ["were", "their"];
-  const sentence = `${listText(names)} ${verb} already down before the failure took effect, so ${its} recovery was not tested.`;
+  const event = incidentsOf(results).length > 0 ? "failure" : "step";
+  const sentence = `${listText(names)} ${verb} already down before the ${event} took effect, so ${its} recovery was not tested.`;
   const hint = results.runs.some((run) => rows.some(({ of }) => wasStarting(run, of)))
     ? ["The cluster was still starting; inject the failure after a sufficient warmUp."]
     : [];
