@@ -1,7 +1,8 @@
 /**
  * A law relates the results of two runs, so it needs no known answer and can be tested on generated scenarios.
  *
- * SEATRIAL_SEED sets the first seed, and SEATRIAL_CASES the number of consecutive seeds.
+ * SEATRIAL_SEED sets the first seed, and SEATRIAL_CASES the number of consecutive seeds. `npm run verify` sets
+ * SEATRIAL_ONE_SEED, which selects the first of the law's own seeds.
  */
 import { expect, it } from "vitest";
 
@@ -12,12 +13,14 @@ export interface Finding {
 }
 
 export interface Law {
-  /** The seeds to use unless the environment selects others. */
+  /** The seeds to use unless the environment selects others. The first must have something to decide, and should be cheap. */
   readonly seeds: readonly number[];
   /** The test fails if the law had something to decide for a smaller fraction of the seeds, rounded down. */
   readonly decidedFractionMin: number;
   check(seed: number): Finding | Promise<Finding>;
 }
+
+const IS_ONE_SEED = process.env.SEATRIAL_ONE_SEED !== undefined;
 
 /** Defines one test, which lists every seed that breaks the law. */
 export function testLaw(title: string, law: Law): void {
@@ -38,11 +41,13 @@ export function testLaw(title: string, law: Law): void {
     }
     const count = `${decided} of ${seeds.length} inputs had something to decide`;
     expect(failed.length, [count, ...failed].join("\n")).toBe(0);
-    expect(decided, count).toBeGreaterThanOrEqual(Math.floor(law.decidedFractionMin * seeds.length));
+    const decidedMin = IS_ONE_SEED ? 1 : Math.floor(law.decidedFractionMin * seeds.length);
+    expect(decided, count).toBeGreaterThanOrEqual(decidedMin);
   });
 }
 
 function seedsOf({ seeds }: Law): readonly number[] {
+  if (IS_ONE_SEED) return seeds.slice(0, 1);
   const { SEATRIAL_SEED: first, SEATRIAL_CASES: count } = process.env;
   if (first === undefined && count === undefined) return seeds;
   return Array.from({ length: Number(count ?? seeds.length) }, (_, index) => Number(first ?? 1) + index);

@@ -25,7 +25,7 @@ interface Events {
 }
 
 testLaw("no step on etcd acts across a cut, or depends on the other side", {
-  seeds: [1, 2, 3, 4],
+  seeds: [2, 1, 3, 4],
   decidedFractionMin: 0.4,
   check(seed) {
     const draft = new Draft(seed);
