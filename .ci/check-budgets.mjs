@@ -1,26 +1,64 @@
 /**
- * `check-budgets.mjs TIMES` names the test files that exceed their budgets, and then exits with 1. TIMES has the lines
- * that test/record-time.ts wrote for all quick and slow tests. A budget is a percentage of their total CPU time, which
- * depends little on the speed of the machine or on its other load.
+ * `check-budgets.mjs TIMES REFERENCE` names the tests that exceed their budgets, and then exits with 1. TIMES has the
+ * lines that test/record-time.ts wrote, and REFERENCE those of reference-job.mjs in the same run. A budget is a multiple
+ * of that job's CPU time, so it depends little on the speed of the machine, and not on the other tests.
+ *
+ * A total has a budget of about 1.5 times its usual cost. The time of one file varies more, because the first file of a
+ * process also compiles the simulator.
  */
 import { readFileSync } from "node:fs";
 
-const QUICK_PERCENT = 2;
-const SLOW_PERCENT = 5;
-const OWN_PERCENT = {
-  "test/docs/commands.slow.test.ts": 14,
-  "test/app/web/page.slow.test.ts": 10,
-  "test/check/repository/fixes/at-source.slow.test.ts": 7,
+const BUDGETS = {
+  answers: { total: 3_600, file: 3_600 },
+  quick: { total: 5_000, file: 450 },
+  slow: { total: 25_000, file: 1_100 },
+};
+const OWN_BUDGETS = {
+  "test/docs/commands.slow.test.ts": 3_200,
+  "test/app/web/page.slow.test.ts": 2_200,
+  "test/check/repository/fixes/at-source.slow.test.ts": 1_500,
 };
 
-const times = [...readFileSync(process.argv[2], "utf8").matchAll(/^([\d.]+)\t.*\t(.+)$/gm)];
-const totalSeconds = times.reduce((sum, [, seconds]) => sum + Number(seconds), 0);
-const errors = times.flatMap(([, seconds, file]) => {
-  const percent = OWN_PERCENT[file] ?? (file.endsWith(".slow.test.ts") ? SLOW_PERCENT : QUICK_PERCENT);
-  const budgetSeconds = (totalSeconds * percent) / 100;
-  if (Number(seconds) <= budgetSeconds) return [];
-  return `${file} took ${seconds} CPU seconds; its budget is ${budgetSeconds.toFixed(2)} (${percent} % of all tests)`;
-});
-if (times.length === 0) errors.push("no test file recorded its time");
-for (const error of errors) console.log(`ci: failed: ${error}`);
-if (errors.length > 0) process.exitCode = 1;
+const [timesText, referenceText] = process.argv.slice(2).map((file) => readFileSync(file, "utf8"));
+const samples = (referenceText.match(/^[\d.]+$/gm) ?? []).map(Number);
+const referenceSeconds = sum(samples) / samples.length;
+const files = [...timesText.matchAll(/^([\d.]+)\t.*\t(.+)$/gm)].map(([, seconds, path]) => ({
+  path,
+  cost: Number(seconds) / referenceSeconds,
+}));
+
+if (referenceSeconds > 0) {
+  console.log(`ci: the reference job took ${referenceSeconds.toFixed(3)} CPU seconds`);
+  for (const [kind, budget] of Object.entries(BUDGETS)) checkKind(kind, budget);
+} else fail("the reference job recorded no time");
+
+function checkKind(kind, budget) {
+  const own = files.filter(({ path }) => kindOf(path) === kind);
+  if (own.length === 0) fail(`no file of the project ${kind} recorded its time`);
+  const total = sum(own.map(({ cost }) => cost));
+  const text = costText(`the project ${kind}`, total, budget.total);
+  if (total > budget.total) fail(text);
+  else console.log(`ci: ${text}`);
+  for (const { path, cost } of own) {
+    const limit = OWN_BUDGETS[path] ?? budget.file;
+    if (cost > limit) fail(costText(path, cost, limit));
+  }
+}
+
+function kindOf(path) {
+  if (path.startsWith("test/answers/")) return "answers";
+  return path.endsWith(".slow.test.ts") ? "slow" : "quick";
+}
+
+function costText(name, cost, budget) {
+  return `${name} took as long as ${Math.round(cost)} reference jobs; its budget is ${budget}`;
+}
+
+function fail(text) {
+  console.log(`ci: failed: ${text}`);
+  process.exitCode = 1;
+}
+
+function sum(values) {
+  return values.reduce((total, value) => total + value, 0);
+}

@@ -7,27 +7,44 @@ import { afterAll, expect, it } from "vitest";
 const folder = mkdtempSync(join(tmpdir(), "seatrial-budgets-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function checked(text: string) {
-  const file = join(folder, "times.tsv");
-  writeFileSync(file, `cpuSeconds\twallSeconds\tfile\n${text}`);
-  const { status, stdout } = spawnSync(process.execPath, [".ci/check-budgets.mjs", file], {
-    encoding: "utf8",
-  });
-  return [status, ...(stdout.match(/\S+\.ts/g) ?? [])];
+/** Returns the exit code and the subject of each failure. Every kind of test has a file of one second. */
+function checked(
+  text: string,
+  reference = "0.5\n1.5\n",
+  others = ["x.test.ts", "x.slow.test.ts", "test/answers/x.test.ts"],
+) {
+  const files = {
+    times: `cpuSeconds\twallSeconds\tfile\n${others.map((file) => line(1, file)).join("")}${text}`,
+    reference,
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  const args = [".ci/check-budgets.mjs", ...Object.keys(files).map((name) => join(folder, name))];
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  return [status, ...(stdout.match(/(?<=failed: ).*?(?= took| recorded)/g) ?? [])];
 }
 
-const others = (seconds: number): string => `${seconds}\t1\tother.test.ts\n`.repeat(100);
+/** The long wall time must not matter. */
+const line = (seconds: number, file: string): string => `${seconds}\t90000\t${file}\n`;
 
-it("names each file that exceeds the budget of its kind", () => {
-  const files =
-    "3\t1\ta.test.ts\n3\t1\tb.slow.test.ts\n9\t1\tc.slow.test.ts\n9\t1\ttest/docs/commands.slow.test.ts\n";
-  expect(checked(others(1) + files)).toEqual([1, "a.test.ts", "c.slow.test.ts"]);
+it("names each file that exceeds the budget of its kind, unless the machine is that much slower", () => {
+  const files = [
+    line(900, "a.test.ts"),
+    line(900, "b.slow.test.ts"),
+    line(2000, "c.slow.test.ts"),
+    line(2000, "test/docs/commands.slow.test.ts"),
+  ].join("");
+  expect(checked(files)).toEqual([1, "a.test.ts", "c.slow.test.ts"]);
+  expect(checked(files, "10\n")).toEqual([0]);
 });
 
-it("passes on a slow machine, and ignores the time that a file has waited", () => {
-  expect(checked(`${others(500)}500\t9000\ta.test.ts\n`)).toEqual([0]);
+it("fails if many cheap files exceed the total", () => {
+  expect(checked(line(100, "a.test.ts").repeat(100))).toEqual([1, "the project quick"]);
 });
 
-it("fails if no time was recorded", () => {
-  expect(checked("")).toEqual([1]);
+it("fails if a time is missing", () => {
+  expect(checked("", "")).toEqual([1, "the reference job"]);
+  expect(checked("", "1\n", ["x.test.ts", "test/answers/x.test.ts"])).toEqual([
+    1,
+    "no file of the project slow",
+  ]);
 });
