@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { faultsIn, sample } from "../../tools/faults/faults.js";
 import { type PlantedFault, withSwitches } from "../../tools/faults/plant.js";
 import { catchFaults, type Run, type Target, type TestFile } from "../../tools/faults/search.js";
+import { wordingIn } from "../../tools/faults/wording.js";
 
 function planted(source: string): PlantedFault[] {
   return faultsIn("src/a.ts", source).map((fault, id) => ({ ...fault, id }));
@@ -23,6 +24,18 @@ describe("the possible faults", () => {
     expect(planted("// µs\nconst x = a - b;")).toMatchObject([
       { line: 2, original: "a - b", faulty: "a + b" },
     ]);
+  });
+
+  test.each([
+    [`const x = \`in \${a + b} s\`;`, true],
+    [`const x = \`\${a + b}/key\`;`, false],
+    ['const x = a > b ? "it is" : "";', true],
+    ['const x = a > b ? "met" : "missed";', false],
+    ['const x = a > b ? "too late" : undefined;', false],
+    [`function f(): string { const c = a + b; return \`in \${c} s\`; }`, true],
+    [`function f(): Reason { const c = a + b; return { text: \`in \${c} s\` }; }`, false],
+  ])("%s is wording: %s", (source, isWording) => {
+    expect(new Set(planted(source).map(wordingIn("src/a.ts", source)))).toEqual(new Set([isWording]));
   });
 
   test("the seed decides the sample", () => {
@@ -57,6 +70,7 @@ test("a fault is caught only if it fails a test by itself", async () => {
   const file = (path: string, affectedBy: number[]): TestFile => ({
     path,
     seconds: 1,
+    stepSecondsMax: 1,
     affectedBy: new Set(affectedBy),
   });
   const files = [file("near", [0]), file("far", []), file("pair", [3, 4]), file("ordered", [2])];
@@ -82,8 +96,24 @@ test("a fault is caught only if it fails a test by itself", async () => {
   expect(survivors.map(({ id }) => id)).toEqual([2, 3, 4]);
 });
 
+test("the files that a fault affects run first, and among them those of its folder", async () => {
+  const files = ["other", "elsewhere", "test/a"].map((path, index) => ({
+    path,
+    seconds: 10 + index,
+    stepSecondsMax: 1,
+    affectedBy: new Set(path === "other" ? [] : [0]),
+  }));
+  const order: string[] = [];
+  const run: Run = async (targets) => {
+    order.push(...targets.map(({ file }) => file.path));
+    return [];
+  };
+  await catchFaults(planted("a();"), files, run, () => {});
+  expect(order).toEqual(["test/a", "elsewhere", "other"]);
+});
+
 test("a fault inside another one is tried without it", async () => {
-  const file: TestFile = { path: "far", seconds: 1, affectedBy: new Set() };
+  const file: TestFile = { path: "far", seconds: 1, stepSecondsMax: 1, affectedBy: new Set() };
   const run: Run = async (targets, on) =>
     on[0]?.original === "2" ? targets.map((target) => ({ ...target, reason: "" })) : [];
   const survivors = await catchFaults(planted("const x = a * 2;"), [file], run, () => {});

@@ -1,5 +1,6 @@
 /** Vitest runs this module before each test file. */
-import { expect } from "vitest";
-import { beginTestFile } from "./switches.js";
+import { beforeEach, expect } from "vitest";
+import { beginTestFile, restartWatchdog } from "./switches.js";
 
 beginTestFile(expect.getState().testPath ?? "");
+beforeEach(restartWatchdog);

@@ -1,6 +1,6 @@
 /**
- * `npm run faults` measures `npm test` by mutation testing. It plants random faults in a temporary copy of the
- * repository, and prints which of them make a test fail.
+ * `npm run faults` measures the tests of `npm run verify` by mutation testing. It plants random faults in a temporary
+ * copy of the repository, and prints which of them make a test fail.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -9,28 +9,47 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command, InvalidArgumentError } from "commander";
 import { groupedBy } from "../../src/base/units/lists.js";
+import { cpuSeconds } from "./cpu-time.js";
 import { type Fault, faultsIn, sample } from "./faults.js";
 import { type PlantedFault, withSwitches } from "./plant.js";
-import { catchFaults } from "./search.js";
+import { catchFaults, type Run } from "./search.js";
 import { Suite } from "./suite.js";
+import { wordingIn } from "./wording.js";
 import { changedSince, filesOf, isCommit } from "./working-tree.js";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
 const program = new Command("npm run faults --")
-  .description("Plants random faults in a copy of the source, and prints which of them `npm test` catches.")
+  .description(
+    "Plants random faults in a copy of the source, and prints which of them `npm run verify` catches.",
+  )
   .argument("[tests...]", "run only the test files whose paths contain one of these")
   .option("--seed <text>", "selects the faults", "1")
   .option("--count <n>", "number of faults", positiveInteger, 100)
   .option("--in <places...>", "folders, files or FILE:LINE from which to draw", ["src"])
   .option("--since <commit>", "draw only from lines that have changed since then, committed or not", commit)
+  .option("--no-wording", "draw no fault from code that only words a result")
+  .option(
+    "--cpu-minutes <n>",
+    "start no further test run after so much CPU time (Linux only)",
+    positiveInteger,
+  )
   .parse();
 const {
   seed,
   count,
   since,
+  wording,
+  cpuMinutes = Number.POSITIVE_INFINITY,
   in: places,
-} = program.opts<{ seed: string; count: number; since?: string; in: string[] }>();
+} = program.opts<{
+  seed: string;
+  count: number;
+  since?: string;
+  wording: boolean;
+  cpuMinutes?: number;
+  in: string[];
+}>();
 
 const paths = filesOf(ROOT);
 const inPlaces = paths.flatMap(possibleFaults);
@@ -54,22 +73,34 @@ const files = await suite.record(({ file, reason }) =>
 );
 if (files.length === 0) program.error("No test file passes without a fault.");
 console.log(`${files.length} test files pass without a fault.`);
-const survivors = await catchFaults(faults, files, suite.run, (fault, { file, reason }) =>
+let isStopped = false;
+const run: Run = async (targets, on) => {
+  isStopped ||= cpuSeconds() >= 60 * cpuMinutes;
+  return isStopped ? [] : suite.run(targets, on);
+};
+const survivors = await catchFaults(faults, files, run, (fault, { file, reason }) =>
   console.log(`caught    ${describe(fault)}\n          by ${file.path}: ${reason}`),
 );
 await suite.close();
 for (const fault of survivors) {
   const affected = files.filter(({ affectedBy }) => affectedBy.has(fault.id)).length;
-  console.log(`survived  ${describe(fault)}\n          although it affects ${affected} of the test files`);
+  const outcome = isStopped ? "undecided" : "survived ";
+  console.log(`${outcome} ${describe(fault)}\n          although it affects ${affected} of the test files`);
 }
-console.log(`The tests caught ${faults.length - survivors.length} of ${faults.length} faults.`);
+if (isStopped) console.log("The search was stopped, so further tests might catch the undecided faults.");
+const minutes = (cpuSeconds() / 60).toFixed(1);
+console.log(
+  `The tests caught ${faults.length - survivors.length} of ${faults.length} faults in ${minutes} CPU-minutes.`,
+);
 // Vitest sets the exit code whenever a test fails, which is the purpose here.
 process.exitCode = 0;
 
 function possibleFaults(path: string): Fault[] {
   const isWhole = places.some((place) => path === place || path.startsWith(join(place, "/")));
   if (!path.endsWith(".ts") || !(isWhole || places.some((place) => place.startsWith(`${path}:`)))) return [];
-  const all = faultsIn(path, readFileSync(join(ROOT, path), "utf8"));
+  const source = readFileSync(join(ROOT, path), "utf8");
+  const isLeftOut = wording ? () => false : wordingIn(path, source);
+  const all = faultsIn(path, source).filter((fault) => !isLeftOut(fault));
   return all.filter(({ line }) => isWhole || places.includes(`${path}:${line}`));
 }
 

@@ -2,15 +2,19 @@
  * Finds, for each fault, a test that fails with that fault alone.
  *
  * Running the whole suite for each fault would take hours. Instead, each fault is first tried on a few cheap test files
- * that it is known to affect, which catches most. The remaining faults are switched on together for all test files, and
- * are separated only for a test that fails. One of them can hide another, so the number caught is a lower bound.
+ * that it is known to affect, which catches most. The remaining faults are switched on together for all test files, the
+ * nearest first, and are separated only for a test that fails. One of them can hide another, so the number caught is a
+ * lower bound.
  */
 import { dirname } from "node:path";
+import { groupedBy } from "../../src/base/units/lists.js";
 import type { PlantedFault } from "./plant.js";
 
 export interface TestFile {
   readonly path: string;
   readonly seconds: number;
+  /** The time of its longest test, together with that of its imports and hooks. */
+  readonly stepSecondsMax: number;
   /** The ids of the faults that would change a value while this file runs. */
   readonly affectedBy: ReadonlySet<number>;
 }
@@ -34,6 +38,9 @@ const FIRST_TRY = { files: 4, seconds: 2 };
 
 /** Later, files share a process up to this duration, because loading the modules takes longer than most files do. */
 const BATCH_SECONDS = 40;
+
+/** One fault can fail many tests. After a catch, they are repeated a few at a time, until one still fails. */
+const REPEATED_TOGETHER = 4;
 
 /** Returns the faults that survive. */
 export async function catchFaults(
@@ -70,30 +77,42 @@ export async function catchFaults(
     const others = on.filter(({ id }) => !file.affectedBy.has(id));
     return (await catchOneOf(likely, targets)) || catchOneOf(others, targets);
   };
+  const catchTogether = async (group: readonly PlantedFault[], batch: readonly Target[]): Promise<void> => {
+    const left = (): PlantedFault[] => group.filter((fault) => survivors.has(fault));
+    const failed: Target[] = [];
+    for (
+      let targets = batch;
+      targets.length > 0 && left().length > 0;
+      targets = failed.splice(0, REPEATED_TOGETHER)
+    ) {
+      const [first, ...others] = await run(targets, left());
+      // After a catch the test runs again, because it may catch another fault too.
+      if (first !== undefined)
+        failed.unshift(...((await explain(first, left())) ? [first, ...others] : others));
+    }
+  };
 
   const cheapestFirst = files.toSorted((a, b) => a.seconds - b.seconds);
   for (const fault of faults) await catchOneOf([fault], firstTry(fault, cheapestFirst));
-  for (const group of withoutOverlaps([...survivors])) {
-    const left = (): PlantedFault[] => group.filter((fault) => survivors.has(fault));
-    for (let targets of batchesOf(cheapestFirst)) {
-      while (left().length > 0) {
-        const [first, ...others] = await run(targets, left());
-        if (first === undefined) break;
-        // After a catch the test runs again, because it may catch another fault too.
-        targets = (await explain(first, left())) ? [first, ...others] : others;
-      }
-    }
-  }
+  const groups = withoutOverlaps([...survivors]);
+  const byDistance = groupedBy(cheapestFirst, (file) =>
+    Math.min(...groups.flat().map((fault) => distanceOf(fault, file))),
+  );
+  for (const [, tier] of [...byDistance].sort(([a], [b]) => a - b))
+    for (const group of groups) for (const batch of batchesOf(tier)) await catchTogether(group, batch);
   return [...survivors];
 }
 
-/** Prefers the test files of the source's folder. */
-function firstTry({ id, path }: PlantedFault, cheapestFirst: readonly TestFile[]): Target[] {
-  const folder = dirname(path).replace(/^src/, "test");
-  const isNear = (file: TestFile): number => Number(file.path.startsWith(folder));
+/** 0 for an affected test file of the source's folder, 1 for any other affected file, and 2 for the rest. */
+function distanceOf({ id, path }: PlantedFault, file: TestFile): number {
+  if (!file.affectedBy.has(id)) return 2;
+  return file.path.startsWith(dirname(path).replace(/^src/, "test")) ? 0 : 1;
+}
+
+function firstTry(fault: PlantedFault, cheapestFirst: readonly TestFile[]): Target[] {
   const affected = cheapestFirst
-    .filter(({ affectedBy }) => affectedBy.has(id))
-    .sort((a, b) => isNear(b) - isNear(a));
+    .filter(({ affectedBy }) => affectedBy.has(fault.id))
+    .sort((a, b) => distanceOf(fault, a) - distanceOf(fault, b));
   const chosen: Target[] = [];
   for (const file of affected)
     if (chosen.length < FIRST_TRY.files && secondsOf(chosen) + file.seconds <= FIRST_TRY.seconds)

@@ -1,14 +1,15 @@
-/** Runs the test files of `npm test` in the working directory. Vitest starts once, and each run gets a new process. */
+/** Runs the test files of `npm run verify` in the working directory. Vitest starts once, and each run gets a new process. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { sum } from "d3-array";
 import { createVitest, parseCLI, type TestModule, type TestSpecification, type Vitest } from "vitest/node";
 import { present } from "../../src/base/assert.js";
 import { groupedBy } from "../../src/base/units/lists.js";
 import type { Failure, Run, TestFile } from "./search.js";
 import type { Switches } from "./switches.js";
 
-/** A test file that needs more CPU time than this, plus a multiple of its usual duration, is taken to be endless. */
+/** A test that needs more CPU time than this, plus a multiple of the longest usual duration, is taken to be endless. */
 const LIMIT = { seconds: 15, factor: 3 };
 
 export class Suite {
@@ -17,16 +18,16 @@ export class Suite {
 
   /** `filters` select test files, as on Vitest's command line. */
   static async open(filters: readonly string[]): Promise<Suite> {
-    const { options } = parseCLI(JSON.parse(readFileSync("package.json", "utf8")).scripts.test);
+    const { options } = parseCLI("vitest run --mode compiled");
     const vitest = await createVitest("test", { ...options, watch: false, cache: false, reporters: [{}] });
     const NODE_OPTIONS = `--import=${pathToFileURL("build/tools/faults/switches.js")}`;
     for (const { config } of vitest.projects) {
       config.maxWorkers = 1;
       config.setupFiles.push(resolve("tools/faults/before-each-file.ts"));
-      config.env = { ...config.env, NODE_OPTIONS };
+      config.env = { ...config.env, NODE_OPTIONS, SEATRIAL_ONE_SEED: "1" };
     }
     await vitest.standalone();
-    return new Suite(vitest, await vitest.globTestSpecifications([...filters]));
+    return new Suite(vitest, (await vitest.globTestSpecifications([...filters])).filter(isVerified));
   }
 
   private constructor(vitest: Vitest, specifications: readonly TestSpecification[]) {
@@ -45,7 +46,12 @@ export class Suite {
       const ids = lines
         .filter((line) => line.endsWith(` ${moduleId}`))
         .map((line) => Number.parseInt(line, 10));
-      const file = { path, seconds: (collectDuration + duration) / 1000, affectedBy: new Set(ids) };
+      const seconds = (collectDuration + duration) / 1000;
+      const tests = [...(modules[index]?.children.allTests() ?? [])].map(
+        (test) => (test.diagnostic()?.duration ?? 0) / 1000,
+      );
+      const stepSecondsMax = seconds - sum(tests) + Math.max(0, ...tests);
+      const file = { path, seconds, stepSecondsMax, affectedBy: new Set(ids) };
       const [failure] = failuresIn(file, modules[index]);
       if (failure !== undefined) onFailure(failure);
       return failure === undefined ? file : [];
@@ -55,7 +61,7 @@ export class Suite {
   readonly run: Run = async (targets, faults) => {
     if (targets.length === 0) return [];
     const limit = {
-      cpuSeconds: LIMIT.seconds + LIMIT.factor * Math.max(...targets.map(({ file }) => file.seconds)),
+      cpuSeconds: LIMIT.seconds + LIMIT.factor * Math.max(...targets.map(({ file }) => file.stepSecondsMax)),
       file: resolve("build/timed-out"),
     };
     rmSync(limit.file, { force: true });
@@ -98,6 +104,10 @@ export class Suite {
       hasErrors: unhandledErrors.length > 0,
     };
   }
+}
+
+function isVerified({ project, moduleId }: TestSpecification): boolean {
+  return !project.name.startsWith("slow") || relative(".", moduleId).startsWith("test/laws/");
 }
 
 function failuresIn(file: TestFile, module: TestModule | undefined): Failure[] {

@@ -10,7 +10,7 @@ export interface Switches {
   readonly on: readonly number[];
   /** The file to which a line `<id> <test file>` is added for each fault that would affect a test file. */
   readonly log?: string;
-  /** A process that uses more CPU time for one test file creates `file` and is killed. */
+  /** A process that uses more CPU time for one test creates `file` and is killed. */
   readonly limit?: { readonly cpuSeconds: number; readonly file: string };
 }
 
@@ -55,6 +55,10 @@ function wouldAffect(changesValue: (() => boolean) | undefined): boolean {
 export function beginTestFile(path: string): void {
   process.env.PLANTED_FAULTS_TEST = path;
   recorded.clear();
+  restartWatchdog();
+}
+
+export function restartWatchdog(): void {
   watchdog?.postMessage("restart");
 }
 
