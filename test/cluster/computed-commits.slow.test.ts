@@ -14,7 +14,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { clusterOf } from "./scenarios.js";
 import { type Burst, burstScenario } from "./write-bursts.js";
 
-const COUNT = Number(process.env.SEATRIAL_CASES ?? 2);
+const COUNT = Number(process.env.SEATRIAL_CASES ?? 1);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 const REPLICATIONS = 4;
 /** A write that a failure happens to catch can add a timeout of 10 s, and a few seeds do not show that spread. */

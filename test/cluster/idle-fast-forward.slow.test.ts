@@ -13,8 +13,9 @@ import { threeCentresScenario } from "./scenarios.js";
 
 type Topology = Model["topology"];
 
-const RUNS = 7;
-const LONG_RUNS = 4;
+/** Four runs give each link each kind of network. `npm run nightly` raises the number. */
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 4);
+const LONG_RUNS = RUNS / 2;
 
 /**
  * Four kinds of network link: a fast one, a slow one, one with long-tailed latency, and a lossy one whose
@@ -97,10 +98,7 @@ describe("a cluster with idle fast-forward has the same events at the same micro
 
 describe("idle fast-forward of leader election, monitor passes and pod garbage collection", () => {
   it("keeps all other events and their order, under failures that tie with the timers", () => {
-    const seeds = Array.from(
-      { length: Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 20) },
-      (_, nth) => 6 + nth,
-    );
+    const seeds = Array.from({ length: 3 * RUNS }, (_, nth) => 6 + nth);
     const seen = JSON.stringify(seeds.map((seed) => expectSameAsReference(seed)));
     for (const what of ["Unknown", "unreachable", "not-ready", "out-of-service", "kube-scheduler/b"])
       expect(seen).toContain(what);

@@ -58,6 +58,14 @@ export function nightlySteps(seed) {
       "capacity/own-pods",
     ),
     calls: tests({ SEATRIAL_CASES: "2" }, "cluster/load/calls-reference.slow"),
+    growth: tests({ SEATRIAL_CASES: "6" }, "cluster/load/growth-reference.slow"),
+    properties: tests(
+      { SEATRIAL_CASES: "24" },
+      "cluster/cluster-set/properties.slow",
+      "cluster/cluster-set/data-properties.slow",
+      "cluster/scheduler/job-queue.slow",
+      "outages/repair-runs.slow",
+    ),
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
     "warm-up": tests({ SEATRIAL_CASES: "600", SEATRIAL_SEED: seed }, "cluster/warm-up.slow"),
     "computed-commits": tests({ SEATRIAL_CASES: "12", SEATRIAL_SEED: seed }, "cluster/computed-commits.slow"),
@@ -99,6 +107,7 @@ export function nightlySteps(seed) {
     "differential/others": differential(
       "policies/fast/preemption-differential.slow",
       "cluster/autoscaling/elasticity-differential.slow",
+      "cluster/idle-fast-forward.slow",
     ),
     "check/findings": check("check/weaknesses.slow", "check/pruning.slow", "check/unchecked.slow"),
     "check/agreement": check("check/gate.slow", "outages/agreement.slow"),

@@ -1,7 +1,7 @@
 /**
  * The same scenario and seed must always produce byte-identical files. A shipped scenario runs once
- * without worker threads and once with two. The scenario `production-centre-lost` also runs with one worker,
- * and a second time with two in a process of its own.
+ * without worker threads and once with two. The scenario `production-centre-lost` uses its two workers in a process
+ * of its own, and in `npm run nightly` it also runs with one and with two in this process.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -17,9 +17,10 @@ import { ROOT, Workspace } from "./harness.js";
 const FLAGSHIP = "production-centre-lost";
 /** These write the optional files. */
 const ALWAYS = [FLAGSHIP, "gpu-teams", "isolation-eight-ways"];
-/** `npm run nightly` sets SEATRIAL_SCENARIOS=all. Otherwise every fourth scenario runs, besides those above. */
+const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";
+/** Except in `npm run nightly`, every eighth scenario runs, besides those above. */
 const SCENARIOS = shippedScenarios(ROOT).filter(
-  (name, index) => process.env.SEATRIAL_SCENARIOS === "all" || index % 4 === 0 || ALWAYS.includes(name),
+  (name, index) => IS_NIGHTLY || index % 8 === 0 || ALWAYS.includes(name),
 );
 
 /** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is expensive to simulate, and has risen twice by then. */
@@ -30,7 +31,10 @@ const RUNS = [
   ["inline", "0"],
   ["two", "2"],
 ] as const;
-const ALL_RUNS = [...RUNS, ["one", "1"], ["again", "2"]] as const;
+const FLAGSHIP_RUNS = [
+  ...(IS_NIGHTLY ? ([...RUNS, ["one", "1"]] as const) : [RUNS[0]]),
+  ["again", "2"],
+] as const;
 
 let workspace: Workspace;
 
@@ -66,7 +70,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       ...policies.flatMap((policy) => ["--policy", policy]),
     ];
     const folders = [];
-    for (const [folder, workers] of name === FLAGSHIP ? ALL_RUNS : RUNS) {
+    for (const [folder, workers] of name === FLAGSHIP ? FLAGSHIP_RUNS : RUNS) {
       const out = `${name}/${folder}`;
       const all = [...args, "--workers", workers, "--quiet", "--out", out];
       // Starting a process takes longer than most of these simulations, so only one command does.

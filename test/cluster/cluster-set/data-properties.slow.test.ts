@@ -4,7 +4,8 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import { type DataCase, DB, MAIN_LOST, outcomeOf, PLAIN, RAFT, step, TIMERS } from "./data-support.js";
 import { MAIN, STANDBY } from "./support.js";
 
-const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
+/** `npm run nightly` raises the number. */
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 5) }, (_, index) => index + 1);
 
 const KINDS: readonly DataCase[] = [
   {},

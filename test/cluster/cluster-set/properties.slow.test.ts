@@ -5,7 +5,8 @@ import { RandomStreams } from "../../../src/engine/random.js";
 import { workloadOf } from "../../small-scenario.js";
 import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, WEB } from "./support.js";
 
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+/** `npm run nightly` raises the number. */
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 3) }, (_, index) => index + 1);
 
 /** These affect only the city, or the cluster `main` in it. */
 const FAILURES = [

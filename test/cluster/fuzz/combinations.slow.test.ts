@@ -8,12 +8,14 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { greatest, range } from "d3-array";
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import { faultOf } from "./combinations/faults.js";
 import { combinationOf, FEATURES } from "./combinations/features.js";
 
 const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 200);
-/** By default, a seed is skipped if all its features have already occurred. */
+/** By default, only enough seeds run for every feature to occur. */
 const RUNS_EVERY_SEED = process.env.SEATRIAL_COMBINATIONS !== undefined;
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 /** A reduction takes one run per feature, which can be minutes, so a search over many seeds leaves it out. */
@@ -24,11 +26,9 @@ describe("random combinations of features", () => {
     `break no property in up to ${COUNT} scenarios from seed ${FIRST_SEED} on`,
     async () => {
       const failed: string[] = [];
-      const seen = new Set<string>();
-      for (let seed = FIRST_SEED; seed < FIRST_SEED + COUNT; seed++) {
+      const all = range(FIRST_SEED, FIRST_SEED + COUNT);
+      for (const seed of RUNS_EVERY_SEED ? all : coveringSeeds(all)) {
         const combination = combinationOf(seed);
-        if (!RUNS_EVERY_SEED && combination.features.every((name) => seen.has(name))) continue;
-        for (const name of combination.features) seen.add(name);
         const fault = faultOf(combination);
         if (fault !== undefined) {
           failed.push(`seed ${seed}: ${fault} (${save(seed, REDUCES ? needlessFeatures(seed, fault) : [])})`);
@@ -54,6 +54,20 @@ describe("random combinations of features", () => {
     expect(Object.keys(FEATURES).filter((name) => !used.has(name))).toEqual([]);
   });
 });
+
+/** Repeatedly takes the seed with the most features that have not occurred yet. */
+function coveringSeeds(seeds: readonly number[]): number[] {
+  const candidates = seeds.map((seed) => ({ seed, features: combinationOf(seed).features }));
+  const missing = new Set(candidates.flatMap(({ features }) => features));
+  const chosen: number[] = [];
+  while (missing.size > 0) {
+    const best = greatest(candidates, ({ features }) => features.filter((name) => missing.has(name)).length);
+    const { seed, features } = present(best, "a missing feature has a seed");
+    for (const name of features) missing.delete(name);
+    chosen.push(seed);
+  }
+  return chosen;
+}
 
 /** Returns the features without which the same kind of fault occurs. */
 function needlessFeatures(seed: number, fault: string): string[] {

@@ -17,7 +17,7 @@ import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-sce
  */
 const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
 const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
-const TIMES_MIN = RUNS_EVERY_SEED ? 6 : 2;
+const TIMES_MIN = RUNS_EVERY_SEED ? 6 : 1;
 /** After a webhook has rejected its pods for minutes, a ReplicaSet waits up to 1,000 s. The pods then have to start. */
 const CREATION_BACKOFF_US = 18 * MINUTE;
 
@@ -67,9 +67,10 @@ describe("the cluster fuzzer", () => {
       if (policy === undefined) throw new Error("a scenario has a policy");
       return simulate(model, policy, replication).digest;
     };
-    expect(digest(7, 0)).toBe(digest(7, 0));
-    expect(digest(7, 1)).not.toBe(digest(7, 0));
-    expect(digest(8, 0)).not.toBe(digest(7, 0));
+    const first = digest(1, 0);
+    expect(digest(1, 0)).toBe(first);
+    expect(digest(1, 1)).not.toBe(first);
+    expect(digest(2, 0)).not.toBe(first);
   });
 });
 

@@ -17,9 +17,11 @@ const SEEDS_EACH = Number(process.env.SEATRIAL_CASES ?? 1);
  * the fraction that exceeds a timeout changes by at most 0.1 % / e, whatever the timeout is.
  */
 const TOLERANCE = 1e-3 / Math.E;
+/** Combination 7 takes longer than all others together, so it is left to the nightly. */
+const FIRST_SEED = process.env.SEATRIAL_CASES === undefined ? 8 : 1;
 const seedsWith = (feature: string): number[] => {
   const seeds: number[] = [];
-  for (let seed = 1; seeds.length < SEEDS_EACH; seed++) {
+  for (let seed = FIRST_SEED; seeds.length < SEEDS_EACH; seed++) {
     const { features } = combinationOf(seed);
     if (features.includes(feature) && features.includes("load")) seeds.push(seed);
   }

@@ -5,7 +5,10 @@ import { simulate } from "../../../src/cluster/simulate.js";
 import { combinationOf } from "../fuzz/combinations/features.js";
 import { compiledOf } from "../scenarios.js";
 
-const RUNS = 4;
+/** The number of combinations with each feature. `npm run nightly` raises it. */
+const RUNS = Number(process.env.SEATRIAL_CASES ?? 2);
+/** The reference takes far longer with a load model, so only the nightly has those combinations. */
+const WITHOUT = process.env.SEATRIAL_CASES === undefined ? ["load", "busy"] : [];
 
 describe("the results of the reference implementation", () => {
   it.each([
@@ -14,7 +17,7 @@ describe("the results of the reference implementation", () => {
   ])("are the same with %s", (feature, counts) => {
     let compared = 0;
     for (let seed = 1; seed <= 500 && compared < RUNS; seed++) {
-      const { features, files } = combinationOf(seed);
+      const { features, files } = combinationOf(seed, WITHOUT);
       if (!features.includes(feature)) continue;
       const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
       const policy = present(policies[0], "a scenario has a policy");
