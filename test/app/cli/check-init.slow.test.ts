@@ -60,7 +60,7 @@ it("notices when the repository outgrows its settings", async () => {
       cwd: workspace.folder,
       stdio: "ignore",
     });
-  const check = (...flags: string[]) => workspace.seatrial("check", ".", "--no-fixes", ...flags);
+  const check = (...flags: string[]) => workspace.inFolder("check", ".", "--no-fixes", ...flags);
   expect(await check("--base", "HEAD", "--config", file)).toMatchObject({ code: 0 });
 
   workspace.write("envs/prod/app.yaml", app("web", 1, "store"));

@@ -40,7 +40,7 @@ async function json(...args: string[]) {
 describe("run", () => {
   it("writes the same files on any number of workers", async () => {
     for (const workers of ["0", "2"])
-      await workspace.seatrial(
+      await workspace.inFolder(
         "run",
         warm,
         "--replications",
@@ -59,6 +59,7 @@ describe("run", () => {
       base: warm,
       vary: { "spec.clusters[1].replicas": ["25%", "50%"] },
       primary: { metric: "availability" },
+      replications: 2,
     };
     const study = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "sizes" }, spec };
     workspace.write("study.yaml", JSON.stringify(study));
@@ -89,7 +90,10 @@ describe("plan", () => {
     (await json("plan", file, ...flags)).plan.search.counts;
 
   it("gives a standby the nodes for its scale-up, and writes a scenario that meets its objectives", async () => {
-    expect(await countsOf(warm, "--out", "plan")).toEqual({ "a/app": 1, "b/app": 1, "far/app": 2 });
+    const { plan, withoutLosses } = await json("plan", warm, "--out", "plan");
+    expect(plan.search.counts).toEqual({ "a/app": 1, "b/app": 1, "far/app": 2 });
+    // The nodes for the scale-up are the cost of surviving the loss.
+    expect(withoutLosses.nodes).toBe(3);
     expect((await workspace.inFolder("run", "plan/planned.yaml")).code).toBe(0);
   });
 
@@ -97,10 +101,6 @@ describe("plan", () => {
     expect(await countsOf(warm, "--drained", "1", "--out", "drained")).toMatchObject({ "far/app": 3 });
     expect(workspace.read("drained/planned.yaml")).toContain("drain-far-app-0");
     expect((await workspace.inFolder("run", "drained/planned.yaml")).code).toBe(0);
-  });
-
-  it("counts the nodes for the scale-up as the cost of surviving the loss", async () => {
-    expect((await json("plan", warm, "--no-simulate")).withoutLosses.nodes).toBe(3);
   });
 
   it("applies a standby's percentage to the replicas of an override", async () => {

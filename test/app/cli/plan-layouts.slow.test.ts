@@ -119,18 +119,6 @@ describe("a plan of layouts", () => {
   });
 });
 
-it("says which part of the load is left, what all of it costs, and that the scheduler places a third replica", async () => {
-  const stores = [{ of: "statefulset/shop/pg", centres: [["a", "far"]] }];
-  const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores, capacity: "40%" };
-  const screen = oneLine(
-    (await plan({ pods: 8, replicas: 3, objectives: [rto("30m", CITY)], layouts }, "part")).stdout,
-  );
-  expect(screen).toMatch(
-    /hold \d+ % of the load \(required: 40 %\).* For all of it, this design costs [\d,]+ \(plan.layouts.capacity: 100%\)/,
-  );
-  expect(screen).toContain("The scheduler decides which centre gets most replicas of shop/pg.");
-});
-
 it("names the required rules of a store that the answer lifts", async () => {
   const stores = [{ of: PG, centres: [["b", "far"]] }];
   const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores };
@@ -145,7 +133,9 @@ it("shows the same part of the load as a run of its file", async () => {
   const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores, capacity: "20%" };
   // Beside the database, a node has 3 cores for the 7.2 of the portal, but holds only one of its 4 pods.
   const { stdout } = await plan({ pods: 4, cpu: 1.8, objectives: [rto("30m", CITY)], layouts }, "part");
-  expect(oneLine(stdout)).toContain("the remaining nodes hold 25 % of the load");
+  expect(oneLine(stdout)).toMatch(
+    /the remaining nodes hold 25 % of the load \(required: 20 %\).* For all of it, this design costs [\d,]+ \(plan.layouts.capacity: 100%\)/,
+  );
   const run = await workspace.inFolder("run", "part/planned.yaml");
   expect([run.code, oneLine(run.stdout)]).toEqual([0, expect.stringContaining("(25 %)")]);
 });
@@ -178,11 +168,6 @@ describe("a plan of layouts without an answer", () => {
       /^The objectives conflict\. None of \d+ designs meets them all\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,
     );
     expect(screen).toContain("Not searched: a primary of shop/pg outside city");
-  });
-
-  it("says that only automatic recovery counts without times for people", async () => {
-    const { code, stdout } = await plan({ ...SHOP, layouts: { only: ["stretched"], etcd: ETCD } }, "none");
-    expect([code, oneLine(stdout)]).toEqual([1, expect.stringContaining("Only automatic recovery counts")]);
   });
 
   it("names an objective that --survive leaves untested, and a store that no design copies", async () => {

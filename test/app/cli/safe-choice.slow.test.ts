@@ -16,7 +16,7 @@ const LOSS = {
 const WEB = [workloadOf("web", 6), serviceOf("web")];
 
 const rowsOf = (file: string) => parse<Record<string, string>>(workspace.read(file), { columns: true });
-const seatrial = (line: string) => workspace.seatrial(...line.split(" "), "--workers", "0");
+const seatrial = (line: string) => workspace.inFolder(...line.split(" "));
 
 it("gives the nodes and the price of each policy, as the planner does", async () => {
   const policies = ["default", { name: "lean", without: ["deployment/default/spare"] }];
@@ -43,7 +43,7 @@ it("gives the same challenge from shards, and has each asterisk in differences.c
   const command = "compare lucky.yaml --primary nodesUsed";
   const { stdout: out } = await seatrial(`${command} --out whole`);
   for (const shard of ["1/2", "2/2"]) await seatrial(`${command} --shard ${shard} --out shards`);
-  await workspace.seatrial("merge", "shards", "--out", "merged");
+  await seatrial("merge shards --out merged");
   for (const file of ["losses.csv", "differences.csv", "report.html"])
     expect(workspace.read(`merged/${file}`) === workspace.read(`whole/${file}`), file).toBe(true);
   const clear = rowsOf("whole/differences.csv").filter(

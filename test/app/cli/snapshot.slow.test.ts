@@ -33,13 +33,33 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
       JSON.stringify({ apiVersion: "v1", kind: "List", items }),
     );
     expect(created.code, created.stderr).toBe(0);
+    const create = (object: object) => server.kubectl(["create", "-f", "-"], JSON.stringify(object));
+    const openAPIV3Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+    await create({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: "rabbitmqclusters.rabbitmq.com" },
+      spec: {
+        group: "rabbitmq.com",
+        scope: "Namespaced",
+        names: { kind: "RabbitmqCluster", plural: "rabbitmqclusters" },
+        versions: [{ name: "v1beta1", served: true, storage: true, schema: { openAPIV3Schema } }],
+      },
+    });
+    await server.kubectl(["wait", "--for=condition=Established", "crd/rabbitmqclusters.rabbitmq.com"]);
+    await create({
+      apiVersion: "rabbitmq.com/v1beta1",
+      kind: "RabbitmqCluster",
+      metadata: { name: "mq" },
+      spec: { replicas: 3, rabbitmq: { additionalConfig: "default_pass = hunter2" } },
+    });
   }, START_TIMEOUT_MS);
   afterAll(async () => {
     workspace.remove();
     await server.stop();
   });
 
-  it("saves every modelled kind but no Secret, is silent about absent definitions, and feeds init", async () => {
+  it("saves every modelled kind but no credentials, is silent about absent definitions, and feeds init", async () => {
     const { code, stdout, stderr } = await snapshot();
     expect([code, stdout], stderr).toEqual([
       0,
@@ -49,9 +69,10 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
       /httproutes|kafkas|ingresses|networkpolicies|csistoragecapacities|priorityclasses/,
     );
     expect(kindsIn("cluster.json")).toEqual(
-      expect.arrayContaining(["Node", "Deployment", "Service", "Pod", "PriorityClass"]),
+      expect.arrayContaining(["Node", "Deployment", "Service", "Pod", "PriorityClass", "RabbitmqCluster"]),
     );
     expect(kindsIn("cluster.json")).not.toContain("Secret");
+    expect(workspace.read("cluster.json")).not.toContain("hunter2");
     expect(await workspace.inFolder("init", "cluster.json", "--out", "mine", "--strict")).toMatchObject({
       code: 0,
     });
@@ -80,34 +101,6 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     );
     expect([code, kindsIn("own.json")], stderr).toEqual([0, ["Pod"]]);
     expect(stderr).toMatch(/forbidden: deployments, .*nodes/);
-  }, 180_000);
-
-  it("saves an operator's custom resource without its credentials", async () => {
-    const create = (object: object) => server.kubectl(["create", "-f", "-"], JSON.stringify(object));
-    const openAPIV3Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
-    await create({
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: "rabbitmqclusters.rabbitmq.com" },
-      spec: {
-        group: "rabbitmq.com",
-        scope: "Namespaced",
-        names: { kind: "RabbitmqCluster", plural: "rabbitmqclusters" },
-        versions: [{ name: "v1beta1", served: true, storage: true, schema: { openAPIV3Schema } }],
-      },
-    });
-    await server.kubectl(["wait", "--for=condition=Established", "crd/rabbitmqclusters.rabbitmq.com"]);
-    await create({
-      apiVersion: "rabbitmq.com/v1beta1",
-      kind: "RabbitmqCluster",
-      metadata: { name: "mq" },
-      spec: { replicas: 3, rabbitmq: { additionalConfig: "default_pass = hunter2" } },
-    });
-    await snapshot("--out", "operator.json");
-    expect(kindsIn("operator.json")).toContain("RabbitmqCluster");
-    expect(workspace.read("operator.json")).not.toContain("hunter2");
-    const { code, stderr } = await workspace.inFolder("init", "operator.json", "--out", "operator");
-    expect(code, stderr).toBe(0);
   }, 180_000);
 
   it("writes nothing if kubectl fails", async () => {

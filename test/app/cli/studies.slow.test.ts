@@ -1,12 +1,6 @@
-/**
- * End-to-end tests of studies. A study that is killed and resumed, or sharded and merged, must produce the
- * same bytes as an uninterrupted one.
- */
-import { spawn } from "node:child_process";
-import { statSync } from "node:fs";
-import { join } from "node:path";
+/** End-to-end tests of studies. resume-and-shards.slow.test.ts kills and resumes one. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ROOT, Workspace } from "./harness.js";
+import { Workspace } from "./harness.js";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1
@@ -65,38 +59,6 @@ describe("a study", () => {
     expect(rows[0]).toMatch(
       /^count,metric,of,unit,baseline,policy,n,.*,detectableDifference,baselineVariant$/,
     );
-  });
-
-  it("resumes after SIGKILL", async () => {
-    const child = spawn(process.execPath, [
-      join(ROOT, "dist/cli/main.js"),
-      "run",
-      join(workspace.folder, "study.yaml"),
-      "--quiet",
-      "--workers",
-      "1",
-      "--out",
-      join(workspace.folder, "shot"),
-    ]);
-    const cells = join(workspace.folder, "shot/unfinished/runs.bin");
-    const ended = new Promise((resolve) => child.once("exit", resolve));
-    const watch = setInterval(() => {
-      if (sizeOf(cells) > 400) child.kill("SIGKILL");
-    }, 2);
-    await ended;
-    clearInterval(watch);
-    expect(await run("--out", "shot", "--resume", "--quiet")).toMatchObject({ code: 0, stderr: "" });
-    expect(workspace.texts("shot")).toEqual(whole());
-  });
-
-  it("refuses to resume a different study", async () => {
-    leaveUnfinished();
-    const before = workspace.read("study.yaml");
-    workspace.write("study.yaml", study("replications: 4"));
-    const { code, stderr } = await run("--out", "half", "--resume");
-    workspace.write("study.yaml", before);
-    expect(code).toBe(2);
-    expect(stderr).toContain("holds the runs of another experiment");
   });
 
   it("gives the same results from three shards as from one run", async () => {
@@ -209,18 +171,3 @@ export default definePolicy({ name: "Bad", dependsOn: "node", create: () => { le
     expect(workspace.texts("bad-merged")).toEqual(workspace.texts("bad"));
   });
 });
-
-/** Leaves the journal of a study that was killed before its first run ended. */
-function leaveUnfinished(): void {
-  const {
-    complete: _,
-    files: _files,
-    failed: _failed,
-    ...head
-  } = JSON.parse(workspace.read("whole/manifest.json")) as Record<string, unknown>;
-  workspace.write("half/unfinished/study.json", JSON.stringify(head));
-}
-
-function sizeOf(path: string): number {
-  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-}

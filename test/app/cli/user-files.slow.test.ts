@@ -154,19 +154,15 @@ describe.each(Object.keys(COMMANDS))("%s", (name) => {
   });
 });
 
-it.each(Object.keys(WITH_RESULTS))("%s replaces its results in a folder without a record", async (name) => {
+it.each(
+  Object.keys(WITH_RESULTS),
+)("%s replaces its results without a record, but keeps every edited one, and says so even with --quiet", async (name) => {
   const first = clean.get(name)?.texts ?? {};
   for (const file of Object.keys(fill(filesOf(name))))
     writeFileSync(join(workspace.folder, OUT, file), first[file] ?? "", "latin1");
   expect(await run(name)).toMatchObject({ code: clean.get(name)?.code });
   expect(repeatable(contents())).toEqual(repeatable(first));
-});
 
-it.each(
-  Object.keys(WITH_RESULTS),
-)("%s keeps every edited result, and says so even with --quiet", async (name) => {
-  fill([]);
-  await run(name);
   const edited = filesOf(name).map((file) => {
     appendFileSync(join(workspace.folder, OUT, file), " \n");
     return readFileSync(join(workspace.folder, OUT, file), "latin1");
