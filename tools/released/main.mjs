@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { observe } from "./observe.mjs";
 import { isInHistory } from "./release-files.mjs";
+import { endWarmProcesses } from "./run-command.mjs";
 
 const FOLDER = "tools/released";
 const LISTED_MAX = 8;
@@ -45,6 +46,7 @@ for (const commit of chosen) {
   observed.set("library", { items: library });
   report(commit, JSON.parse(readFileSync(file, "utf8")), observed);
 }
+endWarmProcesses();
 
 /** Returns the exported values and types. */
 async function libraryNames() {

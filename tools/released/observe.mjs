@@ -1,5 +1,4 @@
 /** Runs the commands of a release against today's build, and lists what each one offers to a user's script. */
-import { execFile } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -11,8 +10,9 @@ import {
   symlinkSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { extract } from "./release-files.mjs";
+import { runCommand } from "./run-command.mjs";
 
 const LANES = 2;
 const KEY_DEPTH_MAX = 3;
@@ -50,7 +50,7 @@ async function observeOne({ command, exit, holds }, out, work, cli) {
   let stdout = "";
   for (const step of command.split(" && ")) {
     const words = step.split(" ").map(withOut);
-    const result = await runNode(words[0] === "node" ? words.slice(1) : [cli, ...words], work);
+    const result = await runCommand(words, work, cli);
     if (!(exit === undefined ? [0, 1] : [exit]).includes(result.code))
       return { fault: `exit ${result.code}: ${result.stderr.trim().split("\n").at(-1)}`, items: [] };
     stdout = result.stdout;
@@ -65,20 +65,6 @@ async function observeOne({ command, exit, holds }, out, work, cli) {
   } catch (error) {
     return { fault: `its output cannot be read (${error.message})`, items: [] };
   }
-}
-
-function runNode(args, work) {
-  // stored/bin holds a stand-in for kubectl.
-  const env = { ...process.env, PATH: `${join(work, "stored/bin")}${delimiter}${process.env.PATH}` };
-  return new Promise((done) => {
-    const child = execFile(
-      process.execPath,
-      args,
-      { cwd: work, env, maxBuffer: 1 << 28 },
-      (error, stdout, stderr) => done({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr }),
-    );
-    child.stdin.end();
-  });
 }
 
 /** Returns the paths of the keys. A key that is no identifier is a user's name, and is left out. */
