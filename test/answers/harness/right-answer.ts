@@ -46,7 +46,7 @@ export function mismatches({ exitCode, label, figures, error }: RightAnswer, out
   const found: string[] = [];
   if (outcome.code !== exitCode) found.push(`exit code: expected ${exitCode}, got ${outcome.code}`);
   // A comparison counts its failed candidates in the label, as in "1 OF 2 FAIL".
-  const printed = /^(?:\d+ OF \d+ )?(PASS|WARN|FAIL)\b/.exec(outcome.stdout)?.[1] ?? "none";
+  const printed = /^(?:\d+ OF \d+ )?(PASS|MET|WARN|FAIL)\b/.exec(outcome.stdout)?.[1] ?? "none";
   if (label !== undefined && printed !== label) found.push(`label: expected ${label}, got ${printed}`);
   if (error !== undefined && !outcome.stderr.includes(error)) found.push(`error: expected "${error}"`);
   for (const [path, figure] of Object.entries(figures)) {

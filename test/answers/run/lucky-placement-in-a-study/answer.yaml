@@ -1,10 +1,11 @@
 arguments: study.yaml
 calculation: >
-  With two replicas, a new cluster can have both in zone a, whose loss then costs about 6m against 180 s. Five replicas on
-  different nodes cannot all be on the two nodes of that zone, so they recover within 56 s.
+  Both variants meet the objective in their own run. But a new cluster can have both pods in zone a, and its loss then costs
+  40 s to 55 s until NotReady, the toleration and a start. Only a toleration of 30 s keeps that within 180 s.
 exitCode: 1
 label: FAIL
 figures:
   answer.verdict.challenged: true
-  objectives[variant=replicas=2].met: false
-  objectives[variant=replicas=5].met: true
+  answer.choice.chosen: [defaultUnreachableTolerationSeconds=30]
+  objectives[met=false].value: { from: 340, to: 375 }
+  objectives[met=true].value: { from: 70, to: 105 }
