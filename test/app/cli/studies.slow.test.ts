@@ -61,27 +61,15 @@ describe("a study", () => {
     );
   });
 
-  it("gives the same results from three shards as from one run", async () => {
-    for (const shard of ["1/3", "2/3", "3/3"]) {
-      const folder = `parts/shard-${shard.replace("/", "-of-")}`;
-      expect((await run("--shard", shard, "--out", folder, "--quiet")).code).toBe(0);
-      if (shard !== "2/3") continue;
-      const { code, stderr } = await workspace.inProcess("merge", "parts", "--out", "merged");
-      expect({ code, stderr }).toEqual({
-        code: 2,
-        stderr: "shard 3 of 3: expected its results, but they are missing\n",
-      });
-    }
-    expect(await workspace.inProcess("merge", "parts", "--out", "merged", "--quiet")).toMatchObject({
-      code: 0,
-    });
-    expect(workspace.texts("merged")).toEqual(whole());
-  });
-
   it("keeps shards apart that run at the same time with the same --out, and merges them in place", async () => {
     const shard = (index: number) =>
       workspace.seatrial("run", "study.yaml", "--workers=0", `--shard=${index}/3`, "--out=same");
-    expect((await Promise.all([shard(1), shard(2), shard(3)])).map(({ code }) => code)).toEqual([0, 0, 0]);
+    expect((await Promise.all([shard(1), shard(2)])).map(({ code }) => code)).toEqual([0, 0]);
+    expect(await workspace.inProcess("merge", "same", "--out", "merged")).toMatchObject({
+      code: 2,
+      stderr: "shard 3 of 3: expected its results, but they are missing\n",
+    });
+    expect((await run("--shard=3/3", "--out", "same")).code).toBe(0);
     for (let attempt = 0; attempt < 2; attempt++) {
       expect(await workspace.inProcess("merge", "same", "--out", "same", "--quiet")).toMatchObject({
         code: 0,

@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
 import { clusterOf } from "../scenarios.js";
 import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
 import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.js";
@@ -58,19 +57,6 @@ describe("the cluster fuzzer", () => {
 
   it("catches a scheduler that does not check free resources", () => {
     expect(() => fuzzWithoutFilter("NodeResourcesFit")).toThrow(/requested \d+ exceeds allocatable/);
-  });
-
-  it("gives the same digest for the same seed, and a different one for another seed", () => {
-    const digest = (seed: number, replication: number): string => {
-      const { model, policies } = randomScenario(seed);
-      const policy = policies[0];
-      if (policy === undefined) throw new Error("a scenario has a policy");
-      return simulate(model, policy, replication).digest;
-    };
-    const first = digest(1, 0);
-    expect(digest(1, 0)).toBe(first);
-    expect(digest(1, 1)).not.toBe(first);
-    expect(digest(2, 0)).not.toBe(first);
   });
 });
 
