@@ -1,22 +1,21 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
 import { present } from "../base/assert.js";
-import { failureNameOf } from "../base/failures/occurrence-names.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import { type CauseName, type ConditionRow, isPlacedFailover } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
 import {
   type FailureRow,
-  type InjectedFailure,
   isOfStep,
   outageStartUs,
   type Replication,
   type ServiceRecovery,
   withoutStepRows,
 } from "../base/metrics/replication.js";
-import { type EndedOutage, idleSinceUs } from "../base/metrics/runbooks.js";
+import type { EndedOutage } from "../base/metrics/runbooks.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
+import { disturbancesIn, prospectOf } from "./prospects.js";
 import type { TrialFacts } from "./trial-facts.js";
 import {
   COURSES,
@@ -190,40 +189,6 @@ export function settledAtUs(run: OutageRun, facts: TrialFacts): Micros {
     (last, one) => Math.max(last, prospectOf(run, facts, one)?.settledUs ?? one.endedUs ?? one.atUs),
     0,
   );
-}
-
-/** A step matters to the end of the run only while its outage lasts. */
-function disturbancesIn({ failures, unfelt = [] }: OutageRun): InjectedFailure[] {
-  return [...failures.filter((row) => !isOfStep(row) || row.censored), ...unfelt];
-}
-
-/** Returns when a failure has settled, and whether help can still come. Runbooks that have stopped need no more time. */
-function prospectOf(
-  { runbooks = [], endUs }: OutageRun,
-  facts: TrialFacts,
-  { failure, kind, atUs, endedUs }: InjectedFailure,
-): { readonly settledUs: Micros; readonly getsHelp: boolean } | undefined {
-  if (kind === "step" && facts.stepSettlingUs !== undefined) {
-    const busyUs = runbooks.reduce(
-      (us, one) => Math.max(us, idleSinceUs(one) ?? endUs ?? facts.horizonUs),
-      atUs,
-    );
-    return { settledUs: busyUs + facts.stepSettlingUs, getsHelp: true };
-  }
-  const own = facts.failures?.find(({ name }) => name === failureNameOf(failure));
-  if (own === undefined) return undefined;
-  const { settlingUs, getsHelp, unaided } = own;
-  const fromUs = endedUs ?? atUs;
-  if (unaided === undefined) return { settledUs: fromUs + settlingUs, getsHelp };
-  const latest = (facts.runbooks ?? []).map((name) =>
-    runbooks.findLast(({ actor, triggeredUs }) => actor === name && triggeredUs >= atUs),
-  );
-  const idleUs = Math.max(fromUs, ...latest.map((one) => (one && idleSinceUs(one)) ?? Infinity));
-  const areAllRefused = latest.every((one) => one?.steps.at(-1)?.refusal !== undefined);
-  return {
-    settledUs: Math.min(fromUs + settlingUs, idleUs + unaided.settlingUs),
-    getsHelp: areAllRefused ? unaided.getsHelp : getsHelp,
-  };
 }
 
 function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {

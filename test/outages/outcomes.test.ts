@@ -525,6 +525,7 @@ describe("the recovery table", () => {
         null,
         null,
         false,
+        null,
       ],
     ]);
     expect([recoveryCsv([]), outcomeOf(runs, [], { hasEtcd: false }).noQuorum]).toEqual([[], null]);
