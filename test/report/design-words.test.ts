@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
-import type { Assessment } from "../../src/capacity/designs/search.js";
+import type { RatedDesign } from "../../src/capacity/designs/search.js";
 import { changedObjectiveText, monthlyPriceText } from "../../src/report/designs/words.js";
 import { partly } from "../hand-made.js";
 
 const design = (layout: "witness" | "stretched", count: number) =>
-  partly<Assessment>({ design: { layout }, price: 1, nodes: { standing: { app: count } } });
+  partly<RatedDesign>({ design: { layout }, price: 1, nodes: { standing: { app: count } } });
 const PLAN = partly<DesignPlan>({
   basis: { currency: "EUR", model: {} },
   shown: [{ assessment: design("witness", 4) }, { assessment: design("stretched", 6) }],

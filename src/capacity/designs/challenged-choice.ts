@@ -5,11 +5,11 @@ import { present } from "../../base/assert.js";
 import type { Risk } from "../../outages/risks.js";
 import { decidingMisses, type PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";
-import type { Assessment, DesignSearch, SearchResult } from "./search.js";
+import type { DesignSearch, RatedDesign, SearchResult } from "./search.js";
 import { LAST_STAGE } from "./trial-runner.js";
 
 /** Returns the risks for which a design fails. */
-export type ScreenDesign = (design: Assessment) => Promise<readonly Risk[]>;
+export type ScreenDesign = (design: RatedDesign) => Promise<readonly Risk[]>;
 
 /** Each needs all stages of its trials, and a weakness of the manifests is often common to all designs. */
 const CHALLENGED_MAX = 4;
@@ -17,7 +17,7 @@ const CHALLENGED_MAX = 4;
 /** If none of the challenged designs holds, the cheapest is the answer, with its risks. */
 export async function challengedChoice(
   search: DesignSearch,
-  challenge: (design: Assessment) => Promise<PlanRisks | undefined>,
+  challenge: (design: RatedDesign) => Promise<PlanRisks | undefined>,
 ): Promise<SearchResult & { readonly placements?: PlanRisks | undefined }> {
   const cheapest = () => search.cheapest(search.goal.objectives, LAST_STAGE);
   const first = await cheapest();
@@ -53,10 +53,10 @@ export async function challengedChoice(
 
 /** A design that is shown beside the answer must not pass by a lucky placement either. */
 export async function challenged(
-  one: Assessment,
+  one: RatedDesign,
   search: DesignSearch,
   screen: ScreenDesign,
-): Promise<Assessment> {
+): Promise<RatedDesign> {
   if (one.result === "passes" && !search.refuted.has(one.design)) {
     const [risk] = await screen(one);
     if (risk !== undefined) search.refuted.set(one.design, risk);

@@ -15,17 +15,17 @@ import type { Basis } from "./basis.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type DesignFix, fixesFor, withFixes } from "./fixes.js";
 import { isMissed, type Miss, missesIn, shortFailures, valuesOf } from "./misses.js";
-import type { Assessment, DesignSearch } from "./search.js";
+import type { DesignSearch, RatedDesign } from "./search.js";
 import { COMPARED_STAGE, type TradeOff, unbounded, worstValue } from "./trade-offs.js";
 import type { DesignTrial } from "./trial.js";
 
 export interface Improvement {
   /** The design without fixes. */
-  readonly base: Assessment;
+  readonly base: RatedDesign;
   /** The changes that help, or without `reached`, those that were tried. */
   readonly changes: readonly Change[];
   readonly reached?: {
-    readonly assessment: Assessment;
+    readonly assessment: RatedDesign;
     /** For each objective of the goal: its new value, if that is better. */
     readonly values: readonly (number | undefined)[];
     /** The objectives that it still misses. */
@@ -40,7 +40,7 @@ const NEAREST_MAX = 3;
 
 /** Tries to improve the answer wherever no other design is better at the same price. */
 export async function improvedAnswer(
-  best: Assessment,
+  best: RatedDesign,
   tradeOffs: readonly TradeOff[],
   search: DesignSearch,
   basis: Basis,
@@ -54,7 +54,7 @@ export async function improvedAnswer(
 
 /** Of the nearest designs, returns the cheapest that passes with fixes, or else the one that comes nearest. */
 export async function improvedNearest(
-  failed: readonly Assessment[],
+  failed: readonly RatedDesign[],
   search: DesignSearch,
   basis: Basis,
 ): Promise<Improvement | undefined> {
@@ -90,7 +90,7 @@ export async function improvedNearest(
 }
 
 async function improved(
-  base: Assessment,
+  base: RatedDesign,
   wanted: readonly Objective[],
   search: DesignSearch,
   basis: Basis,
@@ -132,7 +132,7 @@ async function improved(
 
 async function neededFixes(
   all: readonly DesignFix[],
-  base: Assessment,
+  base: RatedDesign,
   wanted: readonly Objective[],
   search: DesignSearch,
 ): Promise<readonly DesignFix[]> {
@@ -166,7 +166,7 @@ async function neededFixes(
   return kept;
 }
 
-type Trials = Pick<Assessment, "trials">;
+type Trials = Pick<RatedDesign, "trials">;
 
 /** For each place, and each other class of failures: the worst trial for each objective, and one with a miss. */
 function worstTrials(
@@ -204,7 +204,7 @@ function costOf(objective: Objective, { trials }: Trials): number {
 }
 
 /** A missed bound counts as the fraction by which its value must fall. A miss that is no matter of time outweighs those. */
-function distanceOf(one: Assessment, objectives: readonly Objective[]): number {
+function distanceOf(one: RatedDesign, objectives: readonly Objective[]): number {
   const misses = missesOf(one, objectives);
   const isLasting = (miss: Miss): boolean =>
     miss.kind === "objective"

@@ -36,7 +36,7 @@ import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from ".
 import { type Improvement, improvedAnswer, improvedNearest } from "./improvement.js";
 import { doubtsAbout, isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
-import { type Assessment, DesignSearch } from "./search.js";
+import { DesignSearch, type RatedDesign } from "./search.js";
 import { Sizer } from "./sizes.js";
 import {
   COMPARED_STAGE,
@@ -55,16 +55,16 @@ export interface DesignPlan {
   readonly goal: Goal;
   readonly folder: string;
   /** All designs, beginning with today's. */
-  readonly designs: readonly Assessment[];
+  readonly designs: readonly RatedDesign[];
   readonly omitted: readonly Omission[];
-  readonly best: Assessment | undefined;
+  readonly best: RatedDesign | undefined;
   /** Today's design, and the best or the nearest of each layout. */
-  readonly shown: readonly { readonly assessment: Assessment; readonly model: Model | undefined }[];
+  readonly shown: readonly { readonly assessment: RatedDesign; readonly model: Model | undefined }[];
   /** One for each objective of the goal, if there is an answer. */
   readonly tradeOffs: readonly TradeOff[];
   readonly conflict: readonly Conflicting[];
   /** The answer for all of the load if the goal is a part of it, or else for today's part. */
-  readonly otherCapacity: { readonly fraction: number; readonly best: Assessment | undefined } | undefined;
+  readonly otherCapacity: { readonly fraction: number; readonly best: RatedDesign | undefined } | undefined;
   /** The user's objectives that apply to none of the losses of `--survive`. */
   readonly untested: readonly Objective[];
   /** What keeps the trials of the answer from a plain PASS. */
@@ -82,7 +82,7 @@ export interface DesignPlan {
 /** The answer, which is final before the other designs are compared with it. */
 export interface ChosenDesign
   extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested" | "placements"> {
-  readonly best: Assessment;
+  readonly best: RatedDesign;
 }
 
 export interface DesignExecution extends PlanExecution {
@@ -162,10 +162,10 @@ async function planFor(
   const waiting = [...pending, ...down];
   const goal = { ...goalOf(basis, objectives, fraction), waiting };
   const search = fraction === 1 && waiting.length === 0 ? forFullLoad : searchFor(goal);
-  const fileOf = (one: Assessment | undefined, name: string) =>
+  const fileOf = (one: RatedDesign | undefined, name: string) =>
     one?.nodes && plannedDesign(scenarioOf(one.design, one.nodes, basis, goal), basis, goal, folder, name);
   const context = { opened: basis.opened, folder: planFolder, execution };
-  const plannedFor = async (one: Assessment) =>
+  const plannedFor = async (one: RatedDesign) =>
     present(await fileOf(one, PLAN_FILES.planned), "a design that passes has nodes");
   const { best, all, placements } = await challengedChoice(search, async (one) =>
     challengePlanned(await plannedFor(one), context),
@@ -248,13 +248,13 @@ async function explained(
 async function comparedByLayout(
   search: DesignSearch,
   basis: Basis,
-  best: Assessment | undefined,
-  assessed: readonly Assessment[],
+  best: RatedDesign | undefined,
+  assessed: readonly RatedDesign[],
   screen: ScreenDesign,
 ): Promise<Pick<DesignPlan, "designs" | "shown">> {
   const { goal } = search;
-  const known = new Map<Design, Assessment>();
-  const note = (one: Assessment): void => {
+  const known = new Map<Design, RatedDesign>();
+  const note = (one: RatedDesign): void => {
     if (!known.has(one.design) || (known.get(one.design)?.result === "open" && one.result !== "open"))
       known.set(one.design, one);
   };
@@ -282,10 +282,10 @@ async function comparedByLayout(
 
 /** Sizes the chosen design for another part of the load. Only if that fails, or for today's nodes, are the others searched. */
 async function resized(
-  { design }: Assessment,
+  { design }: RatedDesign,
   search: DesignSearch,
   other: DesignSearch,
-): Promise<Assessment | undefined> {
+): Promise<RatedDesign | undefined> {
   const same =
     design.layout === "today" ? [] : other.designs.filter((_, index) => search.designs[index] === design);
   const { objectives } = other.goal;
@@ -326,10 +326,10 @@ async function downToday({ model }: Basis, search: DesignSearch): Promise<Except
 
 /** Of designs that fail: the one that misses the fewest objectives, and got furthest. */
 async function nearestOf(
-  failed: readonly Assessment[],
+  failed: readonly RatedDesign[],
   search: DesignSearch,
-): Promise<Assessment | undefined> {
-  const costs: ((one: Assessment) => number)[] = [
+): Promise<RatedDesign | undefined> {
+  const costs: ((one: RatedDesign) => number)[] = [
     ({ stage }) => Number(stage === undefined),
     ({ misses }) => missedObjectives(misses),
     ({ stage }) => (stage === undefined ? 0 : -STAGES.indexOf(stage)),
@@ -350,7 +350,7 @@ async function nearestOf(
 }
 
 async function modelOf(
-  { design, nodes, stage }: Assessment,
+  { design, nodes, stage }: RatedDesign,
   basis: Basis,
   goal: Goal,
 ): Promise<Model | undefined> {

@@ -33,7 +33,7 @@ import type { DesignTrial } from "./trial.js";
 import { LAST_STAGE, STAGES, type Stage, type TrialCase, type TrialRunner } from "./trial-runner.js";
 
 /** What is known about a design. */
-export interface Assessment {
+export interface RatedDesign {
   readonly design: Design;
   /** `open` means that the search did not need to finish it. */
   readonly result: "passes" | "fails" | "open";
@@ -49,9 +49,9 @@ export interface Assessment {
 }
 
 export interface SearchResult {
-  readonly best: Assessment | undefined;
+  readonly best: RatedDesign | undefined;
   /** In the order of the designs. */
-  readonly all: readonly Assessment[];
+  readonly all: readonly RatedDesign[];
 }
 
 /** One size of a design, with the stages that it has begun. */
@@ -113,23 +113,23 @@ export class DesignSearch {
     }
   }
 
-  unlessRefuted(known: Assessment): Assessment {
+  unlessRefuted(known: RatedDesign): RatedDesign {
     const risk = known.result === "passes" && this.refuted.get(known.design);
     return risk ? { ...known, result: "fails", misses: [{ kind: "placement", risk }] } : known;
   }
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
-  async simulated(design: Design, bounds: Bounds, last: Stage): Promise<Assessment> {
+  async simulated(design: Design, bounds: Bounds, last: Stage): Promise<RatedDesign> {
     return finished(this.#steps(design, bounds, last));
   }
 
   /** Takes a changed design through all stages. It starts with the nodes of `base`, and can get more. */
-  confirmed(design: Design, base: Assessment, bounds: Bounds): Promise<Assessment> {
+  confirmed(design: Design, base: RatedDesign, bounds: Bounds): Promise<RatedDesign> {
     return finished(this.#steps(design, bounds, LAST_STAGE, () => [], base.nodes));
   }
 
   /** Repeats some trials of `base` with a changed design on the same nodes. */
-  async retried(design: Design, base: Assessment, trials: readonly DesignTrial[]): Promise<DesignTrial[]> {
+  async retried(design: Design, base: RatedDesign, trials: readonly DesignTrial[]): Promise<DesignTrial[]> {
     const nodes = present(base.nodes, "a simulated design has nodes");
     const scenario = scenarioOf(design, nodes, this.#basis, this.goal);
     const cases: TrialCase[] = [];
@@ -162,7 +162,7 @@ export class DesignSearch {
   }
 
   /** Adds to a design that failed early what a table needs: its price, and its trials up to the stage `last`. */
-  async completed(known: Assessment, last: Stage): Promise<Assessment> {
+  async completed(known: RatedDesign, last: Stage): Promise<RatedDesign> {
     const { design } = known;
     if (
       known.result !== "fails" ||
@@ -194,8 +194,8 @@ export class DesignSearch {
     last: Stage,
     waiting?: () => readonly Design[],
     start?: Nodes,
-  ): AsyncGenerator<Assessment, Assessment> {
-    const fails = (misses: readonly Miss[]): Assessment => ({ ...open(design, 0), result: "fails", misses });
+  ): AsyncGenerator<RatedDesign, RatedDesign> {
+    const fails = (misses: readonly Miss[]): RatedDesign => ({ ...open(design, 0), result: "fails", misses });
     const certain = waiting ? certainMisses(design, this.#basis, this.goal, bounds) : [];
     if (certain.length > 0) return fails(certain);
     try {
@@ -261,7 +261,7 @@ export class DesignSearch {
     bounds: Bounds,
     last: Stage,
     waiting?: readonly Design[],
-  ): Promise<Assessment> {
+  ): Promise<RatedDesign> {
     for (;;) {
       const known = this.#assessmentOf(attempt, bounds);
       const failure = rejectingFailure(known, bounds);
@@ -335,7 +335,7 @@ export class DesignSearch {
     return stages.flat().filter((one) => !this.#trials.has(one));
   }
 
-  #assessmentOf(attempt: Attempt, bounds: Bounds): Assessment {
+  #assessmentOf(attempt: Attempt, bounds: Bounds): RatedDesign {
     const { design, nodes, stages } = attempt;
     const trials = this.#trialsOf(stages.flat());
     const untried = this.#untried(attempt).map(({ failure }) => failure);
@@ -363,7 +363,7 @@ export class DesignSearch {
   }
 
   /** Returns a trial to add nodes for, unless the design also fails in a way that more nodes do not change. */
-  #shortage({ design, trials, misses }: Assessment, bounds: Bounds): DesignTrial | undefined {
+  #shortage({ design, trials, misses }: RatedDesign, bounds: Bounds): DesignTrial | undefined {
     if (design.layout === "today" || lastingMisses(misses, bounds).length > 0) return undefined;
     const short = shortFailures(misses);
     return trials.find(
@@ -388,19 +388,19 @@ export class DesignSearch {
 }
 
 /** Returns a failure that rejects the design whatever the untried ones show. Further runs of it could still show a shortage. */
-function rejectingFailure({ misses, untried }: Assessment, bounds: Bounds): string | undefined {
+function rejectingFailure({ misses, untried }: RatedDesign, bounds: Bounds): string | undefined {
   return lastingMisses(misses, bounds).find(({ failure }) => !untried.some(({ name }) => name === failure))
     ?.failure;
 }
 
-async function finished(steps: AsyncGenerator<Assessment, Assessment>): Promise<Assessment> {
+async function finished(steps: AsyncGenerator<RatedDesign, RatedDesign>): Promise<RatedDesign> {
   for (;;) {
     const { value, done } = await steps.next();
     if (done) return value;
   }
 }
 
-function open(design: Design, price: number): Assessment {
+function open(design: Design, price: number): RatedDesign {
   return {
     design,
     result: "open",

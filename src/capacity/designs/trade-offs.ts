@@ -2,7 +2,7 @@
 import type { Objective } from "../../scenario/objectives.js";
 import type { Goal } from "./goal.js";
 import { type Bounds, isMissed, valuesOf } from "./misses.js";
-import type { Assessment, DesignSearch } from "./search.js";
+import type { DesignSearch, RatedDesign } from "./search.js";
 import type { Stage } from "./trial-runner.js";
 
 export interface TradeOff {
@@ -15,7 +15,7 @@ export interface TradeOff {
 }
 
 export interface Alternative {
-  readonly assessment: Assessment;
+  readonly assessment: RatedDesign;
   /** It is undefined if the design is for the other objectives alone. */
   readonly value: number | undefined;
 }
@@ -26,7 +26,7 @@ export interface Conflicting {
   /** The design that meets all the other objectives, if there is one. */
   readonly relaxed: Alternative | undefined;
   /** If no other objective is listed: the cheapest design that meets this one, and fails for another reason. */
-  readonly metBy?: Assessment | undefined;
+  readonly metBy?: RatedDesign | undefined;
 }
 
 /** Returns the search for the other objectives, if it differs in more than the bound of this one. */
@@ -42,7 +42,7 @@ const ANY_VALUE = 1e12;
 
 export async function tradeOffsOf(
   search: DesignSearch,
-  best: Assessment,
+  best: RatedDesign,
   searchWithout: SearchWithout,
 ): Promise<TradeOff[]> {
   const tradeOffs: TradeOff[] = [];
@@ -84,9 +84,9 @@ export async function conflictIn(search: DesignSearch, searchWithout: SearchWith
 export async function cheapestMeeting(
   search: Pick<DesignSearch, "completed">,
   objective: number,
-  failed: readonly Assessment[],
-): Promise<Assessment | undefined> {
-  const mayMeet = ({ misses }: Assessment): boolean => !isMissed(objective, misses);
+  failed: readonly RatedDesign[],
+): Promise<RatedDesign | undefined> {
+  const mayMeet = ({ misses }: RatedDesign): boolean => !isMissed(objective, misses);
   for (const one of failed.filter(({ stage }) => stage !== undefined).sort((a, b) => a.price - b.price)) {
     const tried = mayMeet(one) ? await search.completed(one, "sites") : one;
     const completed = mayMeet(tried) ? await search.completed(tried, COMPARED_STAGE) : tried;
@@ -144,7 +144,7 @@ async function cheapestOf(
 }
 
 /** The worst value under the failures that the objective names. */
-export function worstValue(objective: Objective, { trials }: Assessment): number | undefined {
+export function worstValue(objective: Objective, { trials }: RatedDesign): number | undefined {
   const values = trials.flatMap((trial) => valuesOf(objective, trial).filter((value) => value !== null));
   if (values.length === 0) return undefined;
   return objective.atMost === undefined ? Math.min(...values) : Math.max(...values);

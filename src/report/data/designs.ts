@@ -4,7 +4,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import { VERSION } from "../../base/version.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
 import { designStatus } from "../../capacity/status.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -87,7 +87,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
   };
 }
 
-function numbersOf(best: Assessment, plan: DesignPlan): LargeNumber[] {
+function numbersOf(best: RatedDesign, plan: DesignPlan): LargeNumber[] {
   const [today] = plan.designs;
   const recoveries = failureColumns(plan).flatMap((column) => {
     const seconds = recoveryIn(best, column, plan);
@@ -105,7 +105,7 @@ function numbersOf(best: Assessment, plan: DesignPlan): LargeNumber[] {
   ];
 }
 
-function latencyNumber(best: Assessment): LargeNumber[] {
+function latencyNumber(best: RatedDesign): LargeNumber[] {
   const [request, writeMs] = [slowestService(best.trials), writeLatencyOf(best)];
   const writes = writeMs === undefined ? [] : [addedLatencyText(writeMs)];
   if (request === undefined)
@@ -148,7 +148,7 @@ function chartsOf(plan: DesignPlan): AnyChart[] {
 }
 
 /** With one cluster, a run shows in which centres the stores are, which the model alone does not. */
-function drawingOf({ trials }: Assessment, model: Model): LayoutSketch {
+function drawingOf({ trials }: RatedDesign, model: Model): LayoutSketch {
   const sketch = sketchOf(model);
   if (model.clusters !== undefined) return sketch;
   const { replicaCentres = {}, caches = [] } = trials.find(isIntact) ?? {};

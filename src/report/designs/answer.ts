@@ -6,7 +6,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
 import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { Alternative } from "../../capacity/designs/trade-offs.js";
 import { addedLatencyText } from "../added-latency.js";
 import { conditionText, untriedWarnings } from "../plan/risks.js";
@@ -125,7 +125,7 @@ function reasonsOf(plan: DesignPlan): DesignAnswer["reasons"] {
     .sort((a, b) => Number(b.isCheaper) - Number(a.isCheaper));
 }
 
-function tradeOffTable(best: Assessment, plan: DesignPlan): TextTable {
+function tradeOffTable(best: RatedDesign, plan: DesignPlan): TextTable {
   const rows = plan.goal.objectives.map((objective, index) => {
     const { value, looser } = plan.tradeOffs[index] ?? {};
     const stricter = stricterOf(index, plan);
@@ -144,7 +144,7 @@ function tradeOffTable(best: Assessment, plan: DesignPlan): TextTable {
 }
 
 /** Says which design each price in the table of objectives is for. Those that slow the writes come first. */
-function alternativesOf(best: Assessment, plan: DesignPlan): string[] {
+function alternativesOf(best: RatedDesign, plan: DesignPlan): string[] {
   const all = plan.goal.objectives.flatMap((objective, index) => {
     const { looser, stricter } = plan.tradeOffs[index] ?? {};
     return [stricter, looser].flatMap((one) => {
@@ -176,7 +176,7 @@ function alternativesOf(best: Assessment, plan: DesignPlan): string[] {
 }
 
 function methodText({ designs, best, placements }: DesignPlan): string {
-  const count = (isCounted: (one: Assessment) => boolean): number => designs.filter(isCounted).length;
+  const count = (isCounted: (one: RatedDesign) => boolean): number => designs.filter(isCounted).length;
   const parts = [
     [count(({ result, trials }) => result === "fails" && trials.length === 0), "failed by arithmetic"],
     [count(({ result, trials }) => result === "fails" && trials.length > 0), "failed in simulation"],

@@ -11,7 +11,7 @@ import { isAmong, recoversHome } from "../../capacity/designs/goal.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { fixedStores } from "../../capacity/designs/placed-steps.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { Conflicting } from "../../capacity/designs/trade-offs.js";
 import { isIntact } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
@@ -148,7 +148,7 @@ function capacityTexts(plan: DesignPlan): string[] {
   const { basis, goal, best, otherCapacity: other } = plan;
   if (best === undefined || !recoversHome(basis, goal)) return [];
   const otherFraction = other?.best?.nodes?.capacity ?? other?.fraction ?? 1;
-  const priceText = (one: Assessment): string => {
+  const priceText = (one: RatedDesign): string => {
     const isSame = designName(one.design, plan) === designName(best.design, plan);
     const setting = `plan.layouts.capacity: ${Math.floor(100 * otherFraction + 1e-6)}%`;
     return `${isSame ? "this design" : designPhrase(one.design, plan)} costs ${moneyText(monthly(one), plan)} (${setting})`;
@@ -179,12 +179,12 @@ function capacityTexts(plan: DesignPlan): string[] {
   return [`${lost}, the remaining nodes hold ${fractionText(carried)} of the ${held}. ${full}`];
 }
 
-function carriedBy({ trials }: Assessment): number {
+function carriedBy({ trials }: RatedDesign): number {
   return Math.min(1, ...trials.filter(({ losesHome }) => losesHome).map(({ carried }) => carried));
 }
 
 /** An even spread leaves it to the scheduler which centre gets a further replica, and the result can depend on that. */
-function unevenTexts({ design, trials }: Assessment): string[] {
+function unevenTexts({ design, trials }: RatedDesign): string[] {
   const { replicaCentres = {} } = trials.find(isIntact) ?? {};
   const uneven = design.stores.filter(({ centres, replicas }) => centres && replicas % centres.length !== 0);
   return uneven.slice(0, 1).map(({ store: { of }, centres = [] }) => {
@@ -194,7 +194,7 @@ function unevenTexts({ design, trials }: Assessment): string[] {
 }
 
 /** The harm that the chosen design suffers without missing an objective. */
-function uncoveredTexts({ trials }: Assessment, plan: DesignPlan): string[] {
+function uncoveredTexts({ trials }: RatedDesign, plan: DesignPlan): string[] {
   const harms = trials.map((trial) => {
     const { failure, judged, caches, outcome } = trial;
     const outages = (judged.harms ?? []).filter(isOutage).filter(({ of }) => !caches.includes(of));

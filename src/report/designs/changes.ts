@@ -7,7 +7,7 @@ import { liftedRules } from "../../capacity/designs/lifted-rules.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "../../capacity/designs/replication.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { StoreChoice } from "../../capacity/designs/stores.js";
 import { type DesignTrial, isIntact } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
@@ -17,7 +17,7 @@ import { sketchOf } from "../layout-sketch.js";
 
 /** `model` is that of the design. */
 export function changesFromToday(
-  { design, nodes, trials }: Assessment,
+  { design, nodes, trials }: RatedDesign,
   model: Model,
   plan: DesignPlan,
 ): string[] {

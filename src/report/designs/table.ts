@@ -6,7 +6,7 @@ import type { TextTable } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { missedObjectives, recoverySeconds } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { DesignTrial } from "../../capacity/designs/trial.js";
 import { countsText } from "../../capacity/search/space.js";
 import { isRefuted } from "../../capacity/status.js";
@@ -59,7 +59,7 @@ export function failureColumns({ basis, goal, designs }: DesignPlan): FailureCol
 
 /** The slowest recovery of any Service in seconds. It is Infinity without a recovery, and undefined if none was measured. */
 export function recoveryIn(
-  { trials }: Assessment,
+  { trials }: RatedDesign,
   { has }: FailureColumn,
   { goal }: DesignPlan,
 ): number | undefined {
@@ -68,14 +68,14 @@ export function recoveryIn(
 }
 
 /** The time in ms that the slowest store waits for its replicas. */
-export function writeLatencyOf({ trials }: Assessment): number | undefined {
+export function writeLatencyOf({ trials }: RatedDesign): number | undefined {
   const means = trials.flatMap(({ summary }) =>
     summary.flatMap(({ metric, mean }) => (metric === "writeLatency" ? (mean ?? []) : [])),
   );
   return means.length === 0 ? undefined : Math.max(...means);
 }
 
-export function resultText({ result, misses }: Assessment): string {
+export function resultText({ result, misses }: RatedDesign): string {
   if (result === "passes") return "met";
   if (misses.some(({ kind }) => kind === "placement")) return "needs fix";
   const missed = missedObjectives(misses);
@@ -87,7 +87,7 @@ export function resultText({ result, misses }: Assessment): string {
 
 /** By price. */
 export function shownDesigns({ shown }: DesignPlan): DesignPlan["shown"] {
-  const priceOf = ({ nodes, price }: Assessment): number => (nodes === undefined ? Number.MAX_VALUE : price);
+  const priceOf = ({ nodes, price }: RatedDesign): number => (nodes === undefined ? Number.MAX_VALUE : price);
   return shown.toSorted((a, b) => priceOf(a.assessment) - priceOf(b.assessment));
 }
 
@@ -134,7 +134,7 @@ export function designTable(plan: DesignPlan, isNarrow = false): TextTable {
 }
 
 /** The columns of `designs.csv`, and the keys of a design in `plan.json`. */
-export function designRow(one: Assessment, plan: DesignPlan) {
+export function designRow(one: RatedDesign, plan: DesignPlan) {
   const { design, result, nodes, trials, untried, misses } = one;
   const listed = (counts: Counts = {}): string =>
     countsText(Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)));

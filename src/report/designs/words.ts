@@ -14,7 +14,7 @@ import type { Omission } from "../../capacity/designs/candidates.js";
 import { type Design, hasOneCluster } from "../../capacity/designs/design.js";
 import type { Miss } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import type { Assessment } from "../../capacity/designs/search.js";
+import type { RatedDesign } from "../../capacity/designs/search.js";
 import { NO_FAILURE } from "../../capacity/designs/trial.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
@@ -26,7 +26,7 @@ import { riskClause } from "../risk-text.js";
 type Context = Pick<DesignPlan, "basis" | "goal">;
 
 /** Sums and differences are computed from this rounded figure, so that the reader can check them. */
-export function monthly({ price }: Pick<Assessment, "price">): number {
+export function monthly({ price }: Pick<RatedDesign, "price">): number {
   return Math.round(price * HOURS_PER_MONTH);
 }
 
@@ -35,7 +35,7 @@ export function moneyText(amount: number, { basis }: Context): string {
 }
 
 /** For example `€450 less`. */
-export function differenceText(one: Assessment, base: Assessment, plan: Context): string {
+export function differenceText(one: RatedDesign, base: RatedDesign, plan: Context): string {
   const change = monthly(one) - monthly(base);
   return change === 0
     ? "the same price"
@@ -120,7 +120,7 @@ export function objectiveText(objective: Objective, { basis }: Context, isShort 
 }
 
 /** A design that failed keeps the nodes with which it failed, so the table can have another price under the same name. */
-export function monthlyPriceText(one: Assessment, plan: DesignPlan): string {
+export function monthlyPriceText(one: RatedDesign, plan: DesignPlan): string {
   const listed = plan.shown.find(
     ({ assessment }) => designName(assessment.design, plan) === designName(one.design, plan),
   )?.assessment;

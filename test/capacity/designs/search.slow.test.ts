@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
 import { plannedDesign } from "../../../src/capacity/designs/planned-design.js";
-import type { Assessment } from "../../../src/capacity/designs/search.js";
+import type { RatedDesign } from "../../../src/capacity/designs/search.js";
 import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.js";
 import { pricePerHour } from "../../../src/cluster/model/prices.js";
 import { fileSource } from "../../../src/kube/read/files.js";
@@ -55,7 +55,7 @@ describe("the cheapest design", () => {
 
     // Another search, so that nothing is shared with the first.
     const reference = await searchOf(workspace, generated(seed));
-    const simulated: Assessment[] = [];
+    const simulated: RatedDesign[] = [];
     for (const design of reference.search.designs)
       simulated.push(await reference.search.simulated(design, goal.objectives, LAST));
     const [expected] = simulated
@@ -130,7 +130,7 @@ describe("known results", () => {
   it("makes every write wait for a round trip to the remote centre if the city may lose none", async () => {
     const layouts = { only: ["stretched", "hotStandby"], etcd: [{ a: 1, b: 1, far: 1 }] };
     const { search, goal } = await searchOf(workspace, { objectives: [rpo("0s", CITY)], layouts });
-    const all: Assessment[] = [];
+    const all: RatedDesign[] = [];
     for (const design of search.designs) all.push(await search.simulated(design, goal.objectives, LAST));
     const passed = all.filter(({ result }) => result === "passes");
     expect(new Set(passed.map(({ design }) => design.layout))).toEqual(new Set(layouts.only));
