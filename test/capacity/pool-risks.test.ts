@@ -35,7 +35,7 @@ function contextWith(...script: Partly<Miss>[][]): ChallengeContext {
       risks: [{ of: WEB, history: "new", misses }],
     });
   });
-  return partly({ folder: { path: workspace.folder, challenged } });
+  return partly({ opened: { options }, folder: { path: workspace.folder, challenged } });
 }
 
 it.each<[string, Partly<Miss>[][], string, object | undefined]>([

@@ -22,7 +22,11 @@ it.each<[Partly<Extract<CapacityPlan, { kind: "multiPool" }>>, object, string, s
   [{ isFeasible: false, report: { stopped: true } }, {}, "warn", "INTERRUPTED"],
 ])("a plan with %j and %j has the status %s", (fields, search, status, label = undefined) => {
   const plan = partly<CapacityPlan>({ kind: "multiPool", isFeasible: true, report: {}, ...fields });
-  expect(planStatus(plan, { isConfirmed: true, hasCaveats: false, ...search })).toEqual({ status, label });
+  expect(planStatus(plan, { isConfirmed: true, hasCaveats: false, ...search })).toEqual({
+    status,
+    label,
+    challenged: label !== "INTERRUPTED",
+  });
 });
 
 it.each<[Partly<DesignPlan>, string]>([
@@ -33,7 +37,7 @@ it.each<[Partly<DesignPlan>, string]>([
   [{ placements: REFUTED }, "fail"],
   [{ best: undefined }, "fail"],
 ])("a plan of designs with %j has the status %s", (fields, status) => {
-  expect(designStatus(partly({ best: {}, doubts: [], untested: [], ...fields }))).toBe(status);
+  expect(designStatus(partly({ best: {}, doubts: [], untested: [], ...fields })).status).toBe(status);
 });
 
 it("any risk refutes a plan that must have none", () => {

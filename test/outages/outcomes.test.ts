@@ -524,7 +524,7 @@ describe("the recovery table", () => {
         "",
         null,
         null,
-        false,
+        null,
         null,
       ],
     ]);

@@ -194,15 +194,15 @@ describe("seatrial run", () => {
       /HOLDS WHILE\nRTO of web ≤ 2m +1m 30s +users move within/,
     );
     expect(workspace.read("out/margins.csv")).toContain("network.entryFailover,false,s,90,");
-    expect((await run(file)).stdout).toContain("Time to spare: 30s of 2m");
+    expect((await run(file, "--no-challenge")).stdout).toContain("Time to spare: 30s of 2m");
     expect(() => workspace.read("out/margins.csv")).toThrow();
   });
 
   it("estimates how busy the pods may be at the peak, unless --margins simulates it", async () => {
     const fileWith = (options: object) => scenario(`  horizon: 10m\n${CENTRE_LOST}\n${rto("2m")}`, options);
     const textOf = async (text: string, ...flags: string[]) =>
-      (await run(text, ...flags)).stdout.replace(/\s+/g, " ");
-    expect(await textOf(fileWith({}))).toMatch(/^PASS.*pods are less than 50 % busy/);
+      (await run(text, "--no-challenge", ...flags)).stdout.replace(/\s+/g, " ");
+    expect(await textOf(fileWith({}))).toMatch(/^MET.*pods are less than 50 % busy/);
     const peak = fileWith({ cpu: 1 }).replace("100/s }", "$&, shape: { steps: [{ at: 90s, times: 2 }] }");
     expect(await textOf(peak)).toMatch(/^WARN.*pods are less than 25 % busy/);
     expect(await textOf(peak, "--margins")).not.toContain("less than");

@@ -129,7 +129,8 @@ describe("the label of a study", () => {
   const loss = (scope: object) => ({ failures: [{ name: "loss", kind: "power", scope, at: "3m" }] });
 
   it.each([
-    ["PASS", { centre: "a" }, OBJECTIVE],
+    // This allows for the replacement of all pods, so it holds on any placement.
+    ["PASS", { centre: "a" }, { ...OBJECTIVE, atMost: "10m" }],
     ["FAIL", { centre: "a" }, { ...OBJECTIVE, atMost: "1s" }],
     ["WARN", { site: "m" }, { metric: "nodesUsed", atMost: 9 }],
   ])("is %s if that of its variant is", async (label, scope, objective) => {

@@ -61,7 +61,15 @@ describe("the risks of several months", () => {
   const risk = (of: string, history: History): Risk =>
     partly({ of, history, misses: [{ of }], witness: { file: "risks/a.yaml" } });
   const found = (inNewCluster: PlanRisks["inNewCluster"], ...risks: Risk[]): PlanRisks =>
-    partly({ inNewCluster, risks, samples: 100, simulations: 3, untried: [], bases: { default: {} } });
+    partly({
+      inNewCluster,
+      risks,
+      samples: 100,
+      simulations: 3,
+      untried: [],
+      searches: [],
+      bases: { default: {} },
+    });
   const merged = (early: PlanRisks, peak: PlanRisks, start?: number) =>
     monthlyRisks(
       new Map([
