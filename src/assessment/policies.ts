@@ -2,7 +2,7 @@
 import type { CompactRun } from "../base/metrics/replication.js";
 import type { RunOutcome } from "../experiments/runner/runs.js";
 import type { TriedPolicy } from "../outages/choices/loss-trials.js";
-import { untriedContenders } from "../outages/choices/policy-challenge.js";
+import { contendersOf, untriedContenders } from "../outages/choices/policy-challenge.js";
 import { choosePolicy } from "../outages/choices/policy-choice.js";
 import { fails } from "../outages/judgement/judge.js";
 import { judgePolicy } from "../outages/judgement/results.js";
@@ -48,13 +48,17 @@ export function evidenceOf(
   return { evidence: joinedPolicies(names, assessed), isComplete };
 }
 
-/** A miss of any policy fails a comparison, so each that passes its own runs is assessed. So is the choice. */
+/**
+ * A miss of any policy fails a comparison, so each that passes its own runs is assessed. So are the choice and its rivals,
+ * because a policy that was searched would look less safe than one that was not.
+ */
 function contendersAmong(names: readonly string[], resultsWith: ResultsWith): Contenders<string, Assessment> {
   return (assessed) => {
     if (names.length === 1 || assessed.size === names.length) return names;
     const results = resultsWith(joinedPolicies(names, assessed));
     const passing = names.filter((name) => !fails(judgePolicy(results, name)));
-    return [...passing, ...choosePolicy(results).chosen];
+    const choice = choosePolicy(results);
+    return [...passing, ...choice.chosen, ...contendersOf(choice, results)];
   };
 }
 

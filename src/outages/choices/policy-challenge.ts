@@ -56,7 +56,7 @@ export function challengedChoice(results: ScenarioResults): PolicyChoice {
 }
 
 /** These are all policies whose recovery the advice mentions. There is no advice if all tie, or if none passes. */
-function contendersOf(choice: PolicyChoice, results: ScenarioResults): string[] {
+export function contendersOf(choice: PolicyChoice, results: ScenarioResults): string[] {
   if (!choice.passes || choice.steps.length === 0 || results.failedRuns?.length) return [];
   const fastest = slowerThanRival(choice)?.fastest.policy;
   return [...choice.chosen, ...rivalsOf(choice, results), ...(fastest === undefined ? [] : [fastest])];
