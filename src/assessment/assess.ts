@@ -5,12 +5,13 @@
  * An assessment depends only on the files, and not on which runs the process has. A shard can therefore store it, and
  * `seatrial merge` judges it with the runs of all shards (outages/challenged-results.ts) without simulating anything.
  */
+
 import { present } from "../base/assert.js";
 import type { CompactRun } from "../base/metrics/replication.js";
 import type { ChallengeOptions } from "../challenges/challenge.js";
 import { failureFamilies } from "../challenges/failure-families.js";
 import { firstFailureUs, turnsOf } from "../challenges/failure-runs.js";
-import type { Model } from "../cluster/model/model.js";
+import { stepFamilies } from "../challenges/step-families.js";
 import type { FollowUpOptions } from "../experiments/execution/kind.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
@@ -75,7 +76,7 @@ export async function assess(
     bases: {},
     ...(lacksFixedTimes(version) && { omission: { kind: "randomTimes" } }),
   };
-  if (!canChallenge(version.compiled.model)) return empty;
+  if (!canChallenge(version)) return empty;
   // This module loads the simulator, which the main thread otherwise does not need.
   const { challengePlacements } = await import("../challenges/challenge.js");
   const isOneOfSeveral = subject.compiled.policies.length > 1;
@@ -122,29 +123,23 @@ export async function assessUnderOtherLosses(
 }
 
 /** Whether a placement can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
-export function needsAssessment(
-  { compiled: { model }, objectives }: Version,
-  isEachFailure = false,
-): boolean {
-  const isRequired = objectives.length > 0 || model.requirements !== undefined;
-  return model.failures.length > 0 && (isRequired || isEachFailure);
+export function needsAssessment(version: Version, isEachFailure = false): boolean {
+  const { failures, requirements } = version.compiled.model;
+  const isRequired = version.objectives.length > 0 || requirements !== undefined;
+  return (isRequired || isEachFailure) && (failures.length > 0 || canChallenge(version));
 }
 
-/** Whether a placement can decide one of the runs whose failures have fixed times. */
-export function canChallenge(model: Model): boolean {
+/** Whether a placement can decide the harm of a failure or a step that has a fixed time. */
+export function canChallenge(version: Version): boolean {
+  const { model } = version.compiled;
   const fixed = turnsOf(model).filter((one) => firstFailureUs(one, model) !== undefined);
-  return failureFamilies(fixed, model, false).length > 0;
+  return failureFamilies(fixed, model, false).length + stepFamilies(version).length > 0;
 }
 
-/**
- * On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss.
- * That leaves a gap only if something is required of every run.
- */
-export function lacksFixedTimes({ compiled: { model }, objectives }: Version): boolean {
+/** On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss. */
+export function lacksFixedTimes({ compiled: { model } }: Version): boolean {
   const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
-  const coversEveryRun =
-    model.requirements !== undefined || objectives.some(({ runsFraction }) => runsFraction === 1);
-  return coversEveryRun && failureFamilies(random, model, false).length > 0;
+  return failureFamilies(random, model, false).length > 0;
 }
 
 function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: Subject) {

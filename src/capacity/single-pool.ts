@@ -173,7 +173,7 @@ export async function planSinglePool(
   const results = new Map<number, CountResults>();
   const fileOf = ({ count, replications }: CountEvaluation) =>
     plannedPool(withReplications(opened, replications), { pool, count }, folder);
-  const isChallenged = canChallenge(base.compiled.model) && opened.options.simulate !== false;
+  const isChallenged = canChallenge(base) && opened.options.simulate !== false;
   const context = { opened, folder: planFolder, execution };
   const { found, placements } = await findUnrefuted(
     { opened, ...range, planFolder, journal, claim, execution, results },

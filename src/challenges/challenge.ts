@@ -16,11 +16,12 @@ import { REQUIREMENTS } from "../outages/types.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
 import type { Objective } from "../scenario/objectives.js";
 import { unlessStopped } from "./errors.js";
-import { failureFamilies } from "./failure-families.js";
+import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { findFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, type Finding, familiesToTry, runPass } from "./search.js";
+import { stepFamilies } from "./step-families.js";
 import { isOnEveryRun, placementFields, type TrialOptions, Trials } from "./trials.js";
 import { failureFields, witnessFile } from "./witness.js";
 
@@ -42,18 +43,31 @@ export function challengePlacements(
   const { model, policies } = version.compiled;
   const policy = present(policies[0], "a version has a policy").name;
   const wanted = turnsOf(model).filter((one) => options.isWanted?.(one) ?? true);
-  const byTime = [...groupedBy(wanted, (one) => firstFailureUs(one, model))].flatMap(([atUs, turns]) =>
-    atUs === undefined ? [] : { turns, trials: new Trials(version, atUs, options) },
+  const steps = stepFamilies(version).filter(({ family }) =>
+    family.failures.every((one) => options.isWanted?.(one) ?? true),
   );
+  const timesUs = new Set([
+    ...wanted.flatMap((one) => firstFailureUs(one, model) ?? []),
+    ...steps.map(({ atUs }) => atUs),
+  ]);
+  const byTime = Array.from(timesUs, (atUs) => {
+    const turns = wanted.filter((one) => firstFailureUs(one, model) === atUs);
+    const ofSteps = steps.flatMap((one) => (one.atUs === atUs ? one.family : []));
+    return {
+      turns: new Set([...turns, ...ofSteps.flatMap(({ failures }) => failures)]),
+      families: [...failureFamilies(turns, model, opened.options.eachFailure === true), ...ofSteps],
+      trials: new Trials(version, atUs, options),
+    };
+  });
   return unlessStopped(async () => {
     const missed = new Set<Objective | undefined>();
     for (const { turns, trials } of options.skipsMissedObjectives ? byTime : [])
       for (const turn of turns) for (const one of await trials.certainMisses(turn)) missed.add(one);
     const witnessFiles = new Set<string>();
     const parts: Part[] = [];
-    for (const { turns, trials } of byTime) {
+    for (const { families, trials } of byTime) {
       trials.settle([...missed]);
-      parts.push(await challengeTurns(opened, turns, trials, policy, witnessFiles, options));
+      parts.push(await challengeFamilies(opened, families, trials, policy, witnessFiles, options));
     }
     return {
       samples: sumOf(parts, ({ samples }) => samples),
@@ -72,20 +86,16 @@ type Part = Omit<Challenge, "searches">;
 
 const NOTHING_SEARCHED: Part = { samples: 0, simulations: 0, risks: [], untried: [], chosenRuns: [] };
 
-/** The first failure of each of `turns` begins at the time of `trials`. */
-async function challengeTurns(
+/** The harm of each family begins at the time of `trials`. */
+async function challengeFamilies(
   files: OpenedScenario,
-  turns: readonly FailureModel[],
+  families: readonly FailureFamily[],
   trials: Trials,
   policy: string,
   witnessFiles: Set<string>,
   { skipsFixes, skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives }: ChallengeOptions,
 ): Promise<Part> {
-  const {
-    compiled: { model },
-    objectives,
-  } = trials.original;
-  const families = failureFamilies(turns, model, files.options.eachFailure === true);
+  const { objectives } = trials.original;
   // Otherwise it would depend on the runs of this process whether the baselines are known.
   const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
   if (open.length === 0) return NOTHING_SEARCHED;

@@ -6,7 +6,7 @@ import type { CompactRun, PodRow } from "../base/metrics/replication.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Micros } from "../base/units/time.js";
 import type { FailureModel } from "../cluster/model/failures.js";
-import type { RunOptions, ScenarioModel } from "../cluster/model/model.js";
+import type { Model, RunOptions, ScenarioModel } from "../cluster/model/model.js";
 import { compileWith, type Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { type RunnerOptions, runPlan } from "../experiments/runner/runner.js";
@@ -96,7 +96,7 @@ export class Trials {
     const { model, replications } = original.compiled;
     this.original = original;
     this.atUs = atUs;
-    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / turnsOf(model).length));
+    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / turnCountOf(model)));
     this.isUnoptimised = options.unoptimised === true;
     this.#options = options;
   }
@@ -114,7 +114,7 @@ export class Trials {
   async certainMisses(failure: FailureModel): Promise<Bound["objective"][]> {
     const { model, replications } = this.original.compiled;
     const { results, missed } = await this.#ownRuns(failure);
-    const hasAllRuns = this.rounds * turnsOf(model).length >= replications;
+    const hasAllRuns = this.rounds * turnCountOf(model) >= replications;
     return results.flatMap(({ verdicts, unmet = [] }) => [
       ...verdicts.flatMap((one) => {
         const isDecided =
@@ -235,10 +235,9 @@ export class Trials {
 
   /** Returns the scenario's own run of each round, where this process has it. */
   #knownRuns(failure: FailureModel): (CompactRun | undefined)[] {
-    const turns = turnsOf(this.original.compiled.model);
-    return range(this.rounds).map((round) =>
-      this.#options.known?.(round * turns.length + turns.indexOf(failure)),
-    );
+    const { model } = this.original.compiled;
+    const turn = Math.max(0, turnsOf(model).indexOf(failure));
+    return range(this.rounds).map((round) => this.#options.known?.(round * turnCountOf(model) + turn));
   }
 
   async #simulate(scenarios: readonly ScenarioModel[], use: TrialUse, replication = 0) {
@@ -299,6 +298,11 @@ export function placementFields(
   });
   const others = workload?.placement?.filter(({ of }) => !pods.has(fullReference(of))) ?? [];
   return { workload: { placement: [...others, ...placement] } };
+}
+
+/** A scenario whose only outages are those of steps has one kind of run. */
+function turnCountOf(model: Model): number {
+  return Math.max(1, turnsOf(model).length);
 }
 
 export function isOnEveryRun(objective: Objective | undefined): boolean {

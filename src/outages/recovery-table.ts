@@ -76,7 +76,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       shared: [...quorumDoubts(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
       needsQuorum: own.some(needsHelpForQuorum),
       facts: sources.failures?.find(({ name }) => name === failure),
-      search: searchOf(sources, policy, injectedIn(own)),
+      search: searchOf(sources, policy, failure),
     }),
   );
   if (failures.length === 0) return null;

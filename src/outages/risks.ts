@@ -112,6 +112,8 @@ export type Omission =
         | "stopped"
         | "randomTimes";
     }
+  /** A comparison of layouts has tried each failure alone, although a file has several in one run. */
+  | { readonly kind: "splitFailures" }
   | { readonly kind: "policyError"; readonly policy: string; readonly error: string };
 
 /** An answer names only the file of a witness, whose fields list the node of every pod. */

@@ -10,20 +10,23 @@ export interface SearchedRuns extends Search {
   readonly found: readonly Miss[];
 }
 
-/** `injected` are the failures of some runs. The challenge leaves out runs in which one has random times. */
+type Sources = Pick<TrialFacts, "failures" | "separateFailures"> & {
+  readonly placements?: PlacementFindings | undefined;
+};
+
+/** The challenge leaves out the runs that can have a failure with random times. */
 export function searchOf(
-  {
-    placements,
-    failures = [],
-  }: Pick<TrialFacts, "failures"> & { readonly placements?: PlacementFindings | undefined },
+  { placements, failures = [], separateFailures = [] }: Sources,
   policy: string,
-  injected: readonly string[],
+  failure: string,
 ): SearchedRuns | undefined {
+  const isOwn = (name: string): boolean =>
+    name === failure || separateFailures.length < 2 || !separateFailures.includes(name);
   const search = placements?.searches?.find((one) => one.policy === policy);
-  if (!placements || !search || failures.some((one) => one.isRandom && injected.includes(one.name)))
+  if (!placements || !search || failures.some(({ name, isRandom }) => isRandom && isOwn(name)))
     return undefined;
   const misses = placements.risks.flatMap((risk) => (risk.policy === policy ? risk.misses : []));
-  return { ...search, found: misses.filter(({ failure }) => injected.includes(failure)) };
+  return { ...search, found: misses.filter((miss) => isOwn(miss.failure)) };
 }
 
 /** `bounds` are the objectives that apply to the row, and `verdicts` those of its failure. */

@@ -1,4 +1,5 @@
 /** Two pods that are spread over nodes only. With this seed, the scenario's own runs have them in different centres. */
+
 import { describe, expect, it } from "vitest";
 import { assess } from "../../src/assessment/assess.js";
 import { joinedFindings } from "../../src/assessment/candidates.js";
@@ -7,6 +8,7 @@ import { isWitness, witnessOf } from "../../src/assessment/witnesses.js";
 import { present } from "../../src/base/assert.js";
 import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import { FailedTrial } from "../../src/challenges/errors.js";
+import { stepFamilies } from "../../src/challenges/step-families.js";
 import type { PolicyModel } from "../../src/cluster/model/model.js";
 import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.js";
 import type { PlacementFindings } from "../../src/outages/risks.js";
@@ -74,10 +76,57 @@ describe("a run with the file's own failures", () => {
     expect(atRiskOf(result)).toEqual({ "service/default/web": false, "service/default/solo": null });
   });
 
+  it("is not challenged if a failure has random times, even if that never occurs", async () => {
+    const rare = { kind: "power", scope: { eachNode: true }, timeToFailure: "9000h", timeToRepair: "5m" };
+    const result = await resultOf(
+      luckyWith({ failures: [LOSS, rare], objectives: [rto(WEB, { over: "mean" })] }),
+    );
+    expect(result.answer.verdict.challenged).toBe(false);
+    expect(atRiskOf(result)).toMatchObject({ "service/default/web": null });
+  });
+
   it("is not challenged as a single replication", async () => {
     const { answer } = await resultOf(luckyWith({}), { replication: 0 });
     expect([answer.verdict.challenged, answer.placements]).toEqual([false, undefined]);
     expect(answer.verdict.text).toContain("because this is a single replication");
+  });
+});
+
+describe("a runbook's step", () => {
+  const timings = [{ of: WEB, ready: "90s" }];
+  const BLIP = { kind: "crash", scope: { scheduler: "managed" }, at: "9m", for: "5s" };
+
+  it.each([
+    ["drains a centre", { drain: { centre: "a" } }, []],
+    ["drains a centre before an unrelated failure", { drain: { centre: "a" } }, [BLIP]],
+  ])("that %s is challenged like a failure", async (_, step, failures) => {
+    const objectives = [rto(WEB, { atMost: "1m", under: undefined })];
+    const more = {
+      seed: "1",
+      replications: 1,
+      objectives,
+      failures,
+      actors: [{ name: "ops", at: "3m", do: [step] }],
+    };
+    const spec = specOf(app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }), more, { timings });
+    expect((await resultOf(spec, { challenge: false })).answer.verdict.status).not.toBe("fail");
+    const { answer } = await resultOf(spec);
+    expect(answer.verdict.status).toBe("fail");
+    expect(answer.placements?.risks).toMatchObject([{ of: WEB, count: 2, place: "centre a" }]);
+  });
+
+  it("that upgrades one node at a time takes a single node, and is left out without an objective for it", async () => {
+    const actors = [
+      { name: "ops", at: "3m", do: [{ upgrade: { nodes: { centre: "a" }, duration: "30s" } }] },
+    ];
+    const placesWith = async (objective: object) => {
+      const { version } = await openedOf(specOf(PODS, { actors, objectives: [objective] }), false);
+      return stepFamilies(version).map(({ family }) => ["a-w-0", "a-w-1", "b-w-0"].map(family.placeOf));
+    };
+    expect(await placesWith(rto(WEB, { under: undefined }))).toEqual([
+      ["node a-w-0", "node a-w-1", undefined],
+    ]);
+    expect(await placesWith(rto(WEB))).toEqual([]);
   });
 });
 

@@ -7,6 +7,7 @@ import {
 } from "../../src/capacity/plan-requirements.js";
 import { poolPlacement } from "../../src/capacity/pool-placement.js";
 import type { Model } from "../../src/cluster/model/model.js";
+import type { Version } from "../../src/experiments/input/derived-scenario.js";
 import type { Survival } from "../../src/outages/survivals.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
@@ -147,19 +148,10 @@ describe("a failure with random times", () => {
     ...fixed,
     failures: fixed.failures.map((one) => ({ ...one, occurrence: partly({}) })),
   };
-  const hasGap = (model: Model, objectives: Partly<Objective>[]) =>
-    lacksFixedTimes(partly({ compiled: { model }, objectives }));
+  const versions = [fixed, random].map((model) => partly<Version>({ compiled: { model }, objectives: [] }));
 
-  it("cannot be challenged", () => {
-    expect([fixed, random].map(canChallenge)).toEqual([true, false]);
-  });
-
-  it("leaves a gap in the challenge if something is required of every run", () => {
-    expect(hasGap(random, [{}, { runsFraction: 1 }])).toBe(true);
-    expect(hasGap({ ...random, requirements: partly<NonNullable<Model["requirements"]>>({}) }, [])).toBe(
-      true,
-    );
-    expect(hasGap(random, [{ runsFraction: 0.9 }])).toBe(false);
-    expect(hasGap(fixed, [{ runsFraction: 1 }])).toBe(false);
+  it("cannot be challenged, which leaves a gap", () => {
+    expect(versions.map(canChallenge)).toEqual([true, false]);
+    expect(versions.map(lacksFixedTimes)).toEqual([false, true]);
   });
 });

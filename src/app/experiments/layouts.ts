@@ -13,7 +13,7 @@ import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import { VERSION } from "../../base/version.js";
-import type { ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type {
   Experiment,
   ExperimentKind,
@@ -43,7 +43,7 @@ import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
 import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { combined, withDoubts } from "../../outages/judgement/judge.js";
+import { combined, fails, withDoubts } from "../../outages/judgement/judge.js";
 import { inputReasons, RUN_ERROR, stoppedDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
@@ -81,6 +81,8 @@ interface Layout {
   /** Set without `--objectives`. The objectives then guide the choice, but not the exit code or the tables. */
   readonly isAdvisory?: true;
   readonly policyFile: string | undefined;
+  /** Set if `seatrial run` would have several of its failures in one run. */
+  readonly combinesFailures?: true;
   /** Older shards lack it. */
   readonly unmodelled?: readonly Unmodelled[];
   /** The sentence about its unchanged placeholders, if it has any. */
@@ -142,12 +144,12 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       ]),
       [...inputReasons([...unmodelled.values()]), ...(hasError ? [RUN_ERROR] : stoppedDoubts(omission))],
     );
+    // That can only flatter a layout that is judged.
+    const isSplit = !fails(judgement) && setup.layouts.some((one) => one.combinesFailures && !one.isAdvisory);
+    const gap = omission ?? (isSplit ? { kind: "splitFailures" } : undefined);
     const caveats = setup.layouts.flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
-      ...withLabel(
-        withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]),
-        omission,
-      ),
+      ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]), gap),
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
     const details: LayoutsDetails = { kind: "Layouts", answer, view };
@@ -220,6 +222,7 @@ export async function openLayoutsExperiment(
       ...(options.objectives !== true && { isAdvisory: true }),
       context: { ...objectiveContext(scenario.model), separateFailures: [] },
       policyFile: scenario.policies[0]?.file,
+      ...(combinesFailures(scenario.model) && { combinesFailures: true }),
       unmodelled: scenario.unmodelled ?? [],
       placeholders: placeholderSentences(scenario.assumptions)[0],
     });
@@ -286,6 +289,10 @@ export async function openLayoutsExperiment(
       return { layouts, variants, assessed: [...assessed] };
     },
   };
+}
+
+function combinesFailures({ failures }: Model): boolean {
+  return failures.length > 1 && failures.some(({ separateRuns }) => !separateRuns);
 }
 
 function checkLayouts(files: readonly string[], scenarios: readonly ScenarioModel[]): void {

@@ -54,7 +54,8 @@ async function prepareFiles(
 
 export function designVerdict(plan: DesignPlan): Headline {
   const label = designStatus(plan);
-  return { ...verdictOf(label.status, designAnswer(plan).verdict), ...label };
+  const { verdict, warnings } = designAnswer(plan);
+  return { ...verdictOf(label.status, [...verdict, ...warnings]), ...label };
 }
 
 /** The content of `plan.json`. */

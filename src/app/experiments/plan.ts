@@ -58,8 +58,12 @@ export function writePlanFiles(
 }
 
 export function planVerdict(plan: CapacityPlan): Headline {
-  const { status, label, challenged, verdict } = planAnswer(plan);
-  return { ...verdictOf(status, verdict), ...(label !== undefined && { label }), challenged };
+  const { status, label, challenged, verdict, warnings } = planAnswer(plan);
+  return {
+    ...verdictOf(status, [...verdict, ...warnings]),
+    ...(label !== undefined && { label }),
+    challenged,
+  };
 }
 
 /** The content of `plan.json`. */

@@ -57,7 +57,7 @@ export async function assessVariants(
           outcomeJson: outcomeJsonOf(run, facts),
         }),
       );
-      return { ...found, ...one, chosenRuns };
+      return { ...found, variant: one.variant, chosenRuns };
     },
   );
   return [...assessed.values()];

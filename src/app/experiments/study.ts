@@ -73,7 +73,7 @@ import {
 } from "./study-challenges.js";
 import { withStandardFailures } from "./study-failures.js";
 import { hasRequirements, type JudgedHead, outcomeJsonOf, variantRequirements } from "./study-judgement.js";
-import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
+import { isChallengeDeclined, summariseStudy, type UnchallengedVariant } from "./summarise-study.js";
 import { witnessFiles } from "./witness-files.js";
 
 interface Setup extends TunedStudy {
@@ -82,6 +82,8 @@ interface Setup extends TunedStudy {
   /** The file of each policy that has one. */
   readonly filesOfPolicies?: readonly (string | undefined)[];
   readonly challenged?: readonly ChallengedVariant[];
+  /** Whether a placement can change the answer. It is unknown when shards are merged. */
+  readonly isAssessed?: boolean;
 }
 
 const NOT_RUN: Tuning = { outcome: "notRun" };
@@ -102,7 +104,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
       unchallenged,
     } = summariseStudy(head, ended, setup.challenged, setup.refuted ?? []);
     const evidence = joinedVariants(head, challenged, choice.chosen);
-    const omission = omissionOf(head, setup, unchallenged.length > 0) ?? evidence?.omission;
+    const omission = omissionOf(head, setup, unchallenged) ?? evidence?.omission;
     // With `--each-failure`, each variant that lacks its challenge has a doubt of its own.
     const stopped =
       head.eachFailure || ended.some(({ status }) => status === "failed") ? [] : stoppedDoubts(omission);
@@ -212,9 +214,16 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
   },
 };
 
-function omissionOf(head: StudyHead, { file }: Setup, lacksSome: boolean): Omission | undefined {
+function omissionOf(
+  head: StudyHead,
+  { isAssessed }: Setup,
+  unchallenged: readonly UnchallengedVariant[],
+): Omission | undefined {
   if (isChallengeDeclined(head)) return { kind: "declined" };
-  return lacksSome ? { kind: file === undefined ? "notStored" : "stopped" } : undefined;
+  // Shards do not say whether they had anything to challenge, but their runs do.
+  if (isAssessed === undefined)
+    return unchallenged.some(({ mayHaveFailed }) => mayHaveFailed) ? { kind: "notStored" } : undefined;
+  return isAssessed && unchallenged.length > 0 ? { kind: "stopped" } : undefined;
 }
 
 export async function openStudyExperiment(
@@ -254,7 +263,13 @@ export async function openStudyExperiment(
     ...caveatsOf(opened),
     inputs,
   };
-  const setup = { file, filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file) };
+  const isAssessed =
+    isJudged(plan) && (opened.hasFailures || opened.hasActors) && options.challenge !== false;
+  const setup = {
+    file,
+    isAssessed,
+    filesOfPolicies: compiledVariant(0).policies.map((policy) => policy.file),
+  };
   const runPlan = studyRunPlan(opened);
   const extended: ExtendStudy = async (variants, rounds) => {
     if (!eachFailure) return { head, plan: runPlan };
@@ -265,7 +280,6 @@ export async function openStudyExperiment(
       plan: studyRunPlan(longer),
     };
   };
-  const isAssessed = isJudged(plan) && opened.hasFailures && options.challenge !== false;
   return {
     kind: STUDY,
     head,

@@ -38,6 +38,8 @@ import {
 
 type JudgedRun = ChallengedVariant["chosenRuns"][number];
 
+export type UnchallengedVariant = VariantPolicy & { readonly mayHaveFailed: boolean };
+
 const NO_OUTCOME =
   "some runs were stored by an earlier version, so the verdict covers only the bounds of the objectives; run them again to check for lost data and lasting outages";
 
@@ -57,7 +59,7 @@ export function summariseStudy(
   readonly warnings: readonly string[];
   /** The variants that pass their own runs, by whether `available` has them. */
   readonly challenged: readonly ChallengedVariant[];
-  readonly unchallenged: readonly VariantPolicy[];
+  readonly unchallenged: readonly UnchallengedVariant[];
 } {
   const summariser = new StudySummariser(plan);
   const warnings = new Set<string>();
@@ -71,7 +73,7 @@ export function summariseStudy(
   const withErrors = new Set<string>();
   const challenges = groupedBy(available, ({ variant }) => variant);
   const challenged: ChallengedVariant[] = [];
-  const unchallenged: VariantPolicy[] = [];
+  const unchallenged: UnchallengedVariant[] = [];
   let ofVariant: (VariantRun & StudyRun)[] = [];
   for (const [index, run] of ended.entries()) {
     const { variant, policyIndex, replication } = run;
@@ -102,10 +104,10 @@ export function summariseStudy(
         );
       };
       let judgement = judged();
-      if (hasBounds(plan, variant) && !fails(judgement) && ofVariant.some(mayHaveFailed)) {
+      if (hasBounds(plan, variant) && !fails(judgement)) {
         const challenge = challenges.get(variant)?.find(isOwn);
         if (challenge === undefined) {
-          unchallenged.push({ variant, policy });
+          unchallenged.push({ variant, policy, mayHaveFailed: ofVariant.some(mayHaveFailed) });
           if (plan.eachFailure !== undefined && !isChallengeDeclined(plan))
             judgement = withDoubts(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
         } else {

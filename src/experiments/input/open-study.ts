@@ -45,6 +45,7 @@ export interface OpenedStudy {
   readonly warnings: readonly string[];
   /** Whether any variant has a failure. */
   readonly hasFailures: boolean;
+  readonly hasActors: boolean;
   /** What is not simulated in any of the variants. */
   readonly unmodelled: readonly Unmodelled[];
 }
@@ -60,6 +61,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     first,
     contexts = [],
     hasFailures = false,
+    hasActors = false,
   } = await checkStudy(scenarioFile(written, from), options, from);
   stopOnErrors(problems);
   if (study === undefined || first === undefined) {
@@ -107,6 +109,7 @@ export async function openStudyFile(written: string, options: ScenarioOptions): 
     policies,
     files,
     hasFailures,
+    hasActors,
     warnings: problems.list().map(formatProblem),
     unmodelled: problems.unmodelled(),
   };
@@ -121,7 +124,12 @@ export async function checkStudy(
   options: ScenarioOptions,
   from: FileSource,
 ): Promise<
-  ReadStudy & Pick<StudyPlan, "contexts"> & { readonly first?: ScenarioModel; readonly hasFailures?: boolean }
+  ReadStudy &
+    Pick<StudyPlan, "contexts"> & {
+      readonly first?: ScenarioModel;
+      readonly hasFailures?: boolean;
+      readonly hasActors?: boolean;
+    }
 > {
   const read = await readStudy(file, from);
   const { study, policies, problems } = read;
@@ -129,6 +137,7 @@ export async function checkStudy(
   const own = optionsOf(study, options);
   const once = new UniqueProblems(problems);
   let first: ScenarioModel | undefined;
+  let hasActors = false;
   let hasFailures = options.eachFailure === true;
   const contexts: ObjectiveContext[] = [];
   const namesFailures = study.written.spec.objectives?.some(({ under }) => under !== undefined) === true;
@@ -137,6 +146,7 @@ export async function checkStudy(
     const found = new Problems();
     const compiled = compileVariant(study, variant, policies, own, from, found);
     if (variant === 0) first = compiled;
+    hasActors ||= (compiled?.model.actors.length ?? 0) > 0;
     hasFailures ||= (compiled?.model.failures.length ?? 0) > 0;
     contexts.push(compiled ? objectiveContext(compiled.model, namesFailures ? undefined : []) : NO_CONTEXT);
     const parsed =
@@ -144,7 +154,7 @@ export async function checkStudy(
     if (parsed) await checkPolicyFiles(compiled, parsed, found, loaded);
     for (const problem of found.list()) once.add(relocateToStudy(study, settings.settings, problem));
   }
-  return first === undefined ? read : { ...read, first, contexts, hasFailures };
+  return first === undefined ? read : { ...read, first, contexts, hasFailures, hasActors };
 }
 
 /** Opens one variant as a scenario of its own. */

@@ -36,6 +36,7 @@ export function outcomesOf(
       ...(ofSteps?.rows.flatMap(rowDoubts) ?? []),
       ...doubtsIn(all, undefined, sources),
       ...lossesWithoutFailure(dataLosses(all), sources),
+      ...(sources.placements ? placementDoubts(sources.placements, policy, undefined, verdicts) : []),
     ]);
     const harms = harmsIn(all.map(withoutStepRows), undefined, sources);
     return withVerdicts(

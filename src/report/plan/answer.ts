@@ -66,8 +66,7 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
     isConfirmed && setAside.length > 0
       ? ` That leaves out the missed ${setAside.length === 1 ? "objective" : "objectives"}.`
       : "";
-  const unchallenged =
-    confirmation !== undefined && plan.omission ? ` ${omissionSentence(plan.omission)}` : "";
+  const unchallenged = plan.omission && plan.isFeasible ? ` ${omissionSentence(plan.omission)}` : "";
   const check: Note = {
     text: (confirmation ?? NOT_SIMULATED) + exception + unchallenged + headroomText(plan),
     health: isConfirmed && exception + unchallenged === "" ? "ok" : "degraded",

@@ -20,10 +20,12 @@ export function withLabel<Result extends Answer>(answer: Result, omission: Omiss
 }
 
 export function omissionSentence(omission: Omission): string {
+  if (omission.kind === "splitFailures")
+    return "Each failure was tried alone, whereas seatrial run combines those without separateRuns.";
   return `Not challenged on other placements of the pods, because ${causeOf(omission)}.`;
 }
 
-function causeOf(omission: Omission): string {
+function causeOf(omission: Exclude<Omission, { kind: "splitFailures" }>): string {
   switch (omission.kind) {
     case "declined":
       return "of --no-challenge";
@@ -38,7 +40,7 @@ function causeOf(omission: Omission): string {
     case "stopped":
       return "the runs did not finish";
     case "randomTimes":
-      return "the failures have random times; add --each-failure";
+      return "a failure has random times; add --each-failure";
     case "policyError":
       return `${omission.policy} failed on one of them: ${omission.error.replace(/^\w*Error: |\.$/g, "")}`;
     default:
