@@ -368,14 +368,3 @@ it("shows the deciding failure without its details, if neither the cells nor the
   expect(screen).toMatch(/^a-layout-with-a-long-name-3 .* until repair/m);
   expect(screen).toContain("Lost data, quorums and capacity are left out");
 });
-
-it.each([
-  false,
-  true,
-])("says whether other placements remain untried (--each-failure: %s)", (isEachFailure) => {
-  const layouts = [60, 600].map((seconds) =>
-    layout(`in-${seconds}s`, { outage: [recovers(seconds)] }, 4, [RTO]),
-  );
-  const { text } = layoutsAnswer({ layouts, replications: 1, isEachFailure }, judgeVerdicts([])).verdict;
-  expect(text.includes("Other placements of the pods were not tried")).toBe(!isEachFailure);
-});

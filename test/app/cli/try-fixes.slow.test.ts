@@ -82,6 +82,11 @@ function editedByHand(files: Files, edits: readonly FieldEdit[]): Files {
   );
 }
 
+/** A change that leaves a miss is challenged only under the failures that it seems to help, so its searched rows differ. */
+function figuresOf(table: unknown): unknown {
+  return JSON.parse(JSON.stringify(table, (key, value) => (key === "isSearched" ? undefined : value)));
+}
+
 describe("an improvement that is applied by hand", () => {
   it.each<[Name, string[]]>([
     ["MASKED", ["nodeMonitorGracePeriod 50s -> 25s", "entryFailover 50s -> 20s"]],
@@ -97,7 +102,7 @@ describe("an improvement that is applied by hand", () => {
     expect(helpful.flatMap(({ changes }) => changes)).toEqual(expect.arrayContaining(expected));
     for (const { changes, edits, recovery, missed } of helpful) {
       const again = await run(`${name}-edited`, editedByHand(SCENARIOS[name], edits));
-      expect(again.recovery, changes.join()).toEqual(recovery);
+      expect(figuresOf(again.recovery), changes.join()).toEqual(figuresOf(recovery));
       expect(again.code, changes.join()).toBe(missed > 0 ? 1 : 0);
     }
   });

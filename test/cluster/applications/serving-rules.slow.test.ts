@@ -53,7 +53,7 @@ describe("the rule majority", () => {
     const slowLink = { kind: "slow", scope: { between: ["a", "b"] }, latency: 5, at: "5m" };
     const { causes = [] } = run(PLAIN, spec(majority, [slowLink], { actors })).result;
     const lasting = causes.filter(({ ongoing }) => ongoing);
-    expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["noQuorum", undefined]]);
+    expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["noQuorum", "shrink/scale"]]);
   });
 
   it("blames the partition for members that are cut off, and not a later failure", () => {

@@ -1,0 +1,11 @@
+apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: six }
+spec:
+  extends: ../../common/three-zones.yaml
+  workload:
+    overrides: [{ of: deployment/default/web, replicas: 6 }]
+  failures:
+    - { name: a-lost, kind: power, scope: { zone: a }, at: 2m }
+    - { name: b-lost, kind: power, scope: { zone: b }, at: 3m }
+  objectives: [{ metric: rto, of: deployment/default/web, atMost: 9m, over: worst }]
