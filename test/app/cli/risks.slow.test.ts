@@ -36,8 +36,8 @@ describe("a comparison of layouts", () => {
       /^WARN Choose placed.* With placed, after .* placement of lucky and placed\./,
     );
     expect(code).toBe(0);
-    expect(workspace.read("whole/recovery.csv")).toMatch(/^placed,.*,true$/m);
-    expect(workspace.read("whole/recovery.csv")).not.toMatch(/^lucky,.*,true$/m);
+    expect(workspace.read("whole/recovery.csv")).toMatch(/^placed,.*,true,$/m);
+    expect(workspace.read("whole/recovery.csv")).not.toMatch(/^lucky,.*,true,$/m);
     expect(stdout).toMatch(/^ {2}placement +at risk/m);
     const [witness = ""] = /whole\/risks\/placed\S+/.exec(stdout) ?? [];
     expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
@@ -70,7 +70,7 @@ describe("a comparison of layouts", () => {
       "own",
     );
     expect(prose(stdout)).toMatch(/^WARN Choose apart.* With apart, after .* placement of soft and apart\./);
-    expect(prose(stdout)).not.toContain("were not tried");
+    expect(prose(stdout)).not.toContain("Not challenged");
     expect(code).toBe(1);
     const [witness = ""] = /own\/risks\/apart\S+/.exec(stdout) ?? [];
     expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
@@ -91,7 +91,9 @@ describe("a comparison of layouts", () => {
 
   it("says that it tried no other placements for a failure with random times", async () => {
     const text = await compareWith({ timeToFailure: { uniform: { min: "3m", max: "4m" } } });
-    expect(text).toContain("Other placements of the pods were not tried");
+    expect(text).toContain(
+      "Not challenged on other placements of the pods, because a failure has random times",
+    );
   });
 
   it("does not say that an objective is met if its Service was down before one of the failures", async () => {
@@ -102,9 +104,12 @@ describe("a comparison of layouts", () => {
 });
 
 describe("a scenario whose own runs are lucky", () => {
-  it.each(["run", "compare"])("refuses --fail-on-risk in %s without --each-failure", async (command) => {
-    const { code, stderr } = await workspace.inProcess(command, lucky, "--fail-on-risk");
-    expect([code, stderr]).toEqual([2, expect.stringContaining("expected --each-failure")]);
+  it.each(["run", "compare"])("refuses --fail-on-risk in %s without the challenge", async (command) => {
+    const { code, stderr } = await workspace.inProcess(command, lucky, "--fail-on-risk", "--no-challenge");
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining("cannot be used with option '--fail-on-risk'"),
+    ]);
   });
 
   it("keeps the chosen run out of means and replays, and credits no change with luck", async () => {

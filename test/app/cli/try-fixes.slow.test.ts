@@ -82,9 +82,11 @@ function editedByHand(files: Files, edits: readonly FieldEdit[]): Files {
   );
 }
 
-/** A change that leaves a miss is challenged only under the failures that it seems to help, so its searched rows differ. */
+/** A change that leaves a miss is challenged only under the failures that it seems to help, so it can lack a risk. */
 function figuresOf(table: unknown): unknown {
-  return JSON.parse(JSON.stringify(table, (key, value) => (key === "isSearched" ? undefined : value)));
+  return JSON.parse(
+    JSON.stringify(table, (key, value) => (["isSearched", "atRisk"].includes(key) ? undefined : value)),
+  );
 }
 
 describe("an improvement that is applied by hand", () => {
