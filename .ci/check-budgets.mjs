@@ -9,12 +9,13 @@
 import { readFileSync } from "node:fs";
 
 const BUDGETS = {
-  answers: { total: 3_600, file: 3_600 },
+  answers: { total: 1_500, file: 1_000 },
   quick: { total: 5_000, file: 450 },
   slow: { total: 25_000, file: 1_100 },
 };
 const OWN_BUDGETS = {
   "test/docs/commands.slow.test.ts": 3_200,
+  "test/laws/same-judgement.slow.test.ts": 3_200,
   "test/app/web/page.slow.test.ts": 2_200,
   "test/check/repository/fixes/at-source.slow.test.ts": 1_500,
 };

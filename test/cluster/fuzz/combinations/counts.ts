@@ -89,6 +89,12 @@ const CLAIMS: readonly Claim[] = [
     /(\d+) more of the (\d+) Services lost/,
     ([more = 0, all], _, { run }) => more + 1 === harmed(run) && all === run.requests?.length,
   ],
+  [
+    /(\d+) later steps? caused an outage/,
+    ([later = 0], _, { run }) =>
+      later + 1 ===
+      new Set(run.failures.flatMap(({ kind, failure }) => (kind === "step" ? failure : []))).size,
+  ],
   [/(\d+) failures occurred/, ([count], _, { run }) => count === injected(run)],
   [/(?:under|after) (\d+) failures/, ([count = 0], _, { run }) => count > 1 && count <= injected(run)],
   [
