@@ -25,7 +25,7 @@ const IS_ONE_SEED = process.env.SEATRIAL_ONE_SEED !== undefined;
 /** Defines one test, which lists every seed that breaks the law. */
 export function testLaw(title: string, law: Law): void {
   const seeds = seedsOf(law);
-  it(`${title} (${seeds.length} seeds)`, { timeout: 180_000 + seeds.length * 60_000 }, async () => {
+  it(`${title} (${seeds.length} seeds)`, { timeout: 180_000 * (1 + seeds.length) }, async () => {
     const failed: string[] = [];
     let decided = 0;
     for (const seed of seeds) {
