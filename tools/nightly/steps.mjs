@@ -25,13 +25,13 @@ const tests = (env, ...files) => ({
 export function nightlySteps(seed) {
   const differential = (...files) => tests({ SEATRIAL_DIFFERENTIAL_RUNS: "20" }, ...files);
   const check = (...files) => tests({ SEATRIAL_SEED: seed, SEATRIAL_CHECK_SEEDS: "40" }, ...files);
-  const laws = (partCount, files) =>
+  const laws = (partCount, files, seedCount = LAW_SEEDS) =>
     Object.assign(
       {},
       ...files.map((file) =>
         parts(
           `laws/${basename(file)}`,
-          { count: partCount, size: LAW_SEEDS / partCount, firstSeed: Number(seed) },
+          { count: partCount, size: seedCount / partCount, firstSeed: Number(seed) },
           (first, size) => tests({ SEATRIAL_CASES: size, SEATRIAL_SEED: first }, `${file}.slow`),
         ),
       ),
@@ -89,9 +89,10 @@ export function nightlySteps(seed) {
       "laws/confirmed-plans",
       "laws/harm-is-no-gain",
       "laws/longer-run",
-      "laws/same-judgement",
       "laws/same-judgement-plans",
     ]),
+    // A seed has seven challenges, and takes about a minute.
+    ...laws(2, ["laws/same-judgement"], 24),
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
