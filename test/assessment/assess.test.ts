@@ -1,6 +1,7 @@
 /** Two pods that are spread over nodes only. With this seed, the scenario's own runs have them in different centres. */
 
 import { describe, expect, it } from "vitest";
+import { runReport } from "../../src/app/experiments/scenario.js";
 import { assess } from "../../src/assessment/assess.js";
 import { joinedFindings } from "../../src/assessment/candidates.js";
 import { policyErrorOf } from "../../src/assessment/policy-errors.js";
@@ -86,7 +87,9 @@ describe("a run with the file's own failures", () => {
   });
 
   it("is not challenged as a single replication", async () => {
-    const { answer } = await resultOf(luckyWith({}), { replication: 0 });
+    const details = await resultOf(luckyWith({}), { replication: 0 });
+    const { answer } = details;
+    expect(runReport(details).verdict.detail).toContain("Not challenged");
     expect([answer.verdict.challenged, answer.placements]).toEqual([false, undefined]);
     expect(answer.verdict.text).toContain("because this is a single replication");
   });

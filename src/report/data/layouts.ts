@@ -89,8 +89,8 @@ export function layoutsReport({ answer, view }: LayoutsDetails): LayoutsReport {
   return {
     kind: "layouts",
     name: "layouts",
-    verdict: verdictOf({ verdict, question: "Which layout should I choose?" }, numbersOf(ranking)),
-    findings: rest,
+    verdict: verdictOf({ ...answer, verdict, question: "Which layout should I choose?" }, numbersOf(ranking)),
+    findings: rest.filter((text) => text !== answer.unchallenged),
     risks: riskNotes(answer),
     text: [
       ...rest,

@@ -102,7 +102,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
   );
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
   const { sentences, reasons, notes } = summary.opening;
-  const caveats = unmodelledSentences(summary.unmodelled ?? []);
+  const caveats = unmodelledSentences(summary.unmodelled ?? []).concat(summary.unchallenged ?? []);
   const { incident, findings } = unstated(summary);
   const courses = coursesOf(summary.recovery?.failures ?? []);
   return {

@@ -5,10 +5,13 @@ import type { LargeNumber, VerdictData } from "./report.js";
 
 /** The verdict of any experiment. */
 export function verdictOf(
-  { verdict: { status, label: own, headline, detail }, question }: Pick<Answer, "verdict" | "question">,
+  { verdict, question, unchallenged }: Pick<Answer, "verdict" | "question" | "unchallenged">,
   numbers: readonly LargeNumber[],
   assumptions: readonly Assumption[] = [],
 ): VerdictData {
+  const { status, label: own, headline, detail, sentences } = verdict;
+  // A verdict that was shortened to its opening must still say that it was not challenged.
+  const omitted = unchallenged === undefined || sentences.includes(unchallenged) ? [] : [unchallenged];
   const sorted = assumptions.toSorted((a, b) => Number(b.isKey ?? false) - Number(a.isKey ?? false));
   // A bare PASS would seem to contradict a headline about failed requests.
   const label = own ?? (status === "pass" ? "OBJECTIVES MET" : undefined);
@@ -17,7 +20,7 @@ export function verdictOf(
     ...(label && { label }),
     question,
     headline,
-    detail: [detail, ...placeholderSentences(assumptions)].join(" ").trim(),
+    detail: [detail, ...omitted, ...placeholderSentences(assumptions)].join(" ").trim(),
     numbers,
     assumptions: sorted.map((one) => `${one.text} (${placeText(one)})`),
   };
