@@ -82,7 +82,8 @@ export async function assess(
   const isOneOfSeveral = subject.compiled.policies.length > 1;
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   try {
-    const options = { ...runner, ...DEPTHS[depth], known, ...(onProgress && { onProgress }) };
+    const triesFixes = opened.options.tryFixes === true;
+    const options = { ...runner, ...DEPTHS[depth], triesFixes, known, ...(onProgress && { onProgress }) };
     const challenge = await challengePlacements(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;

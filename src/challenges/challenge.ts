@@ -3,7 +3,7 @@
  *
  * It samples many placements with the scheduler alone, as built and after the events that move pods (placement/sampling).
  * It then simulates those that differ in what a failure takes (search.ts). A miss is reported only with a scenario that
- * repeats it (witness.ts), and with the change that removes it (fixes.ts). The result depends only on the files.
+ * repeats it (witness.ts), and with a change that may remove it (fixes.ts). The result depends only on the files.
  */
 
 import { present } from "../base/assert.js";
@@ -18,7 +18,7 @@ import type { Objective } from "../scenario/objectives.js";
 import { unlessStopped } from "./errors.js";
 import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
-import { findFixes } from "./fixes.js";
+import { findFixes, suggestFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
 import { FamilySearch, type Finding, familiesToTry, runPass } from "./search.js";
 import { stepFamilies } from "./step-families.js";
@@ -29,6 +29,8 @@ export interface ChallengeOptions extends TrialOptions {
   /** Without it, every failure is challenged. */
   readonly isWanted?: (failure: FailureModel) => boolean;
   readonly skipsFixes?: boolean;
+  /** Without it, the fix of a risk is the first remedy that applies, and is not simulated. */
+  readonly triesFixes?: boolean;
   readonly skipsHistory?: boolean;
   /** If set, an objective that one subject misses under one failure is searched for no other. */
   readonly skipsMissedObjectives?: boolean;
@@ -93,8 +95,9 @@ async function challengeFamilies(
   trials: Trials,
   policy: string,
   witnessFiles: Set<string>,
-  { skipsFixes, skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives }: ChallengeOptions,
+  options: ChallengeOptions,
 ): Promise<Part> {
+  const { skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives } = options;
   const { objectives } = trials.original;
   // Otherwise it would depend on the runs of this process whether the baselines are known.
   const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
@@ -159,13 +162,10 @@ async function challengeFamilies(
       });
       break;
     }
-  const fixes = await findFixes(
-    skipsFixes ? [] : risks.map(({ of }) => of),
-    findings,
-    searches,
-    trials,
-    files,
-  );
+  const unfixed = options.skipsFixes ? [] : risks.map(({ of }) => of);
+  const fixes = options.triesFixes
+    ? await findFixes(unfixed, findings, searches, trials, files)
+    : await suggestFixes(unfixed, findings, trials, files);
 
   const chosenRuns: ChosenRun[] = [];
   for (const finding of skipsChosenRuns ? [] : findings) {

@@ -2,7 +2,8 @@
  * Finds the change that removes each risk. A change counts only if the same search finds no miss for that subject on the
  * changed files, and if no failure of a place then misses an objective that it met before.
  *
- * Sampling is the expensive part, so each attempt tries the next change of every subject at once.
+ * Sampling is the expensive part, so each attempt tries the next change of every subject at once. The search can still take
+ * longer than the rest of a command, so only `--try-fixes` asks for it. Otherwise its first change is named, untested.
  */
 
 import { groupedBy } from "../base/units/lists.js";
@@ -82,16 +83,44 @@ export async function findFixes(
   for (const { of, kept, left } of cases) {
     if (left.length > 0 && !(await helpsToSwitchBack(of, left, withChanges(allKept()).edited(), trials)))
       continue;
-    fixes.set(of, {
-      changes: [...kept.map(({ summary }) => summary), ...(left.length > 0 ? [SWITCH_BACK] : [])],
-      edits: withChanges(kept).fieldEdits(),
-      caveats: [...new Set(kept.flatMap(({ caveats }) => caveats))],
-    });
+    fixes.set(of, fixOf([...kept, ...(left.length > 0 ? [SWITCH_BACK] : [])], original, true));
   }
   return fixes;
 }
 
-const SWITCH_BACK = "move the primary and its standbys back after each failover or upgrade";
+/** Returns the change that {@link findFixes} would try first for each subject. */
+export async function suggestFixes(
+  subjects: readonly string[],
+  findings: readonly Finding[],
+  trials: Pick<Trials, "credited">,
+  opened: OpenedScenario,
+): Promise<Map<string, RiskFix>> {
+  const fixes = new Map<string, RiskFix>();
+  if (subjects.length === 0) return fixes;
+  const files = new EditedFiles(opened);
+  for (const of of subjects) {
+    const own = blamedOn(of, findings);
+    const first = await proposalsFor(of, own, files, trials).next();
+    if (!first.done) fixes.set(of, fixOf([first.value], files, false));
+    else if (areAboutRoles(of, own)) fixes.set(of, fixOf([SWITCH_BACK], files, false));
+  }
+  return fixes;
+}
+
+const SWITCH_BACK: Change = {
+  summary: "move the primary and its standbys back after each failover or upgrade",
+  edits: [],
+  caveats: [],
+};
+
+function fixOf(changes: readonly Change[], files: EditedFiles, simulated: boolean): RiskFix {
+  return {
+    changes: changes.map(({ summary }) => summary),
+    edits: files.with(changes.flatMap(({ edits }) => edits)).fieldEdits(),
+    caveats: [...new Set(changes.flatMap(({ caveats }) => caveats))],
+    simulated,
+  };
+}
 
 function blamedOn(of: string, findings: readonly Finding[]): Finding[] {
   return findings.filter(({ culprits }) => culprits.some((one) => one.of === of));
@@ -214,15 +243,20 @@ async function helpsToSwitchBack(
   files: OpenedScenario,
   trials: Trials,
 ): Promise<boolean> {
-  const isAboutRoles = ({ placement, culprits }: Finding): boolean =>
-    placement.history !== "new" &&
-    culprits.some((one) => one.of === of && ["primary", "standby", "syncCopies"].includes(one.kind));
-  if (!left.every(isAboutRoles)) return false;
+  if (!areAboutRoles(of, left)) return false;
   const restored = left.map(({ failure, placement }) => ({
     failure,
     placement: { ...placement, clusters: placement.clusters.map((one) => ({ ...one, roles: [] })) },
   }));
   return (await trials.run(files, restored)).every(({ misses }) => misses.length === 0);
+}
+
+function areAboutRoles(of: string, findings: readonly Finding[]): boolean {
+  return findings.every(
+    ({ placement, culprits }) =>
+      placement.history !== "new" &&
+      culprits.some((one) => one.of === of && ["primary", "standby", "syncCopies"].includes(one.kind)),
+  );
 }
 
 async function unlessInvalid<Result>(work: () => Promise<Result>): Promise<Result | undefined> {

@@ -66,7 +66,7 @@ export interface Risk {
   readonly misses: readonly Miss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
   readonly witness: { readonly file: string; readonly fields: ScenarioFields };
-  /** It is null if no change that was simulated removes all misses. */
+  /** It is null if no remedy applies or, with `--try-fixes`, if none removes all misses. */
   readonly fix: RiskFix | null;
 }
 
@@ -82,6 +82,8 @@ export interface RiskFix {
   }[];
   /** What the simulation cannot tell, in full sentences. */
   readonly caveats: readonly string[];
+  /** False without `--try-fixes`: it is then only something to try. Older shards lack it, and simulated every fix. */
+  readonly simulated?: boolean;
 }
 
 export interface PlacementFindings {

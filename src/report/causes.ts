@@ -72,7 +72,7 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   /** A full sentence. It is "" if the cause does not matter or has no known remedy. */
   readonly remedy: string;
   /** Set if the fix of a risk takes the place of the remedy. */
-  readonly hasSimulatedFix?: true;
+  readonly hasSimulatedFix?: boolean;
 }
 
 type Run = Pick<Replication, "replication" | "causes" | "conditions"> & Partial<Pick<Replication, "facts">>;

@@ -71,7 +71,7 @@ export function sampledText(findings: ReportedFindings | undefined): string {
   return findings?.samples ? `Sampled placements: ${findings.samples}.` : "";
 }
 
-/** Whether a store lost its data by a placement of a new cluster, for which a fix was simulated. */
+/** Whether a store lost its data by a placement of a new cluster, whose risk names a fix. */
 export function fixesLoss(
   findings: ReportedFindings | undefined,
   store: string | undefined,
@@ -92,8 +92,15 @@ export interface RiskGroup {
   readonly fix: string;
 }
 
-/** Risks with one remedy form one group. `namesPolicy` is set in a comparison of policies. */
-export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): RiskGroup[] {
+/**
+ * Risks with one remedy form one group. `namesPolicy` is set in a comparison of policies, and `hasTryFixes` if the command
+ * accepts `--try-fixes`.
+ */
+export function riskGroups(
+  all: readonly ReportedRisk[],
+  namesPolicy = false,
+  hasTryFixes = false,
+): RiskGroup[] {
   const groups = groupedBy(
     all,
     ({ candidate, policy, of, fix }) => `${candidate ?? policy} ${fix?.changes ?? of}`,
@@ -112,16 +119,16 @@ export function riskGroups(all: readonly ReportedRisk[], namesPolicy = false): R
     return {
       risks: [first, ...others],
       sentence: `${capitalised(clause)}${alike}.`,
-      fix: fixSentence(first, others),
+      fix: fixSentence(first, others, hasTryFixes),
     };
   });
 }
 
-function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[]): string {
+function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTryFixes: boolean): string {
   const names = namesOf([first, ...others]);
   const hint = first.kind === "pending" ? ` ${PENDING_HINT}` : "";
   if (first.fix === null)
-    return `No change that was simulated removes ${first.of === "cluster" ? "this risk" : `the risk of ${names}`}.${hint}`;
+    return `No change was found that removes ${first.of === "cluster" ? "this risk" : `the risk of ${names}`}.${hint}`;
   const lines = [
     ...new Set(
       [first, ...others]
@@ -129,7 +136,9 @@ function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[]): stri
         .map(({ file, line }) => `${file}:${line}`),
     ),
   ];
-  return `Fix for ${names}: ${first.fix.changes.join("; ")}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}.`;
+  const change = `${first.fix.changes.join("; ")}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}`;
+  if (first.fix.simulated !== false) return `Fix for ${names}: ${change}.`;
+  return `Try for ${names}: ${change}.${hasTryFixes ? " --try-fixes tests it." : ""}${hint}`;
 }
 
 function namesOf(risks: readonly ReportedRisk[]): string {

@@ -53,7 +53,7 @@ function planPool(nodes: number, ...flags: string[]) {
 describe("the risks of a plan", () => {
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);
-    expect(stdout).toMatch(/^2 nodes in a\/app are enough only with the fix for web\./);
+    expect(stdout).toMatch(/^2 nodes in a\/app are enough only on some placements of web\./);
     expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
     expect(JSON.parse(workspace.read("out/plan.json")).isFeasible).toBe(false);
@@ -73,7 +73,7 @@ describe("the risks of a plan", () => {
     ],
   ])("challenges %s", async (_, failures) => {
     const file = scenarioOf(2, { ...LOSSES, failures, plan: { pool: "a/app", min: 2, max: 2 } });
-    expect((await workspace.inFolder("plan", file)).stdout).toContain("only with the fix for web.");
+    expect((await workspace.inFolder("plan", file)).stdout).toContain("only on some placements of web.");
   });
 
   it("does not take a miss for cured because the file's own run has it", async () => {

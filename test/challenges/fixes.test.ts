@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Exposure } from "../../src/challenges/exposures.js";
 import type { AimedFailure, FailureFamily } from "../../src/challenges/failure-families.js";
-import { findFixes } from "../../src/challenges/fixes.js";
+import { findFixes, suggestFixes } from "../../src/challenges/fixes.js";
 import { type Proposed, proposalsFor } from "../../src/challenges/proposals.js";
 import type { FamilySearch, Finding } from "../../src/challenges/search.js";
 import type { TrialResult, Trials } from "../../src/challenges/trials.js";
@@ -107,6 +107,22 @@ const HONOR = "spread over zones with DoNotSchedule, matchLabelKeys and nodeTain
 const STRICT = "spread over zones with DoNotSchedule and matchLabelKeys";
 const SYNC = expect.stringMatching(/sync/);
 const LOST_WRITES = resultsWith({ store: WEB, rpo: { value: 5 }, lostWrites: { value: 50 } });
+
+describe("without a search", () => {
+  const suggested = async (one: Finding) => (await suggestFixes([WEB], [one], { credited }, opened)).get(WEB);
+
+  it("the first remedy is named with its edits, and marked as not simulated", async () => {
+    const fix = await suggested(finding());
+    expect(fix).toMatchObject({ changes: [HONOR], simulated: false });
+    expect(fix?.edits).not.toEqual([]);
+  });
+
+  it("a switchover is named only if history has moved the roles", async () => {
+    const moved = finding({ kind: "standby" }, { placement: { history: "upgrade" } });
+    expect((await suggested(moved))?.changes).toEqual([expect.stringMatching(/^move the primary/)]);
+    expect(await suggested(finding({ kind: "standby" }))).toBeUndefined();
+  });
+});
 
 describe("a spread constraint", () => {
   const both = finding({}, { misses: [RTO, RPO] });

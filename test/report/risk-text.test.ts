@@ -36,6 +36,14 @@ it.each<[Partly<ReportedRisk>, string]>([
 });
 
 it.each([
+  [false, false, "Try for shop/db: spread (db.yaml:3)."],
+  [false, true, "Try for shop/db: spread (db.yaml:3). --try-fixes tests it."],
+  [true, true, "Fix for shop/db: spread (db.yaml:3)."],
+])("words a fix with simulated: %s, in a command with --try-fixes: %s", (simulated, hasTryFixes, text) => {
+  expect(riskGroups([risk({ fix: { ...FIX, simulated } })], false, hasTryFixes)[0]?.fix).toBe(text);
+});
+
+it.each([
   [
     "one fix",
     [risk(), risk({ of: WEB })],

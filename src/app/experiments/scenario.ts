@@ -84,6 +84,8 @@ export interface ScenarioDetails {
   /** Warnings about the input files. */
   readonly warnings: readonly string[];
   readonly skippedPolicies: number;
+  /** Whether `seatrial run` accepts `--try-fixes` for the same input. */
+  readonly hasTryFixes: boolean;
 }
 
 interface Setup {
@@ -139,6 +141,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       inputs,
       warnings,
       skippedPolicies,
+      hasTryFixes: scenario.policies.length === 1 && repeat.variantOf === undefined,
     };
     return {
       details,
@@ -238,6 +241,7 @@ function reportParts(details: ScenarioDetails): RunReportInput {
     runs: result.replications,
     warnings: [...warnings, ...constantWarnings(result.comparison, result.summary, result.replications)],
     skippedPolicies,
+    hasTryFixes: details.hasTryFixes,
     files: inputs.files,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
@@ -280,11 +284,13 @@ export async function openScenarioExperiment(
   const isDefaultChoice = options.policy === undefined && variant === undefined;
   const ownPolicies = isDefaultChoice ? (opened.parsed.scenario.spec.policies?.length ?? 0) : 0;
   const identity = { name: scenario.model.name, policies: scenario.policies.map(({ name }) => name) };
-  if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options);
-  if (options.margins === true) checkFollowUp("--margins", file, scenario, options, objectives);
+  if (options.margins === true) checkFollowUp("--margins", file, scenario, options, { objectives });
   if (survive !== undefined) checkSurvive(file, scenario, options);
   const omission = omissionOf(opened, options);
   const isAssessed = omission === undefined && needsAssessment({ compiled, objectives }, options.eachFailure);
+  // A drain or an upgrade can put an objective at risk in a scenario without failures.
+  if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options, { isAssessed });
+  const improves = options.tryFixes === true && scenario.model.failures.length > 0;
   const hasOtherLosses =
     omission === undefined && scenario.policies.length > 1 && options.eachFailure !== true;
   const kinds = hasOtherLosses ? lossKindsOf(scenario.model, survive) : [];
@@ -325,7 +331,7 @@ export async function openScenarioExperiment(
   return {
     ...experiment,
     followUpFiles: [
-      ...(options.tryFixes ? [IMPROVEMENTS_FILE] : []),
+      ...(improves ? [IMPROVEMENTS_FILE] : []),
       ...(options.margins ? [MARGINS_FILE] : []),
       ...(survive ? [NEEDS_FILE] : []),
     ],
@@ -338,7 +344,7 @@ export async function openScenarioExperiment(
       const assessed = isAssessed ? await assessPolicies(subject, ranked, runner) : undefined;
       const [only] = assessed ?? [];
       const improvements =
-        options.tryFixes && (await (await import("./improvements.js")).tryFixes(subject, only, runner));
+        improves && (await (await import("./improvements.js")).tryFixes(subject, only, runner));
       const margins =
         options.margins &&
         (await (await import("./margins.js")).marginsOf(subject, only?.chosenRuns ?? [], runner));
@@ -370,12 +376,13 @@ function checkFollowUp(
   file: string,
   { model, policies }: ScenarioModel,
   { replication }: ExperimentInputOptions,
-  neededObjectives?: readonly Objective[],
+  { isAssessed, objectives }: { readonly isAssessed?: boolean; readonly objectives?: readonly Objective[] },
 ): void {
   const errors = [
     model.failures.length === 0 &&
+      !isAssessed &&
       `expected a scenario with failures, but ${file} has none; add spec.failures, or --each-failure`,
-    neededObjectives?.length === 0 &&
+    objectives?.length === 0 &&
       `expected a scenario with objectives, but ${file} has none; add spec.objectives`,
     policies.length > 1 && `expected one policy, got ${policies.length}`,
     replication !== undefined && "expected all replications, got only one",

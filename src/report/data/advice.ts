@@ -130,7 +130,7 @@ function causesToRemedy({
   const lost = facts.find(({ kind }) => kind === "data");
   const loss =
     data && outcome?.result !== "met" && !fixesLoss(placements, lost?.of, failure) ? lost?.cause : undefined;
-  const failed = requests ? decidingCauses(causes).filter((one) => !one.hasSimulatedFix) : [];
+  const failed = requests ? decidingCauses(causes).filter((one) => one.hasSimulatedFix === undefined) : [];
   const missed = outcome?.missed ?? [];
   const isExplained =
     missed.length > 0 && missed.every((metric) => [...REQUEST_METRICS, ...DATA_METRICS].includes(metric));

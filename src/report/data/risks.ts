@@ -9,8 +9,8 @@ interface Challenged extends Partial<Pick<Answer, "rankings">> {
   readonly placements?: Answer["placements"] | undefined;
 }
 
-export function riskNotes({ placements, rankings = [] }: Challenged): Note[] {
-  return riskGroups(placements?.risks ?? [], rankings.length > 0).flatMap(
+export function riskNotes({ placements, rankings = [] }: Challenged, hasTryFixes = false): Note[] {
+  return riskGroups(placements?.risks ?? [], rankings.length > 0, hasTryFixes).flatMap(
     ({ risks, sentence, fix }): Note[] => [
       { text: sentence, health: "degraded" },
       { text: [fix, ...new Set(risks.flatMap((one) => one.fix?.caveats ?? []))].join(" ") },

@@ -84,6 +84,7 @@ export interface RunReportInput {
   readonly warnings: readonly string[];
   /** The number of the scenario's other policies, if only its first was simulated. */
   readonly skippedPolicies?: number;
+  readonly hasTryFixes?: boolean;
   readonly files: Provenance["files"];
   /** Returns the command that repeats one replication, or by default all of them. */
   readonly command: (replication?: number) => string;
@@ -122,7 +123,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     ],
     recovery,
     courses,
-    risks: riskNotes(summary),
+    risks: riskNotes(summary, parts.hasTryFixes),
     advice: adviceOf(summary, byFailure),
     brief: briefOf(summary, byFailure),
     screen: runScreenOf(parts, byFailure),

@@ -165,7 +165,7 @@ function causeText(miss: Miss, plan: Context): string {
       return `the ${metricName(objective)} of ${of} is ${metricValue(miss.value, objective)} (objective: ${bound})`;
     }
     case "placement":
-      return `${riskClause(miss.risk)}${miss.risk.fix ? ` (fix: ${miss.risk.fix.changes.join("; ")})` : ""}`;
+      return `${riskClause(miss.risk)}${miss.risk.fix ? ` (try: ${miss.risk.fix.changes.join("; ")})` : ""}`;
     case "unmeasured": {
       const objective = plan.goal.objectives[miss.objective];
       return `no run measures ${objective ? objectiveText(objective, plan) : "an objective"}`;

@@ -5,14 +5,12 @@ import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
 import { reportedFindings } from "../../outages/risks.js";
 import { reasonSentence } from "../summary/reason-text.js";
 
-/** For example `only with the fix for shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
+/** For example `only on some placements of shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
 export function conditionText(placements: PlanRisks | undefined): string | undefined {
   if (placements === undefined || placements.inNewCluster === "met") return undefined;
   const deciding = placements.risks.filter((risk) => decidingMisses(risk).length > 0);
   const names = listText([...new Set(deciding.map(({ of }) => nameText(of) || "the pods"))]);
-  return deciding.every(({ fix }) => fix !== null)
-    ? `only with the fix for ${names}`
-    : `only on some placements of ${names}`;
+  return `only on some placements of ${names}`;
 }
 
 export function untriedWarnings(placements: PlanRisks | undefined): string[] {

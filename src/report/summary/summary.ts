@@ -112,8 +112,7 @@ function sourcesOf(
   if (!results.takesTurns || recovery === null) {
     const { failure } = input;
     const causes = rankCauses(results.runs, undefined, input.settingLines, missedRtoExpiry(sources)).map(
-      (one): RankedCause =>
-        hasSimulatedFix(one, sources) ? { ...one, remedy: "", hasSimulatedFix: true } : one,
+      (one): RankedCause => withRiskFix(one, sources),
     );
     return {
       ...sources,
@@ -126,26 +125,25 @@ function sourcesOf(
   return { ...sources, underFailures, causes: underFailures.flatMap(({ causes }) => causes) };
 }
 
-/** Whether the cause is the placement of a risk that has a fix. The scenario's own runs can have it under a similar failure. */
-function hasSimulatedFix(
-  { worst, objects, roots }: RankedCause,
+/** The fix of a risk replaces the remedy for its placement. The scenario's own runs can have that under a similar failure. */
+function withRiskFix(
+  cause: RankedCause,
   { input, results, recovery }: Omit<FactSources, "causes">,
-): boolean {
+): RankedCause {
+  const { worst, objects, roots } = cause;
   const classOf = (name: string | undefined) =>
     recovery?.failures.find(({ failure }) => failure === name)?.class;
   const isPlacement =
     isChosen(results.run(worst.replication)) ||
     roots.some((root) => root === "noRule" || root === "notKeptApart");
-  return (
-    isPlacement &&
-    (input.placements?.risks ?? []).some(
-      ({ policy, of, fix, misses }) =>
-        fix !== null &&
-        policy === results.policy &&
-        objects.includes(of) &&
-        misses.some(({ failure }) => classOf(failure) === classOf(input.failure)),
-    )
+  const risk = (isPlacement ? (input.placements?.risks ?? []) : []).find(
+    ({ policy, of, fix, misses }) =>
+      fix !== null &&
+      policy === results.policy &&
+      objects.includes(of) &&
+      misses.some(({ failure }) => classOf(failure) === classOf(input.failure)),
   );
+  return risk?.fix ? { ...cause, remedy: "", hasSimulatedFix: risk.fix.simulated !== false } : cause;
 }
 
 const NOTHING_FINISHED: ComparisonAnswer = { sentences: ["No run finished."], baseline: "", facts: [] };

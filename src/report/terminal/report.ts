@@ -33,6 +33,7 @@ export interface ReportParts {
   readonly width: number;
   /** The shell words that start Seatrial. */
   readonly program?: string | undefined;
+  readonly hasTryFixes?: boolean;
 }
 
 export function reportLines({
@@ -45,9 +46,10 @@ export function reportLines({
   files,
   width,
   program,
+  hasTryFixes,
 }: ReportParts): Line[] {
   const hasRuns = result.replications.length > 0;
-  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program, folder);
+  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program, folder, hasTryFixes);
   const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
   const failure = answer.rankedUnder ?? answer.recovery?.failures[0]?.failure;
   const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);

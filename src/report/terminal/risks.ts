@@ -16,15 +16,16 @@ interface RiskLayout {
   readonly width: number;
   readonly showAll: boolean;
   readonly namesPolicy?: boolean;
+  readonly hasTryFixes?: boolean;
 }
 
 /** `stated` is the verdict, which can describe a risk already. */
 export function riskLines(
   risks: readonly ReportedRisk[],
   stated: string,
-  { folder, program, width, showAll, namesPolicy }: RiskLayout,
+  { folder, program, width, showAll, namesPolicy, hasTryFixes }: RiskLayout,
 ): Line[] {
-  const groups = riskGroups(risks, namesPolicy);
+  const groups = riskGroups(risks, namesPolicy, hasTryFixes);
   const shown = showAll ? groups : groups.slice(0, GROUPS_MAX);
   const hidden = groups.slice(shown.length).flatMap((group) => group.risks).length;
   const prose = (text: string): Line[] => wrapped(text, width, "  ");

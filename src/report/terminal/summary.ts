@@ -72,6 +72,7 @@ export function summaryParagraphs(
   showAll: boolean,
   program?: string,
   folder = ".",
+  hasTryFixes = false,
 ): Paragraph[] {
   const { incident } = unstated(summary);
   const { rankings, baseline, policy, keyNumbers, runs, improvements } = summary;
@@ -118,6 +119,7 @@ export function summaryParagraphs(
       program,
       width: line,
       namesPolicy: rankings.length > 0,
+      hasTryFixes,
       showAll,
     }),
   );

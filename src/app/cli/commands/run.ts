@@ -61,7 +61,7 @@ export function addRunCommand(program: Command, run: Run): void {
     .addOption(
       new Option(
         "--try-fixes",
-        "also simulate the remedies for what the failures caused, and rank them",
+        "also simulate the remedies for each outage and risk, and rank them",
       ).conflicts(["shard", "replication", "variant"]),
     )
     .addOption(
