@@ -12,14 +12,19 @@ import type { ChallengeOptions } from "../challenges/challenge.js";
 import { failureFamilies } from "../challenges/failure-families.js";
 import { firstFailureUs, turnsOf } from "../challenges/failure-runs.js";
 import { stepFamilies } from "../challenges/step-families.js";
+import type { FailureModel } from "../cluster/model/failures.js";
 import type { FollowUpOptions } from "../experiments/execution/kind.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../experiments/input/options.js";
 import type { RunOutcome } from "../experiments/runner/runs.js";
 import type { TriedPolicy } from "../outages/choices/loss-trials.js";
+import { coversAny } from "../outages/judgement/coverage.js";
+import { requirementsOf } from "../outages/judgement/requirements.js";
 import type { LossKind } from "../outages/loss-kinds.js";
 import type { ChosenRun, Omission, PlacementFindings } from "../outages/risks.js";
+import { trialFactsOf } from "../outages/trial-facts.js";
+import { classifyFailure } from "../scenario/failure-classes.js";
 import { policyErrorOf } from "./policy-errors.js";
 import { type WitnessBases, witnessBases } from "./witnesses.js";
 
@@ -83,7 +88,16 @@ export async function assess(
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   try {
     const triesFixes = opened.options.tryFixes === true;
-    const options = { ...runner, ...DEPTHS[depth], triesFixes, known, ...(onProgress && { onProgress }) };
+    const covers = coverageOf(version);
+    const isWanted = (one: FailureModel): boolean => covers(one) && (runner.isWanted?.(one) ?? true);
+    const options = {
+      ...runner,
+      ...DEPTHS[depth],
+      isWanted,
+      triesFixes,
+      known,
+      ...(onProgress && { onProgress }),
+    };
     const challenge = await challengePlacements(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;
@@ -138,9 +152,23 @@ export function canChallenge(version: Version): boolean {
 }
 
 /** On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss. */
-export function lacksFixedTimes({ compiled: { model } }: Version): boolean {
+export function lacksFixedTimes(version: Version): boolean {
+  const { model } = version.compiled;
   const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
-  return failureFamilies(random, model, false).length > 0;
+  return random.length > 0 && failureFamilies(random.filter(coverageOf(version)), model, false).length > 0;
+}
+
+/** No placement can change the label under a failure that nothing covers. */
+function coverageOf({ compiled: { model }, objectives }: Version): (failure: FailureModel) => boolean {
+  const requirements = requirementsOf(objectives, trialFactsOf(model));
+  const hasTurns = turnsOf(model).length > 1;
+  const shared = model.failures.filter(({ separateRuns }) => !separateRuns);
+  return (failure) =>
+    !(hasTurns && failure.separateRuns) ||
+    coversAny(
+      [failure, ...shared].map((one) => classifyFailure(one, model.topology)),
+      requirements,
+    );
 }
 
 function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: Subject) {

@@ -65,12 +65,14 @@ export function tablesOf(
   );
   const redirected = simulated instanceof ClusterSet ? [...(simulated.globalServices?.redirected ?? [])] : [];
   const slowedCommits = [...(simulated.applications?.slowedCommits.values() ?? [])];
+  const busiest = simulated.loadResults?.busiest.found;
   const facts = {
     ...tables.facts,
     randomness,
     ...(dataPods.length > 0 && { dataPods }),
     ...(usedStandby && { usedStandby }),
     ...(workloadPods.length > 0 && { workloadPods }),
+    ...(busiest && { busiest }),
     ...(simulated instanceof ClusterSet && { serviceUses: simulated.serviceUses }),
     ...(partlyStopped.length > 0 && { partlyStopped }),
     ...(skippedSmartShutdowns.length > 0 && { skippedSmartShutdowns }),

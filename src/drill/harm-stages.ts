@@ -118,7 +118,7 @@ function storeStages(run: Replication, exercise: Exercise): Stage[] {
       id: stageId(kind, of),
       kind,
       of,
-      text: kind === "writes" ? `without writes to ${name}` : `of lost writes in ${name} (RPO)`,
+      text: kind === "writes" ? `without writes to ${name}` : `for which writes to ${name} are lost (RPO)`,
       after: BEGIN,
       atUs: censored || ends.includes("none") ? undefined : us,
       ...(beginsUs > 0 && { beginsUs }),

@@ -15,6 +15,7 @@ import type { TrialFacts } from "./trial-facts.js";
 import {
   type CapacityLeft,
   courseOfEnd,
+  type FailureOutcome,
   type QuorumOutcome,
   type RecoveryTime,
   type Shortfall,
@@ -70,6 +71,12 @@ export function capacityLeft(runs: readonly OutageRun[], facts: TrialFacts): Cap
   return all.reduce((worst, one) =>
     (one.pendingPods - worst.pendingPods || one.missingPods - worst.missingPods) > 0 ? one : worst,
   );
+}
+
+/** Returns the workload that was the busiest in any of the runs, if they have a load model. */
+export function busiestIn(runs: readonly OutageRun[]): Pick<FailureOutcome, "busiest"> {
+  const [busiest] = runs.flatMap(({ facts }) => facts?.busiest ?? []).sort((a, b) => b.fraction - a.fraction);
+  return busiest ? { busiest } : {};
 }
 
 function shortfallsIn({ failures, conditions = [] }: OutageRun): Shortfall[] {

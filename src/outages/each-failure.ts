@@ -14,7 +14,6 @@ import type { OpenedScenario, ValidatedScenario } from "../experiments/input/ope
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
-import { withAcceptedLoss } from "./accepted-loss.js";
 import { type ClusterState, stateOf } from "./equivalent-machines.js";
 import { type Placement, placementOf } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
@@ -59,7 +58,11 @@ export async function withEachFailure(
     if (rates === undefined || isTried(one, tried)) return [];
     return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
   });
-  const failures = [...withAcceptedLoss(standard, own, rest.objectives), ...further];
+  const listed = new Set(own.failures.map(keyOf));
+  const failures = [
+    ...standard.map((one): FailureModel => (listed.has(keyOf(one)) ? one : { ...one, isUnlisted: true })),
+    ...further,
+  ];
   const isRepeated = (one: FailureModel): boolean =>
     isFitted(own, atUs) && one.repairUs === undefined && isTried(one, tried);
   const namesOf = (kind: FailureModel["occurrence"]["kind"]): string =>

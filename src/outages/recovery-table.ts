@@ -1,14 +1,16 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
 
+import { failureFactsByName, failuresIn, isCovered } from "./judgement/coverage.js";
+import { requirementsOf } from "./judgement/requirements.js";
 import { assert, present } from "../base/assert.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
-import { capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
+import { busiestIn, capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
 import { dataLosses, hasLostData, worst } from "./data-losses.js";
-import { quorumDoubts, rowDoubts, unaccepted } from "./judgement/doubts.js";
+import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
 import { harmsIn } from "./judgement/harms.js";
 import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
 import { REASONS, type Reason } from "./judgement/reasons.js";
@@ -16,6 +18,7 @@ import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement
 import { lateFailures } from "./judgement/untested-failures.js";
 import {
   failingFractionOf,
+  peakFailingOf,
   isWithoutQuorum,
   manualActionFor,
   needsHelpForQuorum,
@@ -66,6 +69,11 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
   );
   const everywhere = [...general.values()].flatMap((alike) => alike.slice(0, 1));
   const yearly = yearlyAvailability(runs, separateFailures);
+  const facts = failureFactsByName(sources);
+  const requirements = requirementsOf(
+    sources.verdicts.map(({ objective }) => objective),
+    sources,
+  );
   const failures = runsByFailure(runs, separateFailures).map(({ failure, runs: own }) =>
     outcomeOf(failure, yearly?.services[0]?.of, {
       ...sources,
@@ -75,7 +83,8 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
       shared: [...quorumDoubts(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
       needsQuorum: own.some(needsHelpForQuorum),
-      facts: sources.failures?.find(({ name }) => name === failure),
+      facts: facts.get(failure),
+      isCovered: isCovered(failuresIn(failure, own, facts, separateFailures), requirements),
       search: searchOf(sources, policy, failure),
     }),
   );
@@ -86,9 +95,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
     (one) => one.class === "anyCluster" && yearly?.notIncluded.includes(one.failure),
   );
   // The summary explains the first failure.
-  const accepted = sources.failures?.flatMap(({ name, isAccepted }) => (isAccepted ? name : [])) ?? [];
-  const isLast = ({ failure, result }: FailureOutcome): number =>
-    Number(result === "none" && accepted.includes(failure));
+  const isLast = ({ isUncovered }: FailureOutcome): number => Number(isUncovered === true);
   return {
     policy,
     failures: failures
@@ -113,6 +120,7 @@ interface FailureSources extends RecoverySources {
   /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
   readonly bounded: readonly Pick<Measurement, "of" | "objective">[];
   readonly didOccur: boolean;
+  readonly isCovered: boolean;
   /** The doubts that apply to every row. */
   readonly shared: readonly Reason[];
   /** Whether etcd lost its quorum and did not get it back by itself. */
@@ -143,7 +151,7 @@ function outcomeOf(
   ]);
   const capacity = capacityLeft(runs, sources);
   const { shared } = sources;
-  const doubts = unaccepted([...rows.flatMap(rowDoubts), ...shared], facts);
+  const doubts = sources.isCovered ? [...rows.flatMap(rowDoubts), ...shared] : [];
   const { isUndecided, ...result } = resultOf(
     { verdicts, course, capacityCourse: capacity.course, doubts },
     bounded,
@@ -160,10 +168,12 @@ function outcomeOf(
     ...(facts?.kind && { kind: facts.kind }),
     ...(facts?.class && { class: facts.class }),
     ...(facts?.standsFor && { standsFor: facts.standsFor }),
+    ...(!sources.isCovered && { isUncovered: true }),
     runs: runs.length,
     of: slowest.rto === null ? first.of : slowest.of,
     rto: slowest.rto,
     failing: slowest.failing,
+    ...(slowest.peakFailing !== undefined && { peakFailing: slowest.peakFailing }),
     wasDown: rows.some(({ wasDown }) => wasDown),
     ...(!didOccur && { didNotOccur: true }),
     store: data.store,
@@ -180,6 +190,7 @@ function outcomeOf(
     quorums,
     stores,
     capacity,
+    ...busiestIn(runs),
     ...disaster,
     ...assumed,
     rows: rows.map((row) => ({ ...row, ...(row.result === "missed" && undecided), ...(row.rto && assumed) })),
@@ -311,7 +322,7 @@ function storeRecovery(of: string, sources: FailureSources): ReturnType<typeof s
 function serviceRecovery(
   of: string,
   sources: FailureSources,
-): Pick<RecoveryRow, "rto" | "failing" | "wasDown" | "manualAction" | "downtimePerYear"> {
+): Pick<RecoveryRow, "rto" | "failing" | "peakFailing" | "wasDown" | "manualAction" | "downtimePerYear"> {
   const { runs, didOccur, needsQuorum } = sources;
   if (!didOccur) return NO_TRAFFIC;
   // A failure during the start, or during the outage of a step, cannot show that an RTO is met, only that it is missed.
@@ -331,6 +342,7 @@ function serviceRecovery(
     ...(downtime && { downtimePerYear: downtime }),
     rto: slowest.rto,
     failing: failingFractionOf(slowest.run, of, slowest.rto),
+    peakFailing: times.reduce((peak, { run, rto }) => Math.max(peak, peakFailingOf(run, of, rto)), 0),
     wasDown: false,
     manualAction: needsQuorum
       ? "yes"
@@ -357,18 +369,18 @@ function timeWithoutQuorum(run: OutageRun, horizonUs: Micros): Measured {
 function judged(
   row: MeasuredRow,
   workloads: readonly string[],
-  { verdicts, bounded, didOccur, shared, facts, search, recovery }: FailureSources,
+  { verdicts, bounded, didOccur, shared, isCovered, search, recovery }: FailureSources,
 ): RecoveryRow {
   const isOwn = ({ of }: Pick<Measurement, "of">): boolean => of === row.of || workloads.includes(of);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
-  const doubts = unaccepted([...rowDoubts(measured), ...shared], facts);
+  const doubts = isCovered ? [...rowDoubts(measured), ...shared] : [];
   // Whether a longer run could decide depends on the course of the whole failure.
   const { isUndecided: _, ...result } = resultOf(
     { verdicts: verdicts.filter(isOwn), doubts },
     bounded.filter(isOwn),
   );
   const isSearched = didOccur && wasSearched(search, bounded.filter(isOwn), verdicts, recovery !== undefined);
-  return { ...measured, ...result, ...(isSearched && { isSearched }) };
+  return { ...measured, ...result, ...(!isCovered && { isUncovered: true }), ...(isSearched && { isSearched }) };
 }
 
 const COLUMN_VALUES = { missed: "missed", undecided: "missed", untested: "warn", warn: "warn" } as const;

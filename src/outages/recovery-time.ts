@@ -1,5 +1,6 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
+import type { CauseRow } from "../base/metrics/causes.js";
 import { present } from "../base/assert.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import { type CauseName, type ConditionRow, isPlacedFailover } from "../base/metrics/conditions.js";
@@ -150,7 +151,15 @@ export function recoveryTimeOf(run: OutageRun, service: string, facts: TrialFact
 /** See `RecoveryRow.failing`. */
 export function failingFractionOf(run: OutageRun, service: string, { end }: RecoveryTime): number {
   const last = end === "none" ? lastOutage(run, service) : undefined;
-  if (last !== undefined) return last.amount;
+  return last?.amount ?? deepestFailing(run, service);
+}
+
+/** See `RecoveryRow.peakFailing`. */
+export function peakFailingOf(run: OutageRun, service: string, rto: RecoveryTime): number {
+  return Math.max(failingFractionOf(run, service, rto), deepestFailing(run, service));
+}
+
+function deepestFailing(run: OutageRun, service: string): number {
   return rowsOf(run, service)
     .map((row) => recoveryIn(row, service))
     .reduce((max, { preShare, minShare }) => (minShare < preShare ? Math.max(max, 1 - minShare) : max), 0);
@@ -195,7 +204,19 @@ function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Cour
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
   const needsStep = causes.some((one) => AWAITING_STEP.includes(one.facts?.outage));
-  return courseAtEnd(run, facts, isStuckWithoutHelp(run, service, facts), needsStep);
+  const isStuck = isStuckWithoutHelp(run, service, facts);
+  if (causes.some((one) => (isStuck || isPlacedStore(one.object)) && hasNoCopy(one, run, facts))) return "untilRepair";
+  return courseAtEnd(run, facts, isStuck, needsStep);
+}
+
+/** No timer, runbook or provider brings back a store whose every copy is lost. Users can still move to another cluster. */
+function hasNoCopy({ object, facts: own }: CauseRow, { metrics }: OutageRun, { caches }: TrialFacts): boolean {
+  const store = own?.storage?.of ?? object;
+  return (
+    own?.worksElsewhere !== true &&
+    !caches?.includes(store) &&
+    metrics.some(({ metric, of, censored }) => metric === "rpo" && of === store && censored === true)
+  );
 }
 
 /** A cluster's store refuses requests for these reasons until a runbook promotes, rebuilds or restores it. */

@@ -83,8 +83,8 @@ export interface FailureFacts {
   readonly class?: FailureClass | undefined;
   /** Set unless it occurs at fixed times. */
   readonly isRandom?: true;
-  /** Set if its outage raises no warning (accepted-loss.ts). */
-  readonly isAccepted?: true;
+  /** Set if `--each-failure` added it, and the file has no such failure. */
+  readonly isUnlisted?: true;
   readonly classified?: ClassifiedFailure;
   readonly standsFor?: number | undefined;
   readonly settlingUs: Micros;
@@ -194,7 +194,7 @@ function failureFactsOf(model: Model): FailureFacts[] {
       class: classified.classes[0],
       classified,
       ...(failure.occurrence.kind !== "at" && { isRandom: true }),
-      ...(failure.isAccepted && { isAccepted: true }),
+      ...(failure.isUnlisted && { isUnlisted: true }),
       standsFor: failure.standsFor,
       ...times,
       untestedStores: storesOfLostMachines(model, failure),

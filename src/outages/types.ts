@@ -2,7 +2,7 @@
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
-import type { Certainty } from "../base/metrics/replication.js";
+import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
 import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
 
 /** A value of the worst run. */
@@ -149,6 +149,8 @@ export interface RecoveryRow {
    * in one that did not. It is null if `rto` is.
    */
   readonly failing: number | null;
+  /** The same at the worst moment of any run. It is absent without traffic. */
+  readonly peakFailing?: number | undefined;
   /** Whether it was already down before the failure in some run, which therefore tested nothing. */
   readonly wasDown: boolean;
   /** Set if the failure occurred in none of its runs, or found no target. The row then has no values. */
@@ -162,6 +164,8 @@ export interface RecoveryRow {
   readonly lostWrites: Measured | null;
   readonly manualAction: ManualAction;
   readonly result: RecoveryResult;
+  /** Set if there are objectives or requirements, but none for this failure. Its result is then `none`. */
+  readonly isUncovered?: true;
   /** Set if the result is `missed` only because the run ended before the time that an RTO objective allows. */
   readonly isUndecided?: true;
   /** Set if an objective that is met here is missed on another placement. */
@@ -199,6 +203,8 @@ export interface FailureOutcome extends RecoveryRow {
   /** One that misses an objective comes first, then those that have one, and caches last. */
   readonly stores: readonly StoreOutcome[];
   readonly capacity: CapacityLeft;
+  /** Set if the scenario has a load model. */
+  readonly busiest?: BusyWorkload;
   /** Set for the loss of a centre or site in a scenario with traffic. */
   readonly carriedLoad?: CarriedLoad;
   /** Set if the scenario has a runbook. */

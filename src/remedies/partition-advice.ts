@@ -8,8 +8,10 @@ export function partitionAdvice({ partitions, outage }: CauseFacts): string {
   const moreBrokers = "add brokers that do not fail together with these, and give them replicas";
   if (partitions?.remedy === undefined) return moreBrokers;
   const { factor, minInSync, byZone } = partitions.remedy;
+  const lower = `lower min.insync.replicas to ${minInSync}`;
+  // With two, every acknowledged write still survives the loss of a broker.
   if (minInSync < partitions.minInSync)
-    return `${moreBrokers}; or lower min.insync.replicas to ${minInSync}, which risks acknowledged writes`;
+    return minInSync > 1 ? lower : `${moreBrokers}; or ${lower}, which risks acknowledged writes`;
   const changes = [
     ...(factor > partitions.factor
       ? [

@@ -55,6 +55,12 @@ export interface RankedCause extends Pick<CauseFacts, "safeguards"> {
   readonly atExpiry?: true;
   /** Set if the run ended with more work than cores, so that no faster recovery would have helped. */
   readonly isLastingOverload?: true;
+  /** Set if it failed requests because too few pods were left for them. */
+  readonly isOverload?: true;
+  /** Set if it still failed requests when the run ended. */
+  readonly isOngoing?: true;
+  /** The Service through which the requests depend on the object at fault. */
+  readonly via?: string;
   /** Whether the cause explains enough of the harm to deserve a remedy. */
   readonly matters: boolean;
   /** What happened, as a clause without a capital letter or a full stop. */
@@ -179,6 +185,9 @@ function rank(rows: readonly RunRow[], total: number, runs: readonly Run[], line
     ...(expired && { atExpiry: true }),
     ...(main.facts?.safeguards && { safeguards: main.facts.safeguards }),
     ...(lasting && { isLastingOverload: true }),
+    ...(main.effect === "overload" && { isOverload: true }),
+    ...(periods.at(-1)?.ongoing && { isOngoing: true }),
+    ...(main.via !== undefined && { via: main.via }),
     matters,
     clause: first,
     note: sentencesOf(notes),
@@ -247,10 +256,12 @@ function isAlike(a: CauseRow, b: CauseRow): boolean {
   );
 }
 
-/** The cause itself says that a workload had one replica, and its note that an autoscaler was at its limit. */
+/** The cause itself says that a workload had one replica, and its note that an autoscaler was at its limit. The remedy names a runbook. */
 function reasonText({ chain, cause }: Diagnosis): string {
-  const isKnown = ({ kind }: Root): boolean =>
-    kind === "maxReplicas" || (kind === "oneReplica" && cause.kind === "allReplicasLost");
+  const isKnown = (root: Root): boolean =>
+    root.kind === "maxReplicas" ||
+    (root.kind === "oneReplica" && cause.kind === "allReplicasLost") ||
+    (root.kind === "needsRunbook" && chain.length === 1);
   const text = chainText(chain.filter((root) => !isKnown(root)));
   return text === "" ? "" : `reason: ${text}`;
 }

@@ -19,11 +19,7 @@ export interface CourseRow {
   readonly length: string;
   readonly seconds: number;
   readonly text: string;
-  /** Set if the row stands for several steps that each take long. */
-  readonly hidesLongStep?: true;
 }
-
-const LONG_STEP_SECONDS = 60;
 
 /** The times are in seconds after the failure. */
 interface Entry extends Pick<CourseRow, "kind"> {
@@ -61,18 +57,6 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
     ...steps.flatMap((step) => (stages.length > 0 ? asideEntries(step, stages) : stepEntry(step, "step"))),
   ];
   return { title: `Under ${outcome.failure}, ${titleClause(outcome, timeline)}`, rows: rowsOf(entries, max) };
-}
-
-/** The timeline in one sentence, for a screen without room for its rows. It is "" if no step was performed. */
-export function briefCourse({ failure, timeline }: FailureOutcome): string {
-  const [first, ...others] = timeline?.steps ?? [];
-  if (first === undefined) return "";
-  const { toSeconds, refusal } = others.findLast(({ runbook }) => runbook === first.runbook) ?? first;
-  const [runbook, from] = [`Under ${failure}, runbook "${first.runbook}"`, secondsText(first.fromSeconds)];
-  if (toSeconds === null) return `${runbook} started at ${from}, and did not finish.`;
-  return refusal
-    ? `${runbook} started at ${from}, and a step was refused at ${secondsText(toSeconds)}.`
-    : `${runbook} ran from ${from} to ${secondsText(toSeconds)}.`;
 }
 
 export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): CourseTable | undefined {
@@ -167,14 +151,12 @@ function rowsOf(all: readonly Entry[], max: number): CourseRow[] {
     const { kind, from, to, remark, relation, briefSeconds, parts = [entry] } = entry;
     const remarks = [remark, relation].filter((one) => one !== undefined);
     const text = kind === "step" || kind === "aside" ? stepsText(parts, lengthOf(entry)) : waitText(parts);
-    const longSteps = kind === "step" ? parts.filter((one) => lengthOf(one) >= LONG_STEP_SECONDS) : [];
     return {
       kind,
       start: secondsText(from),
       length: to === null ? "not ended" : secondsText(briefSeconds ?? to - from),
       seconds: (to ?? from) - from,
       text: `${text}${remarks.length === 0 ? "" : ` (${remarks.join("; ")})`}`,
-      ...(longSteps.length > 1 && { hidesLongStep: true }),
     };
   });
 }
@@ -232,6 +214,7 @@ function merged(all: readonly Entry[], max: number): readonly Entry[] {
 
 /** It is longer than any run. */
 const LONG_PAIR_SECONDS = 1e12;
+const LONG_STEP_SECONDS = 60;
 
 /** The length of the merged entry, or infinity if the two cannot be merged. */
 function mergeCost(first: Entry | undefined, next: Entry | undefined): number {

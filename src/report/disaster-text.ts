@@ -1,84 +1,64 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
 
 import { CAUSES } from "../base/metrics/conditions.js";
+import { isDown } from "../base/metrics/down.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
-import { fails, reliesOn } from "../outages/judgement/judge.js";
+import { CAPACITY_MIN } from "../outages/simplifications/busy-limit.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
-import { withCourses } from "./course-text.js";
-import { withPolicy } from "./summary/prose.js";
+import { whenText } from "./summary/objective-text.js";
 import type { Summary } from "./summary/types.js";
 
-/** Returns what must stand beside the verdict: a step that was refused, pods that never ran, and an RTO that rests on too few pods. */
-export function disasterCaveats({
-  recovery,
-  worseRecovery,
-  facts,
-  opening,
-  judgement,
-  choice,
-  policy,
-}: Summary): string[] {
-  const failures = (worseRecovery ?? recovery)?.failures ?? [];
-  const under = ({ failure }: FailureOutcome): string => (failures.length > 1 ? ` under ${failure}` : "");
-  const isStated = (runbook: string): boolean =>
-    facts.some(
-      ({ of, sentences: [first = ""] }) =>
-        of === `actor/${runbook}` && [...opening.sentences, ...opening.reasons].includes(first),
-    );
-  const [refused] = failures.flatMap((outcome) =>
-    [...(outcome.timeline?.steps ?? []), ...(outcome.timeline?.wayBack?.steps ?? [])].flatMap(
-      ({ runbook, step, refusal, reason }) =>
-        refusal === undefined || isStated(runbook)
-          ? []
-          : `Runbook "${runbook}" stopped${under(outcome)}, because it could not ${step}: ${reason ?? CAUSES[refusal]}.`,
-    ),
-  );
-  const short = leastCarried(failures);
-  const isAssumed = short?.carriedLoad?.isAssumed === true;
-  const isInVerdict = isAssumed && !fails(judgement) && reliesOn(judgement, "unlimitedPods");
-  const shortage =
-    short?.carriedLoad &&
-    (isInVerdict || !isAssumed
-      ? `${capitalised(fitText(short.carriedLoad, `the remaining nodes${under(short)}`))}.`
-      : `The RTO${under(short)} assumes that the remaining pods can carry the load, but ${fitText(short.carriedLoad, "their nodes")}.`);
-  const [pending] = facts.find(({ kind }) => kind === "neverScheduled")?.sentences ?? [];
-  // In a comparison, it is about one policy, which need not be the chosen one.
-  const named = isInVerdict ? undefined : shortage && withPolicy(worseRecovery?.policy ?? policy, shortage);
-  return [refused, pending, choice ? named : shortage].filter((text) => text !== undefined);
+/** Returns a sentence for the first step that was refused, if there is one. */
+export function refusalSentences({ timeline }: FailureOutcome): string[] {
+  return [...(timeline?.steps ?? []), ...(timeline?.wayBack?.steps ?? [])]
+    .flatMap(({ runbook, step, refusal, reason }) =>
+      refusal === undefined ? [] : `Runbook "${runbook}" could not ${step}: ${reason ?? CAUSES[refusal]}.`,
+    )
+    .slice(0, 1);
 }
 
-/** Returns the failure whose RTO rests on the fewest pods. If every load was simulated, only those with a runbook count. */
-function leastCarried(failures: readonly FailureOutcome[]): FailureOutcome | undefined {
-  const fractionOf = ({ carriedLoad }: FailureOutcome): number => carriedLoad?.fraction ?? 1;
-  const assumed = failures.filter(({ carriedLoad }) => carriedLoad?.isAssumed);
-  const disasters = withCourses(failures).filter((one) => one.carriedLoad?.bottleneck && fractionOf(one) < 1);
-  return (assumed.length > 0 ? assumed : disasters).sort((a, b) => fractionOf(a) - fractionOf(b))[0];
+/** Says how busy the survivors of the covered failures are, and whether their nodes are far too few. */
+export function loadSentences({ recovery }: Pick<Summary, "recovery">): string[] {
+  const failures = recovery?.failures.filter(({ isUncovered }) => !isUncovered) ?? [];
+  const when = (outcome: FailureOutcome): string =>
+    recovery?.failures.length === 1 ? "" : whenText(outcome);
+  const fractionOf = ({ carriedLoad }: FailureOutcome): number =>
+    carriedLoad?.bottleneck ? carriedLoad.fraction : 1;
+  const [least] = failures.filter((one) => fractionOf(one) > 0).sort((a, b) => fractionOf(a) - fractionOf(b));
+  // Nothing is left to be busy in an outage that does not end and fails every request.
+  const [most] = failures
+    .filter(({ rto, failing }) => rto?.end !== "none" || !isDown(1 - (failing ?? 0)))
+    .sort((a, b) => (b.busiest?.fraction ?? 0) - (a.busiest?.fraction ?? 0));
+  return [
+    most?.busiest &&
+      `The surviving pods of ${nameText(most.busiest.of)} are up to ${percentText(most.busiest.fraction)} busy${when(most)}.`,
+    least?.carriedLoad &&
+      fractionOf(least) < CAPACITY_MIN &&
+      `${capitalised(fitText(least.carriedLoad, "the remaining nodes"))}${when(least)}.`,
+  ].filter((text) => typeof text === "string");
 }
 
 /** Returns the sentences that follow a timeline, the most important first. */
-export function aftermathSentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
+export function aftermathSentences(outcome: FailureOutcome): string[] {
   return [
+    ...refusalSentences(outcome),
     ...repairSentences(outcome),
     ...copySentences(outcome),
-    ...capacitySentences(outcome, failures),
+    ...capacitySentences(outcome),
     ...waitingSentences(outcome),
     ...idleRunbookSentences(outcome),
   ];
 }
 
-/** Leaves out what {@link disasterCaveats} says about the same `failures`. */
-export function capacitySentences(outcome: FailureOutcome, failures: readonly FailureOutcome[]): string[] {
-  const { carriedLoad } = outcome;
+export function capacitySentences({ carriedLoad }: FailureOutcome): string[] {
   if (carriedLoad === undefined) return [];
   const { bottleneck, withoutNodes, later, served } = carriedLoad;
   return [
-    bottleneck !== null &&
-      outcome !== leastCarried(failures) &&
-      `${capitalised(fitText(carriedLoad, "the remaining nodes"))}.`,
+    bottleneck !== null && `${capitalised(fitText(carriedLoad, "the remaining nodes"))}.`,
     later !== undefined &&
       `After ${secondsText(later.seconds)}, the nodes${inClustersText(later.clusters)} can hold ${fractionText(later.fraction)} of the load.`,
     served !== undefined && `At the end, the overloaded pods served ${percentText(served)} of the requests.`,
@@ -110,7 +90,9 @@ export function copySentences({ stores }: FailureOutcome): string[] {
   const ended = kept.flatMap(({ store, singleCopy }) =>
     singleCopy?.censored === false ? `${nameText(store)} for ${secondsText(singleCopy.value)}` : [],
   );
-  const lasting = kept.flatMap(({ store, singleCopy }) => (singleCopy?.censored ? nameText(store) : []));
+  const lasting = kept.flatMap(({ store, singleCopy, rpo }) =>
+    singleCopy?.censored && !rpo?.censored ? nameText(store) : [],
+  );
   return [
     ...kept.flatMap(({ store, strandedWrites }) =>
       strandedWrites === undefined
@@ -118,7 +100,7 @@ export function copySentences({ stores }: FailureOutcome): string[] {
         : `Up to ${amountText(Math.round(strandedWrites.value), "writes")} writes to ${nameText(store)} are stranded on an old primary that was not fenced, if all clients keep writing to it. The RPO includes them.`,
     ),
     ...(ended.length === 0 ? [] : [`Without a second copy: ${ended.join(", ")}.`]),
-    ...(lasting.length === 0 ? [] : [`${listText(lasting)} still had no second copy when the run ended.`]),
+    ...(lasting.length === 0 ? [] : [`When the run ended, only one copy of ${listText(lasting)} was left.`]),
   ];
 }
 

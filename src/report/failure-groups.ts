@@ -28,7 +28,7 @@ const UNGROUPED_MAX = 8;
 /** `failures` and the result have the worst first. */
 export function failureGroups(failures: readonly FailureOutcome[], terms?: TopologyTerms): FailureGroup[] {
   const shown = failures.map(shownOutcome);
-  const isGrouped = shown.length > UNGROUPED_MAX;
+  const isGrouped = failureCount(shown) > UNGROUPED_MAX;
   const [mainStore] = worstStores(failures);
   const isPrimary = (one: FailureOutcome): boolean => isGrouped && isNodeOfPrimary(one, mainStore?.store);
   const kindOf = (one: FailureOutcome): string =>
@@ -54,6 +54,7 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
       outcome: {
         ...slowest,
         failing,
+        peakFailing: Math.max(...members.map((one) => one.peakFailing ?? one.failing ?? 0)),
         stores: worstStores(members),
         noQuorum,
         ...(downtimePerYear && { downtimePerYear }),
@@ -76,7 +77,9 @@ export function worstStores(failures: readonly FailureOutcome[]): StoreOutcome[]
 /** The result must stand beside the figures that it is about, so the Service with an objective replaces the slowest one. */
 function shownOutcome(outcome: FailureOutcome): FailureOutcome {
   const row = decidingRow(outcome);
-  return row === undefined ? outcome : { ...outcome, of: row.of, rto: row.rto, failing: row.failing };
+  if (row === undefined) return outcome;
+  const { of, rto, failing, peakFailing } = row;
+  return { ...outcome, of, rto, failing, peakFailing };
 }
 
 /** Whether the failure is the loss of a node, and made the store fail over. */

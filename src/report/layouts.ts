@@ -221,5 +221,7 @@ export function worstRunsText({ replications, layouts }: LayoutsView): string {
   const sampled = layouts
     .filter(({ cells }) => cells.some(({ result }) => result.placements?.samples))
     .map(({ name }) => name);
-  return sampled.length === 0 ? runs : `${runs}, or on a worse sampled placement of ${listText(sampled, 3)}`;
+  return sampled.length === 0
+    ? runs
+    : `${runs} and the worst placement found${sampled.length < layouts.length ? ` (searched for ${listText(sampled, 3)})` : ""}`;
 }

@@ -66,8 +66,7 @@ export function marginRows({ margins, objectives }: Pick<Summary, "margins" | "o
 export function marginsNote(shown: readonly MarginText[]): string {
   return [
     "One input changes at a time.",
-    ...(shown.some(({ isAssumed }) => isAssumed) ? ["* A default or guess."] : []),
-    ...(shown.some(({ condition }) => condition.includes(" +")) ? ["+ No more was tried."] : []),
+    ...(shown.some(({ isAssumed }) => isAssumed) ? ["* Now a default or a guess."] : []),
   ].join(" ");
 }
 
@@ -76,7 +75,7 @@ function marginText(margin: Margin): MarginText {
   const isUnneeded = unit === "flag" && missedAt === null;
   const unchanged = RANDOM_TIMES.includes(input) ? "the same time as now" : secondsText(value);
   const limit = holdsAt === value && unit === "s" ? unchanged : valueText(holdsAt, unit);
-  const condition = `${CONDITIONS[input](limit, nameText(of))}${missedAt === null ? " +" : ""}${isAssumed ? " *" : ""}`;
+  const condition = `${CONDITIONS[input](limit, nameText(of))}${missedAt === null ? " (no miss found)" : ""}${isAssumed ? " *" : ""}`;
   const now = unit === "s" ? secondsText(value) : valueText(value, unit);
   return {
     condition: isUnneeded ? "(it needs no new nodes)" : condition,

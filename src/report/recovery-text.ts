@@ -46,9 +46,16 @@ export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string
 export function horizonText(failures: readonly FailureOutcome[]): string {
   const open = failures.filter(({ rows }) => rows.some(({ rto }) => rto?.course === "unknown"));
   if (open.length === 0) return "";
-  const seconds = open.reduce((longest, { settlingHorizon = 0 }) => Math.max(longest, settlingHorizon), 0);
-  const horizon = seconds === 0 ? "a longer --horizon" : `--horizon ${Math.ceil(seconds / 60)}m`;
-  return `Where the RTO is unknown, the run ended first; try ${horizon}.`;
+  return `Where the RTO is unknown, the run ended first; try ${horizonFlag(open)}.`;
+}
+
+/** For example `--horizon 17m`, at which all the failures have settled. */
+export function horizonFlag(failures: readonly FailureOutcome[]): string {
+  const seconds = failures.reduce(
+    (longest, { settlingHorizon = 0, isUncovered }) => Math.max(longest, isUncovered ? 0 : settlingHorizon),
+    0,
+  );
+  return seconds === 0 ? "a longer --horizon" : `--horizon ${Math.ceil(seconds / 60)}m`;
 }
 
 /** Names the steps of runbooks whose outages decide an RTO that stands under a failure, or returns "". */
@@ -68,7 +75,9 @@ export function sharedText(failures: readonly string[]): string {
   return `Every run also has the ${failures.length === 1 ? "failure" : "failures"} ${listText(failures)}.`;
 }
 
-export function failingCell({ failing }: RecoveryRow): string {
+/** It is the peak, whether or not the outage ended. */
+export function failingCell(row: RecoveryRow): string {
+  const failing = row.failing === null ? null : (row.peakFailing ?? row.failing);
   if (failing === null) return NOT_MEASURED;
   const rounded = Math.round(100 * failing) / 100;
   return percentText(rounded === 0 || rounded === 1 ? failing : rounded);
@@ -129,33 +138,26 @@ export function resultCell({
   store,
   isCache,
   isUndecided,
-  assumesCapacity,
+  isUncovered,
   atRisk,
 }: RecoveryRow): string {
   if (atRisk && result !== "missed") return "at risk";
   if (isUndecided) return "not decided";
-  if (result === "none") return "no objective";
+  if (result === "none") return isUncovered ? "not covered" : "no objective";
   if (result === "warn") return "warning";
   if (result === "met") {
     const met = bounded.map((metric) => METRIC_NAMES[metric] ?? metric);
     const figures = [...(rto === null ? [] : ["RTO"]), ...(store === null || isCache ? [] : ["RPO"])];
-    const mark = assumesCapacity && met.includes("RTO") ? "*" : "";
-    if (figures.every((name) => met.includes(name))) return `met${mark}`;
+    if (figures.every((name) => met.includes(name))) return "met";
     const figure = figures.find((name) => met.includes(name));
-    if (figure !== undefined) return `${figure} met${mark}`;
+    if (figure !== undefined) return `${figure} met`;
     if (bounded.includes(REQUIREMENTS)) return "recovers";
-    return bounded.includes("fullCapacity") ? "capacity met" : "no objective";
+    if (bounded.includes("fullCapacity")) return "capacity met";
+    return bounded.includes("availability") ? "availability met" : "no objective";
   }
   const names = new Set(missed.map((metric) => METRIC_NAMES[metric]));
   if (names.has(undefined)) return "missed";
   return `${names.size > 1 ? "both" : [...names].join()} missed`;
-}
-
-/** Explains the mark of {@link resultCell}, or returns "". */
-export function markText(rows: readonly RecoveryRow[]): string {
-  return rows.some((row) => resultCell(row).endsWith("*"))
-    ? "* If the remaining pods can carry the load."
-    : "";
 }
 
 export const RESULT_HEALTH: Readonly<Record<RecoveryResult, Health>> = {

@@ -3,9 +3,11 @@
 import { unreachable } from "../base/assert.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type { History, ReportedFindings, ReportedRisk, RiskPlacement } from "../outages/risks.js";
+import type { Explanation } from "./summary/types.js";
 
 const HISTORIES: Readonly<Record<History, string>> = {
   new: "in a new cluster",
@@ -17,8 +19,8 @@ const HISTORIES: Readonly<Record<History, string>> = {
 };
 
 const NAMED_MAX = 3;
-const PENDING_HINT =
-  "Try a higher priority or more nodes, or a longer warmUp if an autoscaler is still adding them.";
+const PENDING_REMEDY =
+  "Give the pods a higher priority or more nodes, or a longer warmUp if an autoscaler is still adding them.";
 
 /** For example `after a node upgrade, 2 of 3 members of shop/zk can be in centre a`. */
 export function riskClause(risk: RiskPlacement): string {
@@ -59,7 +61,7 @@ function placementClause({ of, kind, count, size, place, dependent = "" }: RiskP
       return `the pods of ${name}${dependent && ` and ${nameText(dependent)}`} outside ${place} can share a node`;
     case "unplaced":
       if (of !== "cluster")
-        return `${part("only running pod", "running pods")} of ${name} ${where}, and fit on no other node`;
+        return `${part("only running pod", "running pods")} of ${name} ${where}, while no other node could take ${count === 1 ? "it" : "them"}`;
       return `${counted(count, "pod")} of ${place} can find no other node`;
     default:
       return unreachable(kind);
@@ -126,7 +128,7 @@ export function riskGroups(
 
 function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTryFixes: boolean): string {
   const names = namesOf([first, ...others]);
-  const hint = first.kind === "pending" ? ` ${PENDING_HINT}` : "";
+  const hint = first.kind === "pending" ? ` ${PENDING_REMEDY}` : "";
   if (first.fix === null)
     return `No change was found that removes ${first.of === "cluster" ? "this risk" : `the risk of ${names}`}.${hint}`;
   const lines = [
@@ -139,6 +141,28 @@ function fixSentence(first: ReportedRisk, others: readonly ReportedRisk[], hasTr
   const change = `${first.fix.changes.join("; ")}${lines.length > 0 ? ` (${listText(lines, NAMED_MAX)})` : ""}`;
   if (first.fix.simulated !== false) return `Fix for ${names}: ${change}.`;
   return `Try for ${names}: ${change}.${hasTryFixes ? " --try-fixes tests it." : ""}${hint}`;
+}
+
+/** The remedy of a risk, for the next step of a verdict. It also names the others of `all` that need the same change. */
+export function riskFixText(
+  risk: ReportedRisk,
+  all: readonly ReportedRisk[],
+): Pick<Explanation, "remedy" | "location" | "isSimulated"> {
+  const { fix, kind, of } = risk;
+  if (fix === null)
+    return {
+      remedy:
+        kind === "pending"
+          ? PENDING_REMEDY
+          : `Keep the pods of ${nameText(of)} apart, or add nodes or replicas.`,
+    };
+  const alike = all.filter((one) => one !== risk && isDeepEqual(one.fix?.changes, fix.changes));
+  const [edit] = fix.edits;
+  return {
+    remedy: `For ${namesOf([risk, ...alike])}, ${fix.changes.join("; ")}.`,
+    ...(edit && { location: `${edit.file}:${edit.line}` }),
+    ...(fix.simulated !== false && { isSimulated: true }),
+  };
 }
 
 function namesOf(risks: readonly ReportedRisk[]): string {

@@ -71,7 +71,9 @@ describe("a placement that needs history", () => {
     expect(risks).toMatchObject([
       { of: DB, history: "upgrade", kind: "members", count: 2, size: 3, place: "centre a" },
     ]);
-    expect(risks[0]?.fix?.changes).toEqual(["spread over zones with DoNotSchedule"]);
+    expect(risks[0]?.fix?.changes).toEqual([
+      "require an even spread over zones (in topologySpreadConstraints, set DoNotSchedule)",
+    ]);
   });
 
   it("gets past a required spread that honours taints", async () => {

@@ -103,8 +103,10 @@ async function changesFor(findings: Finding[], { again = [], before = [], ...scr
   return fixes.get(WEB)?.changes;
 }
 
-const HONOR = "spread over zones with DoNotSchedule, matchLabelKeys and nodeTaintsPolicy: Honor";
-const STRICT = "spread over zones with DoNotSchedule and matchLabelKeys";
+const HONOR =
+  "require an even spread over zones (in topologySpreadConstraints, set DoNotSchedule, matchLabelKeys and nodeTaintsPolicy: Honor)";
+const STRICT =
+  "require an even spread over zones (in topologySpreadConstraints, set DoNotSchedule and matchLabelKeys)";
 const SYNC = expect.stringMatching(/sync/);
 const LOST_WRITES = resultsWith({ store: WEB, rpo: { value: 5 }, lostWrites: { value: 50 } });
 

@@ -254,10 +254,10 @@ it("gives the harm to a store no end if it outlasts the run", () => {
     },
   ]);
   expect(Array.from(stages.values(), ({ text, atUs }) => [text, atUs])).toEqual([
-    ["of lost writes in shop/db (RPO)", seconds(2)],
+    ["for which writes to shop/db are lost (RPO)", seconds(2)],
     ["without writes to shop/db", undefined],
     ["without writes to shop/web", seconds(30)],
-    ["of lost writes in etcd (RPO)", undefined],
+    ["for which writes to etcd are lost (RPO)", undefined],
   ]);
 });
 

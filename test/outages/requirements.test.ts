@@ -175,7 +175,7 @@ describe("spec.requirements", () => {
   it.each([{}, { capacity: "60%" }])("%j gets more nodes as its first remedy", async (requirements) => {
     const file = fileWith(requirements);
     const { stdout } = await workspace.inFolder("run", file, "--out", `${file}-out`);
-    expect(/Fix.*/.exec(stdout)?.[0]).toContain("Add nodes");
+    expect(/Try:.*/.exec(stdout)?.[0]).toContain("Add nodes");
     expect(/"change":"[^"]*/.exec(readFileSync(`${file}-out/report.html`, "utf8"))?.[0]).toContain(
       "Add nodes",
     );

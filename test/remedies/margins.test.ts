@@ -194,7 +194,7 @@ describe("seatrial run", () => {
       /HOLDS WHILE\nRTO of web ≤ 2m +1m 30s +users move within/,
     );
     expect(workspace.read("out/margins.csv")).toContain("network.entryFailover,false,s,90,");
-    expect((await run(file, "--no-challenge")).stdout).toContain("Time to spare: 30s of 2m");
+    expect((await run(file, "--no-challenge", "--details")).stdout).toContain("Time to spare: 30s of 2m");
     expect(() => workspace.read("out/margins.csv")).toThrow();
   });
 

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
 import { recoveryCourse, wayBackCourse } from "../../src/report/course-text.js";
-import { courseParagraphs } from "../../src/report/terminal/course.js";
-import { fittedLines, whole } from "../../src/report/terminal/screen.js";
+import { courseSection } from "../../src/report/terminal/course.js";
+import { fittedLines } from "../../src/report/terminal/screen.js";
 import { inputOf, runOf } from "./hand-made-runs.js";
 
 function step(text: string, fromSeconds: number, toSeconds: number) {
@@ -74,14 +74,11 @@ describe("the way back", () => {
     expect(recoveryCourse({ ...outcome, timeline }, 1)?.rows[0]?.text).toMatch(/^mostly until .*Ready/);
   });
 
-  it.each([
-    [1, "ran from 0s to 3h 28m 25s."],
-    [4, "to switch over"],
-  ])("keeps a runbook's steps on a screen with %i free lines", (lines, text) => {
+  it("keeps a runbook's last step on a screen without free lines", () => {
     const timeline = { ...present(outcome.timeline, "a timeline"), steps, wayBack: null };
-    expect(
-      JSON.stringify(fittedLines(courseParagraphs([{ ...outcome, timeline }], 120, false), lines)),
-    ).toContain(text);
+    expect(JSON.stringify(fittedLines([[courseSection([{ ...outcome, timeline }], 120)]], 0))).toContain(
+      "to switch over",
+    );
   });
 
   it("merges ten thousand steps", () => {
@@ -94,11 +91,9 @@ describe("the way back", () => {
     expect(wayBackCourse({ ...outcome, timeline }, 2)?.rows[0]?.text).toContain("9998 steps");
   });
 
-  it("gets a row for each long step before advice gets room", () => {
-    const paragraphs = [...courseParagraphs([outcome], 80, false), [whole(1, ["advice"])]];
-    // The title, the header and three rows would leave room for the advice and the empty line before it.
-    const screen = JSON.stringify(fittedLines(paragraphs, 7));
-    expect(screen).toContain("3m 20s  to rebuild the broker");
-    expect(screen).not.toContain("advice");
+  it("has one sentence on the first screen", () => {
+    expect(fittedLines([[courseSection([outcome], 120)]])).toEqual([
+      expect.stringMatching(/^The way back to normal operation takes 3h 28m/),
+    ]);
   });
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
-import { capacitySentences, disasterCaveats } from "../../src/report/disaster-text.js";
+import { loadSentences } from "../../src/report/disaster-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { inputOf, runOf } from "./hand-made-runs.js";
 
@@ -10,61 +10,37 @@ const summary = summaryOf(inputOf([runOf(0, [{ name: "db", seconds: 60 }])]));
 const recovery = present(summary.recovery, "a recovery table");
 
 /** A failure that leaves so many cores for the 20 that web requests. */
-function leaving(
-  failure: string,
-  available: number,
-  { isAssumed = false, hasRunbook = true } = {},
-): FailureOutcome {
-  const step = {
-    runbook: "disaster",
-    kind: "fence",
-    step: "fence",
-    fromSeconds: 0,
-    toSeconds: 0,
-    isStage: true,
-  };
+function leaving(failure: string, available: number): FailureOutcome {
   return {
     ...present(recovery.failures[0], "an outcome"),
     failure,
     carriedLoad: {
       fraction: available / 20,
-      isAssumed,
+      isAssumed: false,
       bottleneck: { resource: "cpu", requested: 20, available, workloads: ["deployment/default/web"] },
       withoutNodes: [],
-    },
-    timeline: {
-      of: "service/shop/db",
-      replication: 0,
-      stages: [],
-      steps: hasRunbook ? [step] : [],
-      repairedSeconds: null,
-      wayBack: null,
-      notTriggered: [],
-      calledOff: [],
-      undecided: [],
     },
   };
 }
 
-const caveatsOf = (...failures: FailureOutcome[]) =>
-  disasterCaveats({ ...summary, recovery: { ...recovery, failures } });
+const sentencesOf = (...failures: FailureOutcome[]) => loadSentences({ recovery: { ...recovery, failures } });
 
-describe("the capacity after a disaster", () => {
-  it("stands beside the verdict, and not below the timeline, also if the load was simulated", () => {
+describe("the load on the survivors", () => {
+  it("names the covered failure that leaves the fewest cores, if those are less than half", () => {
     const [centre, city] = [leaving("a-lost", 15), leaving("city-lost", 5)];
-    expect(caveatsOf(centre, city)).toEqual([
-      "The remaining nodes under city-lost have only 5 of the 20 cores that web requests (25 %).",
+    expect(sentencesOf(centre, city)).toEqual([
+      "The remaining nodes have only 5 of the 20 cores that web requests (25 %) under city-lost.",
     ]);
-    expect(capacitySentences(city, [centre, city])).toEqual([]);
+    expect(sentencesOf(centre, { ...city, isUncovered: true })).toEqual([]);
   });
 
-  it("gives way to an RTO that assumes that too few pods can carry the load", () => {
-    expect(caveatsOf(leaving("a-lost", 15, { isAssumed: true }), leaving("city-lost", 5))).toEqual([
-      expect.stringContaining("The RTO under a-lost assumes"),
+  it("says how busy the busiest are", () => {
+    const busy = (failure: string, fraction: number): FailureOutcome => ({
+      ...leaving(failure, 20),
+      busiest: { of: "deployment/default/web", fraction },
+    });
+    expect(sentencesOf(busy("node-lost", 0.6), busy("a-lost", 0.75))).toEqual([
+      "The surviving pods of web are up to 75 % busy under a-lost.",
     ]);
-  });
-
-  it("is no caveat if everything fits, or if no runbook ran", () => {
-    expect(caveatsOf(leaving("a-lost", 15, { hasRunbook: false }), leaving("city-lost", 20))).toEqual([]);
   });
 });

@@ -1,38 +1,99 @@
 import { describe, expect, it } from "vitest";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { fittedLines } from "../../src/report/terminal/screen.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { summaryParagraphs } from "../../src/report/terminal/summary.js";
-import { inputOf, runOf } from "./hand-made-runs.js";
+import { FIRST_SCREEN_LINES } from "../../src/report/terminal/first-screen.js";
+import { resultOf, rto, specOf } from "../challenges/support.js";
+import { app } from "../outages/company.js";
+import { inputOf, runOf, screenOf } from "./hand-made-runs.js";
 
 const RUN = runOf(0, [{ name: "web", seconds: 30 }]);
 
-function screenOf(bounds: readonly number[], run = RUN, lines = 40): string {
+function screenWith(bounds: readonly number[], run = RUN): string {
   const objectives = bounds.map((atMost) => ({ metric: "rto", of: "statefulset/shop/web", atMost }));
-  const paragraphs = summaryParagraphs(summaryOf(inputOf([run], objectives)), 80, false);
-  return fittedLines(paragraphs, lines).map(plainText).join("\n");
+  return screenOf(summaryOf(inputOf([run], objectives))).join("\n");
 }
 
 describe("the first screen of a study", () => {
   it("has a row for each objective, between the verdict and the failures", () => {
-    const [, objectives, failures] = screenOf([60, 10]).split("\n\n");
+    const [, objectives, failures] = screenWith([60, 10]).split("\n\n");
     expect(objectives?.split("\n")).toEqual([
       "OBJECTIVE              REACHED  RESULT",
       "RTO of shop/web ≤ 10s  30s      missed",
       "RTO of shop/web ≤ 1m   30s      met",
-      "Time to spare: 30s of 1m (see --margins).",
     ]);
     expect(failures).toMatch(/^UNDER outage/);
   });
 
-  it("does not repeat the only objective, and counts those that do not fit", () => {
-    expect(screenOf([10])).not.toContain("OBJECTIVE");
-    expect(screenOf([10, 60, 70, 80], RUN, 0)).toContain("… and 2 more objectives: met");
+  it("does not repeat the only objective, and counts the rows that do not fit", () => {
+    expect(screenWith([10])).not.toContain("OBJECTIVE");
+    const run = runOf(
+      0,
+      ["web", ..."abcdefghijklmnopqrst"].map((name) => ({ name, seconds: 30, low: 0.5 })),
+    );
+    const screen = screenWith(
+      Array.from({ length: 20 }, (_, index) => 10 * (index + 1)),
+      run,
+    );
+    expect(screen).toMatch(/… and \d+ more objectives: met.*… and \d+ more Services/s);
+    expect(screen.split("\n").length).toBeLessThanOrEqual(FIRST_SCREEN_LINES);
   });
 
-  it("keeps the whole reason for a WARN, however few lines there are", () => {
+  it("says what a WARN is about, and what decides it", () => {
     const run = { ...RUN, metrics: [...RUN.metrics, measurement("rpo", "statefulset/shop/db", 5)] };
-    expect(screenOf([60], run, 0)).toMatch(/^WARN.*loses 5s.*No RPO objective covers that.*OBJECTIVE/s);
+    expect(screenWith([60], run)).toMatch(
+      /^WARN {2}The objective is met, but there is harm.*loses 5s.*Decide it: Give shop\/db an RPO objective/s,
+    );
+  });
+
+  it("shows the peak of the failing requests, also for an outage that did not end", () => {
+    const lasting = {
+      of: "service/shop/web",
+      condition: "unanswered",
+      cause: null,
+      detail: "",
+      unit: "share",
+    } as const;
+    const run = runOf(0, [{ name: "web", seconds: 600, low: 0.2, isLasting: true }], {
+      conditions: [{ ...lasting, fromUs: 60e6, untilUs: null, amount: 0.3 }],
+    });
+    expect(summaryOf(inputOf([run])).recovery?.failures[0]?.failing).toBe(0.3);
+    expect(screenWith([], run)).toMatch(/shop\/web +80 %/);
+  });
+});
+
+describe("the cause and the next step", () => {
+  const CENTRE = { name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m" };
+  const inA = { nodeSelector: { "topology.kubernetes.io/zone": "a" } };
+  async function answerOf(objects: readonly object[], more: object, workload: object = {}) {
+    const spec = specOf(objects, { horizon: "20m", failures: [CENTRE], ...more }, workload, { a: 1, b: 1 });
+    return (await resultOf(spec, { replications: 1, challenge: false })).answer;
+  }
+
+  it("belong to the Service in the verdict, although another loses more requests", async () => {
+    const { explanation } = await answerOf([...app("web", 2), ...app("wiki", 1, { pod: inA })], {
+      objectives: [rto("deployment/default/web", { atMost: "10s" })],
+    });
+    expect(explanation.cause[0]).toContain("Deployment web");
+    expect(JSON.stringify(explanation)).not.toContain("wiki");
+  });
+
+  it("are absent from a PASS", async () => {
+    const answer = await answerOf(app("web", 2), { objectives: [rto("deployment/default/web")] });
+    expect(answer.verdict.status).toBe("pass");
+    expect(screenOf(answer).join("\n")).not.toMatch(/Cause|Try/);
+  });
+
+  it("call an outage without a copy lasting, although the provider's timer still runs", async () => {
+    const { recovery, explanation } = await answerOf(
+      app("web", 2),
+      {
+        external: [{ name: "orders", centres: ["a"], failover: "1m" }],
+        providerOutage: { for: "30m" },
+        objectives: [rto("deployment/default/web", { atMost: "1h" })],
+      },
+      { calls: [{ from: "deployment/default/web", to: "default/orders" }] },
+    );
+    expect(recovery?.failures[0]?.rto?.course).toBe("untilRepair");
+    expect(explanation.decides).toBeUndefined();
   });
 });

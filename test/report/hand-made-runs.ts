@@ -8,6 +8,9 @@ import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
 import type { ScenarioResults } from "../../src/outages/scenario-results.js";
+import type { Summary } from "../../src/report/summary/types.js";
+import { firstScreenLines } from "../../src/report/terminal/first-screen.js";
+import { plainText } from "../../src/report/terminal/styles.js";
 import type { Objective } from "../../src/scenario/objectives.js";
 
 export type Run = ScenarioResults["runs"][number];
@@ -81,6 +84,12 @@ export function inputOf(
     rankings: policyRankings(policies, rows, more.declaredMetrics ?? [], more.placeholders),
     ...more,
   };
+}
+
+/** The first screen in a terminal of 80 columns, without the files. */
+export function screenOf(summary: Summary): string[] {
+  const frame = { incomplete: [], isolation: [], files: [] };
+  return firstScreenLines(summary, { width: 80, folder: "results" }, frame).map(plainText);
 }
 
 /** The failover of shop/db lost 2s of writes. */

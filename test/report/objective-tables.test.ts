@@ -5,7 +5,7 @@ import { briefOf } from "../../src/report/data/run-brief.js";
 import { marginRows } from "../../src/report/margin-text.js";
 import type { ObjectiveResult, Summary } from "../../src/report/summary/types.js";
 import { marginSection } from "../../src/report/terminal/margins.js";
-import { objectiveSection, spareSection } from "../../src/report/terminal/objectives.js";
+import { objectiveSection, spareLines } from "../../src/report/terminal/objectives.js";
 import { fittedLines, type Section } from "../../src/report/terminal/screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { DB, type Partly, partly } from "../hand-made.js";
@@ -72,10 +72,10 @@ describe("the table of objectives", () => {
     ]);
   });
 
-  it("always has two rows, and counts the others", () => {
+  it("always has a row, and counts the others", () => {
     expect(
-      linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], "study", 80, false), 0).slice(3),
-    ).toEqual(["… and 2 more objectives: warning or met (--details)"]);
+      linesOf(objectiveSection([MET, MET, { ...MET, status: "warn" }, MET], "study", 80, false), 0).slice(2),
+    ).toEqual(["… and 3 more objectives: met or warning (--details)"]);
   });
 
   it("is left out if the verdict states the only objective", () => {
@@ -85,31 +85,38 @@ describe("the table of objectives", () => {
     expect(linesOf(objectiveSection([stated, MET], "study", 80, false))).toHaveLength(3);
   });
 
-  it("is followed by all times to spare, or by the least in relation to its bound", () => {
+  it("is followed by all times to spare in the details", () => {
     const objectives = [
       MET,
       { ...MET, spareSeconds: 10, objective: { ...RTO, atMost: 20 } },
       { ...MET, spareSeconds: 30 },
     ];
     const all = "Time to spare: 10s of 20s, 30s of 4m (see --margins).";
-    expect(linesOf(spareSection(objectives, all.length))).toEqual([all]);
-    expect(linesOf(spareSection(objectives, all.length - 1))).toEqual([
-      "Least time to spare: 30s of 4m (see --margins).",
-    ]);
+    expect(spareLines(partly<Summary>({ objectives, rankings: [] }), 80)).toEqual([all]);
   });
 });
 
 describe("the margins", () => {
   it.each<[string, string, string, Partly<Margin>]>([
     ["shop/db lags by at most 5s", "now 2s", "missed at 6s under zone-a", {}],
-    ["shop/db lags by at most 2s + *", "now 2s", "", { holdsAt: 2, missedAt: null, isAssumed: true }],
+    [
+      "shop/db lags by at most 2s (no miss found) *",
+      "now 2s",
+      "",
+      { holdsAt: 2, missedAt: null, isAssumed: true },
+    ],
     [
       "users move within the same time as now",
       "now 2s",
       "missed at 6s under zone-a",
       { input: "entryDetection", of: "cluster", holdsAt: 2 },
     ],
-    ["shop/db detects a loss within 5s +", "", "", { input: "entryDetection", value: 0, missedAt: null }],
+    [
+      "shop/db detects a loss within 5s (no miss found)",
+      "",
+      "",
+      { input: "entryDetection", value: 0, missedAt: null },
+    ],
     [
       "traffic is at most 0 % higher",
       "",
@@ -117,7 +124,7 @@ describe("the margins", () => {
       { input: "traffic", unit: "factor", value: 1, holdsAt: 1, missedAt: 1.2341 },
     ],
     [
-      "pods are at most 60 % busy +",
+      "pods are at most 60 % busy (no miss found)",
       "now 30 %",
       "",
       { input: "busy", unit: "share", value: 0.3, holdsAt: 0.6, missedAt: null },
@@ -153,8 +160,8 @@ describe("the margins", () => {
     expect(linesOf(marginSection(rows, 80, true), 0)).toEqual([
       "OBJECTIVE            REACHED  HOLDS WHILE",
       "RTO of the web shop  50s      shop/db lags by at most 5s",
-      "                              shop/db lags by at most 5s + *",
-      "One input changes at a time. * A default or guess. + No more was tried.",
+      "                              shop/db lags by at most 5s (no miss found) *",
+      "One input changes at a time. * Now a default or a guess.",
     ]);
     expect(linesOf(marginSection(rows, 80, false), 0).slice(2)).toEqual([
       "One input changes at a time. 1 more: --details.",

@@ -29,7 +29,10 @@ it.each<[Partly<ReportedRisk>, string]>([
   [{ kind: "members", size: 3 }, "2 of 3 members of shop/db can be in zone a"],
   [{ count: 3, size: 3, place: "node n" }, "all 3 pods of shop/db can be on node n"],
   [{ kind: "primary", count: 1, size: 1 }, "the primary of shop/db can be in zone a"],
-  [{ kind: "unplaced" }, "both running pods of shop/db can be in zone a, and fit on no other node"],
+  [
+    { kind: "unplaced" },
+    "both running pods of shop/db can be in zone a, while no other node could take them",
+  ],
   [{ kind: "unplaced", of: "cluster" }, "2 pods of zone a can find no other node"],
 ])("describes a risk with %j", (fields, text) => {
   expect(riskClause(risk(fields))).toBe(`in a new cluster, ${text}`);
@@ -58,7 +61,7 @@ it.each([
   [
     "no fix",
     [risk({ fix: null }), risk({ of: WEB, kind: "pending", fix: null })],
-    [/the risk of shop\/db\.$/, /Try a higher priority/],
+    [/the risk of shop\/db\.$/, /Give the pods a higher priority/],
   ],
 ])("groups risks with %s", (_, risks, texts) => {
   expect(riskGroups(risks, true).map(({ sentence, fix }) => `${sentence} ${fix}`)).toEqual(

@@ -26,7 +26,7 @@ const [PASSED, WARNED, FAILED] = [
 const [MET, MISSED, FREE] = [
   { result: "met", missed: [] },
   { result: "missed", missed: ["rto"] },
-  { missed: [] },
+  { missed: [], isUncovered: true },
 ] as const;
 
 /** Each reason is explained by a fact whose sentence is its kind. */
@@ -65,10 +65,9 @@ describe("a PASS", () => {
     ["rto pass", 1, [MET]],
     ["Both objectives are met.", 2, []],
     ["Both objectives are met.", 2, [MET]],
-    ["The objective is met.", 1, [FREE, FREE]],
     ["The objective is met under both failures.", 1, [MET, MET]],
     ["All 3 objectives are met under all 5 failures.", 3, [MET, { ...MET, standsFor: 4 }]],
-    ["The objective is met under 1 of 3 failures; the rest have none.", 1, [MET, FREE, FREE]],
+    ["The objective is met under both covered failures.", 1, [MET, MET, FREE]],
   ])("opens with '%s' (%#)", (text, count, failures) => {
     expect(
       verdict("met", [], Array(count).fill(PASSED), { recovery: { failures } }).opening.sentences[0],

@@ -5,20 +5,25 @@ import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { ScenarioResults } from "../../src/outages/scenario-results.js";
-import { assumptionsText } from "../../src/report/summary/prose.js";
+import { assumptionsText, tableRemarks } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
-import { fittedLines } from "../../src/report/terminal/screen.js";
-import { plainText } from "../../src/report/terminal/styles.js";
-import { summaryParagraphs } from "../../src/report/terminal/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";
-import { inputOf, LOST_WRITES, RTO, type Run, runOf, SOMETIMES_DOWN } from "./hand-made-runs.js";
+import {
+  screenOf as firstScreenOf,
+  inputOf,
+  LOST_WRITES,
+  RTO,
+  type Run,
+  runOf,
+  SOMETIMES_DOWN,
+} from "./hand-made-runs.js";
 
 function screenOf(input: ScenarioResults): string[] {
   const summary = summaryOf(
     input,
     ({ replication }) => `seatrial run shop.yaml --replication ${replication}`,
   );
-  return fittedLines(summaryParagraphs(summary, 80, false)).map(plainText);
+  return firstScreenOf(summary);
 }
 
 /** Gives each run the failure whose turn it is. */
@@ -31,32 +36,19 @@ function inTurn(runs: readonly Run[], separateFailures: readonly string[]): Scen
 }
 
 describe("the summary of one policy", () => {
-  it("starts with the worst run, and shows it beside the median with the command that replays it", () => {
+  it("starts with the worst run, and says what decides a bound that only the mean meets", () => {
     expect(screenOf(inputOf(SOMETIMES_DOWN, [RTO]))).toMatchInlineSnapshot(`
       [
-        "WARN  The objective is met, but not in every run.",
+        "WARN  The objective is met, but at risk.",
         "      The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
         "      missed in 2 of 5 runs.",
         "",
         "UNDER outage  REQUESTS FAILING     RTO  RESULT",
         "shop/cart                100 %  6m 27s  warning",
         "shop/web                   0 %      0s  no objective",
-        "Worst of 5 runs.",
         "",
-        "Some or all requests to shop/cart failed for 6m 27s when centre a lost its power",
-        "  (worst of 5 runs). The other Service lost no requests.",
-        "",
-        "SERVICE     LOWEST SUCCESS          RECOVERY   FAILED REQUESTS",
-        "            median   worst   median    worst    median   worst",
-        "shop/cart     67 %     0 %       1m   6m 27s       600   3,870",
-        "shop/web     100 %   100 %        –        –         0       0",
-        "",
-        "Centre a lost its power at 1m, permanently.",
-        "",
-        "Worst run (replication 1): shop/cart recovered after 6m 27s.",
-        "   6m 27s  until the lost pods are marked not Ready",
-        "Replay it:",
-        "  seatrial run shop.yaml --replication 1",
+        "Decide it: Say in which fraction of the runs it must hold, with over: worst or a",
+        "           percentage.",
       ]
     `);
   });
@@ -118,7 +110,7 @@ describe("the summary of one policy", () => {
     ] as const;
     const input = inputOf([runOf(0, [{ name: "cart", seconds: 140, isLasting }], { causes })], [RTO]);
     const remark = /failed the health check of gslb, .* for 46s\. To shorten that, lower check\.successes/;
-    expect(remark.test(screenOf(input).join(" ").replace(/ +/g, " "))).toBe(isStated);
+    expect(remark.test(tableRemarks(summaryOf(input)).join(" "))).toBe(isStated);
   });
 
   it("passes only objectives that the user chose", () => {
@@ -185,10 +177,10 @@ describe("the summary of one policy", () => {
       "FAIL  The RPO of shop/pg is 5s under loss-1; the objective is at most 0s.",
       "      The other failure meets its objectives.",
       "",
-      "FAILURE  REQUESTS FAILING  RTO  RPO of pg  RESULT",
-      "loss-1              100 %  10s         5s  RPO missed",
-      "loss-0              100 %  10s         0s  RPO met",
-      "Worst RPO of the cache redis: 9s. Requests and RTO are those of shop/web.",
+      "FAILURE  REQUESTS FAILING  RTO of shop/web  RPO of pg  RESULT",
+      "loss-1              100 %              10s         5s  RPO missed",
+      "loss-0              100 %              10s         0s  RPO met",
+      "Worst RPO of the cache redis: 9s.",
     ]);
     expect(screen.join(" ").match(/Fix for the RPO of \S+/g)).toEqual(["Fix for the RPO of shop/pg:"]);
   });
@@ -214,14 +206,13 @@ describe("the summary of one policy", () => {
     expect(text).not.toContain("synchronously");
   });
 
-  it("states an assumption beside the verdict if the result rests on it", () => {
+  it("lists an assumption first if the result rests on it", () => {
     const assumptions = [
       { text: "10 req/s", file: "shop.yaml", line: 3, isKey: true as const },
       { text: "volumes work in every zone", file: "shop.yaml", decidesResult: true as const },
     ];
     const screen = screenOf(inputOf([runOf(0, [{ name: "db", seconds: 5 }])], [RTO], { assumptions }));
-    expect(screen[screen.indexOf("") + 1]).toBe("This assumes that volumes work in every zone.");
-    expect(screen.at(-1)).toBe("Assumed: 10 req/s (shop.yaml:3).");
+    expect(screen.at(-1)).toBe("Assumed: volumes work in every zone (shop.yaml); 10 req/s (shop.yaml:3).");
   });
 
   it("counts the runs of one failure, and not all runs, if failures take turns", () => {
@@ -271,7 +262,7 @@ describe("the summary of one policy", () => {
     });
     const screen = screenOf(inputOf(inTurn(runs, separateFailures).runs, [RTO], { separateFailures }));
     expect(screen.slice(0, screen.indexOf("")).join(" ")).toMatch(
-      /^WARN {2}The objective is met, but data without an objective is lost\./,
+      /^WARN {2}The objective is met, but there is harm that it does not cover\./,
     );
   });
 
@@ -291,8 +282,8 @@ describe("the summary of one policy", () => {
       ["node", 12],
     ]);
     expect(screenOf(input).filter((line) => /^(?:link|node) /.test(line))).toEqual([
-      "link                 10 %  5m 20s",
-      "node                100 %     14s",
+      "link                 10 %          5m 20s",
+      "node                100 %             14s",
     ]);
   });
 

@@ -9,7 +9,9 @@ export function simplificationsReference(): string {
       code(name),
       limit,
       when,
-      remedy === undefined ? "" : `${code(remedy.field)}: ${remedy.text}.`,
+      remedy === undefined
+        ? ""
+        : `${code(remedy.field)}: ${remedy.page ? `[${remedy.text}](${remedy.page})` : remedy.text}.`,
     ]),
   );
 }

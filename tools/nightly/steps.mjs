@@ -96,6 +96,7 @@ export function nightlySteps(seed) {
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
+      "laws/uncovered-failure.slow",
       "challenges/plain-runs.slow",
     ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),

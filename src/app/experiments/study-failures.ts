@@ -6,7 +6,6 @@ import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { Problems } from "../../kube/read/problems.js";
-import { withAcceptedLoss } from "../../outages/accepted-loss.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { resolveObjectives } from "../../scenario/compile/objective-failures.js";
 import type { Objective } from "../../scenario/objectives.js";
@@ -37,9 +36,8 @@ export async function withStandardFailures(
     // The study has already reported the warnings about its files.
     const valid = await compileWithFailures({ ...scenario, options, hidesWarning: () => true });
     const { model, replications, assumptions = [] } = valid.compiled;
-    const { horizonUs, earlyEnd } = model;
+    const { failures, horizonUs, earlyEnd } = model;
     const objectives = plan.objectives ? ownObjectives(opened, variant) : valid.objectives;
-    const failures = withAcceptedLoss(model.failures, model, objectives);
     const rounds = present(valid.compiled.wantedReplications, "the standard failures run in rounds");
     changes.set(variant, {
       replications,

@@ -55,7 +55,7 @@ export function judgeVariant(
     ...one,
     doubts: [...(one.doubts ?? []), ...doubtsUnder(one.hasOwnRuns ? one.failure : undefined)],
   }));
-  const { result, reasons } = withDoubts(
+  const { reasons, ...rest } = withDoubts(
     judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
     head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
   );
@@ -63,7 +63,7 @@ export function judgeVariant(
   const alike = groupedBy(reasons, (one) =>
     JSON.stringify({ ...one, seconds: 0, secondsAnyway: 0, harm: "harm" in one && one.harm.kind }),
   );
-  return { result, reasons: [...alike.values()].flatMap((same) => same.slice(0, 1)) };
+  return { ...rest, reasons: [...alike.values()].flatMap((same) => same.slice(0, 1)) };
 }
 
 export function hasRequirements(head: JudgedHead): boolean {

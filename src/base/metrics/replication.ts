@@ -424,6 +424,8 @@ export interface Replication {
     readonly hasChosenPlacement?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */
     readonly workloadPods?: readonly WorkloadPods[];
+    /** Only a scenario with a load model and failures has it. */
+    readonly busiest?: BusyWorkload;
     readonly serviceUses?: Readonly<Record<string, ServiceUse>>;
     readonly centreLosses?: readonly CentreLoss[];
     /** Only of the nodes that an address in the manifests names. */
@@ -482,3 +484,9 @@ export interface Replication {
 
 /** A run without its largest tables. */
 export type CompactRun = Omit<Replication, "pods" | "nodes" | "events">;
+
+/** The workload whose serving pods used the largest fraction of their CPU requests after the warm-up. */
+export interface BusyWorkload {
+  readonly of: string;
+  readonly fraction: number;
+}

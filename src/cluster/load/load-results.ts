@@ -1,4 +1,5 @@
 /** Records the load results: time series, and metrics for the period after the warm-up. */
+import { Busiest } from "./busiest.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
 import type { SeriesTable } from "../../base/metrics/replication.js";
@@ -12,6 +13,7 @@ import type { LoadProbes } from "./load-probes.js";
 const COLUMNS = ["offered", "answered", "capacity", "responseTime"] as const;
 
 export class LoadResults {
+  readonly busiest: Busiest;
   readonly #load: Load;
   readonly #probes: LoadProbes;
   readonly #series: SeriesRecorder;
@@ -27,7 +29,9 @@ export class LoadResults {
       model.metrics.seriesIntervalUs,
       load.services.flatMap(({ name }) => COLUMNS.map((column) => `${column}/${name}`)),
     );
+    this.busiest = new Busiest(model.warmUpUs);
     load.onStep((atUs) => this.#recordStep(atUs, atUs > model.warmUpUs));
+    if (model.failures.length > 0) load.onStep((atUs) => this.busiest.observe(atUs, load.pods.all));
   }
 
   metrics(): Measurement[] {

@@ -33,8 +33,8 @@ export interface FailureModel extends FailureParameters {
   readonly standsFor?: number;
   /** Set if the target was sampled from this many different nodes or racks, of which the others are not tried. */
   readonly sampleOf?: number;
-  /** Set if its outage raises no warning (outages/accepted-loss.ts). */
-  readonly isAccepted?: true;
+  /** Set if `--each-failure` added it, and the file has no such failure. */
+  readonly isUnlisted?: true;
   /**
    * If the target depends on where the pods were placed: the one that replaces `targets` in each round of turns, by
    * the name of the policy.

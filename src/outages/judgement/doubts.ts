@@ -6,7 +6,7 @@ import { SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../data-losses.js";
 import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
-import type { FailureFacts, TrialFacts } from "../trial-facts.js";
+import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../types.js";
 import { brokenRulesIn } from "./isolation.js";
 import type { Reason } from "./reasons.js";
@@ -33,10 +33,6 @@ export function doubtsIn(
     ...absentFailures(runs, facts),
     ...lateFailures(runs, facts),
   ];
-}
-
-export function unaccepted(doubts: readonly Reason[], failure: FailureFacts | undefined): readonly Reason[] {
-  return failure?.isAccepted ? doubts.filter(({ kind }) => kind === "dataLoss") : doubts;
 }
 
 /** These hold for several runs only if they hold for each. */

@@ -2,6 +2,7 @@
  * The only place that decides whether runs pass. An outcome says what happened, whatever was asked for, and the
  * requirements say what was asked for. Every command calls {@link judge} with the two.
  */
+
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { namePattern } from "../../base/name-pattern.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
@@ -9,6 +10,7 @@ import { isDeepEqual } from "../../base/units/plain-data.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Course } from "../types.js";
+import { isCovered } from "./coverage.js";
 import type { Harm } from "./harms.js";
 import { REASONS, RESULTS, type Reason, type Result, ranked } from "./reasons.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
@@ -25,6 +27,8 @@ export interface Outcome {
   readonly hasOwnRuns?: true;
   /** The failures that occurred in the runs. */
   readonly occurred?: readonly ClassifiedFailure[];
+  /** The failure whose turn it was, if it did not occur. */
+  readonly absent?: ClassifiedFailure;
   readonly verdicts: readonly Measurement[];
   /** The worst course of the Services and the quorums. */
   readonly course?: Course | undefined;
@@ -39,6 +43,8 @@ export interface Judgement {
   readonly result: Result;
   /** The first decides the result. */
   readonly reasons: readonly Reason[];
+  /** The lost data and the lasting outages under failures that nothing covers, if there are any. The worst comes first. */
+  readonly uncovered?: readonly Reason[];
 }
 
 /** The objectives on these metrics bound the outages of a Service. */
@@ -51,12 +57,28 @@ export function judge(outcome: Outcome, requirements: Requirements): Judgement {
   const isRequired = requiresAnything(requirements);
   const reasons = reasonsFor(outcome, requirements).filter(({ kind }) => isRequired || REASONS[kind].always);
   const [first] = reasons;
-  return { result: first ? REASONS[first.kind].result : isRequired ? "met" : "none", reasons };
+  const { failure = "", doubts = [] } = outcome;
+  const uncovered = isCovered(outcome, requirements) ? [] : doubts.map((one) => ({ ...one, failure }));
+  return {
+    result: first ? REASONS[first.kind].result : isRequired ? "met" : "none",
+    reasons,
+    ...gravest(uncovered),
+  };
+}
+
+const GRAVE_KINDS: readonly Reason["kind"][] = ["dataLoss", "lastingOutage", "noQuorum"];
+
+function gravest(doubts: readonly Reason[]): Pick<Judgement, "uncovered"> {
+  const uncovered = GRAVE_KINDS.flatMap((kind) => doubts.filter((one) => one.kind === kind));
+  return uncovered.length > 0 ? { uncovered } : {};
 }
 
 /** The ranked reasons, including those that count only if something is required. */
 export function reasonsFor(outcome: Outcome, requirements: Requirements): Reason[] {
-  const { failure, verdicts, doubts = [] } = outcome;
+  const { failure, verdicts } = outcome;
+  const doubts = isCovered(outcome, requirements)
+    ? (outcome.doubts ?? []).filter((one) => !isMinor(one))
+    : [];
   return ranked([
     ...verdicts.flatMap((verdict) => reasonOf(verdict, outcome) ?? []),
     ...unmetRequirements(outcome, requirements),
@@ -69,6 +91,7 @@ export function combined(parts: readonly Judgement[]): Judgement {
   return {
     result: RESULTS.find((result) => parts.some((part) => part.result === result)) ?? "none",
     reasons: ranked(parts.flatMap(({ reasons }) => reasons)),
+    ...gravest(parts.flatMap(({ uncovered = [] }) => uncovered)),
   };
 }
 
@@ -78,8 +101,9 @@ export function withDoubts(judgement: Judgement, doubts: readonly Reason[]): Jud
 }
 
 /** Marks the reasons as those of one policy, variant or layout of a comparison. */
-export function ofCandidate({ result, reasons }: Judgement, candidate: string): Judgement {
-  return { result, reasons: reasons.map((reason) => ({ ...reason, candidate })) };
+export function ofCandidate({ result, reasons, uncovered = [] }: Judgement, candidate: string): Judgement {
+  const marked = (some: readonly Reason[]): Reason[] => some.map((reason) => ({ ...reason, candidate }));
+  return { result, reasons: marked(reasons), ...gravest(marked(uncovered)) };
 }
 
 /** The label of a verdict. There is none if nothing is required and nothing is in doubt. */
@@ -100,6 +124,14 @@ export function statusOf({ result }: Pick<Judgement, "result">): Status {
 
 export function fails(judgement: Pick<Judgement, "result">): boolean {
   return statusOf(judgement) === "fail";
+}
+
+/** A state is no harm. Under a PASS, it is listed as an assumption. */
+export function isMinor(doubt: Reason): boolean {
+  return (
+    ("isMinor" in doubt && doubt.isMinor === true) ||
+    ("measuredBy" in doubt && doubt.measuredBy !== undefined)
+  );
 }
 
 export function isAtRisk({ reasons }: Judgement): boolean {
@@ -153,9 +185,6 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
           isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]) &&
           (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),
       );
-    case "badState":
-      // Whether the other replicas carry the load is a matter of the RTO, or of the simplification `unlimitedPods`.
-      return !(doubt.measuredBy?.length && applying.some((one) => isAbout(one, ["rto"], doubt.measuredBy)));
     case "atRisk":
       return doubt.objective
         ? objectives.some((one) => isDeepEqual(one, doubt.objective))

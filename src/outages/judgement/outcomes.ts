@@ -1,4 +1,5 @@
 /** Divides the runs of a policy into one outcome for each failure, and judges them together. */
+import { failureFactsByName, failuresIn } from "./coverage.js";
 import { assert } from "../../base/assert.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -7,7 +8,7 @@ import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
 import { placementDoubts } from "../risks.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
-import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS, unaccepted } from "./doubts.js";
+import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS } from "./doubts.js";
 import { harmsIn } from "./harms.js";
 import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";
 import { type Reason, ranked } from "./reasons.js";
@@ -45,21 +46,17 @@ export function outcomesOf(
     );
   }
   const turns = groupedBy(all, ({ replication }) => failureOfRun(replication, separateFailures));
-  const facts = new Map(sources.failures?.map((one) => [one.name, one]));
+  const facts = failureFactsByName(sources);
   const outcomes = failures.map((measured): Outcome => {
     const runs = turns.get(measured.failure) ?? all;
     return {
-      failure: measured.failure,
-      ...(separateFailures.length > 1 && { hasOwnRuns: true }),
-      occurred: injectedIn(runs).flatMap((name) => facts.get(name)?.classified ?? []),
+      ...failuresIn(measured.failure, runs, facts, separateFailures),
       verdicts: [],
       course: measured.course,
       capacityCourse: measured.capacity.course,
       // The row of a failure that missed its turn says so itself.
       doubts: ranked([
-        ...unaccepted(doubtsIn(runs, measured, sources), facts.get(measured.failure)).filter(
-          ({ kind }) => kind !== "noFailure",
-        ),
+        ...doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
         ...(sources.placements
           ? placementDoubts(
               sources.placements,

@@ -12,7 +12,7 @@ import type { Harm } from "./harms.js";
  * - `missed`: a requirement is shown not to hold
  * - `undecided`: the runs are outside a bound, but cannot show that the requirement is missed
  * - `untested`: no run is outside a bound, but the runs did not put everything to the test
- * - `warn`: the requirements hold, but there is harm that they do not cover, or doubt about the result
+ * - `warn`: the requirements hold, but they are at risk, or there is harm that they do not bound
  * - `met`: the requirements hold
  * - `none`: nothing is required
  */
@@ -23,6 +23,8 @@ export interface ReasonRule {
   readonly result: Exclude<Result, "met" | "none">;
   /** Set if the reason counts even if nothing is required. */
   readonly always?: true;
+  /** Set if a `warn` is about harm that the runs showed, and not about a risk. */
+  readonly isHarm?: true;
 }
 
 const TABLE = {
@@ -53,15 +55,15 @@ const TABLE = {
   missedRuns: { result: "warn", always: true },
   untriedPlacement: { result: "warn" },
   pendingRunbook: { result: "warn" },
-  overload: { result: "warn", always: true },
-  lastingOutage: { result: "warn" },
-  noQuorum: { result: "warn" },
-  dataLoss: { result: "warn", always: true },
-  uncoveredOutage: { result: "warn" },
+  overload: { result: "warn", always: true, isHarm: true },
+  lastingOutage: { result: "warn", isHarm: true },
+  noQuorum: { result: "warn", isHarm: true },
+  dataLoss: { result: "warn", always: true, isHarm: true },
+  uncoveredOutage: { result: "warn", isHarm: true },
   untestedStore: { result: "warn" },
-  isolation: { result: "warn" },
-  badState: { result: "warn", always: true },
-  obstacle: { result: "warn" },
+  isolation: { result: "warn", isHarm: true },
+  badState: { result: "warn", always: true, isHarm: true },
+  obstacle: { result: "warn", isHarm: true },
   unchallenged: { result: "warn", always: true },
   doubtfulChoice: { result: "warn", always: true },
   unmodelled: { result: "warn", always: true },
@@ -92,12 +94,9 @@ interface Details {
   /** Without `variant`, the challenge was interrupted. */
   unchallenged: { readonly variant?: number };
   overload: { readonly seconds: number };
-  /**
-   * `measuredBy` is set if a minority of replicas is Pending after a failure, only to stay apart from the others. It has the
-   * workloads with traffic whose RTO would show any harm from that.
-   */
-  badState: { readonly condition: ConditionName; readonly measuredBy?: readonly string[] };
-  obstacle: { readonly condition: ConditionName };
+  /** `isMinor` is set if the pods only wait for a repair. Shards of version 0.5.0 have `measuredBy` instead. */
+  badState: Details["obstacle"] & { readonly measuredBy?: readonly string[] };
+  obstacle: { readonly condition: ConditionName; readonly isMinor?: true };
 }
 
 /** It is plain data, which results and shards store. */

@@ -1,14 +1,16 @@
 /** Decides which conditions of a run count against it. */
+
 import { isQueueing, ownerOf } from "../../base/metrics/bad-states.js";
 import type { ConditionName, ConditionRow } from "../../base/metrics/conditions.js";
-import type { ReasonCode } from "../../base/metrics/pending-reasons.js";
 import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
 import { sumOf } from "../../base/units/lists.js";
 import { MINUTE, type Micros } from "../../base/units/time.js";
 import { diagnoseStates } from "../diagnosis/states.js";
 import type { StateDiagnosis } from "../diagnosis/types.js";
 import type { OutageRun } from "../recovery-time.js";
+import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
 import { dependentsOf } from "../simplifications/row.js";
+import { NO_FACTS } from "../simplifications/table.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { Reason } from "./reasons.js";
 
@@ -22,41 +24,36 @@ export function stateDoubts(
     (one) => isRelevant(one.row) && !placeholders.includes(one.object) && needsAttention(one, endUs),
   );
   const obstacles = (run.conditions ?? []).filter((row) => isRelevant(row) && isObstacle(row));
-  const served = Object.values(run.backends ?? {}).flat();
-  const servingDependents = (of: string): string[] =>
-    simplifications ? dependentsOf([of], run, simplifications).filter((one) => served.includes(one)) : [];
+  const waiting = new Set<ConditionRow>(
+    states.flatMap((one) => (one.isCaused && waitsForRepair(one.row, run, simplifications) ? one.row : [])),
+  );
+  const detailsOf = (row: ConditionRow) => ({
+    condition: row.condition,
+    ...(waiting.has(row) && ({ isMinor: true } as const)),
+  });
   return [
-    ...states.map(
-      (one): Reason => ({
-        kind: "badState",
-        of: one.object,
-        condition: one.row.condition,
-        ...(isKeptApart(one, run) && { measuredBy: servingDependents(one.object) }),
-      }),
-    ),
-    ...obstacles.map((row): Reason => ({ kind: "obstacle", of: ownerOf(row), condition: row.condition })),
+    ...states.map(({ object, row }): Reason => ({ kind: "badState", of: object, ...detailsOf(row) })),
+    ...obstacles.map((row): Reason => ({ kind: "obstacle", of: ownerOf(row), ...detailsOf(row) })),
   ];
 }
 
-const APART: readonly ReasonCode[] = ["spread", "antiAffinity"];
+/** These hold the replacement of a pod until its node, its centre or its volume is back. */
+const WAITS: readonly ConditionName[] = ["unscheduled", "volume"];
 
-/** With one replica in each zone or on each node, the replacement of a lost one is meant to wait for the repair. */
-function isKeptApart(
-  { row, chain: [root], isCaused }: StateDiagnosis,
-  { facts, failures, conditions = [] }: OutageRun,
-): boolean {
-  if (row.condition !== "unscheduled" || !isCaused || root?.kind !== "rejected") return false;
-  const replicas = facts?.workloadPods?.find(({ of }) => of === row.of)?.countBefore ?? 0;
-  const lost = sumOf(failures, (one) =>
-    one.workload === row.of && one.endedUs === null ? (one.capacity?.lostPods ?? 0) : 0,
+/**
+ * Whether pods wait while enough others do their work. A load model and the rules of a store simulate what too few pods
+ * mean. Without them, a Service needs half of its pods.
+ */
+function waitsForRepair({ of, condition }: ConditionRow, run: OutageRun, facts = NO_FACTS): boolean {
+  if (!WAITS.includes(condition)) return false;
+  const replicas = run.facts?.workloadPods?.find((one) => one.of === of)?.countBefore ?? 0;
+  const missing = sumOf(run.failures, (one) => (one.workload === of ? (one.capacity?.missingPods ?? 0) : 0));
+  const waiting = sumOf(run.conditions ?? [], (one) =>
+    one.of === of && one.untilUs === null && WAITS.includes(one.condition) ? one.amount : 0,
   );
-  const pending = sumOf(conditions, (one) =>
-    one.of === row.of && one.condition === row.condition ? one.amount : 0,
-  );
-  // The other replicas have the same anti-affinity. Without the pod's own, that reason comes from another workload.
-  const codes = root.reasons.map(({ code }) => code);
-  const own = codes.includes("antiAffinity") ? [...APART, "existingAntiAffinity"] : APART;
-  return codes.every((code) => own.includes(code)) && pending <= lost && 2 * pending < replicas;
+  const running = replicas - Math.max(missing, waiting);
+  const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
+  return running > 0 && (running >= CAPACITY_MIN * replicas || !isServing || !isUnlimited(of, facts));
 }
 
 /** Whether requests, a runbook, a Job or pods did not get to their end. */

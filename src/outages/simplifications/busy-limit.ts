@@ -6,6 +6,9 @@ import type { OutageRun } from "../recovery-time.js";
 import type { SimplificationFacts } from "./facts.js";
 import { dependentsOf, lostPodsAt } from "./row.js";
 
+/** With less of its capacity and no load model, a Service's recovery is in doubt. With more, its load is an assumption. */
+export const CAPACITY_MIN = 0.5;
+
 /**
  * Has the workloads that served with only a fraction of their pods when they had recovered, and at least `afterUs` after
  * a failure. Replacements that come later do not help to end the outage.
@@ -39,5 +42,5 @@ export function busyLimit(of: string, kept: number, run: OutageRun, facts: Simpl
 }
 
 export function busyText(limit: number): string {
-  return `less than ${Math.floor(100 * limit + 1e-9)} % busy, with headroom for timeouts and probes`;
+  return `less than ${Math.floor(100 * limit + 1e-9)} % busy`;
 }

@@ -8,7 +8,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageRun } from "../recovery-time.js";
-import { busyLimit, busyText, isUnlimited, servingFractions } from "./busy-limit.js";
+import { busyLimit, busyText, CAPACITY_MIN, isUnlimited, servingFractions } from "./busy-limit.js";
 import type { SimplificationFacts } from "./facts.js";
 import {
   conditionsOf,
@@ -26,8 +26,8 @@ import {
 
 export const unlimitedPods: Simplification = {
   limit: "Without a load model, one pod serves any load.",
-  when: "Requests recovered on nodes that cannot hold all the pods that they need, users moved to clusters with fewer replicas, or most pods of a workload could not be replaced before a repair.",
-  remedy: { field: "workload.load", text: "say [how busy the pods are](../concepts/load.md)" },
+  when: "A Service recovered with less than half of its capacity, because its nodes are too few, its users moved to a smaller cluster, or its pods could not be replaced before a repair.",
+  remedy: { field: "workload.load", text: "say how busy the pods are", page: "../concepts/load.md" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: (run, facts, measured) => {
     // The measured capacity is that after one failure, and says nothing about those at other times.
@@ -45,19 +45,20 @@ export const unlimitedPods: Simplification = {
       ...Array.from(serving.keys(), (of) => ({ of })),
     ];
     const common = Math.min(fraction, ...[...all, ...unreplaced].map(limitOf));
-    const useOf = (of: string, pods: string, limit: number): Use => ({
+    const useOf = ({ of, kept = 0 }: Shortfall, pods: string, limit: number): Use => ({
       of,
       limit,
+      ...(Math.min(kept, limit) >= CAPACITY_MIN && { isMinor: true }),
       text:
         limit >= 1 || facts.hasBusyMargin
           ? `${pods} that remain can carry the whole load`
           : `${pods} are ${busyText(limit)}`,
     });
     return [
-      ...short.map((of) => useOf(of, "the pods", common)),
+      ...short.map((of) => useOf({ of, kept: fraction }, "the pods", common)),
       ...unreplaced
         .filter(({ of }) => !short.includes(of))
-        .map((one) => useOf(one.of, `the pods of ${nameText(one.of)}`, limitOf(one))),
+        .map((one) => useOf(one, `the pods of ${nameText(one.of)}`, limitOf(one))),
     ];
   },
 };
@@ -65,7 +66,7 @@ export const unlimitedPods: Simplification = {
 export const standbyCentre: Simplification = {
   limit: "A centre of `network.standby` is not simulated, and serves any load at once.",
   when: "The users of another centre moved there.",
-  remedy: { field: "clusters", text: "simulate the [standby cluster](../concepts/clusters.md)" },
+  remedy: { field: "clusters", text: "simulate the standby cluster", page: "../concepts/clusters.md" },
   metrics: [...REQUESTS, ...RESPONSE_TIMES],
   find: ({ facts }) =>
     facts?.usedStandby
@@ -78,7 +79,8 @@ export const launchedNodes: Simplification = {
   when: "A recovery waited for pods while a centre was down or cut off, and an autoscaler's new node got its first one in that time.",
   remedy: {
     field: "providerOutage",
-    text: "let the [provider fail too](../concepts/outside-the-cluster.md#failures-of-the-provider)",
+    text: "let the provider fail too",
+    page: "../concepts/outside-the-cluster.md#failures-of-the-provider",
   },
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],
   find: (run, { providerFailures = [] }) =>

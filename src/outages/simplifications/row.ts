@@ -17,7 +17,7 @@ export interface Simplification {
   /** For the manual: what the model does, what a run must show, and how to use `field`. */
   readonly limit: string;
   readonly when: string;
-  readonly remedy?: { readonly field: string; readonly text: string };
+  readonly remedy?: { readonly field: string; readonly text: string; readonly page?: string };
   /** The metrics that it can flatter. */
   readonly metrics: readonly string[];
   find(run: OutageRun, facts: SimplificationFacts, measured: MeasuredFailure | undefined): Use[];
@@ -31,6 +31,8 @@ export interface Use {
   readonly text: string;
   /** The upper limit that `text` states. The lowest is reported first. */
   readonly limit?: number;
+  /** Set if it is an assumption, and no reason for a WARN. */
+  readonly isMinor?: true;
   /** Set if the row's remedy does not settle this use. */
   readonly lacksRemedy?: true;
   /** The highest value without the simplification, if it is known. An objective that allows it is not in doubt. */

@@ -99,6 +99,9 @@ export interface Reliance {
   readonly text: string;
   /** See `Use.worstSeconds`. */
   readonly worstSeconds?: number;
+  /** Set if it is an assumption, and no reason for a WARN. `limit` is then the upper limit that `text` states. */
+  readonly isMinor?: true;
+  readonly limit?: number | undefined;
   /** The field below `spec` that settles it. */
   readonly field: string;
 }
@@ -127,8 +130,8 @@ export function reliancesIn(
     const { find, metrics, remedy } = SIMPLIFICATIONS[name];
     const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
     uses.sort((a, b) => Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1));
-    return Array.from(groupedBy(uses, (use) => `${use.text} ${use.metrics}`).values(), (alike) => {
-      const { of, text, metrics, run, lacksRemedy } = present(alike[0], "a group is not empty");
+    return Array.from(groupedBy(uses, (use) => `${use.text} ${use.metrics} ${use.isMinor}`).values(), (alike) => {
+      const { of, text, metrics, run, lacksRemedy, isMinor, limit } = present(alike[0], "a group is not empty");
       const field = remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
       const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
       const subjects = new Set([
@@ -142,6 +145,7 @@ export function reliancesIn(
         text,
         metrics,
         field,
+        ...(isMinor && { isMinor, limit }),
         ...(worstSeconds < Infinity && { worstSeconds }),
         ...(!subjects.has("cluster") && { subjects: [...subjects] }),
       };

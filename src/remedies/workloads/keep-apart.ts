@@ -53,7 +53,7 @@ export function keepApart(keys: readonly string[], honorsTaints: boolean): Remed
       ...(honorsTaints || hadHonor ? [`nodeTaintsPolicy: ${honorsTaints ? "Honor" : "Ignore"}`] : []),
     ];
     return ifChanged({
-      summary: `spread over ${listText(keys.map((key) => DOMAINS[key] ?? key))} with ${listText(settings)}`,
+      summary: `require an even spread over ${listText(keys.map((key) => DOMAINS[key] ?? key))} (in topologySpreadConstraints, set ${listText(settings)})`,
       edits: setMembers(source, paths.spread, { topologySpreadConstraints: constraints }),
       question: questionAboutSpread(target, cluster, required.filter(isOwn)),
       caveat: honorsTaints ? undefined : "A pod can stay Pending while its zone or node is down or cordoned.",

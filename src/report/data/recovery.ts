@@ -13,7 +13,6 @@ import {
   hiddenText,
   horizonText,
   lostWritesCell,
-  markText,
   quorumCell,
   RESULT_HEALTH,
   resultCell,
@@ -113,7 +112,6 @@ export function recoveryOf(input: ScenarioResults, remarks: readonly string[] = 
       ...(shown.some(({ members }) => members.length > 1)
         ? ["A row with a count has the worst values of its failures."]
         : []),
-      markText(outcomes.flatMap(({ outcome }) => [outcome, ...outcome.rows])),
       ...notesOf(outcomes.flatMap(({ outcome }) => outcome.rows)),
       horizonText(outcomes.map(({ outcome }) => outcome)),
       stepsText(outcomes.map(({ outcome }) => outcome)),
@@ -201,9 +199,7 @@ function otherServiceCell(row: RecoveryRow, outcome: FailureOutcome): RecoveryCe
 function objectivesCell(row: RecoveryRow, areAssumed: boolean): RecoveryCell {
   if (row.atRisk && row.result !== "missed") return { text: resultCell(row), health: "degraded" };
   if (row.result === "met" && areAssumed) return { text: "met (assumed)", health: "unknown" };
-  const text = resultCell(row);
-  if (text.endsWith("*")) return { text, health: "degraded" };
-  return { text, health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
+  return { text: resultCell(row), health: row.isUndecided ? "unknown" : RESULT_HEALTH[row.result] };
 }
 
 function yearlyText(tables: readonly RecoveryTable[]): string {

@@ -24,7 +24,7 @@ export function coursesOf(failures: readonly FailureOutcome[]): Course[] {
     tables: [recoveryCourse(outcome, ROWS_MAX), wayBackCourse(outcome, ROWS_MAX)].flatMap(
       (table) => table ?? [],
     ),
-    notes: aftermathSentences(outcome, failures),
+    notes: aftermathSentences(outcome),
   }));
 }
 

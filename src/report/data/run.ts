@@ -1,15 +1,16 @@
 /** The data of the report on a scenario's runs. */
+import { commandLine } from "../../base/command-line.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
-import { disasterCaveats } from "../disaster-text.js";
+import { loadSentences } from "../disaster-text.js";
 import { measuredText } from "../recovery-text.js";
 import type { Highlight } from "../summary/facts/fact.js";
-import { dividedAssumptions, proseOf, tableRemarks, unstated } from "../summary/prose.js";
+import { assumedSentences, proseOf, stepTexts, tableRemarks, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
 import type { Summary } from "../summary/types.js";
-import { unmodelledSentences } from "../summary/unmodelled.js";
+import { uncoveredText } from "../uncovered-text.js";
 import { type Advice, adviceOf, type TriedChange, triedChanges } from "./advice.js";
 import type { AnyChart } from "./chart-types.js";
 import { ganttChart } from "./gantt.js";
@@ -29,10 +30,8 @@ import { verdictOf } from "./verdict.js";
 
 export interface RunReport extends ReportBase {
   readonly kind: "run";
-  /** The assumptions on which the verdict rests, or "". */
-  readonly deciding: string;
-  /** Sentences on refused steps and on too few pods, which stand beside the verdict too. */
-  readonly caveats: readonly string[];
+  /** The cause and the next step, as on the first screen of the terminal. */
+  readonly explanation: readonly ExplanationPart[];
   readonly recovery: RecoveryData | null;
   readonly courses: readonly Course[];
   readonly risks: readonly Note[];
@@ -41,6 +40,11 @@ export interface RunReport extends ReportBase {
   readonly brief: Brief | null;
   readonly screen: RunScreenData;
   readonly sections: RunSectionsData;
+}
+
+export interface ExplanationPart {
+  readonly label: string;
+  readonly text: string;
 }
 
 /** What follows the first screen. */
@@ -99,22 +103,29 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const byFailure = resultsByFailure(input, summary);
   const recovery = recoveryOf(
     { ...input, policies: [summary.policy] },
-    tableRemarks(summary).map(({ text }) => text),
+    [
+      uncoveredText(summary.recovery, summary.terms),
+      ...loadSentences(summary),
+      ...tableRemarks(summary),
+    ].filter(Boolean),
   );
   const { paragraphs, items } = proseOf({ ...summary, assumptions: [] });
   const { sentences, reasons, notes } = summary.opening;
-  const caveats = unmodelledSentences(summary.unmodelled ?? []).concat(summary.unchallenged ?? []);
+  const caveats = [
+    ...(summary.unchallenged === undefined ? [] : [summary.unchallenged]),
+    ...assumedSentences(summary, 0),
+  ];
+  const explanation = explanationParts(summary, parts.hasTryFixes === true);
   const { incident, findings } = unstated(summary);
   const courses = coursesOf(summary.recovery?.failures ?? []);
   return {
     kind: "run",
     name: input.name,
-    verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...reasons, ...caveats].join(" ") },
-    deciding: dividedAssumptions(summary).deciding.join(" "),
-    caveats: disasterCaveats(summary),
+    verdict: { ...runVerdict(parts), detail: [...sentences.slice(1), ...caveats].join(" ") },
+    explanation,
     text: [
       ...summary.verdict.sentences.slice(sentences.length),
-      ...disasterCaveats(summary),
+      ...explanation.map(({ label, text }) => `${label}: ${text}`),
       ...recoveryTexts(recovery),
       ...courses.slice(0, 1).flatMap(courseTexts),
       ...paragraphs.slice(1),
@@ -129,7 +140,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",
-      findings: [notes.join(" "), incident, ...findings].filter((text) => text !== ""),
+      findings: [[...reasons, ...notes].join(" "), incident, ...findings].filter((text) => text !== ""),
       tried: summary.improvements ? triedChanges(summary.improvements) : [],
       jobCharts: [...ganttChart(parts), ...userWaitChart(input)],
       tables: overallTables(input),
@@ -138,6 +149,17 @@ export function runReportOf(parts: RunReportInput): RunReport {
       provenance: provenanceOf(parts, byFailure[0]?.summary.worstRun ?? summary.worstRun),
     },
   };
+}
+
+function explanationParts(summary: Summary, hasTryFixes: boolean): ExplanationPart[] {
+  const { cause, witness } = summary.explanation;
+  return [
+    ...(cause.length > 0 ? [{ label: "Cause", text: cause.join(" ") }] : []),
+    ...stepTexts(summary, hasTryFixes),
+    ...(witness
+      ? [{ label: "See it fail", text: `${commandLine(["run", witness])}, in the folder of this report` }]
+      : []),
+  ];
 }
 
 function detailsOf({ failure, input, summary }: FailureResults): RunDetails {

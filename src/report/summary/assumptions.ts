@@ -3,11 +3,9 @@
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
-import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
-import { busyLimit, busyText, servingFractions } from "../../outages/simplifications/busy-limit.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
 import { isHarmed, isUnrecovered } from "./services.js";
@@ -69,30 +67,6 @@ function layoutAssumptions(runs: ScenarioResults["runs"], all: readonly OutageDe
         ),
     )
     .map(({ text, file, field }) => ({ text, file, field, isKey: true, decidesResult: true }));
-}
-
-/** A met RTO depends on the unknown load if pods are still missing when its bound runs out. */
-export function busyAssumptions({
-  runs,
-  objectives,
-  trialFacts,
-  outageDefaults,
-}: ScenarioResults): Assumption[] {
-  const facts = trialFacts?.simplifications;
-  const bounds = objectives.flatMap(({ objective }) =>
-    objective.metric === "rto" ? (objective.atMost ?? []) : [],
-  );
-  if (!facts || facts.hasBusyMargin || facts.accepted.includes("unlimitedPods") || bounds.length === 0)
-    return [];
-  const boundUs = bounds.reduce((a, b) => Math.min(a, b)) * SECOND;
-  let limit = 1;
-  for (const run of runs)
-    for (const [of, kept] of servingFractions(run, facts, boundUs))
-      limit = Math.min(limit, busyLimit(of, kept, run, facts));
-  const file = outageDefaults?.[0]?.file ?? "";
-  return limit < 1
-    ? [{ text: `pods are ${busyText(limit)}`, file, field: "workload.load", isKey: true }]
-    : [];
 }
 
 /** A lag decides a loss if it is at least half of it. A longer loss has another cause, such as a second primary. */

@@ -21,6 +21,8 @@ export interface ObjectiveVerdicts {
   readonly failureCount: number;
   /** Whether the Services that miss the worst verdict are known to stay down until the repair. */
   readonly needsRepair: boolean;
+  /** Whether a runbook performed steps under the failure of the worst verdict. */
+  readonly hadRunbook: boolean;
   /** Whether the objective is met because the failures did no harm. */
   readonly isUnharmed: boolean;
   readonly unit: string;
@@ -64,6 +66,8 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     return `The objective on the ${title} is met, because no failure ${objective.metric === "rto" ? "interrupted" : "affected"} it.`;
   if (worst.runs === 0)
     return `The objective on the ${title} ${met || worst.sharedWith ? "was" : "is missed:"} ${untestedText(verdicts)}.`;
+  if (!met && worst.value === null && DATA_METRICS.includes(objective.metric))
+    return `${nameText(worst.of)} loses all its data${whereText(verdicts)}; the ${short ?? objective.metric} objective is ${preciseValueText(objective.atMost ?? 0, unit)}.`;
   const measured = `The ${title} is ${valueText(worst)}${whereText(verdicts)}`;
   const limit = preciseValueText(objective.atLeast ?? objective.atMost ?? 0, unit);
   if (met) {
@@ -72,7 +76,7 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
   }
   const { runsFraction: _, ...bound } = objective;
   if (objective.metric === "rto" && verdicts.needsRepair)
-    return `${nameText(worst.of)} does not recover by itself${whereText(verdicts)}; the RTO objective is ${limit}.`;
+    return `${nameText(worst.of)} does not recover${whereText(verdicts) || (verdicts.hadRunbook ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";
   return `${measured}; the objective is ${boundText(bound, unit)}.${others && ` It is also missed ${others}.`}`;
 }
@@ -105,7 +109,7 @@ function valueText({ objective, value, worst, unit }: EvaluatedObjective, needsR
     );
   if (needsRepair && objective.metric === "rto" && worst !== null) return "until repair";
   if (value === null) {
-    if (DATA_METRICS.includes(objective.metric)) return "everything (no copy is left)";
+    if (DATA_METRICS.includes(objective.metric)) return "all data";
     if (worst === null) return "unknown (a run ended first)";
     return `unknown after ${text(worst.value)}`;
   }

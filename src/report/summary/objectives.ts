@@ -28,8 +28,8 @@ export function objectiveResults(
 
 /** Returns the tested objectives that a verdict can state: the missed ones first, and then those on the recovery. */
 export function statedObjectives(results: readonly ObjectiveResult[]): ObjectiveResult[] {
-  const rank = ({ status, metric, untested }: ObjectiveResult): number =>
-    (status === "fail" ? 0 : status === "warn" && !untested ? 2 : 4) +
+  const rank = ({ status, metric, untested, isUndecided }: ObjectiveResult): number =>
+    (status === "fail" ? (isUndecided ? 2 : 0) : status === "warn" && !untested ? 4 : 6) +
     Number(metric !== "rto" && metric !== "rpo");
   return results
     .filter(({ status, untested }) => status !== "none" && untested !== "all")
@@ -101,6 +101,7 @@ function resultOf(
     unit,
     terms,
     needsRepair,
+    hadRunbook: (outcomeOf(worst)?.timeline?.steps.length ?? 0) > 0,
     isUnharmed,
   };
   const untested = worst.untested ? undefined : group.find((one) => one.untested)?.untested;
@@ -124,6 +125,7 @@ function resultOf(
   return [
     {
       objective: worst.objective,
+      worst: { of: worst.of, ...(worst.failure !== undefined && { failure: worst.failure }) },
       ...(hasSpare && worst.value !== null && { spareSeconds: Number((atMost - worst.value).toFixed(6)) }),
       metric,
       of,

@@ -1,11 +1,14 @@
 /** The sentences that the terminal and the pages both build from a summary. */
-import { placeholderSentences, shownFileOf } from "../../base/assumption.js";
+
+import { type Assumption, placeholderSentences, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
+import { wasTriedInVain } from "../improvement-text.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
+import { unmodelledSentences } from "./unmodelled.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   pass: "PASS",
@@ -68,7 +71,11 @@ export function decidingCauses(causes: readonly RankedCause[]): RankedCause[] {
     .reduce((latest, one) => (outlasts(one, latest) ? one : latest), largest);
   const expired = main.find(({ atExpiry }) => atExpiry);
   const overload = main.find(({ isLastingOverload }) => isLastingOverload);
-  if (overload !== undefined) return expired && !expired.isLastingOverload ? [overload, expired] : [overload];
+  if (overload !== undefined) {
+    if (expired === undefined || expired.isLastingOverload) return [overload];
+    // Replacements come too late for an overload that had begun by then, so the survivors must carry the load.
+    return expired.isOverload ? [expired, overload] : [overload, expired];
+  }
   if (expired === undefined) return [last];
   return outlasts(last, expired) ? [expired, last] : [expired];
 }
@@ -87,43 +94,57 @@ export function settingText({ setting, location }: RankedCause): string {
   return location === "" ? setting : `${setting} (${location})`;
 }
 
-/** Returns "" if nothing was assumed. The key assumptions come first. */
+/** Returns "" if nothing was assumed. Those that decide the result come first. */
 export function assumptionsText(
   { assumptions }: Pick<Summary, "assumptions">,
   max = Number.POSITIVE_INFINITY,
 ): string {
-  let lastFile = "";
-  const sorted = assumptions.toSorted((a, b) => Number(b.isKey === true) - Number(a.isKey === true));
+  const rank = ({ decidesResult, isKey }: Assumption): number => (decidesResult ? 0 : isKey ? 1 : 2);
+  const sorted = assumptions.toSorted((a, b) => rank(a) - rank(b));
   const parts = sorted.slice(0, max).map((assumption) => {
     const { text, line, field } = assumption;
     if (line === undefined && field !== undefined) return `${text} (${field})`;
-    const name = shownFileOf(assumption);
-    const place = line === undefined ? name : `${name === lastFile ? "" : name}:${line}`;
-    lastFile = name;
-    return `${text} (${place})`;
+    return `${text} (${shownFileOf(assumption)}${line === undefined ? "" : `:${line}`})`;
   });
   const more = sorted.length > max ? [`${sorted.length - max} more (--details)`] : [];
   return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
 }
 
-const DECIDING_MAX = 2;
+/** Everything on which the result rests, with at most `max` of the assumptions. */
+export function assumedSentences(summary: Summary, max?: number): string[] {
+  const { assumptions, unmodelled = [], opening, choice } = summary;
+  const omitted = choice ? [] : unmodelledSentences(unmodelled).slice(0, 1);
+  return [
+    ...placeholderSentences(assumptions),
+    max === 0 ? "" : assumptionsText(summary, max),
+    ...omitted.filter((text) => !opening.sentences.includes(text)),
+  ].filter((text) => text !== "");
+}
 
-/** Divides the assumptions into sentences for the place beside the verdict, and those that are listed last. */
-export function dividedAssumptions({ assumptions }: Pick<Summary, "assumptions">): {
-  deciding: string[];
-  assumptions: Summary["assumptions"];
-} {
-  const deciding = assumptions.filter(({ decidesResult }) => decidesResult).slice(0, DECIDING_MAX);
-  const clauses = deciding.map(
-    ({ text, field }) => `that ${text}${field === undefined ? "" : ` (${field})`}.`,
-  );
-  return {
-    deciding: [
-      ...placeholderSentences(assumptions),
-      ...clauses.map((clause, index) => `${index === 0 ? "This assumes" : "It also assumes"} ${clause}`),
-    ],
-    assumptions: assumptions.filter((one) => !deciding.includes(one)),
-  };
+/** Advice that was not simulated begins with "Try". `hasTryFixes` says that the command has the flag that simulates it. */
+export function stepTexts(
+  { explanation, improvements, recovery, verdict }: Summary,
+  hasTryFixes: boolean,
+): { label: "Try" | "Fix" | "Decide it"; text: string }[] {
+  const { isSimulated, location, decides, witness, setting = "" } = explanation;
+  // The changes that were simulated take the place of the advice.
+  const isReplaced =
+    !isSimulated &&
+    (improvements?.helpful.length ||
+      wasTriedInVain({ setting, failure: recovery?.failures[0]?.failure }, improvements));
+  const remedy = isReplaced ? undefined : explanation.remedy;
+  const where = location === undefined ? "" : ` See ${location}.`;
+  const canTest =
+    hasTryFixes &&
+    !improvements &&
+    (witness !== undefined || (verdict.status === "fail" && recovery !== null));
+  const test = canTest ? " To simulate fixes, add --try-fixes." : "";
+  return [
+    ...(remedy === undefined
+      ? []
+      : [{ label: isSimulated ? "Fix" : "Try", text: remedy + where + test } as const]),
+    ...(decides === undefined ? [] : [{ label: "Decide it", text: decides } as const]),
+  ];
 }
 
 export function statedSentences(facts: readonly RankedFact[]): string[] {
@@ -144,11 +165,12 @@ export function unstated({ incident, facts }: Summary): { incident: string; find
 }
 
 /** Returns the remarks that follow the recovery table, because it has no column for them. */
-export function tableRemarks({ facts, opening }: Summary): { kind: RankedFact["kind"]; text: string }[] {
+export function tableRemarks({ facts, opening }: Summary): string[] {
   return facts
-    .filter(({ kind }) => kind === "rerouting" || kind === "allUnhealthy")
-    .map(({ kind, sentences }) => ({ kind, text: sentences.join(" ") }))
-    .filter(({ text }) => !opening.sentences.includes(text));
+    .flatMap(({ kind, sentences }) =>
+      kind === "rerouting" || kind === "allUnhealthy" ? sentences.join(" ") : [],
+    )
+    .filter((text) => !opening.sentences.includes(text));
 }
 
 /** A summary as paragraphs and list items, for the pages. */

@@ -1,4 +1,5 @@
 /** Puts the reasons of a judgement into words, for every command. */
+
 import { unreachable } from "../../base/assert.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
@@ -10,32 +11,9 @@ import { REASONS, type Reason, type ReasonKind, ranked } from "../../outages/jud
 import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
+import { uncoveredSentence } from "../uncovered-text.js";
 import { whenText } from "./objective-text.js";
 import { withPolicy } from "./prose.js";
-
-/** Continues "All objectives are met, but". It is undefined for a reason that leaves something untested. */
-export function reservationOf({ failure: _, ...reason }: Reason): string | undefined {
-  return reason.kind === "badState" || reason.kind === "obstacle"
-    ? clauseOf(reason)
-    : RESERVATIONS[reason.kind];
-}
-
-const RESERVATIONS: Readonly<Partial<Record<ReasonKind, string>>> = {
-  openOutage: "a run ended before the recovery",
-  simplification: "that rests on a simplification",
-  atRisk: "that is at risk",
-  untriedPlacement: "not every suspect placement was simulated",
-  missedRuns: "not in every run",
-  pendingRunbook: "a runbook had not finished",
-  overload: "a Service is overloaded",
-  lastingOutage: "not everything recovers by itself",
-  noQuorum: "a quorum or a primary stays lost",
-  dataLoss: "data without an objective is lost",
-  uncoveredOutage: "there is an outage that no objective covers",
-  untestedStore: "a possible data loss was not tested",
-  isolation: "an isolation rule is broken",
-  unmodelled: "part of the input was not simulated",
-};
 
 /** The answers have sentences of their own for these. */
 export const SELF_EXPLAINED: readonly ReasonKind[] = [
@@ -50,9 +28,9 @@ export const SELF_EXPLAINED: readonly ReasonKind[] = [
 export function doubtSentences(judgement: Judgement, chosen: readonly string[]): string[] {
   const own = judgement.reasons.filter((one) => isOfAny(one, chosen));
   const unchallenged = own.filter(({ kind }) => kind === "unchallenged").slice(0, 1);
-  return [...new Set([...firstDoubt(judgement, chosen), ...unchallenged, ...simplificationsAmong(own)])].map(
-    reasonSentence,
-  );
+  const doubts = new Set([...firstDoubt(judgement, chosen), ...unchallenged, ...simplificationsAmong(own)]);
+  const uncovered = judgement.uncovered?.find((one) => isOfAny(one, chosen));
+  return [...Array.from(doubts, reasonSentence), ...(uncovered ? [uncoveredSentence(uncovered)] : [])];
 }
 
 /** A doubt about the chosen candidate matters most, and matters even if another candidate fails. */
@@ -157,7 +135,7 @@ function clauseOf(reason: Reason): string {
     case "overload":
       return `${name} was overloaded${when}: responses took up to ${secondsText(reason.seconds)}, and count as successful only because its traffic has no timeout`;
     case "lastingOutage":
-      return `${name} does not recover by itself${when}`;
+      return `${name} does not recover${when || " until the repair"}`;
     case "noQuorum":
       return `${name} ${reason.of === "etcd" ? "has no quorum" : "accepts no writes"} until the repair${when}`;
     case "dataLoss":

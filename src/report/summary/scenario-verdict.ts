@@ -1,27 +1,25 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
+
 import { counted } from "../../base/text-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { type Judgement, type Status, statusOf } from "../../outages/judgement/judge.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
+import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { requirementsIn } from "../../outages/judgement/results.js";
 import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import { type FailureOutcome, REQUIREMENTS, type RecoveryResult } from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
+import { uncoveredSentence } from "../uncovered-text.js";
 import type { ComparisonAnswer } from "./comparison.js";
+import type { Topic } from "./explanation.js";
 import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
 import { untestedSentence } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
 import { mainCauses, verdictOf, withPolicy } from "./prose.js";
-import {
-  firstDoubt,
-  isOfAny,
-  reasonSentence,
-  reservationOf,
-  SELF_EXPLAINED,
-  simplificationsAmong,
-} from "./reason-text.js";
+import { firstDoubt, isOfAny, reasonSentence, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
 import type { ObjectiveResult, Summary } from "./types.js";
+import { unmodelledSentences } from "./unmodelled.js";
 
 /** A sentence of the verdict. */
 interface Statement {
@@ -31,6 +29,8 @@ interface Statement {
   readonly fact?: RankedFact | undefined;
   /** Set if it stands for all objectives that were not tested. */
   readonly isAboutUntested?: boolean;
+  /** Set if it is no part of the answer, and so opens a verdict only if nothing else does. */
+  readonly isAside?: boolean;
   /** Set if the recovery table says the same. */
   readonly isInTable?: boolean;
 }
@@ -38,6 +38,7 @@ interface Statement {
 interface ScenarioVerdict extends Pick<Summary, "verdict" | "opening" | "objectives"> {
   /** The facts that the opening quotes as the reason for the label. */
   readonly quoted: readonly RankedFact[];
+  readonly topic: Topic;
 }
 
 type PolicyFacts = FactSources & { readonly facts: readonly RankedFact[] };
@@ -52,7 +53,7 @@ export function scenarioVerdict(
 ): ScenarioVerdict {
   const status = statusOf(judgement);
   const only = policies.length === 1 && policies[0]?.facts.length ? policies[0] : undefined;
-  const outcome = only ? factStatements(only) : sentences.map((text) => ({ text }));
+  const outcome: Statement[] = only ? factStatements(only) : sentences.map((text) => ({ text }));
   const stated = statedObjectives(objectives).map((objective) => ({ text: objective.sentence, objective }));
   const { objectives: verdicts = [], terms } = policies[0]?.input ?? {};
   const untested = [untestedSentence(verdicts, terms)].flatMap((text) =>
@@ -68,6 +69,7 @@ export function scenarioVerdict(
       );
     return own ? [own] : reasonStatements(one, policies);
   };
+  const unmodelled = unmodelledSentences(policies[0]?.input.unmodelled ?? []);
   const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
   const [reason] = reasons;
   const why = reason ? explain(reason) : [];
@@ -79,13 +81,23 @@ export function scenarioVerdict(
     .filter((one) => one.kind !== "simplification" && !isRepetition(one, reasons))
     .slice(0, 1);
   const warnings = status === "warn" && only ? [...assumed, ...observed.flatMap(explain)] : [];
-  const ordered = (...first: readonly Statement[]) =>
-    verdictFrom(
-      status,
-      [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated],
-      objectives,
-      warnings,
-    );
+  const uncovered = uncoveredStatements(judgement, policies[0], choice?.chosen);
+  const ordered = (...first: readonly Statement[]): ScenarioVerdict => {
+    const all = [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated];
+    const verdict = verdictFrom(status, all.toSpliced(1, 0, ...uncovered), objectives, warnings);
+    const deciding = reason ?? judgement.reasons[0];
+    // A WARN must say what it is about, even if the verdict has no room for that.
+    const texts = [
+      ...(status === "warn" ? why.slice(0, 1).map(({ text }) => text) : []),
+      ...(deciding?.kind === "unmodelled" ? unmodelled : []),
+    ];
+    const topic = {
+      reason: deciding,
+      objective: (status === "fail" ? stated : why)[0]?.objective,
+      unsaid: texts.filter((text) => !verdict.opening.sentences.includes(text)),
+    };
+    return { ...verdict, topic };
+  };
   // A comparison leads with its choice, and its second sentence can be about the policy that the reason concerns.
   if (only === undefined)
     return ordered(
@@ -95,15 +107,18 @@ export function scenarioVerdict(
       ...(failsRequirement(reason) ? why : []),
       ...firstDoubt(judgement, choice?.chosen ?? []).flatMap(explain),
     );
-  const failures =
-    only.recovery?.failures.filter(({ failure }) => failure === (only.input.failure ?? failure)) ?? [];
+  const failures = (only.recovery?.failures ?? []).filter(
+    ({ failure, isUncovered }) => !isUncovered && failure === (only.input.failure ?? failure),
+  );
+  const noun = only.recovery?.failures.some(({ isUncovered }) => isUncovered) ? "covered failure" : "failure";
   // If nothing was tested, the objectives have no result that could come first.
   if (only.facts[0]?.kind === "alreadyDown") return ordered(...outcome.slice(0, 2), ...why);
   if (status === "fail") {
     const missed = stated.filter(({ objective }) => objective.status !== "pass" && !objective.untested);
     const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
     return ordered(
-      ...first.toSpliced(1, 0, ...countStatements(failures), ...coldStartStatements(only, reason)),
+      ...first.toSpliced(1, 0, ...countStatements(failures, noun), ...coldStartStatements(only, reason)),
+      ...harmStatements(only, missed[0]?.objective),
       ...outcome.slice(0, 1),
     );
   }
@@ -115,8 +130,9 @@ export function scenarioVerdict(
         : [...outcome.slice(0, 1), ...why]),
     );
   }
-  const met = { text: metSentence(judgement, objectives, failures) };
-  if (status === "warn") return ordered(met, ...why, ...(reason ? [] : stated.slice(0, 1)));
+  const met = { text: metSentence(judgement, objectives, failures, noun) };
+  const others = reason ? [] : [...unmodelled.slice(0, 1).map((text) => ({ text })), ...stated.slice(0, 1)];
+  if (status === "warn") return ordered(met, ...why, ...others);
   if (failures.length === 0) return ordered(objectives.length === 1 ? (stated[0] ?? met) : met);
   return ordered(...(objectives.length === 1 && failures.length === 1 ? [] : [met]), ...stated.slice(0, 1));
 }
@@ -136,42 +152,65 @@ function isRepetition(reason: Reason, all: readonly Reason[]): boolean {
   );
 }
 
-/** For example `All 7 objectives are met, but not everything recovers by itself.` */
+/** A failure that the user has written down matters to them, even if no objective covers it. */
+function uncoveredStatements(
+  { uncovered = [] }: Judgement,
+  sources: FactSources | undefined,
+  chosen: readonly string[] = [],
+): Statement[] {
+  const listed = sources?.input.trialFacts?.failures?.flatMap(({ name, isUnlisted }) =>
+    isUnlisted ? [] : name,
+  );
+  const reason = uncovered.find((one) => listed?.includes(one.failure ?? "") && isOfAny(one, chosen));
+  return reason ? [{ text: uncoveredSentence(reason) }] : [];
+}
+
+/** A missed RPO is followed by the writes that were lost, and not by the requests that failed. */
+function harmStatements({ facts }: PolicyFacts, missed: ObjectiveResult | undefined): Statement[] {
+  const isAboutData = missed !== undefined && DATA_METRICS.includes(missed.metric);
+  const [text] =
+    facts.find(({ kind, of }) => isAboutData && kind === "data" && of === missed.worst.of)?.sentences ?? [];
+  return text === undefined ? [] : [{ text }];
+}
+
+/** Says which of its three meanings a WARN has. `failures` are the covered ones, which `noun` names. */
 function metSentence(
   { reasons: [reason] }: Judgement,
   objectives: readonly ObjectiveResult[],
   failures: readonly FailureOutcome[],
+  noun: string,
 ): string {
   const subjects = ["The requirements are", "The objective is", "Both objectives are"];
   const met = `${subjects[objectives.length] ?? `All ${objectives.length} objectives are`} met`;
   if (reason === undefined) {
-    const [total, covered] = [
-      failureCount(failures),
-      failureCount(failures.filter(({ result }) => result === "met")),
-    ];
-    if (failures.length < 2 || covered === 0) return `${met}.`;
-    if (covered === total) return `${met} under ${total === 2 ? "both" : `all ${total}`} failures.`;
-    return `${met} under ${covered} of ${total} failures; the rest have none.`;
+    const count = failureCount(failures);
+    return count < 2 ? `${met}.` : `${met} under ${count === 2 ? "both" : `all ${count}`} ${noun}s.`;
   }
+  if (REASONS[reason.kind].result === "untested") {
+    const passed = objectives.filter(({ status }) => status === "pass").length;
+    const part = passed > 0 && passed < objectives.length;
+    return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : `No ${objectives.length > 0 ? "objective" : "requirement"} is`} missed, but not everything was tested.`;
+  }
+  if (REASONS[reason.kind].isHarm)
+    return `${met}, but there is harm that ${objectives.length === 1 ? "it does" : "they do"} not cover.`;
   const atRisk = objectives.filter((one) => one.atRisk).length;
-  if (reason.kind === "atRisk")
-    return atRisk > 0 && atRisk < objectives.length
-      ? `${met}, but ${atRisk === 1 ? "one is" : `${atRisk} are`} at risk.`
-      : `${met}, but at risk.`;
-  const reservation = reservationOf(reason);
-  if (reservation !== undefined) return `${met}, but ${reservation}.`;
-  const passed = objectives.filter(({ status }) => status === "pass").length;
-  const part = passed > 0 && passed < objectives.length;
-  return `${part ? `${passed} of ${objectives.length} objectives ${passed === 1 ? "is" : "are"} met and none is` : `No ${objectives.length > 0 ? "objective" : "requirement"} is`} missed, but not everything was tested.`;
+  return atRisk > 0 && atRisk < objectives.length
+    ? `${met}, but ${atRisk === 1 ? "one is" : `${atRisk} are`} at risk.`
+    : `${met}, but at risk.`;
 }
 
 /** A fact that explains the reason has more detail than the reason's own sentence. */
 function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Statement[] {
-  const { kind, candidate } = reason;
+  const { kind, candidate, failure } = reason;
   const { facts = [], underFailures } =
     policies.find(({ results }) => results.policy === (candidate ?? results.policy)) ?? {};
   // The sentences about the requests describe the most harmed Service, and not why the label is WARN.
-  const fact = facts.find((one) => one.reason === kind && !(underFailures && one.kind === "requests"));
+  const fact = facts.find(
+    (one) =>
+      one.reason === kind &&
+      (!("condition" in reason) || (one.condition ?? reason.condition) === reason.condition) &&
+      !(underFailures && (one.kind === "requests" || (one.failure ?? failure) !== failure)),
+  );
   const [first, ...others] = fact?.sentences ?? [];
   if (first === undefined) {
     const { failure: _, ...unnamed } = reason;
@@ -188,11 +227,11 @@ function verdictFrom(
   statements: readonly Statement[],
   objectives: readonly ObjectiveResult[],
   warnings: readonly Statement[],
-): ScenarioVerdict {
+): Omit<ScenarioVerdict, "topic"> {
   // A statement that was moved to the front also occurs in its usual place.
   const all = [...new Map(statements.map((one) => [one.text, one])).values()];
-  const first = all.slice(0, OPENING_SENTENCES);
-  const later = all.slice(OPENING_SENTENCES);
+  const first = all.slice(0, OPENING_SENTENCES).filter(({ isAside }, index) => index === 0 || !isAside);
+  const later = all.slice(first.length);
   const reasons = later.filter(({ text }) => warnings.some((one) => one.text === text));
   const notes = later.filter((one) => !one.objective && !one.isInTable && !reasons.includes(one));
   const textsOf = (some: readonly Statement[]): string[] => some.map(({ text }) => text);
@@ -218,7 +257,7 @@ function factStatements({ facts, underFailures }: PolicyFacts): Statement[] {
     .filter(({ isStated }) => isStated)
     .flatMap(({ kind, sentences, isFinding, reason }) => {
       const isInTable = underFailures !== undefined && (TABLE_KINDS.includes(kind) || !(isFinding || reason));
-      return sentences.map((text) => ({ text, isInTable }));
+      return sentences.map((text) => ({ text, isInTable, isAside: kind === "replicas" }));
     });
 }
 
@@ -233,20 +272,20 @@ function coldStartStatements({ facts, causes }: PolicyFacts, reason: Reason | un
 }
 
 /** Says how many of several failures miss their objectives. */
-function countStatements(failures: readonly FailureOutcome[]): Statement[] {
+function countStatements(failures: readonly FailureOutcome[], noun: string): Statement[] {
   const countOf = (wanted: RecoveryResult): number =>
     failureCount(failures.filter(({ result }) => result === wanted));
   const undecided = failureCount(failures.filter(({ isUndecided }) => isUndecided));
   const [total, met, missed] = [failureCount(failures), countOf("met"), countOf("missed") - undecided];
   if (failures.length < 2 || missed + undecided === 0) return [];
-  if (missed === 0) return [{ text: `The runs are too short to decide ${undecided} of ${total} failures.` }];
+  if (missed === 0) return [{ text: `The runs are too short to decide ${undecided} of ${total} ${noun}s.` }];
   const meet = met === 1 ? "meets its objectives" : "meet their objectives";
   const all = total === 2 ? "Both" : `All ${total}`;
   const what = failures.some((one) => one.missed.includes(REQUIREMENTS)) ? "a requirement" : "an objective";
-  if (missed === total) return [{ text: `${all} failures miss ${what}.` }];
+  if (missed === total) return [{ text: `${all} ${noun}s miss ${what}.` }];
   if (missed === 1 && met === total - 1)
-    return [{ text: `The other ${met === 1 ? "failure" : counted(met, "failure")} ${meet}.` }];
-  return [{ text: `${missed} of ${total} failures ${missed === 1 ? "misses" : "miss"} ${what}.` }];
+    return [{ text: `The other ${met === 1 ? noun : counted(met, noun)} ${meet}.` }];
+  return [{ text: `${missed} of ${total} ${noun}s ${missed === 1 ? "misses" : "miss"} ${what}.` }];
 }
 
 /** Without a failure, a lowest success rate from this on matters less than a bad state. */

@@ -4,17 +4,18 @@ import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
-import { fails, isMissed, REQUEST_METRICS, reliesOn } from "../../outages/judgement/judge.js";
+import { fails, isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
 import { worstTable } from "../../outages/recovery-table.js";
 import { isChosen, reportedFindings } from "../../outages/risks.js";
 import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf, stepIncidentsOf, stepSentence } from "../incidents.js";
-import { assumptionsOf, busyAssumptions } from "./assumptions.js";
+import { assumptionsOf } from "./assumptions.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
+import { explanationOf } from "./explanation.js";
 import { missedRtoExpiry } from "./facts/expiry.js";
-import type { FactSources } from "./facts/fact.js";
+import { type FactSources, outcomeIn } from "./facts/fact.js";
 import { rankedFacts } from "./facts/table.js";
 import { openedWith, withFailedRuns } from "./failed-runs.js";
 import { objectiveResults, worstVerdict } from "./objectives.js";
@@ -23,6 +24,7 @@ import { findingsOf, statedSentences } from "./prose.js";
 import { scenarioVerdict } from "./scenario-verdict.js";
 import { failureRows, isHarmed, serviceRows } from "./services.js";
 import { PolicyResults } from "./spread.js";
+import { stateAssumptions } from "./state-assumptions.js";
 import type { KeyNumber, Summary, WorstRun } from "./types.js";
 import { missSentences, withUnmodelled } from "./unmodelled.js";
 import { withoutUntested } from "./untested.js";
@@ -59,7 +61,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const judgement = judgeResults(input, answer.choice && isChoiceDoubtful(answer.choice, input));
-  const { quoted, ...verdict } = scenarioVerdict(
+  const { quoted, topic, ...verdict } = scenarioVerdict(
     judgement,
     answer,
     policies,
@@ -67,6 +69,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   );
   const summary = {
     ...verdict,
+    explanation: shown && policies.length === 1 ? explanationOf(shown, judgement, topic) : { cause: [] },
     judgement,
     ...(input.placements && { placements: reportedFindings(input.placements) }),
     question,
@@ -90,14 +93,19 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     findings: findingsOf(facts),
     worstRun: worstRunOf(input, policies, keyNumbers, replayCommand),
     ...(input.terms && { terms: input.terms }),
-    assumptions: assumptionsOf(
-      input,
-      policies.flatMap((own) => own.underFailures ?? own),
-    ).concat(fails(judgement) || reliesOn(judgement, "unlimitedPods") ? [] : busyAssumptions(input)),
+    assumptions: [
+      ...assumptionsOf(input, policies.flatMap(coveredParts)),
+      ...(fails(judgement) ? [] : stateAssumptions(input, policies.flatMap(coveredParts), judgement)),
+    ],
   };
   const { unmodelled } = input;
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
   return withLabel(withFailedRuns(qualified, input), input.omission);
+}
+
+/** Returns the results under each failure that an objective covers, or under all if they share their runs. */
+function coveredParts(sources: FactSources): readonly FactSources[] {
+  return sources.underFailures?.filter((one) => !outcomeIn(one)?.isUncovered) ?? [sources];
 }
 
 /** `inputs` has the runs of each failure. */

@@ -60,6 +60,8 @@ export interface Summary extends Answer {
   readonly choice?: PolicyChoice;
   /** What the first screen takes from the verdict. */
   readonly opening: Opening;
+  /** What follows the verdict. A PASS and a comparison have neither a cause nor a step. */
+  readonly explanation: Explanation;
   /** Set if the scenario says "zone" or "region". */
   readonly terms?: TopologyTerms;
   /** The policy that the fields below describe, unless they name another. It is the baseline of a comparison. */
@@ -106,10 +108,26 @@ export interface Summary extends Answer {
 export interface Opening {
   /** The first two sentences of the verdict. */
   readonly sentences: readonly string[];
-  /** The further sentences that explain a WARN. They are never left out. */
+  /** The further sentences that explain a WARN. */
   readonly reasons: readonly string[];
   /** The others, without those that the recovery table or the list of objectives repeats. */
   readonly notes: readonly string[];
+}
+
+/** The cause of the outage that the verdict names, and what to do next. The texts are full sentences. */
+export interface Explanation {
+  /** The most important sentence comes first. */
+  readonly cause: readonly string[];
+  readonly remedy?: string;
+  /** Set if the remedy was simulated, and removes the miss. */
+  readonly isSimulated?: true;
+  /** The setting that the remedy changes, and where it is, as `FILE:LINE`. */
+  readonly setting?: string;
+  readonly location?: string;
+  /** The edit or command that decides a WARN, or an objective that the runs left undecided. */
+  readonly decides?: string;
+  /** The scenario in the results folder that repeats a bad placement. */
+  readonly witness?: string;
 }
 
 /** The values of a metric over runs. The median is the `p50` of summary.csv, unless `failure` is set. */
@@ -170,6 +188,8 @@ export interface WorstRun {
 
 export interface ObjectiveResult extends MetricRef {
   readonly objective: Objective;
+  /** The subject whose value decides it and, if the failures take turns, the failure. */
+  readonly worst: { readonly of: string; readonly failure?: string | undefined };
   /** For a met bound on a time after a failure: how far the deciding value is below it. */
   readonly spareSeconds?: number;
   /** It is `none` for an objective that is met but that the user did not choose. */

@@ -192,7 +192,7 @@ export function layoutsAnswer(
   const sentences = layoutSentences(ranking).toSpliced(
     1,
     0,
-    ...doubtSentences({ result: judgement.result, reasons }, choice.chosen),
+    ...doubtSentences({ ...judgement, reasons }, choice.chosen),
   );
   const verdict = verdictOf(statusOf(judgement), sentences.toSpliced(2, 0, ...caveats));
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;

@@ -2,14 +2,14 @@
 import { secondsText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import { objectiveResultCell } from "../summary/prose.js";
-import type { ObjectiveResult } from "../summary/types.js";
-import { growing, type Section, whole } from "./screen.js";
+import type { ObjectiveResult, Summary } from "../summary/types.js";
+import { growing, type Section } from "./screen.js";
 import { type Line, STATUS_STYLES, styledLines } from "./styles.js";
 import { wrapped } from "./wrap.js";
 
 /** The rank of each row, for {@link growing}. In a comparison, the ranking is the answer. */
 const RANKS = {
-  study: [0, 0, 0.3, 0.3, 0.3, 0.3, 0.3, 0.3, 2, 2, 6, 6],
+  study: [0, 0.3, 0.3, 0.3, 2, 2, 3, 3, 6, 6],
   comparison: [2, 3, 3, 8, 8, 8, 8, 8],
 };
 const GAP = "  ";
@@ -42,19 +42,15 @@ export function objectiveSection(
   });
 }
 
-/** One line for all met objectives, or else for the one that uses the most of its bound. */
-export function spareSection(objectives: readonly ObjectiveResult[], width: number): Section {
-  const fraction = ({ spareSeconds = 0, objective: { atMost = 1 } }: ObjectiveResult): number =>
-    spareSeconds / atMost;
-  const timed = objectives.filter((one) => one.spareSeconds !== undefined);
-  const [least] = timed.toSorted((a, b) => fraction(a) - fraction(b));
-  if (least === undefined) return [];
-  const textOf = ({ spareSeconds = 0, objective: { atMost = 0 } }: ObjectiveResult): string =>
-    `${secondsText(spareSeconds)} of ${secondsText(atMost)}`;
-  const all = `Time to spare: ${timed.map(textOf).join(", ")} (see --margins).`;
-  const text = all.length <= width ? all : `Least time to spare: ${textOf(least)} (see --margins).`;
-  // What went wrong matters more.
-  return whole(objectives.some(({ status }) => status === "fail") ? 5 : 0.6, wrapped(text, width, "  "));
+/** One line for all met objectives, unless their margins say more. */
+export function spareLines({ objectives, margins, rankings }: Summary, width: number): Line[] {
+  if (margins || rankings.length > 0) return [];
+  const texts = objectives.flatMap(({ spareSeconds, objective: { atMost = 0 } }) =>
+    spareSeconds === undefined ? [] : `${secondsText(spareSeconds)} of ${secondsText(atMost)}`,
+  );
+  return texts.length === 0
+    ? []
+    : wrapped(`Time to spare: ${texts.join(", ")} (see --margins).`, width, "  ");
 }
 
 /** A cell that is too long continues on the next line. */

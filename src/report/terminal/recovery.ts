@@ -12,29 +12,32 @@ import {
   horizonText,
   lostWritesCell,
   manualActionCell,
-  markText,
   NOT_MEASURED,
   quorumCell,
   resultCell,
   rpoCell,
   rtoCell,
+  selectionSentences,
   sharedText,
   stepsText,
   storeNames,
   yearlyCell,
+  yearlySentences,
 } from "../recovery-text.js";
 import { sampledText } from "../risk-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
-import { shortened } from "./summary-tables.js";
-import { headedLines, paragraphLines } from "./wrap.js";
+import { NAME_WIDTH_MIN, shortened } from "./summary-tables.js";
+import { headedLines, wrapped } from "./wrap.js";
 
 /** The rank of each row, for {@link growing}. */
 const SERVICE_RANKS = [0, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
-/** The same for the groups of failures that follow the worst one of each kind. */
-const GROUP_RANKS = [1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 3, 6, 6];
+/** The same for the groups of failures. */
+const GROUP_RANKS = [0, 0.4, 0.4, 1, 1, 1.5, 2, 2, 3, 3, 6, 6];
 const GAP = 2;
+/** A longer name of a failure would take the room of the columns. */
+const TITLE_MAX = 24;
 
 interface Entry {
   readonly label: string;
@@ -53,7 +56,7 @@ interface Column {
 }
 
 const SERVICE: Column = { title: "SERVICE", cell: ({ row }) => nameText(row.of) };
-const FAILING: Column = { title: "REQUESTS FAILING", cell: ({ row }) => failingCell(row) };
+const FAILING: Column = { title: "REQUESTS FAILING", cell: ({ row }) => failingCell(row), dispensable: 0.5 };
 const RTO: Column = { title: "RTO", cell: ({ row }) => rtoCell(row) };
 const QUORUM: Column = { title: "ETCD QUORUM", cell: ({ outcome }) => quorumCell(outcome) };
 const MANUAL: Column = { title: "MANUAL", cell: ({ row }) => manualActionCell(row), dispensable: 3 };
@@ -75,11 +78,13 @@ const OWN_RPO: Column = {
  */
 export function recoverySection(
   recovery: RecoveryTable | null,
-  { objectives, rankings, terms, placements }: Summary,
+  { objectives, rankings, terms, placements, explanation }: Summary,
   width: number,
   showAll: boolean,
 ): Section {
-  const failures = recovery?.failures ?? [];
+  const all = recovery?.failures ?? [];
+  const covered = all.filter(({ isUncovered }) => !isUncovered);
+  const failures = showAll || covered.length === 0 ? all : covered;
   const [first] = failures;
   if (recovery === null || first === undefined || failures.every(hasNoValues)) return [];
   const hasObjectives =
@@ -87,13 +92,18 @@ export function recoverySection(
   const result = hasObjectives || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map((one) => one.runs);
   const scope = [
-    markText(failures.flatMap((outcome) => (failures.length > 1 && !showAll ? outcome : outcome.rows))),
-    horizonText(failures),
+    showAll || explanation.decides === undefined ? horizonText(failures) : "",
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
-    Math.max(...runs) > 1 ? `Worst of ${rangeText(runs, "run")}${failures.length > 1 ? " each" : ""}.` : "",
-    sampledText(placements),
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
+    ...(showAll
+      ? [
+          Math.max(...runs) > 1
+            ? `Worst of ${rangeText(runs, "run")}${failures.length > 1 ? " each" : ""}.`
+            : "",
+          sampledText(placements),
+        ]
+      : [...selectionSentences(recovery), ...yearlySentences(recovery).slice(0, 1)]),
   ];
   if (failures.length > 1 && !showAll)
     return groupSection(failureGroups(failures, terms), result, scope, width);
@@ -104,7 +114,8 @@ export function recoverySection(
       row,
     })),
   );
-  const title = failures.length > 1 ? "FAILURE" : `UNDER ${first.failure}`;
+  const isNamed = showAll || first.failure.length <= TITLE_MAX;
+  const title = failures.length > 1 ? "FAILURE" : isNamed ? `UNDER ${first.failure}` : "SERVICE";
   if (showAll) {
     const service = failures.length > 1 ? [SERVICE] : [];
     const all = measured([...service, FAILING, RTO, OWN_RPO, LOST_WRITES, QUORUM, MANUAL, YEAR], entries);
@@ -112,13 +123,15 @@ export function recoverySection(
     const lines = joinedSections(
       blocks.map(([header = "", ...rows]) => [...styledLines([header], "dim"), ...rows]),
     );
-    return whole(0, [...lines, ...styledLines(paragraphLines(scope, width), "dim")]);
+    return whole(0, [...lines, ...styledLines(wrapped(scope.join(" "), width), "dim")]);
   }
   const columns = [...measured([FAILING, RTO, OWN_RPO], entries), ...troubleColumns(failures), ...result];
-  const ranked = withStoreEarly(first.rows);
-  return growing(SERVICE_RANKS, entries.length, false, (count) => {
+  // The row of an objective on the whole cluster has no figures.
+  const rows = first.rows.filter(({ rto, store, wasDown }) => rto !== null || store !== null || wasDown);
+  const ranked = withStoreEarly(rows.length > 0 ? rows : first.rows);
+  return growing(SERVICE_RANKS, ranked.length, false, (count) => {
     const hidden = ranked.slice(count);
-    const shown = entries.filter(({ row }) => !hidden.includes(row));
+    const shown = entries.filter(({ row }) => ranked.includes(row) && !hidden.includes(row));
     return fittedTable(title, columns, shown, [hiddenText(hidden, "Service"), ...scope], width);
   });
 }
@@ -129,7 +142,7 @@ function withStoreEarly(rows: readonly RecoveryRow[]): RecoveryRow[] {
   return [...new Set([...rows.slice(0, 1), ...stores.slice(0, 1), ...rows])];
 }
 
-/** The shortest form has the worst group of every kind of failure. */
+/** The worst group of each kind of failure gets room before a second one of any. */
 function groupSection(
   groups: readonly FailureGroup[],
   result: readonly Column[],
@@ -141,29 +154,23 @@ function groupSection(
   const services = new Set(
     groups.flatMap(({ outcome }) => (outcome.rto === null ? [] : nameText(outcome.of))),
   );
+  const [only] = services.size === 1 ? services : [];
   const columns = [
     ...(services.size > 1 ? [SERVICE] : []),
-    ...measured([FAILING, RTO], groups.map(entryOf)),
+    ...measured([FAILING, only ? { ...RTO, title: `RTO of ${only}` } : RTO], groups.map(entryOf)),
     ...storeColumns(failures),
     ...troubleColumns(failures),
     ...result,
   ];
-  const notes = [
-    services.size === 1 ? `Requests and RTO are those of ${[...services].join()}.` : "",
-    groups.some(({ members }) => members.length > 1)
-      ? "A row with a count has the worst values of its failures."
-      : "",
-    ...scope,
-  ];
-  const further = groups.filter(({ isFirstOfKind }) => !isFirstOfKind);
-  return [0, ...GROUP_RANKS.slice(0, further.length)].map((rank, count) => {
-    const hidden = further.slice(count);
+  const ranked = groups.toSorted((a, b) => Number(b.isFirstOfKind) - Number(a.isFirstOfKind));
+  return growing(GROUP_RANKS, ranked.length, false, (count) => {
+    const hidden = ranked.slice(count);
     const entries = groups.filter((group) => !hidden.includes(group)).map(entryOf);
     const more = hiddenText(
       hidden.flatMap(({ members }) => members),
       "failure",
     );
-    return { rank, lines: fittedTable("FAILURE", columns, entries, [more, ...notes], width) };
+    return fittedTable("FAILURE", columns, entries, [more, ...scope], width);
   });
 }
 
@@ -212,17 +219,18 @@ function measured(columns: readonly Column[], entries: readonly Entry[]): Column
 function tableOf(title: string, columns: readonly Column[], entries: readonly Entry[], nameWidth = Infinity) {
   return {
     header: [shortened(title, nameWidth), ...columns.map((column) => column.title)],
-    rows: entries.map((entry) => [
-      shortened(entry.label, nameWidth),
-      ...columns.map((column) => shortened(column.cell(entry), column === SERVICE ? nameWidth : Infinity)),
-    ]),
+    rows: entries.flatMap((entry) => {
+      const [label = "", ...rest] = wrapped(entry.label, nameWidth).map((text) => shortened(text, nameWidth));
+      const cells = columns.map((one) => shortened(one.cell(entry), one === SERVICE ? nameWidth : Infinity));
+      return [[label, ...cells], ...rest.map((text) => [text, ...cells.map(() => "")])];
+    }),
     labelColumns: columns.includes(SERVICE) ? 2 : 1,
     endsWithText: columns.includes(RESULT),
     gap: GAP,
   };
 }
 
-/** Names are shortened only after the dispensable columns have been left out. */
+/** Names are wrapped only after the dispensable columns have been left out. Only a single long word is shortened. */
 function fittedTable(
   title: string,
   all: readonly Column[],
@@ -237,15 +245,16 @@ function fittedTable(
   for (const column of columns.toSorted((a, b) => (b.dispensable ?? 0) - (a.dispensable ?? 0)))
     if (column.dispensable !== undefined && excess() > 0) columns = columns.filter((one) => one !== column);
   let nameWidth = width;
-  while (nameWidth > 0 && linesOf(nameWidth).some(({ length }) => length > width)) nameWidth--;
+  while (nameWidth > NAME_WIDTH_MIN && linesOf(nameWidth).some(({ length }) => length > width)) nameWidth--;
   const lines = linesOf(nameWidth);
+  const rows = tableOf(title, columns, entries, nameWidth).rows.length;
   const [hidden = "", ...others] = notes;
   const leftOut = all.flatMap((column) => (columns.includes(column) ? [] : (column.note ?? [])));
   return [
-    ...styledLines(lines.slice(0, -entries.length), "dim"),
-    ...lines.slice(-entries.length),
-    ...styledLines(paragraphLines([hidden, ...leftOut.slice(0, LEFT_OUT_MAX), ...others], width), "dim"),
+    ...styledLines(lines.slice(0, -rows), "dim"),
+    ...lines.slice(-rows),
+    ...styledLines(wrapped([hidden, ...leftOut.slice(0, LEFT_OUT_MAX), ...others].join(" "), width), "dim"),
   ];
 }
 
-const LEFT_OUT_MAX = 4;
+const LEFT_OUT_MAX = 2;

@@ -10,13 +10,13 @@ import { summarise } from "../../experiments/statistics/summary.js";
 import { measuredText } from "../recovery-text.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
+import { firstScreenLines } from "./first-screen.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
 import { ResultView } from "./result-view.js";
-import { fittedLines, SCREEN_LINES, whole } from "./screen.js";
 import { stageLines } from "./stages.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
-import { summaryParagraphs } from "./summary.js";
+import { detailSections } from "./summary.js";
 import { timelineLines } from "./timeline.js";
 import { verdictDetailLines } from "./variant-verdicts.js";
 import { proseWidth, wrapped } from "./wrap.js";
@@ -49,36 +49,43 @@ export function reportLines({
   hasTryFixes,
 }: ReportParts): Line[] {
   const hasRuns = result.replications.length > 0;
-  const [verdict = [], ...summary] = summaryParagraphs(answer, width, details, program, folder, hasTryFixes);
-  const incomplete = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
+  const layout = { width, program, folder, hasTryFixes };
+  const unfinished = `Incomplete: ${result.replications.length} of ${result.outcomes.length} runs finished.`;
+  const incomplete = styledLines(result.complete ? [] : [unfinished], "warning");
   const failure = answer.rankedUnder ?? answer.recovery?.failures[0]?.failure;
   const { narrowed, title } = underFailure(result, separateFailuresOf(model), failure);
   const view = new ResultView(narrowed);
-  const isolation = hasRuns ? isolationLines(view, width, details) : [];
-  const more =
-    hasRuns && details
-      ? [
-          metricTableLines(view, width),
-          differenceLines(view, width),
-          stageLines(view, width),
-          timelineLines(narrowed, model, width),
-          verdictLines(verdicts, result.header.policies, width),
-        ]
-      : [];
   const dim = (text: string): Line[] => styledLines(wrapped(text, proseWidth(width), "  "), "dim");
-  const tables = joinedSections([isolation, ...more]);
-  const paragraphs = [
-    [...verdict, whole(0, styledLines(result.complete ? [] : [incomplete], "warning"))],
+  const titled = (lines: readonly Line[]): Line[] => (lines.length === 0 ? [] : [...dim(title), ...lines]);
+  const isolation = hasRuns ? isolationLines(view, width, details) : [];
+  if (!details)
+    return firstScreenLines(answer, layout, {
+      incomplete,
+      isolation: titled(isolation),
+      files: fileLines(folder, files),
+    });
+  const [verdict = [], ...summary] = detailSections(answer, layout);
+  const tables = hasRuns
+    ? [
+        isolation,
+        metricTableLines(view, width),
+        differenceLines(view, width),
+        stageLines(view, width),
+        timelineLines(narrowed, model, width),
+        verdictLines(verdicts, result.header.policies, width),
+      ]
+    : [];
+  return joinedSections([
+    [...verdict, ...incomplete],
     ...summary.slice(0, -1),
-    [whole(result.header.policies.length > 1 ? 3 : 8, tables.length === 0 ? [] : [...dim(title), ...tables])],
+    titled(joinedSections(tables)),
     summary.at(-1) ?? [],
     [
-      whole(0, dim(answer.question === "" || !details ? "" : `Question: ${answer.question}`)),
-      whole(6, dim(scopeText(result))),
-      whole(0, fileLines(folder, files, details, width)),
+      ...dim(answer.question === "" ? "" : `Question: ${answer.question}`),
+      ...dim(scopeText(result)),
+      ...wrapped(files.length === 0 ? "" : `Written to ${folder}: ${files.join(", ")}`, width, "  "),
     ],
-  ];
-  return fittedLines(paragraphs, details ? Number.POSITIVE_INFINITY : SCREEN_LINES);
+  ]);
 }
 
 /** The tables of means cover one failure, if the failures take turns. */
@@ -117,9 +124,7 @@ function verdictLines(verdicts: readonly Verdict[], policies: readonly string[],
   ];
 }
 
-function fileLines(folder: string, files: readonly string[], details: boolean, width: number): string[] {
+function fileLines(folder: string, files: readonly string[]): string[] {
   if (files.length === 0) return [];
-  if (details) return wrapped(`Written to ${folder}: ${files.join(", ")}`, width, "  ");
-  const place = files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`;
-  return [place, "Add --details to print all causes, findings, objectives and metrics."];
+  return [files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`];
 }

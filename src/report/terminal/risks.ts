@@ -7,7 +7,7 @@ import { riskClause, riskGroups } from "../risk-text.js";
 import type { Line } from "./styles.js";
 import { commandLines, wrapped } from "./wrap.js";
 
-const GROUPS_MAX = 2;
+const GROUPS_MAX = 1;
 
 interface RiskLayout {
   /** The results folder, which holds the witnesses. */

@@ -84,7 +84,7 @@ function spreadCells(spread: Spread | null, unit: string, runs: number): string[
   return values.map((value) => (value === undefined ? NONE : runValueText(value, unit)));
 }
 
-const NAME_WIDTH_MIN = 16;
+export const NAME_WIDTH_MIN = 16;
 
 /** Cuts a name in the middle, because similar names differ at either end. */
 export function shortened(name: string, width: number): string {

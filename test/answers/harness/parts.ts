@@ -6,7 +6,7 @@ export type Parts = Readonly<Record<string, string>>;
 const RISKS = "policy of history kind count size place misses witness fix.changes";
 
 const RECOVERY =
-  "failure runs of result atRisk missed course rto.value rto.censored rto.end failing wasDown manualAction " +
+  "failure runs of result isUncovered atRisk missed course rto.value rto.censored rto.end failing wasDown manualAction " +
   "store rpo.value rpo.isUpperBound lostWrites.value noQuorum.value assumesCapacity carriedLoad.fraction " +
   "capacity.course capacity.missingPods capacity.pendingPods downtimePerYear.seconds";
 

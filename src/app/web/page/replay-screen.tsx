@@ -29,7 +29,7 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const trial = trialOf(view);
   const fix = trial && <FixPanel trial={trial} isApplied={address.fix} navigation={navigation} />;
   const isHome = address.scenario === "" && address.files === "";
-  const { recovery, caveats, courses, advice, sections } = report;
+  const { recovery, explanation, courses, advice, sections } = report;
   const replayOf = ({ failure }: RecoveryLines) => {
     const worst = report.screen.runs.find((one) => one.failure === failure)?.playback;
     const { replication } = worst ?? replay.runs.find((one) => one.failure === failure) ?? run.playback;
@@ -42,7 +42,7 @@ export function ReplayScreen({ report, replay, ...page }: ReplayProps) {
   const isTableFirst = (whatIf === undefined || isEachFailure) && trial === undefined;
   const results = {
     recovery,
-    caveats,
+    explanation,
     risks: report.risks,
     course: courses.find(({ failure }) => failure === run.failure) ?? courses[0],
   };

@@ -74,6 +74,7 @@ export function conditionFacts(sources: FactSources): Fact[] {
       sentences,
       isFinding: true,
       reason,
+      condition: row.condition,
       isColdStart: row.condition === "notStarted",
     };
   });

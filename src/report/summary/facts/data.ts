@@ -63,7 +63,7 @@ export function dataFacts(sources: FactSources): Fact[] {
 }
 
 /** Says why the writes were lost, and what prevents that. */
-function lossCause({ input, results }: FactSources, owner: string): Pick<Fact, "cause" | "highlight"> {
+export function lossCause({ input, results }: FactSources, owner: string): Pick<Fact, "cause" | "highlight"> {
   const lossOf = (of: string): number | undefined => results.spread({ metric: "rpo", of })?.worst?.value;
   // A workload has the RPO of its storage, unless it lost more by itself.
   const { of = owner } =

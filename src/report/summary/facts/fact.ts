@@ -1,4 +1,5 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
+import type { ConditionName } from "../../../base/metrics/conditions.js";
 import { secondsText } from "../../../base/units/duration-text.js";
 import type { ReasonKind } from "../../../outages/judgement/reasons.js";
 import type { ScenarioResults } from "../../../outages/scenario-results.js";
@@ -39,6 +40,8 @@ export interface Fact {
   readonly isColdStart?: boolean;
   /** The kind of reason against a PASS that its sentences explain. */
   readonly reason?: ReasonKind | undefined;
+  /** Set if the sentences describe a condition of the run. */
+  readonly condition?: ConditionName;
   readonly number?: FactNumber | undefined;
   readonly metric?: KeyNumber;
   readonly highlight?: Highlight;

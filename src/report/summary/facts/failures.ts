@@ -19,7 +19,7 @@ export function alreadyDownFacts({ input, results, recovery }: FactSources): Fac
     ];
     return [{ severity: "answer", sentences, reason: "noFailure" }];
   }
-  const all = (recovery?.failures ?? []).flatMap((failure) => failure.rows);
+  const all = (recovery?.failures ?? []).flatMap(({ rows, isUncovered }) => (isUncovered ? [] : rows));
   // A miss under another failure matters more, and the table still says "was down".
   const missing = new Set(
     all.flatMap(({ of, wasDown, result }) => (!wasDown && result === "missed" ? of : [])),

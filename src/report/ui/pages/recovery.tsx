@@ -20,7 +20,7 @@ interface TableProps {
 
 interface OpeningProps extends TableProps {
   readonly verdict: VerdictData;
-  readonly caveats?: readonly string[];
+  readonly explanation?: RunReport["explanation"];
   readonly recovery: RecoveryData | null;
   readonly course?: Course | undefined;
   readonly risks?: readonly Note[];
@@ -29,7 +29,7 @@ interface OpeningProps extends TableProps {
 
 export function Opening({
   verdict,
-  caveats = [],
+  explanation = [],
   recovery,
   course,
   risks = [],
@@ -41,7 +41,7 @@ export function Opening({
   const isCompact = first?.failure === second?.failure && third === undefined && advice?.isTried !== true;
   return (
     <div class={recovery ? "opening" : undefined} data-compact={isCompact}>
-      <RunVerdict verdict={verdict} deciding="" caveats={caveats} />
+      <RunVerdict verdict={verdict} explanation={explanation} />
       {recovery && (
         <>
           <RecoveryCard data={recovery} replayOf={recovery.failures.length > 1 ? replayOf : undefined} />
@@ -59,20 +59,21 @@ export function Opening({
   );
 }
 
-export function RunVerdict({
-  verdict,
-  deciding,
-  caveats,
-}: Pick<RunReport, "verdict" | "deciding" | "caveats">) {
+/** For a page without tables below the verdict. */
+export function RunVerdict({ verdict, explanation }: Pick<RunReport, "verdict" | "explanation">) {
   return (
-    <Verdict {...verdict} detail={[verdict.detail, deciding].join(" ").trim()}>
-      {caveats.map((text) => (
-        <p key={text} class="verdict-detail">
-          <Prose text={text} />
-        </p>
-      ))}
+    <Verdict {...verdict}>
+      <ExplanationParts explanation={explanation} />
     </Verdict>
   );
+}
+
+export function ExplanationParts({ explanation }: Pick<RunReport, "explanation">) {
+  return explanation.map(({ label, text }) => (
+    <p key={label} class="verdict-detail">
+      <b>{label}:</b> <Prose text={text} />
+    </p>
+  ));
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {

@@ -8,10 +8,10 @@ import { Badge, STATUS_HEALTH } from "../common/badge.js";
 import { Card } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { DataTable } from "../common/table.js";
-import { Assumptions } from "../verdict/verdict.js";
+import { Assumptions, Verdict } from "../verdict/verdict.js";
 import { CourseCard } from "./course.js";
 import { RisksCard } from "./notes.js";
-import { AdviceCard, RecoveryCard, RunVerdict } from "./recovery.js";
+import { AdviceCard, ExplanationParts, RecoveryCard } from "./recovery.js";
 
 interface BriefProps extends Pick<ComponentProps<typeof RecoveryCard>, "replayOf"> {
   readonly data: RunReport;
@@ -25,7 +25,7 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
   const numbers = recovery && objectives.length > 0 ? [] : verdict.numbers;
   return (
     <div class="brief">
-      <RunVerdict {...data} verdict={{ ...verdict, numbers, assumptions: [] }} />
+      <Verdict {...verdict} numbers={numbers} assumptions={[]} />
       {objectives.length > 0 && (
         <section class="card brief-objectives" aria-label="Objectives">
           <DataTable
@@ -55,9 +55,14 @@ export function RunBrief({ data, brief, replayOf }: BriefProps) {
           {hiddenObjectives && <p class="recovery-notes muted">{hiddenObjectives}</p>}
         </section>
       )}
-      <RisksCard risks={data.risks} />
       {brief.margins && <MarginChart data={brief.margins} />}
       {recovery && <RecoveryCard data={recovery} replayOf={replayOf} />}
+      {data.explanation.length > 0 && (
+        <section class="card brief-explanation" aria-label="Cause and next step">
+          <ExplanationParts explanation={data.explanation} />
+        </section>
+      )}
+      <RisksCard risks={data.risks} />
       {course && <CourseCard {...course} />}
       <AdviceCard {...advice} />
       <Card

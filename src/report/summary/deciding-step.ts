@@ -1,0 +1,78 @@
+/** Names the edit or the command that turns a WARN, or an undecided objective, into a PASS or a FAIL. */
+import { selectorsText } from "../../base/failures/failure-selectors.js";
+import type { SimplificationName } from "../../base/simplification-names.js";
+import { nameText } from "../../base/words.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
+import { wasStarting } from "../../outages/recovery-time.js";
+import { SIMPLIFICATIONS } from "../../outages/simplifications/table.js";
+import { horizonFlag } from "../recovery-text.js";
+import type { FactSources } from "./facts/fact.js";
+
+/** It is undefined for a miss, and for harm that only its remedy can remove. */
+export function decidingStep(reason: Reason, { input, results, recovery }: FactSources): string | undefined {
+  const name = nameText(reason.of);
+  const hasStandard = input.trialFacts?.failures?.some(({ isUnlisted }) => isUnlisted) === true;
+  const inject = (what: string): string =>
+    hasStandard
+      ? `--each-failure does not inject ${what}; add it to spec.failures, and run without that flag.`
+      : `Add ${what} to spec.failures, or run with --each-failure.`;
+  switch (reason.kind) {
+    case "runTooShort":
+    case "openRequirement":
+    case "openOutage":
+    case "lateFailure":
+    case "pendingRunbook":
+      return `Run it again with ${horizonFlag(recovery?.failures ?? [])}.`;
+    case "lateHarm":
+      return "Run it with --each-failure, which gives each failure time to settle.";
+    case "sharedRuns":
+      return "Give the failures separateRuns: true.";
+    case "noFailure":
+    case "noSuchFailure":
+      return inject("such a failure");
+    case "untriedRecovery":
+    case "untriedCapacity":
+      return inject(`the loss of ${selectorsText(reason.failures, input.terms)}`);
+    case "unmeasured":
+      return `Add a failure or traffic that affects ${name}, or remove the objective.`;
+    case "didNotOccur":
+      return `Correct the scope or the time of ${reason.of} in spec.failures.`;
+    case "earlyRepair":
+      return "Let the failure last longer, or remove its repair (for).";
+    case "wasDown":
+      return results.runs.some((run) => wasStarting(run, reason.of))
+        ? "Inject the failure later, after a longer warmUp."
+        : `Make ${name} work without any failure first.`;
+    case "simplification": {
+      const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
+      return remedy?.field === reason.field
+        ? `In spec.${remedy.field}, ${remedy.text}.`
+        : `If that holds for your system, add an entry with accepts: ${reason.name} to spec.assumptions.`;
+    }
+    case "untriedPlacement":
+      return `Require the spread of ${name}, with topologySpreadConstraints and DoNotSchedule.`;
+    case "unchallenged":
+    case "noRun":
+      return "Run it again, and let it finish.";
+    case "runError":
+      return "Repeat the run that ended in an error, with the command on standard error.";
+    case "missedRuns":
+      return "Say in which fraction of the runs it must hold, with over: worst or a percentage.";
+    case "overload":
+      return `Say when the users of ${name} give up, in workload.traffic[].timeout.`;
+    case "untestedStore":
+      return `Give ${name} a serving rule (applications.rules) and let it accept writes.`;
+    case "dataLoss":
+      return `Give ${name} an RPO objective for this failure, or mark it with cache: true.`;
+    case "uncoveredOutage":
+      return reason.secondsAnyway === undefined
+        ? `Give ${name} an RTO objective.`
+        : `Give ${name} an objective on its availability.`;
+    case "isolation":
+      return `Enforce ${name} in the manifests or with another policy (--policy), or make it preferred.`;
+    case "unmodelled":
+      return "Simulate or remove what the warnings name.";
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,264 @@
+/**
+ * Finds the one cause and the one next step that follow a verdict. Both are about the outage that the verdict names: the same
+ * failure, the same Service or store, and its worst run.
+ */
+import { secondsText } from "../../base/units/duration-text.js";
+import { capitalised, nameText } from "../../base/words.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { hasLostData } from "../../outages/data-losses.js";
+import { fails, type Judgement, REQUEST_METRICS, statusOf } from "../../outages/judgement/judge.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
+import { isChosen, type ReportedRisk } from "../../outages/risks.js";
+import type { FailureOutcome } from "../../outages/types.js";
+import { capacityRemedy } from "../../remedies/harms.js";
+import { quorumAdvice } from "../../remedies/quorum-advice.js";
+import { type RankedCause, rankCauses } from "../causes.js";
+import { recoveryCourse } from "../course-text.js";
+import { idleRunbookSentences, refusalSentences } from "../disaster-text.js";
+import { riskClause, riskFixText } from "../risk-text.js";
+import { decidingStep } from "./deciding-step.js";
+import { lossCause } from "./facts/data.js";
+import { expiryFacts, missedRtoExpiry } from "./facts/expiry.js";
+import { type FactSources, outcomeIn } from "./facts/fact.js";
+import { neverScheduledFacts, stateFacts } from "./facts/states.js";
+import { decidingCauses } from "./prose.js";
+import { isHarmed, isUnrecovered } from "./services.js";
+import type { Explanation, ObjectiveResult, ServiceRow } from "./types.js";
+import { slowestRecovery } from "./worst-run.js";
+
+/** What a verdict is about. Without `of`, it is whatever was harmed the most. */
+interface Subject {
+  readonly harm: "requests" | "data" | "state";
+  readonly of?: string | undefined;
+  readonly failure?: string | undefined;
+}
+
+const NONE: Explanation = { cause: [] };
+
+/** The reason and the objective with which a verdict opens. */
+export interface Topic {
+  readonly reason: Reason | undefined;
+  readonly objective: ObjectiveResult | undefined;
+  /** The sentences about the reason for which the verdict has no room. */
+  readonly unsaid: readonly string[];
+}
+
+export function explanationOf(sources: FactSources, judgement: Judgement, topic: Topic): Explanation {
+  const { cause, ...steps } = explainTopic(sources, judgement, topic);
+  return { cause: [...topic.unsaid, ...cause], ...steps };
+}
+
+function explainTopic(sources: FactSources, judgement: Judgement, { reason, objective }: Topic): Explanation {
+  if (statusOf(judgement) === "pass") return NONE;
+  if (reason === undefined)
+    return judgement.result === "none" ? harmExplanation({ harm: "requests" }, sources) : NONE;
+  if (reason.kind === "atRisk") {
+    const risk = risksIn(sources).find((one) => one.of === reason.of);
+    return risk ? riskSteps(risk, sources) : NONE;
+  }
+  const isAboutObjective = objective !== undefined && "metric" in reason;
+  const deciding = isAboutObjective ? objectiveReason(reason, objective, judgement) : reason;
+  const subject = subjectOf(deciding);
+  const found = subject ? harmExplanation(subject, sources) : NONE;
+  const shortage = capacityRemedy(judgement);
+  const decides = decidingStep(deciding, under(deciding.failure, sources));
+  // Nothing needs a remedy before it is known to be missed.
+  if (fails(judgement) && decides !== undefined) return { cause: found.cause, decides };
+  if (shortage) return { cause: found.cause, remedy: shortage.remedy };
+  return { ...found, ...(decides !== undefined && { decides }) };
+}
+
+/** Returns the reason for the subject and the failure that the objective's sentence names. */
+function objectiveReason(first: Reason, { metric, worst }: ObjectiveResult, { reasons }: Judgement): Reason {
+  const isNamed = (one: Reason): boolean =>
+    "metric" in one &&
+    one.metric === metric &&
+    one.of === worst.of &&
+    one.failure === (worst.failure ?? one.failure);
+  return reasons.find(isNamed) ?? first;
+}
+
+function subjectOf(reason: Reason): Subject | undefined {
+  const { of, failure } = reason;
+  const about = (harm: Subject["harm"]): Subject => ({ harm, of, failure });
+  switch (reason.kind) {
+    case "objective":
+    case "runTooShort":
+    case "missedRuns":
+      if (DATA_METRICS.includes(reason.metric)) return about("data");
+      return about(REQUEST_METRICS.includes(reason.metric) ? "requests" : "state");
+    case "requirement":
+    case "openRequirement":
+      if (reason.harm.kind === "data") return about("data");
+      return about(["service", "down", "quorum"].includes(reason.harm.kind) ? "requests" : "state");
+    case "dataLoss":
+      return about("data");
+    case "wasDown":
+    case "lastingOutage":
+    case "uncoveredOutage":
+    case "noQuorum":
+      return about("requests");
+    case "obstacle":
+      return about(
+        reason.condition === "unanswered" || reason.condition === "stepRefused" ? "requests" : "state",
+      );
+    case "badState":
+      return about("state");
+    default:
+      return undefined;
+  }
+}
+
+function under(failure: string | undefined, sources: FactSources): FactSources {
+  const { underFailures = [] } = sources;
+  return underFailures.find(({ input }) => input.failure === (failure ?? input.failure)) ?? sources;
+}
+
+function harmExplanation({ harm, of, failure }: Subject, all: FactSources): Explanation {
+  const sources = under(failure, all);
+  switch (harm) {
+    case "data":
+      return lossExplanation(of, sources) ?? NONE;
+    case "requests":
+      if (of === "etcd") return quorumExplanation(sources) ?? NONE;
+      return (
+        outageExplanation(of, sources) ??
+        stateExplanation(of, sources) ??
+        (of === undefined ? lossExplanation(of, sources) : undefined) ??
+        NONE
+      );
+    case "state":
+      // Pods that are missing for the same reason for which requests fail have one cause.
+      return sources.causes.some(
+        ({ matters, isOngoing, objects }) => matters && isOngoing && objects[0] === of,
+      )
+        ? (outageExplanation(undefined, sources) ?? NONE)
+        : (stateExplanation(of, sources) ?? (of === "etcd" ? quorumExplanation(sources) : undefined) ?? NONE);
+  }
+}
+
+function outageExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
+  const { input, results, services } = sources;
+  const harmed = services.filter(isHarmed);
+  const service = harmed.find((one) => one.of === of || one.workloads.includes(of ?? "")) ?? harmed[0];
+  if (service === undefined) return undefined;
+  const { recovery, failedRequests } = service;
+  const run = results.run((recovery?.worst.value ? recovery : failedRequests).worst.replication);
+  const [cause] = decidingCauses(
+    rankCauses(run ? [run] : [], service.of, input.settingLines, missedRtoExpiry(sources)),
+  );
+  if (run === undefined || cause === undefined) return undefined;
+  const outcome = outcomeIn(sources);
+  const refusals = outcome ? refusalSentences(outcome) : [];
+  const etcd = outcome?.noQuorum?.censored && isUnrecovered(service) ? quorumExplanation(sources) : undefined;
+  const own = [
+    `${cause.via ? `${service.name} needs ${nameText(cause.via)}. ` : ""}${capitalised(cause.clause)}.`,
+    cause.note,
+  ];
+  const needsEtcd =
+    etcd !== undefined && (cause.roots.includes("noLeader") || cause.remedy === "" || refusals.length > 0);
+  const sentences = [
+    ...refusals,
+    // The refusal already says what etcd's loss has stopped.
+    ...(needsEtcd && refusals.length > 0 ? [] : own),
+    ...(needsEtcd ? etcd.cause : []),
+    isUnrecovered(service)
+      ? stuckPodSentence(cause, run.conditions)
+      : lengthSentence(service, outcome, sources),
+    ...(outcome ? idleRunbookSentences(outcome) : []),
+    ...neverScheduledFacts(sources).flatMap((fact) => fact.sentences ?? []),
+  ].filter((text) => text !== "");
+  const risk = isChosen(run) ? riskOf(cause.objects, sources) : undefined;
+  const steps = risk?.fix
+    ? riskSteps(risk, sources)
+    : { ...(cause.remedy === "" && etcd), ...remedyOf(cause), ...(risk && { witness: risk.witness.file }) };
+  return { ...steps, cause: sentences };
+}
+
+/** The loss of a pod does not explain why it never returns. */
+function stuckPodSentence(
+  { objects: [of], kind }: RankedCause,
+  conditions: FactSources["results"]["runs"][number]["conditions"] = [],
+): string {
+  const isStuck = conditions.some(
+    (one) => one.of === of && one.cause === "waitsForNode" && one.untilUs === null,
+  );
+  return isStuck && (kind === "allReplicasLost" || kind === "nodeFailure")
+    ? "A lost pod of a StatefulSet stays Terminating, and is not replaced."
+    : "";
+}
+
+const LONGEST_STEPS = 2;
+
+/** Says where the time went. */
+function lengthSentence(
+  service: ServiceRow,
+  outcome: FailureOutcome | undefined,
+  { results }: FactSources,
+): string {
+  const hasRunbook = outcome?.timeline?.of === service.of && outcome.timeline.stages.length > 0;
+  const rows = hasRunbook ? (recoveryCourse(outcome)?.rows ?? []) : slowestRecovery(results, service).stages;
+  const longest = rows
+    .filter((one) => !("kind" in one) || one.kind !== "aside")
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, hasRunbook ? LONGEST_STEPS : 1)
+    .flatMap((one) =>
+      "stage" in one && one.stage === "recovered" ? [] : `${secondsText(one.seconds)} ${one.text}`,
+    );
+  if (longest.length === 0) return "";
+  return hasRunbook ? `The recovery needs ${longest.join(", and ")}.` : `The longest wait is ${longest[0]}.`;
+}
+
+function lossExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
+  const { stores = [] } = outcomeIn(sources) ?? {};
+  const store = of ?? stores.find(hasLostData)?.store;
+  const cause = store === undefined ? undefined : lossCause(sources, store).cause;
+  if (store === undefined || cause === undefined) return undefined;
+  const run = sources.results.run(stores.find((one) => one.store === store)?.rpo?.replication ?? -1);
+  const risk = isChosen(run) ? riskOf([store], sources) : undefined;
+  if (risk === undefined) return { cause: [cause.sentence], remedy: cause.remedy };
+  return { ...riskSteps(risk, sources), cause: [`${capitalised(riskClause(risk))}.`, cause.sentence] };
+}
+
+/** For a metric of the whole cluster, it is the most urgent state. */
+function stateExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
+  const facts = stateFacts(sources);
+  const own = facts.filter((one) => one.of === of);
+  const fact =
+    own[0] ?? facts.find(({ cause }) => cause !== undefined) ?? (of === "cluster" ? facts[0] : undefined);
+  const expiry = own.length > 0 ? undefined : expiryFacts(sources).find((one) => one.of === of);
+  if (expiry?.sentences) return { cause: expiry.sentences };
+  return (
+    fact?.diagnosis && { cause: [fact.cause?.sentence ?? fact.diagnosis.reason], ...remedyOf(fact.diagnosis) }
+  );
+}
+
+function quorumExplanation(sources: FactSources): Explanation | undefined {
+  const { diagnosis } = stateFacts(sources).find(({ of }) => of === "etcd") ?? {};
+  const advice = quorumAdvice("etcd", sources.results.runs[0]?.causes ?? []);
+  return diagnosis && { cause: [diagnosis.reason], remedy: diagnosis.remedy || `${capitalised(advice)}.` };
+}
+
+function remedyOf({
+  remedy,
+  setting,
+  location,
+}: Pick<RankedCause, "remedy" | "setting" | "location">): Omit<Explanation, "cause"> {
+  return remedy === ""
+    ? {}
+    : { remedy, ...(setting !== "" && { setting }), ...(location !== "" && { location }) };
+}
+
+function risksIn({ input, results }: FactSources): ReportedRisk[] {
+  return (input.placements?.risks ?? []).filter(({ policy }) => policy === results.policy);
+}
+
+/** Call it only for a run on a chosen placement. The scenario's own placements did better, so another one helps. */
+function riskOf(subjects: readonly string[], sources: FactSources): ReportedRisk | undefined {
+  const own = risksIn(sources).filter(({ misses, history }) => misses.length > 0 && history === "new");
+  return own.find(({ of }) => subjects.includes(of)) ?? own[0];
+}
+
+function riskSteps(risk: ReportedRisk, sources: FactSources): Explanation {
+  return { cause: [], ...riskFixText(risk, risksIn(sources)), witness: risk.witness.file };
+}

@@ -1,0 +1,61 @@
+/** What a met objective takes for granted: that the survivors carry the load, and that some pods may wait for a repair. */
+
+import type { Assumption } from "../../base/assumption.js";
+import { SECOND } from "../../base/units/time.js";
+import { listText, nameText } from "../../base/words.js";
+import { isMinor, type Judgement, reliesOn } from "../../outages/judgement/judge.js";
+import { requiresAnything } from "../../outages/judgement/requirements.js";
+import { outcomesIn, requirementsIn } from "../../outages/judgement/results.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
+import { busyLimit, busyText, servingFractions } from "../../outages/simplifications/busy-limit.js";
+import type { FactSources } from "./facts/fact.js";
+
+/** `covered` has the results of each policy under each covered failure. */
+export function stateAssumptions(
+  input: ScenarioResults,
+  covered: readonly FactSources[],
+  judgement: Judgement,
+): Assumption[] {
+  if (!requiresAnything({ ...requirementsIn(input), areAssumed: false })) return [];
+  const states = covered
+    .flatMap(({ results: { policy }, input: { failure } }) =>
+      outcomesIn(input, policy).filter((one) => one.failure === (failure ?? one.failure)),
+    )
+    .flatMap(({ doubts = [] }) => doubts.filter(isMinor));
+  const limit = Math.min(
+    servingLimit(input, covered),
+    ...states.map((one) => (one.kind === "simplification" ? (one.limit ?? 1) : 1)),
+  );
+  const waiting = new Set(states.flatMap(({ kind, of }) => (kind === "simplification" ? [] : nameText(of))));
+  const file = input.outageDefaults?.[0]?.file ?? "";
+  const hasLimit =
+    limit < 1 && !input.trialFacts?.simplifications?.hasBusyMargin && !reliesOn(judgement, "unlimitedPods");
+  const assumption = (text: string, field: string): Assumption => ({
+    text,
+    file,
+    field,
+    isKey: true,
+    decidesResult: true,
+  });
+  return [
+    ...(hasLimit ? [assumption(`pods are ${busyText(limit)}`, "workload.load")] : []),
+    ...(waiting.size > 0
+      ? [assumption(`some pods of ${listText([...waiting], 2)} may wait for the repair`, "requirements")]
+      : []),
+  ];
+}
+
+/** A met RTO depends on the unknown load if pods are still missing when its bound runs out. */
+function servingLimit({ objectives, trialFacts }: ScenarioResults, covered: readonly FactSources[]): number {
+  const facts = trialFacts?.simplifications;
+  const bounds = objectives.flatMap(({ objective }) =>
+    objective.metric === "rto" ? (objective.atMost ?? []) : [],
+  );
+  if (!facts || facts.accepted.includes("unlimitedPods") || bounds.length === 0) return 1;
+  const boundUs = bounds.reduce((a, b) => Math.min(a, b)) * SECOND;
+  let limit = 1;
+  for (const run of covered.flatMap(({ results }) => results.runs))
+    for (const [of, kept] of servingFractions(run, facts, boundUs))
+      limit = Math.min(limit, busyLimit(of, kept, run, facts));
+  return limit;
+}

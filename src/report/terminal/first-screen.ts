@@ -1,0 +1,187 @@
+/**
+ * The first screen of `run` and `compare`. It has fixed parts, in this order: the verdict, at most two tables, one cause, one
+ * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
+ */
+import { commandLine, withProgram } from "../../base/command-line.js";
+import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
+import { loadSentences } from "../disaster-text.js";
+import { marginRows } from "../margin-text.js";
+import { rankingTable } from "../ranking-table.js";
+import { SERVERS_HINT } from "../summary/challenge-text.js";
+import { openingOf } from "../summary/choice-text.js";
+import { assumedSentences, stepTexts, verdictOf } from "../summary/prose.js";
+import { isHarmed } from "../summary/services.js";
+import type { Summary } from "../summary/types.js";
+import { uncoveredText } from "../uncovered-text.js";
+import { courseSection } from "./course.js";
+import { improvementLines } from "./improvements.js";
+import { marginSection } from "./margins.js";
+import { objectiveSection } from "./objectives.js";
+import { rankingLines } from "./ranking.js";
+import { recoverySection } from "./recovery.js";
+import { riskLines } from "./risks.js";
+import { fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
+import { type Line, labelledLines, styledLines } from "./styles.js";
+import { verdictLines } from "./summary.js";
+import { keyNumberLines, serviceLines } from "./summary-tables.js";
+import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.js";
+
+export const FIRST_SCREEN_LINES = 30;
+
+export interface ScreenLayout {
+  readonly width: number;
+  /** The shell words that start Seatrial. */
+  readonly program?: string | undefined;
+  /** The results folder. */
+  readonly folder: string;
+  readonly hasTryFixes?: boolean | undefined;
+}
+
+/** The parts that do not come from the summary. */
+export interface ScreenFrame {
+  /** Follows the verdict. */
+  readonly incomplete: readonly Line[];
+  readonly isolation: readonly Line[];
+  readonly files: readonly Line[];
+}
+
+const NO_MARGINS = "No objective is met, so there are no margins.";
+const TABLES_MAX = 2;
+const POLICY_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7];
+const CAUSE_RANKS = [0, 0.5, 1, 2.5];
+const NOTE_RANKS = [0.5, 0.5, 2, 2, 4];
+const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
+const ASSUMPTION_LINES_MAX = 3;
+
+export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: ScreenFrame): Line[] {
+  const width = proseWidth(layout.width);
+  const { verdict, opening, choice, unchallenged, recovery, terms } = summary;
+  const shown = choice
+    ? openingOf(summary).verdict
+    : { ...verdict, ...verdictOf(verdict.status, opening.sentences) };
+  const tables = tableSections(summary, layout.width, frame.isolation);
+  const notes = [
+    whole(0, wrapped(uncoveredText(summary.worseRecovery ?? recovery, terms), width, "  ")),
+    whole(0, wrapped(summary.margins && marginRows(summary).length === 0 ? NO_MARGINS : "", width)),
+    whole(1, proseLines(choice ? [] : loadSentences(summary), width)),
+  ];
+  return fittedLines(
+    [
+      [
+        whole(0, [
+          ...verdictLines(shown, layout.width),
+          ...proseLines([unchallenged ?? ""], width),
+          ...frame.incomplete,
+        ]),
+      ],
+      ...tables.slice(0, -1).map((table) => [table]),
+      [tables.at(-1) ?? [], ...notes],
+      choice ? comparisonNotes(summary, layout) : explanationSections(summary, layout),
+      [assumptionSection(summary, width), whole(0, frame.files)],
+    ],
+    FIRST_SCREEN_LINES,
+  );
+}
+
+function tableSections(summary: Summary, width: number, isolation: readonly Line[]): Section[] {
+  const { rankings, rankedUnder, objectives, keyNumbers, services, choice } = summary;
+  const line = proseWidth(width);
+  const title = rankedUnder === undefined ? "POLICY" : `UNDER ${rankedUnder}`;
+  const ranked = rankingTable(rankings, summary);
+  const ranking = growing(POLICY_RANKS, rankings[0]?.rows.length ?? 0, false, (count) =>
+    rankingLines(ranked, width, title, count),
+  );
+  const margins = marginRows(summary);
+  const bounds =
+    margins.length > 0
+      ? marginSection(margins, line, false)
+      : objectiveSection(objectives, rankings.length > 0 ? "comparison" : "study", line, false);
+  const rules = isolation.length === 0 ? [] : whole(1, isolation);
+  if (choice) return [ranking, rules, bounds].filter(isShown).slice(0, TABLES_MAX);
+  const table = summary.worseRecovery ?? summary.recovery;
+  const recovery = recoverySection(table, summary, width, false);
+  const course = courseSection(table?.failures ?? [], line);
+  // With one failure, the objectives have its figures. Only its own table shows harm that they do not bound.
+  const isRepeated = isShown(bounds) && isShown(course) && table?.failures[0]?.result !== "warn";
+  const plain = services.some(isHarmed)
+    ? serviceLines(summary, width, false)
+    : keyNumberLines(
+        keyNumbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
+        summary.runs,
+      );
+  const others = isShown(recovery) || isShown(ranking) || plain.length === 0 ? [] : whole(1, plain);
+  return [ranking, bounds, isRepeated ? [] : recovery, course, rules, others]
+    .filter(isShown)
+    .slice(0, TABLES_MAX);
+}
+
+function isShown(section: Section): boolean {
+  return section.length > 0;
+}
+
+function explanationSections(
+  summary: Summary,
+  { width, program, folder, hasTryFixes }: ScreenLayout,
+): Paragraph {
+  const { explanation, improvements } = summary;
+  const { cause, witness } = explanation;
+  const line = proseWidth(width);
+  const labelled = (label: string, text: string): Line[] =>
+    labelledLines({ text: `${label}:`.padEnd("Cause:".length).concat(" "), style: "bold" }, { text }, line);
+  const steps = stepTexts(summary, hasTryFixes === true);
+  // An obstacle, such as requests that still fail, repeats another reason.
+  const kinds = new Set(
+    summary.judgement.reasons.flatMap((one) => (one.kind === "obstacle" ? [] : one.kind)),
+  );
+  const further = summary.verdict.status === "warn" ? kinds.size - 1 : 0;
+  const command = witness && withProgram(commandLine(["run", `${folder}/${witness}`]), program);
+  const replay = `See it fail: ${command}`;
+  return [
+    growing(CAUSE_RANKS, cause.length, false, (count) => labelled("Cause", cause.slice(0, count).join(" "))),
+    whole(0, [
+      ...steps.flatMap(({ label, text }) => labelled(label, text)),
+      ...(command
+        ? replay.length <= line
+          ? [replay]
+          : ["See it fail:", ...commandLines(command, line)]
+        : []),
+      ...(improvements ? improvementLines(improvements, width, false) : []),
+      ...styledLines(further > 0 ? ["--details has more reasons for the WARN."] : [], "dim"),
+    ]),
+  ];
+}
+
+/** A comparison has no single outage. Its cause is why the other policies are ruled out. */
+function comparisonNotes(summary: Summary, { width, program, folder, hasTryFixes }: ScreenLayout): Paragraph {
+  const { opening, placements, verdict, planHint } = summary;
+  const line = proseWidth(width);
+  const layout = {
+    folder,
+    program,
+    width: line,
+    namesPolicy: true,
+    showAll: false,
+    hasTryFixes: hasTryFixes === true,
+  };
+  const notes = [...opening.reasons, ...opening.notes];
+  return [
+    growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),
+    whole(0, riskLines(placements?.risks ?? [], verdict.headline + verdict.detail, layout)),
+    whole(
+      1,
+      planHint
+        ? [
+            ...wrapped(SERVERS_HINT, line, "  "),
+            ...commandLines(withProgram(planHint.command, program), width),
+          ]
+        : [],
+    ),
+  ];
+}
+
+function assumptionSection(summary: Summary, width: number): Section {
+  const forms = growing(ASSUMPTION_RANKS, Math.max(1, summary.assumptions.length), false, (count) =>
+    wrapped(assumedSentences(summary, count).join(" "), width, "  "),
+  );
+  return forms.filter(({ lines }, index) => index === 0 || lines.length <= ASSUMPTION_LINES_MAX);
+}

@@ -1,0 +1,108 @@
+/** Tests which failures decide the label, and which states are no harm. */
+import { describe, expect, it } from "vitest";
+import { uncoveredText } from "../../src/report/uncovered-text.js";
+import { resultOf, rto, specOf, spread, ZONE } from "../challenges/support.js";
+import { app } from "./company.js";
+
+const WEB = "deployment/default/web";
+const STRICT = spread("web", ZONE, "DoNotSchedule");
+const NODES = { a: 1, b: 1, c: 1 };
+const CENTRE = { name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m", separateRuns: true };
+const SITE = { ...CENTRE, name: "city-lost", scope: { site: "city" } };
+
+async function answerOf(
+  more: object,
+  objects: readonly object[] = app("web", 3, { pod: STRICT }),
+  eachFailure = false,
+) {
+  const spec = specOf(objects, { horizon: "20m", objectives: [rto(WEB)], ...more }, {}, NODES);
+  return (await resultOf(spec, { replications: 1, challenge: false, eachFailure })).answer;
+}
+
+describe("a failure that nothing covers", () => {
+  it("keeps its row, and is named by the verdict if the file lists it", async () => {
+    const { verdict, opening, recovery } = await answerOf({ failures: [SITE, CENTRE] });
+    expect(verdict.status).toBe("pass");
+    expect(opening.sentences[1]).toBe(
+      'No objective covers "city-lost", under which web does not recover until the repair.',
+    );
+    expect(
+      recovery?.failures.map(({ failure, result, isUncovered }) => [failure, result, isUncovered]),
+    ).toEqual([
+      ["a-lost", "met", undefined],
+      ["city-lost", "none", true],
+    ]);
+    expect(uncoveredText(recovery)).toBe("Not covered by an objective: city-lost (outage until repair).");
+  });
+
+  it("has only the line below the table if --each-failure added it", async () => {
+    const { verdict, recovery } = await answerOf({}, undefined, true);
+    expect(verdict.status).toBe("pass");
+    expect(verdict.sentences.slice(0, 2).join()).not.toContain("No objective covers");
+    expect(uncoveredText(recovery)).toContain("site city lost (outage until repair)");
+  });
+
+  it("does not warn if it comes too late to be judged", async () => {
+    const absent = { ...SITE, at: "1199s", scope: { centre: "b" }, kind: "isolate" };
+    expect((await answerOf({ failures: [absent, CENTRE] })).verdict.status).toBe("pass");
+  });
+
+  const PENDING = { metric: "podsPendingAtEnd", atMost: 9 };
+  it.each([
+    ["an objective for all failures", { objectives: [rto(WEB), PENDING] }, "warn"],
+    ["an objective that names it", { objectives: [rto(WEB), { ...PENDING, under: ["city-lost"] }] }, "warn"],
+    ["a required recovery", { requirements: { recoverFrom: ["anySite"] } }, "fail"],
+  ])("is covered by %s", async (_, more, status) => {
+    const { verdict, judgement } = await answerOf({ failures: [SITE, CENTRE], ...more });
+    expect(verdict.status).toBe(status);
+    expect(judgement.reasons[0]?.failure).toBe("city-lost");
+  });
+
+  it("is covered if nothing is required", async () => {
+    const { recovery } = await answerOf({ failures: [SITE, CENTRE], objectives: [] });
+    expect(recovery?.failures[0]).toMatchObject({ failure: "city-lost", result: "warn" });
+  });
+});
+
+describe("pods that wait for their centre", () => {
+  const pinned = (name: string, centre: string) =>
+    app(name, 1, { pod: { nodeSelector: { [ZONE]: centre } } });
+
+  it("are an assumption while most of the others run", async () => {
+    const { verdict, assumptions } = await answerOf({ failures: [CENTRE] });
+    expect(verdict.status).toBe("pass");
+    expect(assumptions.map(({ text }) => text)).toEqual(
+      expect.arrayContaining(["pods are less than 66 % busy", "some pods of web may wait for the repair"]),
+    );
+  });
+
+  it("are harm if their workload has no running pod, even without a Service", async () => {
+    const [batch = {}] = pinned("batch", "a");
+    const { verdict, judgement } = await answerOf({ failures: [CENTRE] }, [
+      ...app("web", 3, { pod: STRICT }),
+      batch,
+    ]);
+    expect(verdict.status).toBe("warn");
+    expect(judgement.reasons).toMatchObject([{ kind: "badState", of: "deployment/default/batch" }]);
+  });
+
+  const twoLost = [CENTRE, { ...CENTRE, name: "b-lost", scope: { centre: "b" } }].map(
+    ({ separateRuns: _, ...failure }) => failure,
+  );
+  it("leave a Service with less than half of its pods at risk, unless the load is simulated", async () => {
+    const objectives = [rto(WEB, { under: undefined })];
+    const { verdict, explanation } = await answerOf({ failures: twoLost, objectives });
+    expect(verdict).toMatchObject({ status: "warn", headline: "The objective is met, but at risk." });
+    expect(explanation.decides).toBe("In spec.workload.load, say how busy the pods are.");
+
+    const spec = specOf(
+      app("web", 3, { pod: STRICT }),
+      { horizon: "20m", failures: twoLost, objectives },
+      { load: [{ busy: "20%" }] },
+      NODES,
+    );
+    const { answer } = await resultOf(spec, { replications: 1, challenge: false });
+    expect(answer.verdict.status).toBe("pass");
+    expect(answer.recovery?.failures[0]?.busiest).toEqual({ of: WEB, fraction: 0.6 });
+  });
+});
