@@ -182,7 +182,7 @@ describe("the summary of one policy", () => {
       "loss-0              100 %              10s         0s  RPO met",
       "Worst RPO of the cache redis: 9s.",
     ]);
-    expect(screen.join(" ").match(/Fix for the RPO of \S+/g)).toEqual(["Fix for the RPO of shop/pg:"]);
+    expect(screen.filter((line) => line.startsWith("Cause"))).toEqual([expect.stringContaining("shop/pg")]);
   });
 
   it("does not advise synchronous replication for a store that has none", () => {

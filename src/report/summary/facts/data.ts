@@ -88,7 +88,7 @@ function lossReason(
   if (parseSubject(of).kind === "etcd") {
     const old = conditions.find((one) => one.of === "etcd" && one.condition === "twoWriters");
     return old === undefined
-      ? ["The members or the backup that were left did not have them.", keepQuorum]
+      ? ["The members or the backup that were left did not have the last writes.", keepQuorum]
       : [
           `The old members of etcd in ${old.detail} had a quorum of their own.`,
           "Fence them before the recovery (fence with of: etcd).",
@@ -117,7 +117,7 @@ function lossReason(
   const row = rows.find(({ condition }) => condition === "dataLost");
   if (row?.cause === "sinceBackup")
     return [
-      `They were newer than the last backup of ${name}.`,
+      `The lost writes were newer than the last backup of ${name}.`,
       "Back up more often, or keep a replica that survives.",
     ];
   if (rows.some(({ cause, detail }) => cause === "writesOutrunLink" && detail === row?.detail))
@@ -127,7 +127,7 @@ function lossReason(
     ];
   const copy =
     row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
-  const sentence = `The primary of ${name} failed or was cut off before ${copy} had them.`;
+  const sentence = `The primary of ${name} failed or was cut off before ${copy} had its last writes.`;
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
   // Without a rate of writes, no row names the copy. Replicas that confirm writes do not lag as a standby does.
   if (row === undefined && sync && standby?.sync === "placed") return [sentence, STANDBY_REMEDIES.placed];
@@ -138,7 +138,7 @@ function lossReason(
     sentence,
     asyncOnlyStores?.includes(of)
       ? "It has no synchronous replication. Keep such writes in another store, or mark it with cache: true."
-      : "Replicate synchronously to a copy that survives. The nearest confirm first, and writes can stop while too few are left.",
+      : "Replicate synchronously to a copy that survives this failure. Writes can then stop while too few copies are left.",
   ];
 }
 
