@@ -180,7 +180,7 @@ describe("the summary of one policy", () => {
       "FAILURE  REQUESTS FAILING  RTO of shop/web  RPO of pg  RESULT",
       "loss-1              100 %              10s         5s  RPO missed",
       "loss-0              100 %              10s         0s  RPO met",
-      "Worst RPO of the cache redis: 9s.",
+      "",
     ]);
     expect(screen.filter((line) => line.startsWith("Cause"))).toEqual([expect.stringContaining("shop/pg")]);
   });

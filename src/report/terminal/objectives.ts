@@ -29,7 +29,7 @@ export function objectiveSection(
       showAll || kind === "comparison" || full.length === count + 1
         ? full
         : tableLines(shown, width, (one) =>
-            (one.status === "warn" || one.isUndecided) && !one.untested && !one.isSimplified
+            (one.status === "warn" || one.isUndecided) && !one.untested && !one.isSimplified && !one.atRisk
               ? one.measured
               : one.reached,
           );

@@ -193,9 +193,9 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
         ? { dispensable: Infinity }
         : index > 0 && { dispensable: 1 + index / stores.length }),
       note:
-        isMinor && objective === undefined && largest.rpo?.value === 0 && !largest.rpo.censored
+        isMinor && objective === undefined && (isCache || (largest.rpo?.value === 0 && !largest.rpo.censored))
           ? ""
-          : `Worst RPO of ${isCache ? "the cache " : ""}${name}: ${rpoCell(largest)}.`,
+          : `Worst RPO of ${name}: ${rpoCell(largest)}.`,
     };
   });
 }
