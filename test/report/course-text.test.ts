@@ -91,8 +91,8 @@ describe("the way back", () => {
     expect(wayBackCourse({ ...outcome, timeline }, 2)?.rows[0]?.text).toContain("9998 steps");
   });
 
-  it("has one sentence on the first screen", () => {
-    expect(fittedLines([[courseSection([outcome], 120)]])).toEqual([
+  it("has one sentence on a screen without free lines", () => {
+    expect(fittedLines([[courseSection([outcome], 120)]], 0)).toEqual([
       expect.stringMatching(/^The way back to normal operation takes 3h 28m/),
     ]);
   });

@@ -17,21 +17,21 @@ const FORMS = [
   { rank: 0, rows: 3 },
   { rank: 1, rows: 5 },
   { rank: 1.5, rows: 7 },
-  { rank: 3, rows: 9 },
-  { rank: 3, rows: 12 },
-  { rank: 6, rows: 16 },
+  { rank: 2, rows: 7, rowsBack: 3 },
+  { rank: 3, rows: 9, rowsBack: 5 },
+  { rank: 6, rows: 16, rowsBack: 9 },
 ];
 
-/** The timeline of the runbooks, if there is only one failure. The way back gets one sentence. */
+/** The timeline of the runbooks, if there is only one failure. The shortest forms have one sentence for the way back. */
 export function courseSection(failures: readonly FailureOutcome[], width: number): Section {
   const [outcome] = failures.length === 1 ? withCourses(failures) : [];
   if (outcome === undefined) return [];
-  const title = wayBackCourse(outcome)?.title;
-  const wayBack = title === undefined ? [] : wrapped(`${title}.`, width, "  ");
-  return FORMS.map(({ rank, rows }) => ({
-    rank,
-    lines: [...tableLines(recoveryCourse(outcome, rows), width), ...wayBack],
-  }));
+  return FORMS.map(({ rank, rows, rowsBack }) => {
+    const wayBack = wayBackCourse(outcome, rowsBack);
+    const brief = wayBack ? wrapped(`${wayBack.title}.`, width, "  ") : [];
+    const back = rowsBack === undefined ? brief : tableLines(wayBack, width);
+    return { rank, lines: [...tableLines(recoveryCourse(outcome, rows), width), ...back] };
+  });
 }
 
 /** The timelines of all failures, and what each leaves behind. */
