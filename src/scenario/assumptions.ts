@@ -8,33 +8,26 @@ import type { ScenarioSpec } from "./schema/scenario.js";
 import { addProblem, type Place } from "./shape.js";
 import { pathAsWritten } from "./spellings.js";
 
+type Marks = Pick<Assumption, "field" | "isKey" | "decidesResult" | "isPlaceholder">;
+
+/** Marks an assumption that the summary never hides, such as one that decides whether an application serves. */
+export const KEY: Marks = { isKey: true };
+/** Marks an assumption without which a failure could have another result. */
+export const DECIDING: Marks = { ...KEY, decidesResult: true };
+
 /**
- * Records an assumption at a path below `place`, which is where the user can change it. If the field is
- * absent, the line is that of its nearest parent.
+ * Records an assumption at a path below `place`, which is where the user can change it. If the field is absent, the line
+ * is that of its nearest parent. A path such as `workload.calls` is also the assumption's `field`.
  */
 export function addAssumption(
   place: Place,
-  below: YamlPath,
+  below: YamlPath | string,
   text: string,
   problems: Problems,
-  field?: string,
+  marks: Marks = {},
 ): void {
-  problems.assume({ text, ...locationOf(place, below), ...(field !== undefined && { field }) });
-}
-
-/** Records an assumption that decides whether an application serves, which the summary never hides. */
-export function addKeyAssumption(place: Place, below: YamlPath, text: string, problems: Problems): void {
-  problems.assume({ text, ...locationOf(place, below), isKey: true });
-}
-
-/** Records an assumption without which a failure could have another result. */
-export function addDecidingAssumption(place: Place, below: YamlPath, text: string, problems: Problems): void {
-  problems.assume({ text, ...locationOf(place, below), isKey: true, decidesResult: true });
-}
-
-/** Records a key assumption about a field below `spec`, whose position is `place`. */
-export function addFieldAssumption(place: Place, field: string, text: string, problems: Problems): void {
-  problems.assume({ text, ...locationOf(place, stepsOf(field)), field, isKey: true });
+  const [path, field] = typeof below === "string" ? [stepsOf(below), { field: below }] : [below, {}];
+  problems.assume({ text, ...locationOf(place, path), ...field, ...marks });
 }
 
 /** Records the entries of `spec.assumptions`. `place` is the position of `spec`. */
@@ -61,21 +54,12 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
           problems,
         );
       else if (path !== undefined)
-        problems.assume({ text, ...locationOf(place, path), field, isKey: true, isPlaceholder: true });
+        addAssumption(place, path, text, problems, { field, ...KEY, isPlaceholder: true });
       continue;
     }
-    const isKey =
-      decidesResult ||
-      accepts !== undefined ||
-      field === "workload.calls" ||
-      field?.startsWith("autoscaling.");
-    problems.assume({
-      text,
-      ...locationOf(place, field === undefined ? ["assumptions", index] : stepsOf(field)),
-      ...(field !== undefined && { field }),
-      ...(isKey && { isKey }),
-      ...(decidesResult && { decidesResult }),
-    });
+    const isKey = accepts !== undefined || field === "workload.calls" || field?.startsWith("autoscaling.");
+    const marks = decidesResult ? DECIDING : isKey ? KEY : {};
+    addAssumption(place, field ?? ["assumptions", index], text, problems, marks);
   }
 }
 

@@ -8,7 +8,7 @@ import { workloadsBehind } from "../cluster/model/request-rates.js";
 import { Problems } from "../kube/read/problems.js";
 import { podWebhooks } from "../kube/rules/pod-webhooks.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
-import { addAssumption, addKeyAssumption } from "./assumptions.js";
+import { addAssumption, KEY } from "./assumptions.js";
 import { type ScenarioObjects, workloadsNamed } from "./compile/objects.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
 import type { WorkloadInput } from "./schema/workload.js";
@@ -98,11 +98,12 @@ export function noteUnusedCalls(
   for (const [index, call] of calls.entries()) {
     const at = ["workload", "calls", index];
     if (controllers.includes(call.from))
-      addKeyAssumption(
+      addAssumption(
         place,
         at,
         `the ingress controller's calls to ${call.to} take no time and cause no load`,
         problems,
+        KEY,
       );
     if (!unused.includes(call)) continue;
     if (objectives.some(({ of }) => of === call.from)) {

@@ -67,7 +67,8 @@ export function cloudSettings(
       estimatesFor(one, context),
     ),
   ];
-  for (const text of new Set(assumed)) addAssumption(place, [], text, problems, "network.entryPoints");
+  for (const text of new Set(assumed))
+    addAssumption(place, [], text, problems, { field: "network.entryPoints" });
   return Object.fromEntries(all.map(([name, exposure]) => [name, settingsOf(exposure, context)]));
 }
 

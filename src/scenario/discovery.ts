@@ -16,7 +16,7 @@ import {
 import type { ContainerModel } from "../cluster/model/network.js";
 import type { Problems } from "../kube/read/problems.js";
 import { isWorkload, subjectOf } from "../kube/rules/workload-kinds.js";
-import { addFieldAssumption } from "./assumptions.js";
+import { addAssumption, KEY } from "./assumptions.js";
 import { checkCycles } from "./call-graph.js";
 import type { ScenarioObjects } from "./compile/objects.js";
 import { DEAD_CONNECTION_TIMEOUT, DNS_DEFAULTS } from "./defaults.js";
@@ -262,7 +262,7 @@ function assumeIndependentProbes(
   if (callers.length === 0) return;
   const names = listText(callers.map((one) => nameText(subjectOf(one))));
   const text = `the probes of ${names} call no other Service, unless a call lists them in \`probes\``;
-  addFieldAssumption(place, "workload.calls", text, problems);
+  addAssumption(place, "workload.calls", text, problems, KEY);
 }
 
 function checkEnvironmentVariables(

@@ -2,7 +2,7 @@
 import type { ControlPlaneModel } from "../cluster/model/control-plane.js";
 import type { Problems } from "../kube/read/problems.js";
 import type { Topology } from "../topology/topology.js";
-import { addDecidingAssumption } from "./assumptions.js";
+import { addAssumption, DECIDING } from "./assumptions.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "./shape.js";
 
 /**
@@ -30,7 +30,7 @@ export function compileStandby(
   if (ids.length > 0) {
     const text =
       "the standby cluster carries any load; its capacity and cost are unknown until spec.clusters describes it";
-    addDecidingAssumption(place, [], text, problems);
+    addAssumption(place, [], text, problems, DECIDING);
   }
   return ids;
 }

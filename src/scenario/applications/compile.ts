@@ -12,7 +12,7 @@ import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
-import { addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import { APPLICATION_DEFAULTS } from "../defaults.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, variateUs } from "../scalars.js";
@@ -121,13 +121,14 @@ export function compileApplications(
       services: services.get(application) ?? [],
     };
     if (profile !== undefined || settings.detection === undefined)
-      addKeyAssumption(place, [], describeRule(model, profile, derived.assumes), problems);
+      addAssumption(place, [], describeRule(model, profile, derived.assumes), problems, KEY);
     for (const { setting, effect } of simulated)
-      addDecidingAssumption(
+      addAssumption(
         place,
         [],
         `${nameText(model.name)} runs with ${setting}, so ${effect}`,
         problems,
+        DECIDING,
       );
     return model;
   });

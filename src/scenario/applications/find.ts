@@ -9,7 +9,7 @@ import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { Problems } from "../../kube/read/problems.js";
 import { readYaml } from "../../kube/read/yaml-reader.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import type { ObjectContext, ScenarioObjects } from "../compile/objects.js";
 import { fullReference } from "../scalars.js";
 import {
@@ -101,7 +101,7 @@ export function findApplications(
     found = [...found.filter((other) => !overlaps(other, application)), application];
   }
   const unrecognised = detect ? describeUnrecognised(workloads, found) : undefined;
-  if (unrecognised !== undefined) addKeyAssumption(place, ["detect"], unrecognised, problems);
+  if (unrecognised !== undefined) addAssumption(place, ["detect"], unrecognised, problems, KEY);
   const ruled = new Set(found.flatMap(({ members }) => members.map(({ workload }) => workload.subject)));
   const undetected = replicatedStores(workloads, enabled).filter((one) => !ruled.has(one));
   return { found: found.filter(needsRule), all: found, detected, undetected, profiles, workloads };
@@ -159,7 +159,7 @@ function checkProfile(rule: Declaration, inManifests: readonly Declaration[], pr
     addProblem(rule.place, ["profile"], { message, value: rule.profile, severity: "warning" }, problems);
     // A check prints the assumptions of its settings, but not their warnings.
     const text = `a rule with the profile ${rule.profile} replaces the profile ${given.profile} of the manifests, and its settings`;
-    addKeyAssumption(rule.place, ["profile"], text, problems);
+    addAssumption(rule.place, ["profile"], text, problems, KEY);
   }
 }
 

@@ -9,7 +9,7 @@ import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { clusterNames } from "../../topology/topology.js";
 import { compileApplications } from "../applications/compile.js";
 import type { FoundApplications } from "../applications/find.js";
-import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { durationUs } from "../scalars.js";
 import type { DataInput } from "../schema/data.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -74,14 +74,14 @@ export function withAcrossClusters(
   const reportsData = application.reportsData || !isCache;
   if (mode === "independent") {
     const text = `each cluster has its own ${name}, and none has the data of another (data[].acrossClusters)`;
-    if (input === undefined) (isCache ? addAssumption : addKeyAssumption)(at, [], text, problems);
+    if (input === undefined) addAssumption(at, [], text, problems, isCache ? {} : KEY);
     return { ...application, reportsData };
   }
   const primary = primaryOf(input?.primary, instances, names, at, problems);
   const lagUs = input?.lag === undefined ? application.replication.lagUs : durationUs(input.lag);
   if (input === undefined) {
     const text = `${name} accepts writes only in cluster ${names[primary.cluster]}; the others follow asynchronously until a runbook promotes one (data[].acrossClusters)`;
-    addKeyAssumption(at, [], text, problems);
+    addAssumption(at, [], text, problems, KEY);
   }
   if (mode === "async" && input?.lag === undefined)
     addAssumption(

@@ -24,7 +24,7 @@ import {
   type WorkloadController,
 } from "../../kube/rules/workload-kinds.js";
 import { clusterNames } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, fullReference, variateUs } from "../scalars.js";
 import type { ActorInput, StepInput } from "../schema/actors.js";
@@ -387,7 +387,7 @@ function defragmentStepOf(
 ): ActorStep {
   checkDatabase(cluster, input.for === undefined, place, problems);
   if (input.for === undefined)
-    addKeyAssumption(place, [], `Defragmenting an etcd member ${DEFRAGMENTATION_ASSUMPTION}`, problems);
+    addAssumption(place, [], `Defragmenting an etcd member ${DEFRAGMENTATION_ASSUMPTION}`, problems, KEY);
   const member =
     input.member === undefined ? undefined : memberOf(input.member, cluster, place, ["member"], problems);
   return {

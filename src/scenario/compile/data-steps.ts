@@ -14,7 +14,7 @@ import { type PlacedStoreModel, placesOf } from "../../cluster/applications/rule
 import { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { clusterOfCentre, linkBetween, type Topology } from "../../topology/topology.js";
-import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
@@ -98,7 +98,7 @@ export function withDataSteps(
     const text = `${qualifiedName(name)} has no size in spec.data, so members that rejoin it catch up at once`;
     const forcing = own.find(({ kind }) => isStep(kind, "leavesMembersOut"));
     if (serves !== "quorum" && recovery.sizeBytes === undefined) {
-      if (forcing !== undefined) addKeyAssumption(forcing.at, [], text, problems);
+      if (forcing !== undefined) addAssumption(forcing.at, [], text, problems, KEY);
       // A file with a bandwidth suggests that copying is meant to take time.
       else if (application.reportsData && topology?.links?.some(({ bandwidth }) => bandwidth))
         addAssumption(place, ["data"], text, problems);
@@ -160,7 +160,8 @@ export function noteMissingVolume(
       podSpecOf(object)?.volumes.some((one) => one.claimName ?? one.volumeClaimTemplate) === false,
   );
   const text = `${qualifiedName(name)} has no persistent volume, so a pod that moves to another node starts empty`;
-  if (lacksVolume && (serves !== "quorum" || instances.length > 1)) addKeyAssumption(at, [], text, problems);
+  if (lacksVolume && (serves !== "quorum" || instances.length > 1))
+    addAssumption(at, [], text, problems, KEY);
 }
 
 /** Returns what the step expects of its application, if that is not so. `location` is its field `in`. */

@@ -8,7 +8,7 @@ import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { linkBetween, type Topology } from "../../topology/topology.js";
-import { addAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { APPLICATION_DEFAULTS } from "../defaults.js";
 import { bytesOf, bytesPerSecondOf, durationUs, fullReference, ratePerSecond } from "../scalars.js";
 import type { DataInput } from "../schema/data.js";
@@ -154,12 +154,8 @@ function recoveryOf(
   if (size !== undefined && copyRate === undefined) {
     const text = `copying ${name} takes no time within a centre or over a link without a bandwidth, because it has no copyRate`;
     // After a restore, the other members may all be in the same centre.
-    (backup !== undefined || hasUnlimitedPath(owner, topology) ? addKeyAssumption : addAssumption)(
-      at,
-      [],
-      text,
-      problems,
-    );
+    const isKey = backup !== undefined || hasUnlimitedPath(owner, topology);
+    addAssumption(at, [], text, problems, isKey ? KEY : {});
   }
   return {
     ...(size !== undefined && { sizeBytes: bytesOf(size) }),

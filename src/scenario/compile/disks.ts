@@ -14,7 +14,7 @@ import type { Job } from "../../kube/api/workloads.js";
 import type { Problems } from "../../kube/read/problems.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
-import { addFieldAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { DISK_DEFAULTS } from "../defaults.js";
 import { bytesOf, fractionOf, growthPerSecondOf } from "../scalars.js";
 import type { DiskWriteInput, NodeDiskInput } from "../schema/disks.js";
@@ -104,7 +104,7 @@ function addAssumptions(
   context: ObjectContext,
 ): void {
   const assume = (field: string, text: string): void =>
-    addFieldAssumption(context.place, field, text, context.problems);
+    addAssumption(context.place, field, text, context.problems, KEY);
   const settings = nodes.map(({ name }) => diskSettingsOf(disks, name));
   if (settings.some(({ sizeBytes }) => sizeBytes === undefined))
     assume("topology.disks", "a node's allocatable ephemeral-storage is 90 % of its disk");

@@ -31,7 +31,7 @@ import { capacityTypeOf } from "../../kube/machines/prices.js";
 import { EKS_AUTO_MODE_GROUP, providerOfNode } from "../../kube/providers/detect.js";
 import { DEFAULT_EXPIRE_AFTER_US } from "../../kube/read/kinds/karpenter.js";
 import type { Topology } from "../../topology/topology.js";
-import { addFieldAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
 import { withDefaults } from "../fields.js";
 import { durationUs, fractionOf } from "../scalars.js";
@@ -117,7 +117,7 @@ export function nodePoolSources(
   if (unknown.length > 0) {
     const names = listText(unknown.map(({ metadata }) => metadata.name));
     const text = `NodePool ${names} has no limits and launches nodes like its present ones in every zone, because the input lacks it (kubectl get nodepools)`;
-    addFieldAssumption(place, "autoscaling.nodes", text, problems);
+    addAssumption(place, "autoscaling.nodes", text, problems, KEY);
   }
   return [...declared.filter((pool) => !members.has(pool)), ...missing].map((pool) => ({
     pool,
@@ -378,6 +378,6 @@ function checkNodePool(pool: NodePool, derived: PoolSource | undefined, context:
     say("has startupTaints, which are not simulated; include their time in provisioning");
   else {
     const text = `the launch time includes the removal of the startupTaints of NodePool ${metadata.name}`;
-    addFieldAssumption(context.place, "autoscaling.nodes.provisioning", text, context.problems);
+    addAssumption(context.place, "autoscaling.nodes.provisioning", text, context.problems, KEY);
   }
 }

@@ -12,7 +12,7 @@ import {
 } from "../../kube/read/mesh-proxies.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isWorkload } from "../../kube/rules/workload-kinds.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { addProblem } from "../shape.js";
 import type { ObjectContext } from "./objects.js";
 
@@ -26,13 +26,13 @@ export function injectProxies(
   const changed = newlyInjected(objects, injected);
   for (const [mesh, own] of changed) {
     const text = `${mesh.name} injects its proxy with the default settings, except those in annotations`;
-    addKeyAssumption(place, ["workload", "manifests"], text, problems);
+    addAssumption(place, ["workload", "manifests"], text, problems, KEY);
     const isChosen = own.every(
       (one) => nativeChoice(mesh, (isWorkload(one) ? one.template : one.metadata).annotations) !== undefined,
     );
     if (isChosen || (nativeSidecars ?? observedNativeSidecars(cluster, mesh)) !== undefined) continue;
     const native = `${mesh.name}'s proxy is a native sidecar, as since ${mesh.nativeSince} (workload.nativeSidecars)`;
-    addKeyAssumption(place, ["workload", "nativeSidecars"], native, problems);
+    addAssumption(place, ["workload", "nativeSidecars"], native, problems, KEY);
   }
   const workloads = injected.filter(isWorkload);
   const drains = workloads.some(
@@ -40,7 +40,7 @@ export function injectProxies(
   );
   if (drains) {
     const text = "Istio's terminationDrainDuration is not raised for the whole mesh";
-    addKeyAssumption(place, ["workload", "manifests"], text, problems);
+    addAssumption(place, ["workload", "manifests"], text, problems, KEY);
   }
   const declined = workloads.filter(
     ({ template, metadata }) =>
@@ -48,7 +48,7 @@ export function injectProxies(
   );
   if (declined.length > 0) {
     const text = `Istio injects no proxy into ${namesOf(declined)}, in spite of the annotation ${ISTIO_INJECT}`;
-    addKeyAssumption(place, ["workload", "manifests"], text, problems);
+    addAssumption(place, ["workload", "manifests"], text, problems, KEY);
   }
   const endless = changed
     .flatMap(([, own]) => own)

@@ -17,7 +17,7 @@ import { type IstioRoute, IstioRoutes, type RouteGap } from "../../kube/rules/me
 import { ownersOf, PodIndex } from "../../kube/rules/pod-index.js";
 import { type ServiceClients, serviceClients } from "../../kube/rules/service-clients.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { istioPolicy, linkerdPolicy, protocolOf } from "./mesh-policies.js";
 import type { ObjectContext } from "./objects.js";
 
@@ -40,7 +40,7 @@ export function compileMesh(
     mesh.addUsers(users, load?.users.get(nameOfTarget(users))?.timeoutUs ?? Infinity);
   for (const call of calls) mesh.addCall(call.from, nameOfTarget(call), call.timeoutUs ?? Infinity);
   const { routes, gaps } = mesh;
-  for (const text of mesh.assumptions()) addKeyAssumption(place, ["workload", "manifests"], text, problems);
+  for (const text of mesh.assumptions()) addAssumption(place, ["workload", "manifests"], text, problems, KEY);
   // A check lists these with their Service.
   const warning = { file, path: "", severity: "warning", isUnmodelled: true, omissions: [] } as const;
   for (const { service, reason } of gaps) problems.add({ ...warning, message: `${service}: ${reason}` });

@@ -38,7 +38,7 @@ import { withPodAdditions, workloadsWithAdditions } from "../../kube/rules/snaps
 import { withPresentState } from "../../kube/rules/snapshot/present-state.js";
 import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { addAssumption, addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
 import { pathBeside, shownPath } from "../paths.js";
@@ -151,16 +151,17 @@ export function compileObjects(
   const { objects: completed, edited, warnings } = completeSnapshot(given, context.isPoolNode);
   const read = withPresentState(completed);
   for (const text of presentStateAssumptions(read))
-    addKeyAssumption(context.place, ["workload", "manifests"], text, problems);
+    addAssumption(context.place, ["workload", "manifests"], text, problems, KEY);
   for (const text of storageAssumptions(read))
-    addDecidingAssumption(context.place, ["workload", "manifests"], text, problems);
+    addAssumption(context.place, ["workload", "manifests"], text, problems, DECIDING);
   if (edited.length > 0) {
     const text = `new pods for ${edited.map(subjectOf).join(", ")}, edited since the snapshot`;
     addAssumption(context.place, ["workload", "manifests"], text, problems);
   }
   const operators = new Set(read.map(({ metadata }) => metadata.annotations[ANNOTATION_OPERATOR]));
   for (const { assumes } of OPERATORS.filter((operator) => operators.has(operatorId(operator)))) {
-    if (assumes !== undefined) addKeyAssumption(context.place, ["workload", "manifests"], assumes, problems);
+    if (assumes !== undefined)
+      addAssumption(context.place, ["workload", "manifests"], assumes, problems, KEY);
   }
   const nodes = read.filter((object) => object.kind === "Node");
   const rest = withPodAdditions(read, given).filter((object) => object.kind !== "Node");

@@ -2,7 +2,7 @@
 import { durationText } from "../../base/units/duration-text.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { Liveness, Routing } from "../../topology/routing.js";
-import { addFieldAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { ROUTING_DEFAULTS } from "../defaults.js";
 import { durationUs, variateUs } from "../scalars.js";
 import type { RoutingInput } from "../schema/routing.js";
@@ -58,7 +58,7 @@ function protocolLiveness(
   }
   if (givenTimeout === undefined && input.bfd === undefined) {
     const text = `${protocol.toUpperCase()} has a ${timeout} time of ${durationText(timeoutUs)} and no BFD`;
-    addFieldAssumption(place, `topology.routing.${timeout}`, text, problems);
+    addAssumption(place, `topology.routing.${timeout}`, text, problems, KEY);
   }
   return { intervalUs, timeoutUs };
 }
@@ -67,7 +67,7 @@ function bfdLiveness(input: NonNullable<RoutingInput["bfd"]>, place: Place, prob
   const { interval = ROUTING_DEFAULTS.bfdInterval, multiplier = ROUTING_DEFAULTS.bfdMultiplier } = input;
   if (input.interval === undefined || input.multiplier === undefined) {
     const text = `BFD gives up a link after ${multiplier} × ${interval}`;
-    addFieldAssumption(place, "topology.routing.bfd", text, problems);
+    addAssumption(place, "topology.routing.bfd", text, problems, KEY);
   }
   return { intervalUs: durationUs(interval), timeoutUs: multiplier * durationUs(interval) };
 }

@@ -7,7 +7,7 @@ import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dataStoreKind } from "../applications/data-stores.js";
-import { addDecidingAssumption, addKeyAssumption } from "../assumptions.js";
+import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import { fullReference } from "../scalars.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { addProblem } from "../shape.js";
@@ -39,26 +39,28 @@ export function withHomeClusters(
       const own = clusters.map((one) => one.model.objects.find((object) => subjectOf(object) === of));
       if (own.filter(Boolean).length < 2) return [];
       if (item?.copies !== undefined)
-        addKeyAssumption(
+        addAssumption(
           place,
           ["data"],
           `a copy of ${name} in another cluster takes over at once, without a promotion (data[].copies)`,
           problems,
+          KEY,
         );
       if (item !== undefined || ownerOf(of, applications) !== undefined) return [];
       const first = own.findIndex((one) => one !== undefined && isScalable(one) && one.replicas > 0);
       const text = `nothing replicates the data of ${name} between the clusters`;
       if (!needed.has(of) || first < 0) {
-        addKeyAssumption(place, ["data"], text, problems);
+        addAssumption(place, ["data"], text, problems, KEY);
         return [];
       }
       const remedy =
         "give it a rule in spec.applications, or copies or acrossClusters.mode: independent in spec.data";
-      addDecidingAssumption(
+      addAssumption(
         place,
         ["data"],
         `${text}, so it serves only in ${clusters[first]?.name}; ${remedy}`,
         problems,
+        DECIDING,
       );
       return { of, cluster: first };
     });

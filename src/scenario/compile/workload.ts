@@ -23,7 +23,7 @@ import {
 } from "../../kube/traces/openb.js";
 import { readTasks, taskArrivals } from "../../kube/traces/tasks.js";
 import type { Topology } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import { DEAD_CONNECTION_TIMEOUT } from "../defaults.js";
 import { pathBeside, pathInFolder } from "../paths.js";
 import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
@@ -135,7 +135,7 @@ function compileOpenb(
   }
   if (openb.shuffled !== true) {
     const text = "the pods always arrive in the recorded order, so the results hold only for that order";
-    addKeyAssumption(place, ["shuffled"], `${text}; \`shuffled: true\` varies it`, problems);
+    addAssumption(place, ["shuffled"], `${text}; \`shuffled: true\` varies it`, problems, KEY);
   }
   const isShuffled = mode.kind === "lifetimes" && openb.shuffled === true;
   return { nodes, arriving: isShuffled ? { ...arriving, order: { kind: "shuffled" } } : arriving };

@@ -9,7 +9,7 @@ import { itemsOf } from "../../kube/read/api-rules/rule.js";
 import type { Field } from "../../kube/read/field.js";
 import { groupOf } from "../../kube/read/unmodelled.js";
 import type { Topology } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
 import { ENTRY_POINT_DEFAULTS } from "../defaults.js";
 import { durationUs } from "../scalars.js";
@@ -80,7 +80,7 @@ export function withTimer<Key extends string, Input extends { [_ in Key]?: strin
   if (timer === undefined) return input;
   const [stated, length] = [input[key], durationText(timer.us)];
   if (stated === undefined) {
-    addKeyAssumption(context.place, [key], `${key} is ${length}, from ${timer.source}`, context.problems);
+    addAssumption(context.place, [key], `${key} is ${length}, from ${timer.source}`, context.problems, KEY);
     return { ...input, [key]: formatDuration(timer.us) };
   }
   if (durationUs(stated) < timer.us)

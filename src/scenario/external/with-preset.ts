@@ -1,7 +1,7 @@
 /** Gives an entry of `spec.external` the defaults of its preset, and checks that the product can have its centres. */
 import type { Problems } from "../../kube/read/problems.js";
 import type { Topology } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import type { ExternalInput } from "../schema/external.js";
 import { addProblem, type Place } from "../shape.js";
 import { EXTERNAL_PRESETS } from "./presets.js";
@@ -33,7 +33,7 @@ export function withPreset(
     input.failover === undefined
       ? `external ${name} ${behaviour} in ${times.join(" to ")} (preset ${preset})`
       : `external ${name} has the other settings of the preset ${preset}`;
-  addKeyAssumption(at, ["preset"], text, problems);
+  addAssumption(at, ["preset"], text, problems, KEY);
   const failover = max === undefined ? min : { uniform: { min, max } };
   return { ...(!isSingle && { election, replication }), failover, dnsTtl, ...input };
 }

@@ -10,7 +10,7 @@ import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { classedClaimsOf } from "../../policies/framework/claim-classes.js";
 import { VolumeTable } from "../../policies/framework/volumes.js";
 import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { addKeyAssumption } from "../assumptions.js";
+import { addAssumption, KEY } from "../assumptions.js";
 import type { ObjectContext } from "../compile/objects.js";
 import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-store.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -139,7 +139,7 @@ function storesOf(
 ): PlacedStoreModel[] {
   const { topology, place, problems } = context;
   const assume = (text: string): void =>
-    addKeyAssumption(place, [], `StorageClass ${object.metadata.name} ${text}`, problems);
+    addAssumption(place, [], `StorageClass ${object.metadata.name} ${text}`, problems, KEY);
   const compile = (settings: PlacedStoreSettings): PlacedStoreModel => {
     const { failover = settings.failover, standby } = input ?? {};
     if (input?.failover === undefined)
