@@ -2,6 +2,8 @@
  * A policy can win because its pods are not where the scenario's failure is. This module moves that failure to each other
  * centre, site, rack or node, and searches for bad placements under all of them (challenge.ts).
  */
+import { present } from "../base/assert.js";
+import { partsOfName, standardName } from "../base/failures/occurrence-names.js";
 import type { CompactRun } from "../base/metrics/replication.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
@@ -138,14 +140,13 @@ async function inEachPlace(
   );
   const failures = places.map(({ name, targets }, index): FailureModel => {
     const like = timed ?? kind.failures[0];
+    const parts = present(partsOfName(name), "a standard failure has a standard name");
     const { expected: _, ...failure } = originals[index] ?? {
       kind: "power",
       ...like,
-      name: !kind.isLoss
-        ? `${like?.kind} in ${name.replace(/ lost\b/, "")}`
-        : like?.kind === "isolate"
-          ? name.replace(/ lost\b/, " isolated")
-          : name,
+      name: kind.isLoss
+        ? standardName({ ...parts, state: like?.kind === "isolate" ? "isolated" : "lost" })
+        : `${like?.kind} in ${parts.subject}${parts.suffix}`,
       targets,
       occurrence,
     };

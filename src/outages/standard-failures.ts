@@ -1,6 +1,8 @@
 /** Lists the failures that `--each-failure` tries: those of every node, rack, centre, site, cluster and link. */
+
 import { present } from "../base/assert.js";
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
+import { type StandardName, standardName } from "../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { placeText, termFor } from "../base/topology-terms.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
@@ -48,9 +50,9 @@ export function standardFailures(
 ): StandardFailure[] {
   const { sites, centres, racks } = model.topology;
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
-  const ofCentres = (kind: FailureKindName, outcome: string): StandardFailure[] =>
+  const ofCentres = (kind: FailureKindName, state: StandardName["state"]): StandardFailure[] =>
     centres.map(({ id, name }) => ({
-      name: `${placeText(centreWord, name)} ${outcome}`,
+      name: standardName({ subject: placeText(centreWord, name), state }),
       kind,
       targets: [{ kind: "centre", centre: id }],
       isRedundant: kind === "isolate" && centres.length === 1,
@@ -87,14 +89,14 @@ export function standardFailures(
   return [
     ...(losesClusters ? clusterNames(model.topology) : []).map(
       (name, cluster): StandardFailure => ({
-        name: `cluster ${name} lost`,
+        name: lost(`cluster ${name}`),
         kind: "power",
         targets: [{ kind: "cluster", cluster }],
       }),
     ),
     ...sites.map(
       ({ id, name }): StandardFailure => ({
-        name: `${placeText(siteWord, name)} lost`,
+        name: lost(placeText(siteWord, name)),
         kind: "power",
         targets: [{ kind: "site", site: id }],
         isRedundant: centres.filter(({ site }) => site === id).length === 1,
@@ -105,7 +107,7 @@ export function standardFailures(
     ...centres.flatMap((from) =>
       centres.slice(from.id + 1).map(
         (to): StandardFailure => ({
-          name: `link ${from.name}-${to.name} down`,
+          name: standardName({ subject: `link ${from.name}-${to.name}`, state: "down" }),
           kind: "linkDown",
           targets: [
             { kind: "link", from: from.id, to: to.id },
@@ -119,18 +121,22 @@ export function standardFailures(
   ];
 }
 
+function lost(subject: string, suffix = ""): string {
+  return standardName({ subject, state: "lost", suffix });
+}
+
 function machineFailure({ machines, standsFor, workloads }: Choice, { topology }: Model): StandardFailure {
   const { target, name, nodes } = present(machines[0], "there is at least one state");
   const failure = { kind: "power", targets: [target] } as const;
   if (standsFor === 1 && machines.every((one) => one.target === target))
-    return { ...failure, name: `${placeText(target.kind, name)} lost` };
+    return { ...failure, name: lost(placeText(target.kind, name)) };
   const centre = topology.centres[topology.nodes[nodes[0] ?? -1]?.centre ?? -1];
   const what = `${centre?.name} ${target.kind}`;
   const held = workloads?.slice(0, WORKLOADS_NAMED_MAX).join("+");
   const subject = held === undefined ? `idle ${what}` : held === "" ? `other ${what}` : `${what} of ${held}`;
   return {
     ...failure,
-    name: `${subject} lost${standsFor > 1 ? ` (${standsFor})` : ""}`,
+    name: lost(subject, standsFor > 1 ? ` (${standsFor})` : ""),
     byState: machines.map((one) => one.target),
     ...(standsFor > 1 && { standsFor }),
   };
@@ -141,7 +147,7 @@ function selectedFailure({ machines, sampleOf }: Selection): StandardFailure {
   const names = [...new Set(machines.map(({ name }) => name))];
   const named = names.length > MACHINES_NAMED_MAX ? [names[0], "another"] : names;
   return {
-    name: `${placeText(target.kind, named.join(" or "))} lost${sampleOf > 1 ? ` (1 of ${sampleOf})` : ""}`,
+    name: lost(placeText(target.kind, named.join(" or ")), sampleOf > 1 ? ` (1 of ${sampleOf})` : ""),
     kind: "power",
     targets: [target],
     ...(names.length > 1 && { byState: machines.map((one) => one.target) }),

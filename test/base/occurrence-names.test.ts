@@ -4,6 +4,8 @@ import {
   distinctFailureName,
   failureNameOf,
   occurrenceName,
+  partsOfName,
+  standardName,
 } from "../../src/base/failures/occurrence-names.js";
 
 it.each([
@@ -13,4 +15,18 @@ it.each([
   const names = [0, 1, 11].map((occurrence) => occurrenceName(name, occurrence));
   expect(names).toEqual([name, `${name}#2`, `${name}#12`]);
   expect(names.map(failureNameOf)).toEqual([name, name, name]);
+});
+
+it.each([
+  ["site city lost", "site city", "lost", ""],
+  ["link a-b down", "link a-b", "down", ""],
+  ["zone lost isolated", "zone lost", "isolated", ""],
+  ["a node of web lost (1 of 3) #2", "a node of web", "lost", " (1 of 3) #2"],
+] as const)("reads and writes the standard name %s", (name, subject, state, suffix) => {
+  expect(partsOfName(name)).toEqual({ subject, state, suffix });
+  expect(standardName({ subject, state, suffix })).toBe(name);
+});
+
+it("finds no parts in a name from a file", () => {
+  expect(partsOfName("city-lost")).toBeUndefined();
 });

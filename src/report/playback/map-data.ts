@@ -249,18 +249,12 @@ export function mapControlPlane(
   cluster: number,
 ): MapItem & { readonly brief: string } {
   const texts = {
-    managed: "Managed control plane",
-    externalEtcd: "External etcd",
-    ideal: "Ideal control plane",
+    managed: { text: "Managed control plane", brief: "Managed" },
+    externalEtcd: { text: "External etcd", brief: "External etcd" },
+    ideal: { text: "Ideal control plane", brief: "Ideal" },
   } as const;
   const [selection, kind] = [etcdSelection(playback, cluster), controlPlaneOf(playback, cluster)];
-  if (kind !== "own")
-    return {
-      selection,
-      text: texts[kind],
-      brief: texts[kind].replace(" control plane", ""),
-      health: "unknown",
-    };
+  if (kind !== "own") return { selection, ...texts[kind], health: "unknown" };
   const now = etcd.of(cluster);
   const what = !hasQuorum(now) ? "quorum lost" : now.leader < 0 ? "has no leader" : "quorum held";
   const text = `etcd ${what} · ${now.connected} of ${now.voters}`;

@@ -36,13 +36,18 @@ export function nodeLook({ machine, ready, isCordoned }: NodeState): NodeLook {
   return isCordoned ? "cordoned" : "ready";
 }
 
+const ISOLATED_TEXTS: Partial<Record<NodeLook, string>> = {
+  stale: "isolated, still marked Ready",
+  lost: "isolated, NotReady",
+};
+
 export function nodeStatus(node: NodeState): Status {
   const look = nodeLook(node);
   const { text, health } = NODE_LOOKS[look];
   if (look === "ready" && node.machine === "noApi")
     return { text: "no API access, still marked Ready", health: "degraded" };
   const parts = [
-    node.machine === "isolated" ? text.replace("down", "isolated") : text,
+    (node.machine === "isolated" && ISOLATED_TEXTS[look]) || text,
     ...(node.isCordoned && look !== "cordoned" ? ["cordoned"] : []),
     ...(node.isEvicting ? ["tainted NoExecute"] : []),
   ];

@@ -1,6 +1,7 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
 
 import { selectorsText } from "../../base/failures/failure-selectors.js";
+import { partsOfName } from "../../base/failures/occurrence-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText, percentText, preciseValueText, shortBoundText } from "../../base/metrics/metric-text.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
@@ -129,10 +130,10 @@ function whereText(verdicts: ObjectiveVerdicts): string {
   return `${under} with ${worst.policy}${worst.met ? " (the worst policy)" : ""}`;
 }
 
-/** The names of the standard failures are phrases such as `site city lost`. Those in a file have no spaces. */
+/** For example ` when site city is lost`, or ` under power-cut`. */
 export function whenText(verdict: Pick<EvaluatedObjective, "failure">): string {
-  const [, subject, state] = /^(.+) (lost|isolated|down)$/.exec(verdict.failure ?? "") ?? [];
-  return subject === undefined ? underText(verdict) : ` when ${subject} is ${state}`;
+  const parts = partsOfName(verdict.failure ?? "");
+  return parts?.suffix === "" ? ` when ${parts.subject} is ${parts.state}` : underText(verdict);
 }
 
 /** Whether the worst verdict has the same value under the other failures, and with the other policies. */
