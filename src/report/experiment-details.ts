@@ -34,4 +34,6 @@ export interface LayoutsDetails {
   readonly kind: "Layouts";
   readonly answer: Answer;
   readonly view: LayoutsView;
+  /** Set without `--objectives`. A FAIL of the runs then does not fail the command. */
+  readonly isAdvisory?: boolean;
 }

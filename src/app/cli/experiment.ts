@@ -74,10 +74,16 @@ export async function show(
   if (failed.length > 0) return EXIT.internal;
   if (writeErrors.length > 0) return EXIT.badInput;
   const isMissed =
-    details !== undefined &&
-    (fails(details.answer.judgement) || (options.failOnRisk === true && hasRisk(details)));
+    details !== undefined && (hasMiss(details) || (options.failOnRisk === true && hasRisk(details)));
   // An objective without a finished run is not missed, but neither is it met.
   return !isMissed && verdicts.every(({ met }) => met) ? EXIT.success : EXIT.missed;
+}
+
+function hasMiss(details: ExperimentDetails): boolean {
+  const { judgement } = details.answer;
+  return details.kind === "Layouts" && details.isAdvisory
+    ? judgement.reasons.some(({ kind }) => kind === "missedInDrill")
+    : fails(judgement);
 }
 
 /** Without `--objectives`, a miss of the best layout does not fail the command, but it is worse than a risk. */

@@ -40,11 +40,11 @@ import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
-import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
+import { isRanked, rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { combined, fails, withDoubts } from "../../outages/judgement/judge.js";
-import { inputReasons, RUN_ERROR, stoppedDoubts } from "../../outages/judgement/results.js";
+import { statusOf, withDoubts } from "../../outages/judgement/judge.js";
+import { DOUBTFUL_CHOICE, inputReasons, RUN_ERROR, stoppedDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
 import {
@@ -78,7 +78,7 @@ interface Layout {
   readonly objectives: readonly Objective[];
   /** Older shards lack it. */
   readonly context?: ObjectiveContext;
-  /** Set without `--objectives`. The objectives then guide the choice, but not the exit code or the tables. */
+  /** Set without `--objectives`. The objectives then guide the choice and its label, but not the exit code or the tables. */
   readonly isAdvisory?: true;
   readonly policyFile: string | undefined;
   /** Set if `seatrial run` would have several of its failures in one run. */
@@ -120,9 +120,10 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const view = withWorstLosses(all);
     const complete = outcomes.every(({ status }) => status === "done");
     const hasError = outcomes.some(({ status }) => status === "failed");
+    const ranking = rankLayouts(view);
     // The risks of the best layout come first.
     const evidence = joined(
-      rankLayouts(view).ranked.flatMap(({ name }) => {
+      ranking.ranked.flatMap(({ name }) => {
         const own = assessed.get(name);
         return own ? asCandidate(own, name, name) : [];
       }),
@@ -132,27 +133,27 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const unmodelled = new Map(
       setup.layouts.flatMap((layout) => layout.unmodelled ?? []).map((one) => [JSON.stringify(one), one]),
     );
-    const binding = view.layouts.filter((_, index) => !setup.layouts[index]?.isAdvisory);
-    // A risk qualifies the recommendation, even if the objectives only guide the choice.
-    const risks = judgeLayouts({ layouts: rankLayouts(view).chosen }).reasons.filter(
-      ({ kind }) => kind === "atRisk",
-    );
-    const judgement = withDoubts(
-      combined([
-        judgeLayouts({ ...view, layouts: binding }),
-        { result: risks.length > 0 ? "warn" : "none", reasons: risks },
-      ]),
-      [...inputReasons([...unmodelled.values()]), ...(hasError ? [RUN_ERROR] : stoppedDoubts(omission))],
-    );
+    const isAdvisory = setup.layouts.some((one) => one.isAdvisory);
+    // Without `--objectives`, the label is that of the recommendation, whatever the other layouts miss.
+    const judged = isAdvisory ? ranking.chosen : view.layouts;
+    const judgement = withDoubts(judgeLayouts({ layouts: judged }), [
+      ...inputReasons([...unmodelled.values()]),
+      ...(isRanked(ranking) ? [] : [DOUBTFUL_CHOICE]),
+      ...(hasError ? [RUN_ERROR] : stoppedDoubts(omission)),
+    ]);
     // That can only flatter a layout that is judged.
-    const isSplit = !fails(judgement) && setup.layouts.some((one) => one.combinesFailures && !one.isAdvisory);
+    const isSplit =
+      !["fail", "none"].includes(statusOf(judgement)) &&
+      setup.layouts.some(
+        (one) => one.combinesFailures && judged.some(({ name }) => name === one.header.name),
+      );
     const gap = omission ?? (isSplit ? { kind: "splitFailures" } : undefined);
     const caveats = setup.layouts.flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
       ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]), gap),
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
     };
-    const details: LayoutsDetails = { kind: "Layouts", answer, view };
+    const details: LayoutsDetails = { kind: "Layouts", answer, view, isAdvisory };
     return {
       details,
       verdicts,

@@ -390,3 +390,8 @@ export function isRecommended({ chosen: [best], passes, steps, hasObjectives }: 
     hasObjectives || (best?.recovered ?? 0) > 0 || steps.some(({ merit }) => merit === "availability");
   return passes && steps.length > 0 && works;
 }
+
+/** Whether the layouts have failures in common, and one of them has finished runs of each. */
+export function isRanked({ shared, rated, chosen }: LayoutRanking): boolean {
+  return shared.length + rated.length > 0 && chosen.length > 0;
+}

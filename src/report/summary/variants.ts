@@ -5,7 +5,7 @@ import { listText } from "../../base/words.js";
 import type { VariantChoice } from "../../experiments/results/rankings.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
-import { isMissedIn, judgeLayouts } from "../../outages/choices/layout-judgement.js";
+import { isMissedIn } from "../../outages/choices/layout-judgement.js";
 import { rankLayouts } from "../../outages/choices/layout-ranking.js";
 import type { LayoutsView } from "../../outages/choices/layouts-view.js";
 import { judgeChoice, withoutTie } from "../../outages/choices/variant-doubts.js";
@@ -178,7 +178,6 @@ const REQUIREMENTS = {
 /** The table and the sentences about the best layout say these, so they are repeated only as the reason for a WARN. */
 const SHOWN_FOR_LAYOUTS: readonly ReasonKind[] = ["noSuchFailure", "lastingOutage", "noQuorum", "dataLoss"];
 
-/** `judgement` decides the label. It leaves out objectives that only guide the choice. */
 export function layoutsAnswer(
   view: LayoutsView,
   judgement: Judgement,
@@ -186,7 +185,7 @@ export function layoutsAnswer(
 ): Answer {
   const ranking = rankLayouts(view);
   const choice = { chosen: ranking.chosen.map(({ name }) => name), passes: ranking.passes };
-  const reasons = judgeLayouts(view).reasons.filter(
+  const reasons = judgement.reasons.filter(
     ({ kind }) => statusOf(judgement) === "warn" || !SHOWN_FOR_LAYOUTS.includes(kind),
   );
   const sentences = layoutSentences(ranking).toSpliced(

@@ -257,7 +257,7 @@ describe("the price of a layout", () => {
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
     const text = await output("compare", small, grown, "--out", "layouts");
     expect(text).toMatch(
-      /^Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* less than 25 % busy/,
+      /^WARN Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* less than 25 % busy/,
     );
     expect(text).toContain("Avoid small: under lost, too few replicas are left");
     expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
