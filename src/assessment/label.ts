@@ -1,5 +1,7 @@
-/** Makes the label of every answer about a scenario. Only one that had its whole challenge is a PASS. */
+/** Makes the label of every answer about a scenario or a plan. Only one that had its whole challenge is a PASS. */
+
 import { type Judgement, type Status, statusOf } from "../outages/judgement/judge.js";
+import type { ReasonKind } from "../outages/judgement/reasons.js";
 import type { Omission } from "../outages/risks.js";
 
 export interface Label {
@@ -19,22 +21,18 @@ export function labelOf(judgement: Pick<Judgement, "result">, omission: Omission
   return { status, ...(status === "pass" && !challenged && { label: MET }), challenged };
 }
 
-/** What can keep a plan from a PASS. An earlier row outranks a later one. */
-const PLAN_LIMITS = {
-  isStopped: { result: "untested", label: "INTERRUPTED" },
-  isRefuted: { result: "missed", label: "NOT CONFIRMED" },
-  isInfeasible: { result: "missed", label: "NOT ENOUGH" },
-  hasUncountedPods: { result: "warn", label: "MAY BE TOO SMALL" },
-  hasBlockedDrain: { result: "warn", label: "DRAIN BLOCKED" },
-  isUnsimulated: { result: "untested", label: "NOT SIMULATED" },
-  isInDoubt: { result: "warn" },
-} as const satisfies Record<string, Pick<Judgement, "result"> & Pick<Label, "label">>;
+/** An earlier row outranks a later one. */
+const PLAN_LABELS: readonly (readonly [ReasonKind, string])[] = [
+  ["interrupted", "INTERRUPTED"],
+  ["refuted", "NOT CONFIRMED"],
+  ["infeasible", "NOT ENOUGH"],
+  ["uncountedPods", "MAY BE TOO SMALL"],
+  ["blockedDrain", "DRAIN BLOCKED"],
+  ["unsimulated", "NOT SIMULATED"],
+];
 
-export type PlanLimits = Readonly<Partial<Record<keyof typeof PLAN_LIMITS, boolean>>>;
-
-export function planLabelOf(limits: PlanLimits, omission: Omission | undefined): Label {
-  const applying = Object.entries(limits).flatMap(([name, applies]) => (applies ? name : []));
-  const [, first] = Object.entries(PLAN_LIMITS).find(([name]) => applying.includes(name)) ?? [];
-  if (first === undefined) return { label: "CONFIRMED", ...labelOf({ result: "met" }, omission) };
-  return { ...labelOf(first, omission), ...("label" in first && { label: first.label }) };
+/** The label that the library and needs.csv give a plan. */
+export function planLabelOf({ result, reasons }: Judgement, challenged = true): string | undefined {
+  if (result === "met") return challenged ? "CONFIRMED" : MET;
+  return PLAN_LABELS.find(([kind]) => reasons.some((one) => one.kind === kind))?.[1];
 }

@@ -1,6 +1,8 @@
 /** Finds the objectives that the runs so far cannot decide, and estimates how many replications would. */
+
 import type { Verdict } from "../experiments/runner/objectives.js";
 import type { SummaryRow } from "../experiments/statistics/summary.js";
+import type { CountEvaluation, SinglePoolPlan } from "./single-pool.js";
 
 /** If the failures take turns, a row describes the runs of one of them. */
 export type FailureSummaryRow = SummaryRow & Pick<Verdict, "failure">;
@@ -58,5 +60,35 @@ export function rowOf(
   return summary.find(
     (row) =>
       row.policy === policy && row.metric === objective.metric && row.of === of && row.failure === failure,
+  );
+}
+
+/**
+ * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.
+ * A count that clearly misses one objective is too small, whatever the others do.
+ */
+export function doubtsAt(
+  { results }: SinglePoolPlan,
+  evaluation: CountEvaluation,
+): { verdict: Verdict; undecided: Undecided }[] {
+  const deciding = (results.get(evaluation.count)?.verdicts ?? []).filter(
+    ({ met }) => met === evaluation.met,
+  );
+  const open = deciding.flatMap((verdict) => {
+    const undecided = undecidedFor(evaluation, verdict);
+    return undecided === undefined ? [] : { verdict, undecided };
+  });
+  return evaluation.met || open.length === deciding.length ? open : [];
+}
+
+export function undecidedFor(
+  { undecided = [] }: CountEvaluation,
+  { objective, of, failure }: Verdict,
+): Undecided | undefined {
+  const bound = objective.atLeast ?? objective.atMost;
+  if (objective.runsFraction !== undefined) return undefined;
+  return undecided.find(
+    (one) =>
+      one.metric === objective.metric && one.of === of && one.bound === bound && one.failure === failure,
   );
 }

@@ -37,6 +37,13 @@ export interface PricedPools {
   readonly now: Counts;
 }
 
+/** The kinds of node that have no price, although others have one. */
+export function unpricedGroups(pools: readonly PlanPool[]): string[] {
+  const sized = pools.filter(({ isControlPlane, max }) => isControlPlane !== true && max > 0);
+  const unpriced = sized.filter(({ priced }) => priced === "none");
+  return unpriced.length === sized.length ? [] : [...new Set(unpriced.map(({ group }) => group))];
+}
+
 export interface LocatedPool {
   /** `centre/pool` */
   readonly name: string;

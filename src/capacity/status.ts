@@ -1,39 +1,38 @@
-/** Collects what keeps a plan from a PASS. Its label is never better than that of the trials which confirmed it. */
-import { type Label, planLabelOf } from "../assessment/label.js";
-import type { Reason } from "../outages/judgement/reasons.js";
+/** Judges a plan. Its label is never better than that of the trials which confirmed it. */
+
+import type { Judgement } from "../outages/judgement/judge.js";
+import { type PlanReasonKind, REASONS, type Reason, ranked } from "../outages/judgement/reasons.js";
+import { placementOf } from "../outages/risks.js";
+import { doubtsAt } from "./certainty.js";
 import type { DesignPlan } from "./designs/plan-designs.js";
+import type { MultiPoolPlan } from "./multi-pool-report.js";
 import type { CapacityPlan } from "./plan-capacity.js";
+import { unpricedGroups } from "./pools.js";
+import type { SinglePoolPlan } from "./single-pool.js";
 
-/** `hasCaveats` says whether the search or its input leaves something for the user to act on. */
-export function planStatus(
-  plan: CapacityPlan,
-  { isConfirmed, hasCaveats }: Readonly<Record<"isConfirmed" | "hasCaveats", boolean>>,
-): Label {
-  const { stopped, uncounted, blockedDrains = [] } = plan.kind === "multiPool" ? plan.report : {};
-  const limits = {
-    isStopped: stopped === true,
-    isRefuted: isRefuted(plan),
-    isInfeasible: !plan.isFeasible,
-    hasUncountedPods: uncounted !== undefined,
-    hasBlockedDrain: blockedDrains.length > 0,
-    isUnsimulated: !isConfirmed,
-    isInDoubt: hasCaveats || isInDoubt(plan) || planDoubts(plan).length > 0,
-  };
-  return planLabelOf(limits, stopped === true ? { kind: "stopped" } : plan.omission);
+export function judgePlan(plan: CapacityPlan): Judgement {
+  const isOfPools = plan.kind === "multiPool";
+  const byMonth = isOfPools ? plan.report.byMonth : undefined;
+  const { doubts = [] } = byMonth ?? plan.report;
+  const hasNodes = plan.isFeasible || plan.planned !== undefined;
+  return judgementOf([
+    // A search that was interrupted has not shown that no nodes are enough.
+    ...(isOfPools && plan.report.stopped ? ofCluster("interrupted", true) : misses(plan, plan.isFeasible)),
+    ...(hasNodes ? doubts : []),
+    ...(hasNodes || byMonth ? (isOfPools ? poolsDoubts(plan) : countDoubts(plan)) : []),
+    ...placementDoubts(plan),
+  ]);
 }
 
-export function planDoubts(plan: CapacityPlan): readonly Reason[] {
-  return ((plan.kind === "multiPool" && plan.report.byMonth) || plan.report).doubts ?? [];
-}
-
-export function designStatus(plan: DesignPlan): Label {
-  const { best, doubts, untested, omission } = plan;
-  const limits = {
-    isRefuted: isRefuted(plan),
-    isInfeasible: best === undefined,
-    isInDoubt: doubts.length + untested.length > 0 || isInDoubt(plan),
-  };
-  return planLabelOf(limits, omission);
+export function judgeDesign(
+  plan: Pick<DesignPlan, "best" | "doubts" | "untested" | "placements">,
+): Judgement {
+  return judgementOf([
+    ...misses(plan, plan.best !== undefined),
+    ...plan.doubts,
+    ...ofCluster("unappliedObjectives", plan.untested.length > 0),
+    ...placementDoubts(plan),
+  ]);
 }
 
 type Challenged = Pick<CapacityPlan, "placements">;
@@ -43,6 +42,54 @@ export function isRefuted({ placements }: Challenged, failOnRisk = false): boole
   return placements?.inNewCluster === "missed" || (failOnRisk && (placements?.risks.length ?? 0) > 0);
 }
 
-function isInDoubt({ placements }: Challenged): boolean {
-  return placements !== undefined && placements.risks.length + placements.untried.length > 0;
+function judgementOf(all: readonly Reason[]): Judgement {
+  const reasons = ranked(all);
+  return { result: reasons[0] ? REASONS[reasons[0].kind].result : "met", reasons };
+}
+
+function misses(plan: Challenged, isFeasible: boolean): Reason[] {
+  return isRefuted(plan) ? ofCluster("refuted", true) : ofCluster("infeasible", !isFeasible);
+}
+
+function placementDoubts({ placements }: Challenged): Reason[] {
+  const { risks = [], untried = [] } = placements ?? {};
+  return [
+    ...risks.map((risk): Reason => ({ kind: "atRisk", of: risk.of, placement: placementOf(risk) })),
+    ...untried.map(({ of }): Reason => ({ kind: "untriedPlacement", of })),
+  ];
+}
+
+/** That a smaller count may do too is no risk to the plan. */
+function countDoubts(plan: SinglePoolPlan): Reason[] {
+  const open = plan.report.enough ? doubtsAt(plan, plan.report.enough) : [];
+  return open.map(({ verdict: { of } }) => ({ kind: "inconclusive", of }));
+}
+
+function poolsDoubts({ report, isFeasible }: MultiPoolPlan): Reason[] {
+  const { byMonth, simulated, uncounted, blockedDrains = [], autoscaled } = report;
+  const { setAside = [], outagesAsToday = [] } = byMonth ?? report;
+  const isSimulated = byMonth ? byMonth.simulated.length > 0 : simulated;
+  const atMinimum = autoscaled.flatMap((one) => (one.today?.source === "minReplicas" ? one.workload : []));
+  const lost = outagesAsToday.map(({ of }) => of);
+  return [
+    ...ofCluster("unsimulated", isFeasible && !isSimulated && !report.stopped),
+    ...ofCluster("lateNodes", byMonth?.months.some(({ missing }) => missing !== undefined) === true),
+    ...ofCluster("uncountedPods", uncounted !== undefined),
+    ...ofCluster("blockedDrain", blockedDrains.length > 0),
+    ...ofCluster("setAside", setAside.length > 0),
+    ...ofEach("outageAsToday", lost),
+    ...ofEach("minReplicas", atMinimum),
+    ...ofEach("unmanagedPods", byMonth?.projection.exceptions.unmanaged),
+    ...ofEach("unpriced", byMonth && unpricedGroups(report.pools)),
+  ];
+}
+
+type PlanKind = PlanReasonKind | "unappliedObjectives";
+
+function ofEach(kind: PlanKind, subjects: readonly string[] = []): Reason[] {
+  return subjects.map((of) => ({ kind, of }));
+}
+
+function ofCluster(kind: PlanKind, applies: boolean): Reason[] {
+  return ofEach(kind, applies ? ["cluster"] : []);
 }

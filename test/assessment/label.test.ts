@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { labelOf, planLabelOf } from "../../src/assessment/label.js";
+import type { PlanReasonKind } from "../../src/outages/judgement/reasons.js";
 
 const DECLINED = { kind: "declined" } as const;
 
@@ -10,18 +11,19 @@ it("gives a PASS only with the challenge, and keeps the status without it", () =
 });
 
 it("confirms a plan only with the challenge", () => {
-  expect(planLabelOf({ isInDoubt: false }, undefined)).toMatchObject({ status: "pass", label: "CONFIRMED" });
-  expect(planLabelOf({}, DECLINED)).toEqual({ status: "pass", label: "MET", challenged: false });
+  const met = { result: "met", reasons: [] } as const;
+  expect([planLabelOf(met, true), planLabelOf(met, false)]).toEqual(["CONFIRMED", "MET"]);
 });
 
-it.each([
-  [{ isInDoubt: true }, "warn", undefined],
-  [{ isInDoubt: true, isUnsimulated: true }, "warn", "NOT SIMULATED"],
-  [{ isUnsimulated: true, hasBlockedDrain: true }, "warn", "DRAIN BLOCKED"],
-  [{ hasBlockedDrain: true, hasUncountedPods: true }, "warn", "MAY BE TOO SMALL"],
-  [{ hasUncountedPods: true, isInfeasible: true }, "fail", "NOT ENOUGH"],
-  [{ isInfeasible: true, isRefuted: true }, "fail", "NOT CONFIRMED"],
-  [{ isRefuted: true, isStopped: true }, "warn", "INTERRUPTED"],
-])("labels a plan with %j by its weightiest limit", (limits, status, label) => {
-  expect(planLabelOf(limits, undefined)).toEqual({ status, label, challenged: true });
+it.each<[PlanReasonKind[], string | undefined]>([
+  [["lateNodes"], undefined],
+  [["lateNodes", "unsimulated"], "NOT SIMULATED"],
+  [["unsimulated", "blockedDrain"], "DRAIN BLOCKED"],
+  [["blockedDrain", "uncountedPods"], "MAY BE TOO SMALL"],
+  [["uncountedPods", "infeasible"], "NOT ENOUGH"],
+  [["infeasible", "refuted"], "NOT CONFIRMED"],
+  [["refuted", "interrupted"], "INTERRUPTED"],
+])("derives the released label of a plan from %j", (kinds, label) => {
+  const reasons = kinds.map((kind) => ({ kind, of: "cluster" }));
+  expect(planLabelOf({ result: "warn", reasons })).toBe(label);
 });

@@ -1,10 +1,12 @@
 /** What the answer of a plan shows first. Each node has 4 CPUs, and each pod requests one. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { shortenedRows } from "../../src/base/text-table.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
+import { libraryVerdict } from "../../src/report/plan/opening.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
@@ -28,9 +30,26 @@ describe("the answer of a plan", () => {
     const options = { survive: ["anyNode" as const], drained: 1, simulate: true };
     expect(await answerOf({ a: [nodePool("web", 3)] }, 2, options)).toMatchObject({
       question: "Which nodes survive the loss of any node with 1 node drained?",
-      status: "pass",
-      label: "CONFIRMED",
+      verdict: { status: "pass", challenged: true },
     });
+  });
+
+  it("says in its second sentence what decides a WARN, and the cost after that", async () => {
+    const answer = await answerOf({ a: [nodePool("web", 3)] }, 2);
+    expect(answer.verdict.status).toBe("warn");
+    expect(answer.verdict.detail).toBe(
+      "This result is based on placement only; drop --no-simulate to test it.",
+    );
+    expect(answer.remarks).toEqual([{ text: "That is 2 fewer than today." }]);
+    expect(libraryVerdict(answer)).toMatchObject({ label: "NOT SIMULATED", sentences: { length: 3 } });
+  });
+
+  it("has a PASS with a note, if that only describes the plan", async () => {
+    const { verdict, notes } = await answerOf({ a: [nodePool("web", 3)] }, 2, {
+      growth: 0.5,
+      simulate: true,
+    });
+    expect([verdict.status, notes]).toEqual(["pass", [expect.stringContaining("--months 12")]]);
   });
 
   it("keeps the least size of each single pool out of the plan's table, and explains it", async () => {

@@ -48,7 +48,13 @@ async function planOf(replicas: number, options: PlanOptions = {}, workload: obj
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const { warnings, assumptions } = planAnswer(plan);
   const nodes = plan.report.plan.search.counts?.["a/web"];
-  return { plan, nodes, warnings: warnings.join(" "), assumed: assumptions[0] };
+  // Without a simulation, the first warning says so.
+  return {
+    plan,
+    nodes,
+    warnings: warnings.slice(options.simulate ? 0 : 1).join(" "),
+    assumed: assumptions[0],
+  };
 }
 
 function file(name: string, text: string): string {

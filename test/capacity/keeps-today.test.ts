@@ -80,7 +80,7 @@ describe("a plan by placement", () => {
   it("says that the limits would gather the replicas", async () => {
     const pools = { "a/data": { max: 3 }, "b/data": { max: 3 }, "c/data": { max: 0 } };
     const { answer } = await planOf([DB], { plan: { pools } });
-    expect(answer.verdict.join()).toContain(
+    expect(answer.verdict.text).toContain(
       "needs 3 zones that keep the replicas of default/db apart, as today",
     );
   });
@@ -113,7 +113,7 @@ describe("a simulated plan", () => {
     const key = "node.kubernetes.io/unreachable";
     const tolerations = [{ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1800 }];
     const { answer } = await planOf([workload("Deployment", "web", 3, app({ tolerations }))], {}, SIMULATED);
-    expect(answer.label).toBe("CONFIRMED");
+    expect(answer.verdict.status).toBe("pass");
   });
 
   it("does not claim the survival of a Service that has not started at the time of the loss", async () => {
@@ -122,7 +122,7 @@ describe("a simulated plan", () => {
       containers: [{ ...container("app", 500), readinessProbe }],
     });
     const { answer } = await planOf([web, service("web")], {}, SIMULATED);
-    expect(answer.verdict[0]).toContain("except for default/web");
+    expect(answer.verdict.headline).toContain("except for default/web");
     expect(answer.warnings.join()).toContain("requests to default/web are already failing");
   });
 
@@ -147,7 +147,7 @@ describe("a simulated plan", () => {
       looser,
     ]);
     expect(answer.warnings.join()).toContain(
-      "misses the objective for recovery time (RTO) of one (at most 3m).",
+      "misses the objective for recovery time (RTO) of one (at most 3m), as do",
     );
   });
 });

@@ -49,7 +49,7 @@ it("writes a scenario that fails for the count of one pool that was refuted", as
   const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
   const file = threeNodes({ horizon: "12m", failures });
   const text = await plan(file, "--pool", "a/app", "--min", "3", "--max", "4");
-  expect(text).toMatch(/^4 nodes .* 3 MISSED\* /);
+  expect(text).toMatch(/^(PASS|WARN) 4 nodes .* 3 MISSED\* /);
   expect((await workspace.inFolder("run", `${file}-plan/counter-example-3.yaml`)).code).toBe(1);
 });
 

@@ -13,8 +13,8 @@ afterAll(() => {
 });
 
 it.each([
-  [9, /^(Rent|Order|Keep) /],
-  [3, /^No nodes are enough in month 1/],
+  [9, /^PASS +(Rent|Order|Keep) /],
+  [3, /^FAIL +No nodes are enough in month 1/],
 ])("a month whose placement fails from 3 nodes, unless it may have 4 of %i, gives %s", async (max, text) => {
   const left = [{ pod: "default/web-0", message: "Insufficient cpu" }];
   vi.spyOn(PlanCluster.prototype, "answer").mockImplementation(({ "a/web": count = 2 }) =>

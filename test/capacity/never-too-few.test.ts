@@ -94,9 +94,9 @@ describe("a drain in a plan", () => {
       };
       return textOf(spec, { drained: 1 });
     };
-    expect(await countWith([])).toMatch(/^By placement, 2 x p run/);
+    expect(await countWith([])).toMatch(/^WARN By placement, 2 x p run/);
     expect(await countWith([budget({ maxUnavailable: 1 })])).toMatch(
-      /^By placement, 3 x p run .* With one node fewer in a\/p, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
+      /^WARN By placement, 3 x p run .* With one node fewer in a\/p, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
     );
   });
 
@@ -275,7 +275,7 @@ describe("a plan of manifests", () => {
       topology: { regions: [{ name: "r", zones: [{ name: "a", nodePools: [pool] }] }] },
       workload: { manifests: [workspace.write("objects.json", listOf(objects))] },
     });
-    expect(/may be too small, because it counts (.*?)\. /.exec(text)?.[1]).toBe(expected);
+    expect(/may be too small, because it counts (.*?); add what/.exec(text)?.[1]).toBe(expected);
   });
 
   const cronJob = {
@@ -299,7 +299,7 @@ describe("a plan of manifests", () => {
     const file = workspace.write("running.json", listOf([...running, vertical("Recreate")]));
     await workspace.inProcess("init", file, "--out", "copied");
     const { stdout } = await workspace.inProcess("plan", "copied/scenario.yaml", "--no-simulate");
-    expect(oneLine(stdout)).toContain(`may be too small, because it counts ${resized}.`);
+    expect(oneLine(stdout)).toContain(`may be too small, because it counts ${resized};`);
   });
 });
 
@@ -324,7 +324,7 @@ describe("a plan of a trace", () => {
 
   it("says that placement counts only the other pods", async () => {
     expect(await textOf(specWith([workload("Deployment", "web", 1, app(100))]))).toContain(
-      "may be too small, because it counts the pods that arrive from tasks-0 only in a simulation.",
+      "may be too small, because it counts the pods that arrive from tasks-0 only in a simulation;",
     );
   });
 });

@@ -53,7 +53,7 @@ function planPool(nodes: number, ...flags: string[]) {
 describe("the risks of a plan", () => {
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);
-    expect(stdout).toMatch(/^2 nodes in a\/app are enough only on some placements of web\./);
+    expect(stdout).toMatch(/^FAIL {2}2 nodes in a\/app are enough only on some placements of web\./);
     expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
     expect(JSON.parse(workspace.read("out/plan.json")).isFeasible).toBe(false);
@@ -110,7 +110,7 @@ describe("the risks of a plan", () => {
     const file = scenarioOf(2, { plan: { pools } });
     const { code, stdout } = await workspace.inFolder("plan", file, "--layouts", "--replications", "1");
     expect(stdout).toMatch(/^today .* needs fix$/m);
-    expect(stdout).toMatch(/meets every objective is a cluster in each\scentre/);
+    expect(stdout).toMatch(/meets every objective is a cluster in each\s+centre/);
     expect(code).toBe(0);
   });
 

@@ -1,43 +1,62 @@
 import { expect, it } from "vitest";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
+import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
-import { designStatus, isRefuted, planStatus } from "../../src/capacity/status.js";
+import { isRefuted, judgeDesign, judgePlan } from "../../src/capacity/status.js";
+import type { ReasonKind, Result } from "../../src/outages/judgement/reasons.js";
 import { type Partly, partly } from "../hand-made.js";
 
 const SAFE = { inNewCluster: "met", risks: [], untried: [] } as const;
 const AT_RISK = { ...SAFE, risks: [{}] };
 const REFUTED = { ...AT_RISK, inNewCluster: "missed" } as const;
 
-it.each<[Partly<Extract<CapacityPlan, { kind: "multiPool" }>>, object, string, string?]>([
-  [{ placements: SAFE }, {}, "pass", "CONFIRMED"],
-  [{}, { isConfirmed: false }, "warn", "NOT SIMULATED"],
-  [{}, { hasCaveats: true }, "warn"],
-  [{ placements: AT_RISK }, {}, "warn"],
-  [{ placements: { ...SAFE, untried: [{}] } }, {}, "warn"],
-  [{ report: { doubts: [{}] } }, {}, "warn"],
-  [{ report: { byMonth: { doubts: [{}] } } }, {}, "warn"],
-  [{ isFeasible: false }, {}, "fail", "NOT ENOUGH"],
-  [{ isFeasible: false, placements: REFUTED }, {}, "fail", "NOT CONFIRMED"],
-  [{ isFeasible: false, report: { stopped: true } }, {}, "warn", "INTERRUPTED"],
-])("a plan with %j and %j has the status %s", (fields, search, status, label = undefined) => {
-  const plan = partly<CapacityPlan>({ kind: "multiPool", isFeasible: true, report: {}, ...fields });
-  expect(planStatus(plan, { isConfirmed: true, hasCaveats: false, ...search })).toEqual({
-    status,
-    label,
-    challenged: label !== "INTERRUPTED",
-  });
+const DOUBT = { kind: "dataLoss", of: "statefulset/shop/db" } as const;
+const MONTHS = { simulated: [1], months: [], projection: { exceptions: { unmanaged: [] } } };
+const POOLS = (["hourly", "none"] as const).map((priced) => ({ group: priced, priced, max: 1 }));
+
+it.each<[Partly<MultiPoolPlan>, Result, ReasonKind[]]>([
+  [{ placements: SAFE }, "met", []],
+  [{ report: { decidingAssumptions: ["pods can move"], pools: POOLS } }, "met", []],
+  [{ report: { simulated: false } }, "untested", ["unsimulated"]],
+  [{ report: { byMonth: { ...MONTHS, simulated: [] } } }, "untested", ["unsimulated"]],
+  [{ report: { setAside: [{}] } }, "untested", ["setAside"]],
+  [{ placements: AT_RISK }, "warn", ["atRisk"]],
+  [{ placements: { ...SAFE, untried: [{}] } }, "warn", ["untriedPlacement"]],
+  [{ report: { doubts: [DOUBT] } }, "warn", ["dataLoss"]],
+  [{ report: { uncounted: ["no sidecars"] } }, "warn", ["uncountedPods"]],
+  [{ report: { blockedDrains: ["web"] } }, "warn", ["blockedDrain"]],
+  [{ report: { outagesAsToday: [{}] } }, "warn", ["outageAsToday"]],
+  [{ report: { autoscaled: [{ today: { source: "minReplicas" } }] } }, "warn", ["minReplicas"]],
+  [{ report: { autoscaled: [{ today: { source: "measured" } }] } }, "met", []],
+  [{ report: { byMonth: { ...MONTHS, doubts: [DOUBT] } } }, "warn", ["dataLoss"]],
+  [{ report: { byMonth: { ...MONTHS, months: [{ missing: {} }] } } }, "warn", ["lateNodes"]],
+  [{ report: { byMonth: MONTHS, pools: POOLS } }, "warn", ["unpriced"]],
+  [{ report: { byMonth: MONTHS, pools: POOLS.slice(1) } }, "met", []],
+  [
+    { report: { byMonth: { ...MONTHS, projection: { exceptions: { unmanaged: ["shop/job"] } } } } },
+    "warn",
+    ["unmanagedPods"],
+  ],
+  [{ isFeasible: false, report: { doubts: [DOUBT] } }, "missed", ["infeasible"]],
+  [{ isFeasible: false, placements: REFUTED }, "missed", ["refuted", "atRisk"]],
+  [{ isFeasible: false, report: { stopped: true } }, "untested", ["interrupted"]],
+])("a plan with %j is judged as %s", ({ report, ...fields }, result, kinds) => {
+  const usual = { simulated: true, autoscaled: [], pools: [] };
+  const plan = { kind: "multiPool", isFeasible: true, report: { ...usual, ...report }, ...fields } as const;
+  const judgement = judgePlan(partly<CapacityPlan>(plan));
+  expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);
 });
 
-it.each<[Partly<DesignPlan>, string]>([
-  [{}, "pass"],
-  [{ doubts: [{}] }, "warn"],
-  [{ untested: [{}] }, "warn"],
+it.each<[Partly<DesignPlan>, Result]>([
+  [{}, "met"],
+  [{ doubts: [DOUBT] }, "warn"],
+  [{ untested: [{}] }, "untested"],
   [{ placements: AT_RISK }, "warn"],
-  [{ placements: REFUTED }, "fail"],
-  [{ best: undefined }, "fail"],
-])("a plan of designs with %j has the status %s", (fields, status) => {
-  expect(designStatus(partly({ best: {}, doubts: [], untested: [], ...fields })).status).toBe(status);
+  [{ placements: REFUTED }, "missed"],
+  [{ best: undefined }, "missed"],
+])("a plan of designs with %j is judged as %s", (fields, result) => {
+  expect(judgeDesign(partly({ best: {}, doubts: [], untested: [], ...fields })).result).toBe(result);
 });
 
 it("any risk refutes a plan that must have none", () => {

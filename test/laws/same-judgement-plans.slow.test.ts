@@ -67,7 +67,7 @@ testLaw("plan and run agree on node counts", {
     const planned = workspace.write("planned.yaml", present(plan.planned, "today's nodes are enough").text);
     const rejected = plan.kind === "multiPool" ? plan.report.proofs.filter(({ met }) => !met) : [];
     return compared([
-      { status: planAnswer(plan).status, args: [planned] },
+      { status: planAnswer(plan).verdict.status, args: [planned] },
       ...rejected.map(({ counts, pool = "", replay }) => {
         const args = [planned, "--nodes", `${pool}=${counts[pool]}`];
         // Only the search for placements has rejected these counts.

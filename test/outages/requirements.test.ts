@@ -6,7 +6,7 @@ import type { Harm } from "../../src/outages/judgement/harms.js";
 import { judge, type Measurement, type Outcome } from "../../src/outages/judgement/judge.js";
 import type { RequiredRecovery } from "../../src/outages/trial-facts.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
-import { planDoubtSentences } from "../../src/report/summary/reason-text.js";
+import { planOpening } from "../../src/report/plan/opening.js";
 import { Workspace } from "../app/cli/harness.js";
 import { partly, SERVICE, WEB } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
@@ -196,8 +196,11 @@ describe("spec.requirements", () => {
 
   it("gives a plan a warning if it names a failure that the plan does not try", async () => {
     const file = fileWith({ recoverFrom: ["anyCentre", "anyLink"] });
-    const { status, warnings } = planAnswer(await findPlan(file, { out: `${file}-plan` }, { workers: 0 }));
-    expect([status, warnings[0]]).toEqual(["warn", expect.stringContaining("from any link is required")]);
+    const { verdict } = planAnswer(await findPlan(file, { out: `${file}-plan` }, { workers: 0 }));
+    expect([verdict.status, verdict.detail]).toEqual([
+      "warn",
+      expect.stringContaining("from any link is required"),
+    ]);
   });
 
   it("keeps a plan from excusing an outage that today's nodes have too", async () => {
@@ -205,7 +208,7 @@ describe("spec.requirements", () => {
       const file = fileWith(requirements, 1, "StatefulSet");
       return planAnswer(
         await findPlan(file, { survive: ["anyCentre"], max: 1, out: `${file}-plan` }, { workers: 0 }),
-      ).status;
+      ).verdict.status;
     };
     expect([
       await statusWith(),
@@ -230,5 +233,8 @@ it("a plan names the simplification on which its trials relied, once", () => {
     doubts: [doubt],
   }));
   const doubts = doubtsOf(outcomes, partly<RequiredRecovery>({ except: [] }));
-  expect(planDoubtSentences(doubts, () => true)).toEqual([expect.stringContaining("disks move (disks)")]);
+  const wording = { sentences: [], notes: [], sentenceOf: () => undefined };
+  expect(planOpening({ result: "warn", reasons: doubts }, {}, wording).warnings).toEqual([
+    expect.stringContaining("disks move (disks)"),
+  ]);
 });

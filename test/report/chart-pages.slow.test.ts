@@ -227,7 +227,9 @@ describe("the numbers in a report", () => {
         near(rowsOf(`pool/nodes-${count}/summary.csv`, AVAILABILITY)[0]?.mean),
       ]),
     );
-    expect(printed.pool?.replaceAll("\n", " ").startsWith(verdict.headline)).toBe(true);
+    expect(
+      printed.pool?.replace(/\s+/g, " ").startsWith(`${verdict.status.toUpperCase()} ${verdict.headline}`),
+    ).toBe(true);
     expect(printed.pool?.match(/^\d(?= +(?:met|MISSED))/gm)).toEqual(["2", "3", "4"]);
     expect(
       printed.pool?.split("\n").filter((line) => line.length > 80 && !line.includes("seatrial run")),
@@ -247,7 +249,7 @@ describe("the numbers in a report", () => {
       x: 9,
       estimate: { mean: 730 * 9 * 0.5 },
     });
-    expect(verdict).toMatchObject({ status: "warn", label: "NOT SIMULATED" });
+    expect(verdict).toMatchObject({ status: "warn", detail: expect.stringContaining("placement only") });
   });
 
   it("of layouts are those of layouts.csv, with the recommended layout first", () => {

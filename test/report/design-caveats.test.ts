@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { Basis } from "../../src/capacity/designs/basis.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { DesignTrial } from "../../src/capacity/designs/trial.js";
-import { assumptionsOf, warningsOf } from "../../src/report/designs/caveats.js";
+import { assumptionsOf, designReasonSentence, notesOf } from "../../src/report/designs/caveats.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "../../src/report/designs/improvement.js";
 import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
 import { DB, modelWith, type Partly, partly, SERVICE, WEB } from "../hand-made.js";
@@ -86,7 +86,6 @@ it.each<[string, Changes]>([
   ["has no promote.", { basis: { stores: [STORE] } }],
   ["leave out the control plane", { basis: { controlPlanePrice: undefined } }],
   ["The provider fails in every design", { basis: { model: modelWith({ providerOutage: {} }) } }],
-  ["other failures: RPO of shop/db", { untested: [RPO] }],
   ["No design copies or restores shop/db", { best: undefined, basis: { model: STATEFUL } }],
   ["An objective without under", { best: undefined, spec: { objectives: [{}, { under: "anyNode" }] } }],
   [
@@ -128,7 +127,7 @@ it.each<[string, Changes]>([
     { goal: { capacity: 0.5 }, best: { ...designAt(1), nodes: { capacity: 1 } } },
   ],
   [
-    "lost, requests to shop/web fail until the repair. No objective",
+    "lost, requests to shop/web fail until the repair; no objective",
     {
       trial: {
         judged: {
@@ -149,8 +148,17 @@ it.each<[string, Changes]>([
     "which centre gets most replicas of shop/db",
     { best: { ...designAt(1), design: { stores: [{ store: STORE, centres: ["a", "b"], replicas: 3 }] } } },
   ],
-])("a plan warns: %s", (text, changes) => {
-  expect(warningsOf(planWith(changes))).toEqual([expect.stringContaining(text)]);
+])("a plan notes: %s", (text, changes) => {
+  expect(notesOf(planWith(changes))).toEqual([expect.stringContaining(text)]);
+});
+
+it("a plan words the reasons about its objectives and their gaps itself", () => {
+  const sentenceOf = (kind: "unappliedObjectives" | "dataLoss", changes: Changes) =>
+    designReasonSentence({ kind, of: DB }, planWith(changes));
+  expect(sentenceOf("unappliedObjectives", { untested: [RPO] })).toContain("other failures: RPO of shop/db");
+  const lost = { trial: LOST_WRITES, doubts: [{ kind: "dataLoss" }] } as const;
+  expect(sentenceOf("dataLoss", lost)).toContain("shop/db loses 5s of writes");
+  expect(notesOf(planWith(lost))).toEqual([]);
 });
 
 it.each<[string, Changes]>([
@@ -172,8 +180,8 @@ it.each<[string, Changes]>([
       basis: { stores: [STORE], times: ALL_TIMES },
     },
   ],
-])("a plan does not warn of %s", (_, changes) => {
-  expect(warningsOf(planWith(changes))).toEqual([]);
+])("a plan has no note on %s", (_, changes) => {
+  expect(notesOf(planWith(changes))).toEqual([]);
 });
 
 it.each<[string, Changes]>([

@@ -8,7 +8,6 @@ import { type DesignExecution, type DesignPlan, findDesign } from "../../capacit
 import { worstValue } from "../../capacity/designs/trade-offs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
-import { designStatus } from "../../capacity/status.js";
 import { withUnwritten } from "../../experiments/input/files.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { runPlan } from "../../experiments/runner/runner.js";
@@ -18,8 +17,8 @@ import { claimText, designAnswer } from "../../report/designs/answer.js";
 import { stricterOf } from "../../report/designs/improvement.js";
 import { designRow, designsCsv } from "../../report/designs/table.js";
 import { monthly, objectiveText } from "../../report/designs/words.js";
+import { libraryVerdict } from "../../report/plan/opening.js";
 import { placementsJson } from "../../report/plan/risks.js";
-import { verdictOf } from "../../report/summary/prose.js";
 import type { Headline } from "../../report/summary/types.js";
 import { writePlanFiles } from "./plan.js";
 import { reportFile } from "./report-page.js";
@@ -53,15 +52,13 @@ async function prepareFiles(
 }
 
 export function designVerdict(plan: DesignPlan): Headline {
-  const label = designStatus(plan);
-  const { verdict, warnings } = designAnswer(plan);
-  return { ...verdictOf(label.status, [...verdict, ...warnings]), ...label };
+  return libraryVerdict(designAnswer(plan));
 }
 
 /** The content of `plan.json`. */
 export function designJson(plan: DesignPlan): string {
   const { basis, goal, best, tradeOffs, conflict, otherCapacity } = plan;
-  const { verdict, warnings, changes, assumptions } = designAnswer(plan);
+  const { verdict, judgement, warnings, changes, assumptions } = designAnswer(plan);
   const summaryOf = ({ assessment, value }: NonNullable<DesignPlan["tradeOffs"][number]["looser"]>) => {
     const { layout, etcd, stores, pricePerMonth, writeLatencyMs, requestLatencyMs } = designRow(
       assessment,
@@ -88,11 +85,12 @@ export function designJson(plan: DesignPlan): string {
     pricePerMonth: designRow(otherCapacity.best, plan).pricePerMonth,
   };
   const designs = plan.designs.map((one) => designRow(one, plan));
-  const { status, challenged } = designStatus(plan);
+  const { status, challenged } = verdict;
   const answer = {
     status,
     challenged,
-    verdict: verdict.join(" "),
+    verdict: verdict.text,
+    answer: { verdict, judgement },
     warnings,
     chosen: best ? designRow(best, plan) : null,
     changes,

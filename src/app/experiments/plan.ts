@@ -13,9 +13,9 @@ import { monthsCsv } from "../../report/data/plan-months.js";
 import { ordersCsv } from "../../report/data/plan-orders.js";
 import { usageCsv } from "../../report/data/plan-usage.js";
 import { planAnswer } from "../../report/plan/answer.js";
+import { libraryVerdict } from "../../report/plan/opening.js";
 import { plannedComment } from "../../report/plan/planned.js";
 import { placementsJson } from "../../report/plan/risks.js";
-import { verdictOf } from "../../report/summary/prose.js";
 import type { Headline } from "../../report/summary/types.js";
 import { reportFile } from "./report-page.js";
 import { witnessFiles } from "./witness-files.js";
@@ -58,21 +58,22 @@ export function writePlanFiles(
 }
 
 export function planVerdict(plan: CapacityPlan): Headline {
-  const { status, label, challenged, verdict, warnings } = planAnswer(plan);
-  return {
-    ...verdictOf(status, [...verdict, ...warnings]),
-    ...(label !== undefined && { label }),
-    challenged,
-  };
+  return libraryVerdict(planAnswer(plan));
 }
 
 /** The content of `plan.json`. */
 export function planJson(plan: CapacityPlan): string {
   const { report, kubernetesVersion, isFeasible, placements } = plan;
-  const { status, challenged } = planAnswer(plan);
+  const { verdict, judgement } = planAnswer(plan);
+  const { status, challenged } = verdict;
   const head = { seatrial: VERSION, kubernetesVersion, isFeasible, status, challenged };
   return JSON.stringify(
-    { ...head, ...report, placements: placements && placementsJson(placements) },
+    {
+      ...head,
+      answer: { verdict, judgement },
+      ...report,
+      placements: placements && placementsJson(placements),
+    },
     omitReasons,
     2,
   );

@@ -1,5 +1,7 @@
 /** Plans the nodes for each policy of a comparison, as `seatrial plan --survive` does for one. */
+
 import { join } from "node:path";
+import { planLabelOf } from "../../assessment/label.js";
 import { assert, present } from "../../base/assert.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PlanStopped } from "../../capacity/plan-options.js";
@@ -64,7 +66,7 @@ function needOf(plan: CapacityPlan): Omit<PolicyNeed, "policy" | "survive" | "fo
   assert(plan.kind === "multiPool", "a plan that survives a loss covers all pools");
   const { report, isFeasible, placements } = plan;
   const { counts, cost } = report.plan.search;
-  const { label, status, verdict, warnings, confirmation } = planAnswer(plan);
+  const { verdict, judgement, warnings, confirmation } = planAnswer(plan);
   const money = moneyOf(report);
   const nodes = isFeasible && counts ? workersIn(report.pools, counts) : null;
   const price = { sum: cost, perMonth: money.isMonthly ? money.shown(cost) : null, text: money.amount(cost) };
@@ -72,9 +74,9 @@ function needOf(plan: CapacityPlan): Omit<PolicyNeed, "policy" | "survive" | "fo
   return {
     nodes,
     price: nodes !== null && money.isPriced ? price : null,
-    result: (label ?? status).toLowerCase(),
+    result: (planLabelOf(judgement, verdict.challenged) ?? verdict.status).toLowerCase(),
     isUnconfirmed:
       nodes === null || confirmation === undefined || hasCondition || (report.setAside?.length ?? 0) > 0,
-    caveat: nodes === null || hasCondition ? verdict.at(-1) : warnings[0],
+    caveat: nodes === null ? verdict.sentences.at(-1) : warnings[0],
   };
 }

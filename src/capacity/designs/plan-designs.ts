@@ -81,7 +81,7 @@ export interface DesignPlan {
 
 /** The answer, which is final before the other designs are compared with it. */
 export interface ChosenDesign
-  extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested" | "placements"> {
+  extends Pick<DesignPlan, "basis" | "goal" | "designs" | "untested" | "doubts" | "placements" | "omission"> {
   readonly best: RatedDesign;
 }
 
@@ -174,7 +174,9 @@ async function planFor(
   const untested = compileObjectives(
     objectives.filter((one) => goalOf(basis, [one], 1).objectives.length === 0),
   );
-  if (best) onChosen?.({ basis, goal, designs: all, untested, best, placements });
+  const doubts = best ? doubtsAbout(best.trials, goal) : [];
+  const omission = omissionIn(basis.opened.options);
+  if (best) onChosen?.({ basis, goal, designs: all, untested, doubts, best, placements, omission });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
     const others = goal.source === "objectives" ? goal.inputs.toSpliced(index, 1) : [];
@@ -221,10 +223,10 @@ async function planFor(
     conflict,
     otherCapacity,
     untested,
-    doubts: best ? doubtsAbout(best.trials, goal) : [],
+    doubts,
     planned,
     placements,
-    omission: omissionIn(basis.opened.options),
+    omission,
     improvement,
     improved: await fileOf(improvement?.reached?.assessment, PLAN_FILES.improved),
   };

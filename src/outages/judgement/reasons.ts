@@ -25,15 +25,21 @@ export interface ReasonRule {
   readonly always?: true;
   /** Set if a `warn` is about harm that the runs showed, and not about a risk. */
   readonly isHarm?: true;
+  /** Set if only a plan has it. A plan words it with its months, pools and losses. */
+  readonly ofPlan?: true;
 }
 
 const TABLE = {
   objective: { result: "missed", always: true },
   requirement: { result: "missed", always: true },
   missedInDrill: { result: "missed", always: true },
+  refuted: { result: "missed", ofPlan: true },
+  infeasible: { result: "missed", ofPlan: true },
   runTooShort: { result: "undecided", always: true },
   openRequirement: { result: "undecided", always: true },
   sharedRuns: { result: "undecided", always: true },
+  interrupted: { result: "untested", ofPlan: true },
+  unsimulated: { result: "untested", ofPlan: true },
   runError: { result: "untested", always: true },
   noRun: { result: "untested", always: true },
   noFailure: { result: "untested", always: true },
@@ -49,6 +55,15 @@ const TABLE = {
   unmeasured: { result: "untested", always: true },
   unobservedStage: { result: "untested", always: true },
   openOutage: { result: "untested" },
+  setAside: { result: "untested", ofPlan: true },
+  lateNodes: { result: "warn", ofPlan: true },
+  uncountedPods: { result: "warn", ofPlan: true },
+  minReplicas: { result: "warn", ofPlan: true },
+  unmanagedPods: { result: "warn", ofPlan: true },
+  blockedDrain: { result: "warn", ofPlan: true },
+  outageAsToday: { result: "warn", ofPlan: true },
+  inconclusive: { result: "warn", ofPlan: true },
+  unpriced: { result: "warn", ofPlan: true },
   differsFromDrill: { result: "warn", always: true },
   atRisk: { result: "warn" },
   simplification: { result: "warn" },
@@ -70,6 +85,10 @@ const TABLE = {
 } as const satisfies Record<string, ReasonRule>;
 
 export type ReasonKind = keyof typeof TABLE;
+
+export type PlanReasonKind = {
+  [Kind in ReasonKind]: (typeof TABLE)[Kind] extends { ofPlan: true } ? Kind : never;
+}[ReasonKind];
 
 /** An earlier row outranks a later one. */
 export const REASONS: Readonly<Record<ReasonKind, ReasonRule>> = TABLE;
@@ -110,6 +129,10 @@ export type Reason<Kind extends ReasonKind = ReasonKind> = {
     readonly candidate?: string;
   } & (One extends keyof Details ? Details[One] : unknown);
 }[Kind];
+
+export function isOfPlan(reason: Reason): reason is Reason<PlanReasonKind> {
+  return REASONS[reason.kind].ofPlan === true;
+}
 
 const KINDS = Object.keys(TABLE);
 

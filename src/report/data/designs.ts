@@ -6,7 +6,6 @@ import { capitalised, listText, nameText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
-import { designStatus } from "../../capacity/status.js";
 import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
@@ -15,6 +14,7 @@ import { designAnswer } from "../designs/answer.js";
 import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/table.js";
 import { designName, differenceText, moneyText, monthly } from "../designs/words.js";
 import { sketchOf } from "../layout-sketch.js";
+import { openingNotes } from "../plan/opening.js";
 import type { AnyChart } from "./chart-types.js";
 import { exactEstimate } from "./estimate.js";
 import type { PlanReport } from "./plan.js";
@@ -26,11 +26,11 @@ const FILES_MAX = 12;
 
 export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): PlanReport {
   const { basis, best, planned, improvement, improved } = plan;
-  const { verdict, warnings, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } =
-    designAnswer(plan);
+  const answer = designAnswer(plan);
+  const { verdict, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } = answer;
   const notes = (texts: readonly string[]): Note[] => texts.map((text) => ({ text }));
   const checks: Note[] = [
-    ...warnings.map((text): Note => ({ text, health: "degraded" })),
+    ...openingNotes(answer),
     // The folder is left out, so that the report is the same wherever it is written.
     ...(planned
       ? [{ text: `${method} To confirm it, in the report's folder:`, command: planned.commandInFolder }]
@@ -61,10 +61,8 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
     kind: "plan",
     name: basis.model.name,
     verdict: {
-      ...designStatus(plan),
+      ...verdict,
       question: "Which is the cheapest design that meets the objectives?",
-      headline: verdict.join(" "),
-      detail: "",
       numbers: best ? numbersOf(best, plan) : [],
       assumptions,
     },

@@ -2,8 +2,9 @@
 
 import { boundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
+import { doubtsAt } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
-import { doubtsAt, type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.js";
+import { type ObjectiveAtCount, objectivesAt } from "../plan/single-pool.js";
 import { spreadNote } from "./chart-text.js";
 import type { AnyChart, ResponsePoint } from "./chart-types.js";
 import { estimateOf, limitOf } from "./estimate.js";

@@ -4,6 +4,7 @@ import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";
+import { openingNotes } from "../plan/opening.js";
 import type { PlanBlock } from "../plan/questions.js";
 import type { AnyChart } from "./chart-types.js";
 import { monthsFigures } from "./plan-months.js";
@@ -38,27 +39,13 @@ export interface PlanFigures {
 }
 
 export function planReport(plan: CapacityPlan): PlanReport {
-  const {
-    verdict,
-    warnings,
-    table,
-    confirmation,
-    checks,
-    reasons,
-    range,
-    budget = [],
-    context,
-    questions,
-    usage,
-    why,
-    drain,
-    ...heading
-  } = planAnswer(plan);
+  const answer = planAnswer(plan);
+  const { question, assumptions, table, checks, reasons, range, context, questions, usage, why, drain } =
+    answer;
   const { numbers, charts } = figuresOf(plan);
   const otherPools = plan.kind === "multiPool" && plan.report.byMonth?.otherResources;
-  const [headline = "", ...details] = verdict;
   const top = [
-    ...warnings.map((text): Note => ({ text, health: "degraded" })),
+    ...openingNotes(answer),
     ...(drain === undefined ? [] : [{ text: drain }]),
     ...(range ? [{ text: range.text, ...(range.health && { health: range.health }) }] : []),
     ...checks,
@@ -72,14 +59,14 @@ export function planReport(plan: CapacityPlan): PlanReport {
       ? [{ title: "Lower and higher growth", notes: [{ text: "", table: range.table }] }]
       : []),
     ...(why ? [{ title: why.title, notes: [{ text: "", table: why.table }] }] : []),
-    ...budget,
+    ...(answer.budget ?? []),
     { title: reasons.length > 0 ? "What limits the result" : "Notes", notes: [...reasons, ...context] },
     ...questions,
   ].filter(({ notes }) => notes.length > 0);
   return {
     kind: "plan",
     name: plan.report.name,
-    verdict: { ...heading, headline, detail: details.join(" "), numbers },
+    verdict: { ...answer.verdict, question, numbers, assumptions },
     text: [...top, ...blocks.flatMap(({ notes }) => notes)].flatMap(({ text }) => text || []),
     checks: top,
     risks: riskNotes(plan),

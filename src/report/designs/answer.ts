@@ -8,10 +8,13 @@ import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { Alternative } from "../../capacity/designs/trade-offs.js";
+import { judgeDesign } from "../../capacity/status.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import { addedLatencyText } from "../added-latency.js";
-import { conditionText, untriedWarnings } from "../plan/risks.js";
+import { type PlanOpening, planOpening } from "../plan/opening.js";
+import { conditionText } from "../plan/risks.js";
 import { omissionSentence } from "../summary/omissions.js";
-import { assumptionsOf, unsearchedTexts, warningsOf } from "./caveats.js";
+import { assumptionsOf, designReasonSentence, notesOf, unsearchedTexts } from "./caveats.js";
 import { changesFromToday, storeTexts } from "./changes.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "./improvement.js";
 import { designTable, shownDesigns, writeLatencyOf } from "./table.js";
@@ -28,10 +31,7 @@ import {
   objectiveText,
 } from "./words.js";
 
-export interface DesignAnswer {
-  readonly verdict: readonly string[];
-  /** What decides the verdict, or limits it. */
-  readonly warnings: readonly string[];
+export interface DesignAnswer extends PlanOpening {
   readonly table: TextTable;
   /** Why the designs in the table fail. Those that are cheaper than the answer come first. */
   readonly reasons: readonly { readonly text: string; readonly isCheaper: boolean }[];
@@ -48,13 +48,10 @@ export interface DesignAnswer {
 export function designAnswer(plan: DesignPlan): DesignAnswer {
   const { best, shown } = plan;
   const model = shown.find(({ assessment }) => assessment === best)?.model;
+  const notes = [...notesOf(plan), ...(best && plan.omission ? [omissionSentence(plan.omission)] : [])];
+  const sentences = best ? choiceTexts({ ...plan, best }) : conflictTexts(plan);
   return {
-    verdict: best ? [choiceText({ ...plan, best })] : conflictTexts(plan),
-    warnings: [
-      ...warningsOf(plan),
-      ...untriedWarnings(plan.placements),
-      ...(best && plan.omission ? [omissionSentence(plan.omission)] : []),
-    ],
+    ...openingOf(plan, sentences, notes),
     table: designTable(plan),
     reasons: reasonsOf(plan),
     tradeOffs: best && plan.tradeOffs.length > 0 ? tradeOffTable(best, plan) : undefined,
@@ -66,6 +63,16 @@ export function designAnswer(plan: DesignPlan): DesignAnswer {
   };
 }
 
+/** Its verdict is that of {@link designAnswer}. */
+export function chosenOpening(plan: ChosenDesign): PlanOpening {
+  return openingOf(plan, choiceTexts(plan), []);
+}
+
+function openingOf(plan: DesignPlan | ChosenDesign, sentences: string[], notes: string[]): PlanOpening {
+  const sentenceOf = (reason: Reason) => designReasonSentence(reason, plan);
+  return planOpening(judgeDesign(plan), plan, { sentences, notes, sentenceOf });
+}
+
 /** For example `meets every objective`. */
 export function claimText({ goal, basis, untested }: Omit<ChosenDesign, "best">): string {
   return goal.objectives.length > 0 && untested.length === 0
@@ -73,13 +80,18 @@ export function claimText({ goal, basis, untested }: Omit<ChosenDesign, "best">)
     : `survives ${selectorsText(goal.tested, basis.model.terms)}`;
 }
 
-export function choiceText(plan: ChosenDesign): string {
+function choiceTexts(plan: ChosenDesign): string[] {
   const { best } = plan;
   const price = `${moneyText(monthly(best), plan)} a month`;
   const condition = conditionText(plan.placements);
   if (condition !== undefined)
-    return `The chosen design ${claimText(plan)} ${condition}. It is ${designPhrase(best.design, plan)}: ${price}.`;
-  return `The cheapest of ${countText(plan.designs.length, "design")} that ${claimText(plan)} is ${designPhrase(best.design, plan)}: ${price}.`;
+    return [
+      `The chosen design ${claimText(plan)} ${condition}.`,
+      `It is ${designPhrase(best.design, plan)}: ${price}.`,
+    ];
+  return [
+    `The cheapest of ${countText(plan.designs.length, "design")} that ${claimText(plan)} is ${designPhrase(best.design, plan)}: ${price}.`,
+  ];
 }
 
 function conflictTexts(plan: DesignPlan): string[] {
@@ -94,7 +106,7 @@ function conflictTexts(plan: DesignPlan): string[] {
   const miss = metBy?.misses.find(({ kind }) => kind === "objective") ?? metBy?.misses[0];
   if (metBy !== undefined && miss !== undefined)
     return [
-      miss.kind === "objective" ? `The objectives conflict. ${none} meets them all.` : `${none} passes.`,
+      miss.kind === "objective" ? `${none} meets all objectives, because they conflict.` : `${none} passes.`,
       `The cheapest that meets ${objectives[0]} is ${designPhrase(metBy.design, plan)}, but ${missText(worstLike(miss, metBy.misses, goal.objectives), plan)}.`,
     ];
   if (objectives.length === 0) return [`${none} passes, and looser bounds would not change that.`];

@@ -1,4 +1,4 @@
-/** What limits the answer of `seatrial plan --layouts`: its warnings and its assumptions. */
+/** What limits the answer of `seatrial plan --layouts`: its reasons, its notes and its assumptions. */
 
 import { placeholderSentences } from "../../base/assumption.js";
 import { type ClassifiedFailure, selectorsText } from "../../base/failures/failure-selectors.js";
@@ -10,7 +10,7 @@ import { listText, nameText } from "../../base/words.js";
 import { isAmong, recoversHome } from "../../capacity/designs/goal.js";
 import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { fixedStores } from "../../capacity/designs/placed-steps.js";
-import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
+import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { Conflicting } from "../../capacity/designs/trade-offs.js";
 import { isIntact } from "../../capacity/designs/trial.js";
@@ -21,10 +21,9 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
 import { isOutage } from "../../outages/judgement/harms.js";
-import type { ReasonKind } from "../../outages/judgement/reasons.js";
+import type { Reason, ReasonKind } from "../../outages/judgement/reasons.js";
 import { isOnLatency } from "../../scenario/objectives.js";
 import { fullReference } from "../../scenario/scalars.js";
-import { planDoubtSentences } from "../summary/reason-text.js";
 import { storeTexts } from "./changes.js";
 import { stricterOf } from "./improvement.js";
 import {
@@ -42,15 +41,26 @@ import {
 /** {@link uncoveredTexts} states these doubts in more detail. */
 const UNCOVERED_KINDS: readonly ReasonKind[] = ["lastingOutage", "noQuorum", "dataLoss", "uncoveredOutage"];
 
-export function warningsOf(plan: DesignPlan): string[] {
-  const { basis, goal, best, untested } = plan;
+/** See `PlanWording.sentenceOf`. */
+export function designReasonSentence({ kind }: Reason, plan: DesignPlan | ChosenDesign): string | undefined {
+  if (kind === "infeasible" || kind === "refuted") return "";
+  if (kind === "unappliedObjectives") {
+    const objectives = plan.untested.map((one) => objectiveText(one, plan));
+    return `Not tested, because --survive names other failures: ${objectives.join("; ")}.`;
+  }
+  return plan.best && UNCOVERED_KINDS.includes(kind) ? uncoveredTexts(plan.best, plan)[0] : undefined;
+}
+
+/** None of them changes the label. */
+export function notesOf(plan: DesignPlan): string[] {
+  const { basis, goal, best, doubts } = plan;
   const { times } = basis;
   const missing = (["restoreEtcd", "promote"] as const).filter(
     (step) =>
       times[step] === undefined &&
       (step === "promote" ? basis.stores.length + fixedStores(basis).length > 0 : basis.hasEtcd),
   );
-  const uncovered = best ? uncoveredTexts(best, plan) : [];
+  const isUncoveredStated = doubts.some(({ kind }) => UNCOVERED_KINDS.includes(kind));
   const needsPeople = goal.places.some(({ needsRecovery }) => needsRecovery);
   return [
     ...placeholderSentences(basis.assumptions),
@@ -59,7 +69,6 @@ export function warningsOf(plan: DesignPlan): string[] {
     ...placedTexts(plan),
     basis.model.providerOutage !== undefined && "The provider fails in every design as providerOutage says.",
     ...capacityTexts(plan),
-    ...planDoubtSentences(plan.doubts, ({ kind }) => uncovered.length > 0 && UNCOVERED_KINDS.includes(kind)),
     needsPeople &&
       times.decide === undefined &&
       "Only automatic recovery counts, because the scenario has no times for people. Add plan.layouts.times to try runbooks too.",
@@ -67,10 +76,7 @@ export function warningsOf(plan: DesignPlan): string[] {
       times.decide !== undefined &&
       missing.length > 0 &&
       `The runbooks lack steps, because plan.layouts.times has no ${listText(missing)}.`,
-    ...(best ? [...uncovered, ...unevenTexts(best)] : []),
-    ...untested.map(
-      (one) => `Not tested, because --survive names other failures: ${objectiveText(one, plan)}.`,
-    ),
+    ...(best ? [...(isUncoveredStated ? [] : uncoveredTexts(best, plan)), ...unevenTexts(best)] : []),
     !best &&
       unmodelledStores(plan).length > 0 &&
       `No design copies or restores ${listText(unmodelledStores(plan))}, which no rule in applications describes.`,
@@ -194,7 +200,7 @@ function unevenTexts({ design, trials }: RatedDesign): string[] {
 }
 
 /** The harm that the chosen design suffers without missing an objective. */
-function uncoveredTexts({ trials }: RatedDesign, plan: DesignPlan): string[] {
+function uncoveredTexts({ trials }: RatedDesign, plan: Pick<DesignPlan, "goal">): string[] {
   const harms = trials.map((trial) => {
     const { failure, judged, caches, outcome } = trial;
     const outages = (judged.harms ?? []).filter(isOutage).filter(({ of }) => !caches.includes(of));
@@ -231,11 +237,13 @@ function uncoveredTexts({ trials }: RatedDesign, plan: DesignPlan): string[] {
   });
   const [worst] = harms.sort((a, b) => b.weight - a.weight);
   return worst?.weight
-    ? [`Under ${worst.failure}, ${worst.texts.join(", and ")}. No objective covers that.`]
+    ? [
+        `Under ${worst.failure}, ${worst.texts.join(", and ")}; no objective covers that, so add one if it matters.`,
+      ]
     : [];
 }
 
-function isBounded(store: string, failure: ClassifiedFailure, { goal }: DesignPlan): boolean {
+function isBounded(store: string, failure: ClassifiedFailure, { goal }: Pick<DesignPlan, "goal">): boolean {
   return goal.objectives.some(
     ({ metric, of, under }) =>
       DATA_METRICS.includes(metric) && namePattern(of).test(store) && isAmong(under, failure),

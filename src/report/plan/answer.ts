@@ -1,25 +1,26 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
-import type { Label } from "../../assessment/label.js";
 import type { TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import { planDoubts, planStatus } from "../../capacity/status.js";
+import { judgePlan } from "../../capacity/status.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import type { Note, VerdictData } from "../data/report.js";
 import { omissionSentence } from "../summary/omissions.js";
-import { planDoubtSentences } from "../summary/reason-text.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";
 import { drainSavingText } from "./drain-saving.js";
 import { assumptionsOf } from "./growth.js";
 import { monthsAnswer } from "./months-answer.js";
 import { claimText, todayAnswer } from "./multi-pool.js";
+import { type PlanOpening, type PlanWording, planOpening } from "./opening.js";
 import { goalText, plannedNote } from "./planned.js";
 import { type PlanBlock, questionBlocks } from "./questions.js";
+import { planReasonSentence } from "./reason-text.js";
 import { poolNames, unitOf } from "./resources.js";
-import { conditionText, untriedWarnings } from "./risks.js";
+import { conditionText } from "./risks.js";
 import { singlePoolAnswer } from "./single-pool.js";
-import { usageTable, usageWarnings } from "./usage.js";
+import { usageCondition, usageNotes, usageTable } from "./usage.js";
 
 export interface PlanTable extends TextTable {
   readonly title: string;
@@ -27,11 +28,7 @@ export interface PlanTable extends TextTable {
 }
 
 /** The part of an answer that depends on the search. */
-export interface SearchAnswer {
-  /** At most two sentences, and a third if the plan needs a fix. */
-  readonly verdict: readonly string[];
-  /** What the user must act on, or may doubt. */
-  readonly warnings: readonly string[];
+export interface SearchAnswer extends Pick<PlanWording, "sentences" | "notes"> {
   readonly table: PlanTable | undefined;
   /** What the simulation showed. It is undefined unless the recommended nodes passed it. */
   readonly confirmation: string | undefined;
@@ -45,7 +42,10 @@ export interface SearchAnswer {
   readonly context: readonly Note[];
 }
 
-export interface PlanAnswer extends SearchAnswer, Label, Pick<VerdictData, "question" | "assumptions"> {
+export interface PlanAnswer
+  extends Omit<SearchAnswer, "sentences">,
+    PlanOpening,
+    Pick<VerdictData, "question" | "assumptions"> {
   /** Whether the plan was confirmed, and the command that tests it. */
   readonly checks: readonly Note[];
   readonly questions: readonly PlanBlock[];
@@ -58,8 +58,8 @@ export interface PlanAnswer extends SearchAnswer, Label, Pick<VerdictData, "ques
 const NOT_SIMULATED = "This result is based on placement only; no objective was checked by simulation.";
 
 export function planAnswer(plan: CapacityPlan): PlanAnswer {
-  const answer = withCondition(searchAnswer(plan), plan);
-  const { confirmation } = answer;
+  const { sentences, notes, ...answer } = searchAnswer(plan);
+  const confirmation = refutationOf(plan) ?? answer.confirmation;
   const setAside = (plan.kind === "multiPool" && (plan.report.byMonth ?? plan.report).setAside) || [];
   const isConfirmed = confirmation !== undefined && conditionText(plan.placements) === undefined;
   const exception =
@@ -67,16 +67,24 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
       ? ` That leaves out the missed ${setAside.length === 1 ? "objective" : "objectives"}.`
       : "";
   const unchallenged = plan.omission && plan.isFeasible ? ` ${omissionSentence(plan.omission)}` : "";
+  // With --no-simulate, that is a reason.
+  const checked = confirmation ?? (plan.omission?.kind === "unsimulated" ? "" : NOT_SIMULATED);
   const check: Note = {
-    text: (confirmation ?? NOT_SIMULATED) + exception + unchallenged + headroomText(plan),
+    text: (checked + exception + unchallenged + headroomText(plan)).trimStart(),
     health: isConfirmed && exception + unchallenged === "" ? "ok" : "degraded",
   };
   const isOfPools = plan.kind === "multiPool";
+  const omission = isOfPools && plan.report.stopped ? ({ kind: "stopped" } as const) : plan.omission;
+  const wording = {
+    sentences,
+    conditions: conditionsOf(plan),
+    notes,
+    sentenceOf: (reason: Reason) => planReasonSentence(reason, plan),
+  };
   return {
     ...answer,
-    ...planStatus(plan, { isConfirmed: confirmation !== undefined, hasCaveats: answer.warnings.length > 0 }),
-    // The terminal always has space for two warnings.
-    warnings: answer.warnings.toSpliced(1, 0, ...doubtWarnings(plan), ...untriedWarnings(plan.placements)),
+    ...planOpening(judgePlan(plan), { ...plan, omission }, wording),
+    confirmation,
     question: isOfPools
       ? `Which nodes ${claimText(plan.report, 2, plan.terms)}?`
       : `How many nodes does ${plan.report.pool} need to ${goalText(plan)}?`,
@@ -89,20 +97,23 @@ export function planAnswer(plan: CapacityPlan): PlanAnswer {
   };
 }
 
+function conditionsOf(plan: CapacityPlan): string[] {
+  if (plan.kind === "singlePool" || !(plan.isFeasible || plan.planned)) return [];
+  const { usage, decidingAssumptions = [] } = plan.report;
+  const all = [...(usage ? [usageCondition(usage)] : []), ...decidingAssumptions];
+  return all.map((text) => `The plan holds only if ${text}.`);
+}
+
 /** A plan is not confirmed if a new cluster can miss what it promises. */
-function withCondition(answer: SearchAnswer, { kind, placements }: CapacityPlan): SearchAnswer {
-  const condition = conditionText(placements);
-  if (condition === undefined) return answer;
+function refutationOf({ placements }: CapacityPlan): string | undefined {
   const asToday =
     placements?.inNewCluster === "missedAsToday"
       ? " Today's nodes have the same weakness, and more nodes do not help."
       : "";
-  return {
-    ...answer,
-    // The first sentence for one pool has the condition already.
-    verdict: kind === "singlePool" ? answer.verdict : [...answer.verdict, `The plan holds ${condition}.`],
-    confirmation: `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`,
-  };
+  return (
+    conditionText(placements) &&
+    `Not confirmed: the simulation failed on a placement that a new cluster can get.${asToday}`
+  );
 }
 
 /** For example ` Headroom after the loss of zone a: 4 of 40 cores (10 %).` */
@@ -131,16 +142,5 @@ function searchAnswer(plan: CapacityPlan): SearchAnswer {
     ? monthsAnswer(report, report.byMonth, terms)
     : todayAnswer(report, terms, conditionText(plan.placements) !== undefined);
   if (report.usage === undefined) return answer;
-  return {
-    ...answer,
-    warnings: [...usageWarnings(report, report.usage, plan.isFeasible), ...answer.warnings],
-  };
-}
-
-/** The outages that today's nodes have too are among the warnings already. */
-function doubtWarnings(plan: CapacityPlan): string[] {
-  const { outagesAsToday = [] } = plan.kind === "multiPool" ? (plan.report.byMonth ?? plan.report) : {};
-  return planDoubtSentences(plan.isFeasible || plan.planned ? planDoubts(plan) : [], ({ of }) =>
-    outagesAsToday.some((one) => one.of === of),
-  );
+  return { ...answer, notes: [...usageNotes(report, report.usage, plan.isFeasible), ...answer.notes] };
 }

@@ -5,7 +5,7 @@
 
 import { counted } from "../../base/text-table.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
-import { type PricedPools, workersIn } from "../../capacity/pools.js";
+import { type PricedPools, unpricedGroups, workersIn } from "../../capacity/pools.js";
 import { costOf, pointOf } from "../../capacity/search/space.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { Counts } from "../../placement/pools/counts.js";
@@ -46,11 +46,10 @@ export function moneyOf({ pools, currency }: Omit<PricedPools, "now">): Money {
     const figure = shown(cost) - shown(base);
     return isPriced ? format(figure) + (isMonthly ? " a month" : "") : counted(figure, "node");
   };
-  const unpriced = isPriced ? sized.filter(({ priced }) => priced === "none").map(({ group }) => group) : [];
   return {
     isPriced,
     isMonthly,
-    unpriced: [...new Set(unpriced)],
+    unpriced: unpricedGroups(pools),
     prefix,
     shown,
     format,

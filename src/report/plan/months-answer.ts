@@ -8,10 +8,10 @@ import { workersIn } from "../../capacity/pools.js";
 import type { SearchAnswer } from "./answer.js";
 import { commitmentLines, costLines, gapLines, savingLines } from "./budget.js";
 import { type Money, moneyOf } from "./money.js";
+import { monthNotes } from "./month-notes.js";
 import { changeTable, orderTable } from "./month-tables.js";
-import { monthWarnings } from "./month-warnings.js";
 import { firstDayText, limitText, monthName, periodText, totalOf } from "./months.js";
-import { claimText, nodesText, unconfirmedDrainText, warningLines } from "./multi-pool.js";
+import { claimText, nodesText, unconfirmedDrainText } from "./multi-pool.js";
 import { purchasesOf } from "./purchases.js";
 import { rangeNote } from "./range.js";
 import { inTerms, shortfallText, type Terms } from "./words.js";
@@ -38,8 +38,8 @@ export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: 
   const isBuying = purchasesOf(plan).nodes > 0;
   const isRenting = rentedCounts(report, plan).some((count) => count > 0);
   return {
-    verdict: [headline, next],
-    warnings: [...monthWarnings(report, plan, terms), ...warningLines(report, terms)],
+    sentences: [headline, next],
+    notes: monthNotes(report, plan, terms),
     table: isBuying ? orderTable(report, plan, money, terms) : changes,
     confirmation:
       simulated.length === 0
@@ -89,9 +89,8 @@ function headlines(report: MultiPoolReport, plan: MonthlyPlan, money: Money, ter
   const verb = (word: string): string =>
     plan.obstacle === undefined ? word : `Before that, ${word.toLowerCase()}`;
   const rented = rentedCounts(report, plan);
-  const renting = rented.some((count) => count > 0)
-    ? `, and rent ${boundsText(rented).replace(/^0 to/, "up to")}`
-    : "";
+  const most = Math.max(...rented);
+  const renting = most > 0 ? `, and rent ${rented.includes(0) ? `up to ${most}` : boundsText(rented)}` : "";
   const { nodes, cost, first } = purchasesOf(plan);
   if (first !== undefined) {
     const price = cost === undefined ? "" : ` for ${money.whole(cost)}`;

@@ -1,8 +1,5 @@
 /** Puts the result of `seatrial plan` for several node pools into words, for the terminal and the report. */
 
-import { selectorsText } from "../../base/failures/failure-selectors.js";
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText } from "../../base/metrics/metric-text.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -11,17 +8,12 @@ import { capitalised, listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
-import type { SetAside } from "../../capacity/set-aside.js";
 import type { Proof } from "../../capacity/verifier.js";
-import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { constraintsOf } from "../../remedies/constraints.js";
-import { objectiveSubject } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";
 import { riskClause } from "../risk-text.js";
-import { lowerCased } from "../summary/spread.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
-import { autoscalerWarnings } from "./autoscalers.js";
 import { growthText, lastingText } from "./growth.js";
 import { costSentence, costToday, type Money, moneyOf } from "./money.js";
 import { gapText, inTerms, lossesText, percent, shortfallText, type Terms } from "./words.js";
@@ -36,8 +28,8 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: bo
     const { verdict, advice = [] } = noAnswer(report, terms);
     const reasons = [...advice.map((text) => ({ text })), ...failed];
     return {
-      verdict,
-      warnings: [],
+      sentences: verdict,
+      notes: [],
       table: undefined,
       confirmation: undefined,
       reasons,
@@ -46,8 +38,8 @@ export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: bo
   }
   const context = [...alternativeLines(report, money, terms), ...certaintyLines(report, money)];
   return {
-    verdict: verdictOf(report, counts, terms),
-    warnings: [...warningLines(report, terms), ...plannedGrowthLines(report)],
+    sentences: verdictOf(report, counts, terms),
+    notes: plannedGrowthLines(report),
     table: poolTable(report, counts, money),
     confirmation: report.simulated ? confirmationOf(report) : undefined,
     reasons: oneLessNotes(report, terms),
@@ -88,10 +80,10 @@ function verdictOf(report: MultiPoolReport, counts: Counts, terms: Terms): strin
   const claim = `${nodesText(report, counts, terms)} ${claimText(report, workersIn(pools, counts), terms)}${except}.`;
   const sentence = capitalised([...conditions, claim].join(", "));
   if (growth === undefined) return [sentence, costSentence(report, counts)];
-  const lasting = growth.isShortNow
-    ? "The current nodes have no room for growth: they are not enough today."
-    : `With ${growthText(growth.projection)}, the current nodes last ${lastingText(growth)}.`;
-  return [lasting, sentence];
+  // The label is about the planned nodes, so it must not stand beside a shortage of today's.
+  if (growth.isShortNow)
+    return [sentence, "The current nodes have no room for growth: they are not enough today."];
+  return [`With ${growthText(growth.projection)}, the current nodes last ${lastingText(growth)}.`, sentence];
 }
 
 /** For example `survive the loss of any zone`. `subjects` decides the form of the verb. */
@@ -100,38 +92,6 @@ export function claimText({ survive, drained = 0 }: MultiPoolReport, subjects: n
   const claim =
     survive.length === 0 ? `run${s} all pods` : `survive${s} the loss of ${lossesText(survive, terms)}`;
   return drained === 0 ? claim : `${claim} with ${counted(drained, "node")} drained`;
-}
-
-/** The warnings that a plan for today and a plan by month have in common. */
-export function warningLines(report: MultiPoolReport, terms: Terms): string[] {
-  const { uncounted = [], blockedDrains: [blocked, ...others] = [] } = report;
-  const { setAside = [], outagesAsToday = [] } = report.byMonth ?? report;
-  const outages = [...groupedBy(outagesAsToday, ({ lost }) => lost)].map(
-    ([lost, own]) =>
-      `As on today's nodes, ${outagesText(own)}${lost === undefined ? "" : ` when ${lossText(lost, terms)} fails`}.`,
-  );
-  const more = others.length === 0 ? "" : ` (plan.json lists ${others.length} more)`;
-  return [
-    uncounted.length > 0 && `The plan may be too small, because it counts ${uncounted.join("; and ")}.`,
-    ...(report.decidingAssumptions ?? []).map((text) => `The plan holds only if ${text}.`),
-    ...autoscalerWarnings(report),
-    ...outages,
-    setAside.length > 0 &&
-      `The plan misses ${setAsideText(setAside, terms)}. Today's nodes and twice the nodes miss it too; a run of planned.yaml shows what happens.`,
-    blocked !== undefined &&
-      `However, kubectl drain would never finish on some nodes, whatever their number: ${blocked}${more}.`,
-  ].filter((line) => line !== false);
-}
-
-/** For example `the objective for RTO of shop/web (at most 2m under any zone)`. */
-function setAsideText(setAside: readonly SetAside[], terms: Terms): string {
-  const texts = setAside.flatMap(({ objective, missedBy }) => {
-    const { metric, under } = objective;
-    const bound = boundText(objective, METRICS.Scenario.find(metric)?.unit ?? "");
-    const when = under === undefined ? "" : ` under ${selectorsText(under, terms)}`;
-    return missedBy.map((of) => `${lowerCased(objectiveSubject({ metric, of }))} (${bound}${when})`);
-  });
-  return `the objective for ${listText(texts, 2)}`;
 }
 
 /** Pools are often limited in the same way, so each cause is given once, from a simulation if there is one. */

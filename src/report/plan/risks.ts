@@ -3,7 +3,6 @@
 import { listText, nameText } from "../../base/words.js";
 import { decidingMisses, type PlanRisks } from "../../capacity/risks.js";
 import { reportedFindings } from "../../outages/risks.js";
-import { reasonSentence } from "../summary/reason-text.js";
 
 /** For example `only on some placements of shop/web`. It is undefined unless a new cluster can miss what the plan promises. */
 export function conditionText(placements: PlanRisks | undefined): string | undefined {
@@ -11,12 +10,6 @@ export function conditionText(placements: PlanRisks | undefined): string | undef
   const deciding = placements.risks.filter((risk) => decidingMisses(risk).length > 0);
   const names = listText([...new Set(deciding.map(({ of }) => nameText(of) || "the pods"))]);
   return `only on some placements of ${names}`;
-}
-
-export function untriedWarnings(placements: PlanRisks | undefined): string[] {
-  return (placements?.untried ?? [])
-    .slice(0, 1)
-    .map(({ of }) => reasonSentence({ kind: "untriedPlacement", of }));
 }
 
 /** The key `placements` of plan.json. */

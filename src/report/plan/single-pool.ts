@@ -5,7 +5,7 @@ import { boundText, preciseValueText, valueNearBoundText } from "../../base/metr
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { capitalised } from "../../base/words.js";
-import { rowOf, type Undecided } from "../../capacity/certainty.js";
+import { doubtsAt, rowOf, undecidedFor } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
@@ -45,8 +45,8 @@ export function singlePoolAnswer(plan: SinglePoolPlan): SearchAnswer {
       "? inconclusive: the 95 % confidence interval of the mean contains the target",
   ];
   return {
-    verdict: [headlineOf(plan), ...(enough ? [costSentence(plan.priced, { [pool]: enough.count })] : [])],
-    warnings: [
+    sentences: [headlineOf(plan), ...(enough ? [costSentence(plan.priced, { [pool]: enough.count })] : [])],
+    notes: [
       ...(missed?.unplaced
         ? [
             `The runs with ${counted(missed.count, "node")} passed, but in another order of the pods, ${shortfallText(missed.unplaced, plan.terms)}.`,
@@ -96,36 +96,6 @@ export function objectivesAt({ results }: SinglePoolPlan, evaluation: CountEvalu
     const open = group.filter((one) => undecidedFor(evaluation, one) !== undefined);
     return { verdict, row, isUndecided: verdict.met ? open.length > 0 : open.includes(verdict) };
   });
-}
-
-/**
- * Returns the objectives whose result more runs could reverse, as far as that would reverse the result of the count.
- * A count that clearly misses one objective is too small, whatever the others do.
- */
-export function doubtsAt(
-  { results }: SinglePoolPlan,
-  evaluation: CountEvaluation,
-): { verdict: Verdict; undecided: Undecided }[] {
-  const deciding = (results.get(evaluation.count)?.verdicts ?? []).filter(
-    ({ met }) => met === evaluation.met,
-  );
-  const open = deciding.flatMap((verdict) => {
-    const undecided = undecidedFor(evaluation, verdict);
-    return undecided === undefined ? [] : { verdict, undecided };
-  });
-  return evaluation.met || open.length === deciding.length ? open : [];
-}
-
-function undecidedFor(
-  { undecided = [] }: CountEvaluation,
-  { objective, of, failure }: Verdict,
-): Undecided | undefined {
-  const bound = objective.atLeast ?? objective.atMost;
-  if (objective.runsFraction !== undefined) return undefined;
-  return undecided.find(
-    (one) =>
-      one.metric === objective.metric && one.of === of && one.bound === bound && one.failure === failure,
-  );
 }
 
 function headlineOf(plan: SinglePoolPlan): string {
@@ -211,16 +181,20 @@ function underText({ failure }: Verdict): string {
   return failure === undefined ? "" : ` under ${failure}`;
 }
 
+export function decidingAdvice(plan: SinglePoolPlan, evaluation: CountEvaluation): string {
+  const needed = Math.max(...doubtsAt(plan, evaluation).map(({ undecided }) => undecided.replications));
+  return `To decide it, use --replications ${needed} or --until 5%.`;
+}
+
+/** The verdict has the advice for a count that is met. */
 function doubtLines(plan: SinglePoolPlan, evaluation: CountEvaluation): string[] {
   const summary = plan.results.get(evaluation.count)?.summary ?? [];
-  const doubts = doubtsAt(plan, evaluation).sort(
-    (a, b) => b.undecided.replications - a.undecided.replications,
-  );
-  return doubts.map(({ verdict, undecided: { metric, of, bound, replications } }, index) => {
+  const doubts = doubtsAt(plan, evaluation);
+  return doubts.map(({ verdict, undecided: { metric, of, bound } }, index) => {
     const { unit } = verdict;
     const { interval } = estimateOf(rowOf(verdict, summary));
     const range = interval?.map((end) => valueNearBoundText(end, bound, unit)).join(" to ");
-    const advice = index > 0 ? "" : ` To decide it, use --replications ${replications} or --until 5%.`;
+    const advice = index > 0 || evaluation.met ? "" : ` ${decidingAdvice(plan, evaluation)}`;
     return `Inconclusive for ${counted(evaluation.count, "node")}: the 95 % confidence interval of ${lowerCased(objectiveSubject({ metric, of }))}${underText(verdict)} (${range}) contains the target ${preciseValueText(bound, unit)}.${advice}`;
   });
 }

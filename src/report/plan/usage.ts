@@ -23,11 +23,15 @@ import { percent } from "./words.js";
 /** Spikes are mentioned if they make up this fraction of all measured use. */
 const SPIKES_MIN = 0.05;
 
-export function usageWarnings(report: MultiPoolReport, usage: UsageReport, isFeasible: boolean): string[] {
-  const { workloads, percentile } = usage;
+export function usageCondition({ workloads }: UsageReport): string {
   const above = workloads.filter(isAboveRequest).map(({ workload }) => workload);
   const higher =
     above.length === 0 ? "" : `, which is above the request for ${listText(above.toReversed(), 1)}`;
+  return `the requests are set to the measured use${higher}`;
+}
+
+export function usageNotes(report: MultiPoolReport, usage: UsageReport, isFeasible: boolean): string[] {
+  const { workloads, percentile } = usage;
   const needed = samplesNeeded(percentile ?? 100);
   const few = workloads.flatMap(({ workload, cpu }) => (cpu && cpu.samples < needed ? workload : []));
   const held = workloads.flatMap((one) =>
@@ -38,8 +42,7 @@ export function usageWarnings(report: MultiPoolReport, usage: UsageReport, isFea
     }),
   );
   return [
-    isFeasible &&
-      `The plan holds only if the requests are set to the measured use${higher}. ${savingText(report)}`,
+    isFeasible && savingText(report),
     held.length > 0 &&
       `The plan requests more than the use where the HPA would otherwise add pods: ${listText(held, 2)}.`,
     few.length > 0 &&
@@ -81,7 +84,7 @@ export function usageTable({ workloads, percentile, unmeasured }: UsageReport): 
 }
 
 /** Compares the plan with the one that today's requests need. For months, the nodes are those of the largest month. */
-function savingText(report: MultiPoolReport): string {
+function savingText(report: MultiPoolReport): string | false {
   const { pools, plan, byMonth, byRequests, monthsByRequests } = report;
   const money = moneyOf(report);
   const overMonths = (of: MonthlyPlan) => ({
@@ -96,7 +99,7 @@ function savingText(report: MultiPoolReport): string {
       ? overMonths(monthsByRequests)
       : byRequests && { nodes: byRequests.nodes, figure: money.shown(byRequests.cost) };
   if (other === undefined)
-    return report.stopped ? "" : "For today's requests, no nodes were found that are enough.";
+    return !report.stopped && "For today's requests, no nodes were found that are enough.";
   const [nodes, saved] = [other.nodes - own.nodes, other.figure - own.figure];
   const period = byMonth ? ` in ${counted(byMonth.length, "month")}` : money.isMonthly ? " a month" : "";
   const need = `By placement, today's requests take ${byMonth ? "up to " : ""}${counted(other.nodes, "node")}`;

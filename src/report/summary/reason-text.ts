@@ -7,7 +7,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
 import { harmText } from "../../outages/judgement/harm-text.js";
 import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
-import { REASONS, type Reason, type ReasonKind, ranked } from "../../outages/judgement/reasons.js";
+import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../outages/judgement/reasons.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
@@ -45,15 +45,6 @@ export function isOfAny({ candidate }: Reason, candidates: readonly string[]): b
   return candidate === undefined || candidates.includes(candidate);
 }
 
-/** For a plan: each simplification, and the first other doubt for which it has no sentence of its own. */
-export function planDoubtSentences(
-  doubts: readonly Reason[],
-  isStated: (doubt: Reason) => boolean,
-): string[] {
-  const other = doubts.filter((one) => one.kind !== "simplification" && !isStated(one)).slice(0, 1);
-  return ranked([...simplificationsAmong(doubts), ...other]).map(reasonSentence);
-}
-
 const STORE_SETTINGS_MAX = 3;
 
 /** Returns the first reason of each simplification. The settings of stores are unrelated, so several are named. */
@@ -72,6 +63,7 @@ export function reasonSentence(reason: Reason): string {
 }
 
 function clauseOf(reason: Reason): string {
+  if (isOfPlan(reason)) return "The plan is not confirmed";
   const [name, when] = [nameText(reason.of), whenText(reason)];
   const objective =
     "metric" in reason ? `The ${METRIC_NAMES[reason.metric] ?? reason.metric} objective of ${name}` : "";

@@ -122,7 +122,7 @@ function linesIn(
   const others = main.filter((group) => !tables.includes(group));
   const shown = explained === undefined ? main : [...tables, ...mostTelling(others, explained)];
   return joinedSections([
-    verdictLines(whole, layout),
+    openingLines(whole, layout),
     listLines(`${LOST_TITLE}:`, shortened(lostTexts(lost), gapsMaxOf(layout)), width, "bad"),
     listLines(`${NEWLY_ACCEPTED_TITLE}:`, acceptedTexts(review, "new"), width, "warning"),
     main.flatMap((group, index) => {
@@ -157,7 +157,7 @@ function gapsMaxOf({ max, explained }: Layout): number {
 export function previewLines(review: CheckReview, columns: number, height: number): Line[] {
   const width = proseWidth(columns);
   const findings = groupFindings(review, false).main.flat();
-  const lines = [...verdictLines(review, { width, max: LIST_MAX }), ""];
+  const lines = [...openingLines(review, { width, max: LIST_MAX }), ""];
   for (const [index, finding] of findings.entries()) {
     const own = [
       ...titleLines(finding, width),
@@ -175,7 +175,7 @@ function detailsHint(hasFindings: boolean, isShortened: boolean): string[] {
   return isShortened ? ["Add --details to print everything that was not checked."] : [];
 }
 
-function verdictLines(review: CheckReview, { width, max }: Pick<Layout, "width" | "max">): Line[] {
+function openingLines(review: CheckReview, { width, max }: Pick<Layout, "width" | "max">): Line[] {
   const { status, label, headline } = checkVerdict(review);
   const badge = { text: `${label}  `, style: STATUS_STYLES[status] };
   return [

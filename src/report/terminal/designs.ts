@@ -4,21 +4,19 @@ import { fittedTableLines, type TextTable, tableLines } from "../../base/text-ta
 import { countText } from "../../base/words.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import { isRefuted } from "../../capacity/status.js";
-import { choiceText, designAnswer } from "../designs/answer.js";
+import { chosenOpening, designAnswer } from "../designs/answer.js";
 import { designTable } from "../designs/table.js";
 import { REPORT_FILE } from "../report-file-name.js";
-import { assumptionLines, paragraphLines, riskSection } from "./plan.js";
+import { assumptionLines, noteSection, openingSections, paragraphLines, WIDTH } from "./plan.js";
 import { fittedLines, growing, type Section, whole } from "./screen.js";
-import { type Line, styledLines } from "./styles.js";
+import type { Line } from "./styles.js";
+import { verdictLines } from "./summary.js";
 import { wrapped } from "./wrap.js";
-
-const WIDTH = 80;
 
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
   table: 2.5,
   unhelpfulFixes: 2.7,
-  warnings: [0, 0, 1, 1, 2, 2],
   reasons: [0, 2, 4, 4, 4, 7, 7, 7],
   alternatives: [1, 6, 8],
   changes: [0.5, 0.5, 0.5, 0.5, 0.5, 1, 1, 2],
@@ -26,15 +24,8 @@ const RANKS = {
 };
 
 export function designLines(plan: DesignPlan, program?: string): Line[] {
-  const { verdict, warnings, table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } =
-    designAnswer(plan);
-  const sentences = (ranks: readonly number[], all: readonly string[]): Section =>
-    growing(ranks, all.length, false, (count) =>
-      paragraphLines(
-        all.slice(0, count).map((text) => ({ text })),
-        program,
-      ),
-    );
+  const answer = designAnswer(plan);
+  const { table, reasons, tradeOffs, alternatives, fixes, changes, method, assumptions } = answer;
   const changeLines = (count: number): string[] => [
     `Changes from today${count < changes.length ? ` (${changes.length - count} more in the report)` : ""}:`,
     ...changes.slice(0, count).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  ")),
@@ -48,20 +39,13 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
   }));
   const isTooWide = tableLines(table).some(({ length }) => length > WIDTH);
   return fittedLines([
-    [whole(0, verdictLines(verdict))],
-    [sentences(RANKS.warnings, warnings)],
-    [riskSection(plan, program)],
+    ...openingSections(answer, plan, program).map((section) => [section]),
     [tableSection(isTooWide ? designTable(plan, true) : table)],
-    [
-      sentences(
-        RANKS.reasons,
-        reasons.map(({ text }) => text),
-      ),
-    ],
+    [noteSection(RANKS.reasons, reasons)],
     [
       whole(0, tradeOffs ? fittedTableLines(tradeOffs, WIDTH) : []),
       whole(plan.improved ? 0 : RANKS.unhelpfulFixes, paragraphLines(fixNotes, program)),
-      sentences(RANKS.alternatives, alternatives),
+      noteSection(RANKS.alternatives, alternatives),
     ],
     [growing(RANKS.changes, changes.length, false, changeLines)],
     [growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count))],
@@ -74,14 +58,7 @@ export function designLines(plan: DesignPlan, program?: string): Line[] {
 
 /** The lines with which {@link designLines} begins. */
 export function chosenLines(chosen: ChosenDesign): Line[] {
-  return verdictLines([choiceText(chosen)]);
-}
-
-function verdictLines(verdict: readonly string[]): Line[] {
-  return styledLines(
-    verdict.flatMap((text) => wrapped(text, WIDTH)),
-    "bold",
-  );
+  return verdictLines(chosenOpening(chosen).verdict, WIDTH);
 }
 
 /** The rows that can be left out return from the cheapest, as far as there is space. */

@@ -10,21 +10,24 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { PlanRange } from "../../scenario/compile/compile.js";
 import type { Note } from "../data/report.js";
 import { type PlanAnswer, type PlanTable, planAnswer } from "../plan/answer.js";
+import type { PlanOpening } from "../plan/opening.js";
 import { gapText } from "../plan/words.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { riskGroups } from "../risk-text.js";
 import { riskLines } from "./risks.js";
 import { fittedLines, growing, type Paragraph, SCREEN_LINES, type Section, whole } from "./screen.js";
-import { joinedSections, type Line, styledLines } from "./styles.js";
+import { joinedSections, type Line } from "./styles.js";
+import { verdictLines } from "./summary.js";
 import { versionLine } from "./version.js";
 import { commandLines, headedBlocks, wrapped } from "./wrap.js";
 
-const WIDTH = 80;
+export const WIDTH = 80;
 const PARAGRAPH_LINES_MAX = 3;
 
 /** The ranks of the successive items of each section. The report has what does not fit. */
 const RANKS = {
-  warnings: [0, 0, 1, 1, 2, 2, 3, 3],
+  remarks: [0, 0, 0, 1, 1, 2, 2],
+  notes: [0, 0.5, 1, 1, 2, 2, 3, 3],
   risks: [0, 2],
   why: [0, 1, 1],
   whyBesideUsage: [2, 3, 3],
@@ -62,41 +65,47 @@ export function rangeLines(plan: CapacityPlan, program?: string): Line[] {
 }
 
 function paragraphsOf(answer: PlanAnswer, plan: CapacityPlan, program: string | undefined): Paragraph[] {
-  const { verdict, warnings, table, checks, reasons, usage, why, ...rest } = answer;
-  const { budget, context, questions, assumptions } = rest;
-  const notes = (ranks: readonly number[], all: readonly Note[]): Section =>
-    growing(ranks, all.length, false, (count) => paragraphLines(all.slice(0, count), program));
+  const { table, checks, reasons, usage, why, drain, budget, context, questions, assumptions } = answer;
   const sections = [
-    whole(
-      0,
-      verdict.flatMap((text, index) =>
-        index === 0 ? styledLines(wrapped(text, WIDTH), "bold") : wrapped(text, WIDTH),
-      ),
-    ),
-    notes(
-      // The warnings about measured use come first, and must not displace the others.
-      usage === undefined ? RANKS.warnings : [0, 0, ...RANKS.warnings],
-      warnings.map((text) => ({ text })),
-    ),
-    riskSection(plan, program),
+    ...openingSections(answer, plan, program),
     table === undefined ? [] : tableSection(table),
     usage === undefined ? [] : tableSection(usage),
-    notes(
-      usage === undefined ? RANKS.why : RANKS.whyBesideUsage,
-      why?.sentences.map((text) => ({ text })) ?? [],
-    ),
-    notes(RANKS.drain, answer.drain === undefined ? [] : [{ text: answer.drain }]),
+    noteSection(usage === undefined ? RANKS.why : RANKS.whyBesideUsage, why?.sentences ?? []),
+    noteSection(RANKS.drain, drain === undefined ? [] : [drain]),
     whole(0, paragraphLines(checks, program)),
-    notes(RANKS.reasons, reasons),
-    ...(budget ?? []).map((block) => notes(RANKS.budget, block.notes)),
-    notes(RANKS.context, context),
-    ...questions.map((block) => notes(RANKS.question, block.notes)),
+    noteSection(RANKS.reasons, reasons, program),
+    ...(budget ?? []).map((block) => noteSection(RANKS.budget, block.notes, program)),
+    noteSection(RANKS.context, context, program),
+    ...questions.map((block) => noteSection(RANKS.question, block.notes, program)),
     growing(RANKS.assumptions, assumptions.length, false, (count) => assumptionLines(assumptions, count)),
   ];
   return sections.map((section) => [section]);
 }
 
-export function riskSection(
+/** The verdict and what qualifies it, for a plan of nodes or of layouts. */
+export function openingSections(
+  { verdict, remarks, notes }: PlanOpening,
+  plan: Pick<CapacityPlan, "placements" | "folder">,
+  program: string | undefined,
+): Section[] {
+  return [
+    whole(0, verdictLines(verdict, WIDTH)),
+    noteSection(RANKS.remarks, remarks, program),
+    noteSection(RANKS.notes, notes, program),
+    riskSection(plan, program),
+  ];
+}
+
+export function noteSection(
+  ranks: readonly number[],
+  all: readonly (Note | string)[],
+  program?: string,
+): Section {
+  const notes = all.map((one) => (typeof one === "string" ? { text: one } : one));
+  return growing(ranks, notes.length, false, (count) => paragraphLines(notes.slice(0, count), program));
+}
+
+function riskSection(
   { placements, folder }: Pick<CapacityPlan, "placements" | "folder">,
   program: string | undefined,
 ): Section {

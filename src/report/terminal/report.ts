@@ -72,7 +72,7 @@ export function reportLines({
         differenceLines(view, width),
         stageLines(view, width),
         timelineLines(narrowed, model, width),
-        verdictLines(verdicts, result.header.policies, width),
+        objectiveLines(verdicts, result.header.policies, width),
       ]
     : [];
   return joinedSections([
@@ -115,7 +115,7 @@ function scopeText({ header, replications }: CompactResult): string {
 }
 
 /** Lists every objective for each subject and policy. Missed ones come first, because they need action. */
-function verdictLines(verdicts: readonly Verdict[], policies: readonly string[], width: number): Line[] {
+function objectiveLines(verdicts: readonly Verdict[], policies: readonly string[], width: number): Line[] {
   if (verdicts.length === 0) return [];
   const sorted = verdicts.toSorted((a, b) => Number(a.met) - Number(b.met));
   return [

@@ -118,7 +118,9 @@ describe("plan", () => {
   it("survives a lost etcd quorum only if the users move to another cluster", async () => {
     const network = { entryPoints: [{ name: "gslb", kind: "dns", prefer: ["main"] }] };
     const stay = await workspace.inFolder("plan", fileOf({ network }), "--survive", "anyCentre");
-    expect(stay.stdout.replace(/\s+/g, " ")).toMatch(/^No number of nodes .* no other cluster takes over/);
+    expect(stay.stdout.replace(/\s+/g, " ")).toMatch(
+      /^FAIL No number of nodes .* no other cluster takes over/,
+    );
 
     // Patroni demotes its primary without the API, so the health check of the web pods that call it fails.
     const file = fileOf({

@@ -55,7 +55,7 @@ describe("a plan of layouts", () => {
   it("names the design, its price and that of a stricter objective on one screen", () => {
     // A node in each site and three control plane machines cost 2.3 an hour, for 730 hours.
     expect(oneLine(stdout)).toMatch(
-      /^The cheapest of \d+ designs that meets every objective is a stretched cluster with etcd 1\+1\+1: 1,679 a month/,
+      /^PASS The cheapest of \d+ designs that meets every objective is a stretched cluster with etcd 1\+1\+1: 1,679 a month/,
     );
     expect(oneLine(stdout)).toContain("writes +18ms");
     expect(stdout.split("\n").length).toBeLessThanOrEqual(41);
@@ -151,7 +151,7 @@ describe("a plan of layouts without an answer", () => {
     );
     expect(code).toBe(1);
     expect(oneLine(stdout)).toMatch(
-      /^None of \d+ designs meets these objectives together: RPO of shop\/pg ≤ 0s under site city; [^;]*latency of shop\/pg ≤ 5ms\./,
+      /^FAIL None of \d+ designs meets these objectives together: RPO of shop\/pg ≤ 0s under site city; [^;]*latency of shop\/pg ≤ 5ms\./,
     );
     expect(workspace.has("none/planned.yaml")).toBe(false);
   });
@@ -165,7 +165,7 @@ describe("a plan of layouts without an answer", () => {
     };
     const screen = oneLine((await plan({ objectives, layouts, replicas: 3, spec }, "none")).stdout);
     expect(screen).toMatch(
-      /^The objectives conflict\. None of \d+ designs meets them all\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,
+      /^FAIL None of \d+ designs meets all objectives, because they conflict\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,
     );
     expect(screen).toContain("Not searched: a primary of shop/pg outside city");
   });

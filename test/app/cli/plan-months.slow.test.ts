@@ -60,7 +60,7 @@ describe("a plan over months", () => {
   it("warns of pods that cannot grow, and dates the answers to further questions", async () => {
     const pod = `      - { apiVersion: v1, kind: Pod, metadata: { name: lone }, spec: { containers: [{ name: a, image: a }] } }\n`;
     const { text } = await plan("--growth 4% --months 1 --sizes --no-simulate", BUDGET + pod);
-    expect(text).toContain("may be too small, because it has no growth for default/lone:");
+    expect(text).toContain("may be too small, because it has no growth for default/lone;");
     expect(text).toContain("For today's load only: With one kind of node");
   });
 
@@ -92,7 +92,7 @@ describe("a plan over months", () => {
   it("ends with the last month that the pools' maximum sizes allow", async () => {
     const { code, text } = await plan("--growth 20% --months 6 --max 5 --no-simulate");
     expect(code).toBe(1);
-    expect(text).toMatch(/^No nodes are enough in month 3: .* \(5 in b\/apps, 5 in c\/apps\)/);
+    expect(text).toMatch(/^FAIL No nodes are enough in month 3: .* \(5 in b\/apps, 5 in c\/apps\)/);
     expect(text).toContain("In month 2, the maximum size is reached by a/apps (5) and b/apps (5)");
     expect(nodesByMonth()).toEqual([12, 12, 14]);
   });
@@ -178,13 +178,13 @@ describe("a plan for one load", () => {
   it("leads with how long the current nodes last, and says that fewer are too few in month 1", async () => {
     const { text } = await plan("--growth 4% --no-simulate");
     expect(text).toMatch(
-      /^With 4 % growth per month, the current nodes last 7 months\. For today's load, by placement, 9 x apps/,
+      /^WARN With 4 % growth per month, the current nodes last 7 months\. .* For today's load, by placement, 9 x apps/,
     );
     expect(text).toContain("are too few in month 1");
   });
 
   it("scales fixed replicas with --scale-fixed", async () => {
     const { text } = await plan("--load 160% --scale-fixed --no-simulate");
-    expect(text).toMatch(/^At 160 % of today's load, by placement, 15 x apps/);
+    expect(text).toMatch(/^WARN At 160 % of today's load, by placement, 15 x apps/);
   });
 });

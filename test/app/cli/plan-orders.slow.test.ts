@@ -78,7 +78,7 @@ describe("owned pools", () => {
     expect(code).toBe(0);
     expect(nodesOf()).toEqual([12, 12, 15, 15, 18]);
     expect(text).toMatch(
-      /^Order 6 nodes for €72,000 over the 5 months. The first order, of 3, is due by 1 January 2027/,
+      /^WARN Order 6 nodes for €72,000 over the 5 months. .* The first order, of 3, is due by 1 January 2027/,
     );
     // 72 node-months at 92, and at 92 + 12,000 / 60.
     expect(text).toContain("The nodes cost €6,624 to run for the 5 months, or €21,024 with");
@@ -105,7 +105,7 @@ describe("owned pools", () => {
     expect(code).toBe(0);
     expect(nodesOf()).toEqual([12, 12, 15]);
     expect(text).toContain(
-      "In January 2027 and February 2027, up to 6 nodes are missing, because of the lead time.",
+      "In January 2027 and February 2027, up to 6 nodes are missing, because of the lead time;",
     );
     expect(text).toContain("To test the load of March 2027:");
   });
@@ -113,7 +113,7 @@ describe("owned pools", () => {
   it("say so if no order can arrive within the plan", async () => {
     const { code, text } = await plan([80], { pool: OWNED });
     expect(code).toBe(0);
-    expect(text).toMatch(/^No order can arrive within the month/);
+    expect(text).toMatch(/^WARN No order can arrive within the month/);
     expect(text).not.toMatch(/survives|planned\.yaml/);
   });
 
@@ -188,7 +188,7 @@ describe("rented pools", () => {
       [12, 15, 15, 15, 15],
       [3, 0, 9, 0, 0],
     ]);
-    expect(text).toMatch(/^Order 3 nodes, and rent up to 9;/);
+    expect(text).toMatch(/^WARN Order 3 nodes, and rent up to 9;/);
     // 12 node-months of 438.
     expect(text).toContain("Renting in January 2027 and March 2027 makes up 5,256 of the total.");
     expect(text).not.toContain("missing");
@@ -251,7 +251,7 @@ describe("a lead time", () => {
     const pool = OWNED.replace("2mo", "1mo");
     const { text } = await plan([96, 96], { pool, otherPool, spec });
     expect(nodesOf("other")[0]).toBe(3);
-    expect(text).toContain("In January 2027, 3 nodes are missing, because of the lead time.");
+    expect(text).toContain("In January 2027, 3 nodes are missing, because of the lead time;");
   });
 
   it("also delays the nodes of a pool's minimum", async () => {

@@ -146,7 +146,7 @@ describe("plan", () => {
     const file = writeCase("proof", { replicas: 13, cpu: "1", objective: PENDING });
     const { code, stdout } = await workspace.inFolder("plan", file, "--workers", "0", "--replications", "1");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.$/m);
+    expect(stdout).toMatch(/^PASS {2}4 nodes in one\/web are enough, 3 are not\.$/m);
     const commands = stdout.replaceAll(/\\\n +/g, "").match(/^ +seatrial run .*$/gm) ?? [];
     const codes = [];
     for (const command of commands) {
@@ -164,7 +164,9 @@ describe("plan", () => {
     const file = writeCase("priced", { replicas: 13, cpu: "1", objective: PENDING });
     workspace.write(file, workspace.read(file).replace("name: web, count:", "name: web, price: 1, count:"));
     const { stdout } = await workspace.inProcess("plan", file, "--out", "priced/out");
-    expect(stdout).toMatch(/^4 nodes in one\/web are enough, 3 are not\.\nThat costs 2,920 a month/);
+    expect(stdout).toMatch(
+      /^PASS {2}4 nodes in one\/web are enough, 3 are not\.\n {6}That costs 2,920 a month/,
+    );
     await workspace.inProcess("plan", file, "--currency", "EUR", "--out", "priced/euro");
     expect(JSON.parse(workspace.read("priced/euro/plan.json")).plan.search.counts).toEqual({ "one/web": 4 });
   });

@@ -1,4 +1,4 @@
-/** What the user must act on in a plan over several months. */
+/** What the user must act on in a plan over several months. None of it changes the label. */
 
 import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
@@ -6,56 +6,25 @@ import { groupedBy } from "../../base/units/lists.js";
 import { listText } from "../../base/words.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
-import { costToday, moneyOf } from "./money.js";
+import { costToday } from "./money.js";
 import { monthName } from "./months.js";
 import { shortfallText, type Terms } from "./words.js";
 
-export function monthWarnings(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
+export function monthNotes(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): string[] {
+  const short = plan.months.find(({ missing }) => missing !== undefined);
+  const raises = plan.projection.exceptions.maxReplicas;
+  const raised = raises.map(({ workload, now, needed }) => `${workload} from ${now} to ${needed}`);
   return [
-    ...lateLines(plan, terms),
-    ...unmanagedLines(plan),
-    ...unpricedLines(report, plan),
+    short?.limit !== undefined && `In ${monthName(plan, short.month)}, ${shortfallText(short.limit, terms)}.`,
+    raises.length > 0 &&
+      `Before ${monthName(plan, Math.min(...raises.map(({ month }) => month)))}, raise the maxReplicas of ${listText(raised, 2)}.`,
+    ...autoscalerLines(plan),
+    costToday(report) === undefined &&
+      plan.months.length > 1 &&
+      `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
     ...retirementLines(report, plan),
     ...maximumLines(plan),
-    ...autoscalerLines(plan),
-  ];
-}
-
-function lateLines(plan: MonthlyPlan, terms: Terms): string[] {
-  const short = plan.months.filter(({ missing }) => missing !== undefined);
-  const [first] = short;
-  if (first === undefined) return [];
-  const names = short.map(({ month }) => monthName(plan, month));
-  const isUnbroken = short.length > 2 && short.every(({ month }, index) => month === first.month + index);
-  const when = isUnbroken ? `From ${names[0]} to ${names.at(-1)}` : `In ${listText(names)}`;
-  const most = Math.max(...short.map(({ missing = {} }) => sum(Object.values(missing))));
-  const effect =
-    first.limit === undefined
-      ? ""
-      : ` ${short.length === 1 ? "Then" : `In ${names[0]}`}, ${shortfallText(first.limit, terms)}.`;
-  return [
-    `${when}, ${short.length > 1 && most > 1 ? "up to " : ""}${counted(most, "node is", "nodes are")} missing, because of the lead time.${effect}`,
-  ];
-}
-
-function unmanagedLines({ projection }: MonthlyPlan): string[] {
-  const { unmanaged } = projection.exceptions;
-  if (unmanaged.length === 0) return [];
-  return [
-    `The plan may be too small, because it has no growth for ${listText(unmanaged, 2)}: the input has the pods, but no workload for them.`,
-  ];
-}
-
-function unpricedLines(report: MultiPoolReport, plan: MonthlyPlan): string[] {
-  const { unpriced } = moneyOf(report);
-  if (unpriced.length > 0)
-    return [
-      `The choice and the costs are not reliable, because there is no price for ${listText(unpriced)}.`,
-    ];
-  if (costToday(report) !== undefined || plan.months.length === 1) return [];
-  return [
-    `The plan replaces today's nodes that have no price in ${monthName(plan, 1)}. Give them a price to compare keeping them.`,
-  ];
+  ].filter((line) => line !== false);
 }
 
 /** Owned machines that the plan does not have even in month 1. */
