@@ -41,13 +41,13 @@ export function lossText(name: string, terms: TopologyTerms | undefined): string
     : name;
 }
 
-/** For example `shop/pg can lose its quorum in the loss of centre a`. Without `wording`, it has the names of plan.json. */
+/** For example `shop/pg can lose its quorum in the loss of centre a`. */
 export function gatheringText(
   { of, keeps, scope, lost, isDrained }: Gathering,
-  wording?: { readonly terms: TopologyTerms | undefined },
+  terms?: TopologyTerms,
 ): string {
-  const term = termFor(scope, wording?.terms);
-  const loss = lost !== undefined && wording ? lossText(lost, wording.terms) : lost;
+  const term = termFor(scope, terms);
+  const loss = lost && lossText(lost, terms);
   const name = qualifiedName(of);
   const when = isDrained ? " during a drain" : "";
   return keeps === "spread"

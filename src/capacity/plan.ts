@@ -1,12 +1,14 @@
 /** Plans node counts by scheduling the pods, without simulating time. */
 
 import { present } from "../base/assert.js";
+import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import { type Demand, obstacleOf } from "../placement/pools/demand.js";
 import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.js";
 import { constraintOf } from "../remedies/constraints.js";
+import { lossText } from "./detail-text.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
 import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
 import {
@@ -33,6 +35,7 @@ export interface PlanTask {
   readonly utilisation?: number | undefined;
   /** If true, every zone that has nodes now keeps at least one. */
   readonly keepsZones?: boolean;
+  readonly terms?: TopologyTerms | undefined;
   /** Called before each check. If it returns false, the search ends. */
   readonly proceed?: () => Promise<boolean>;
 }
@@ -246,7 +249,7 @@ export class Planner {
     for (const { pod, reasons } of left) {
       const constraint = reasons && constraintOf(reasons);
       if (constraint?.moreNodesHelp === false)
-        return `${pod} stays Pending${lost === undefined ? "" : ` after the loss of ${lost}`}, because ${constraint.text}`;
+        return `${pod} stays Pending${lost === undefined ? "" : ` after the loss of ${lossText(lost, this.task.terms)}`}, because ${constraint.text}`;
     }
     return undefined;
   }
@@ -305,14 +308,14 @@ function requirementsOfPart(bounds: PartBounds): Requirement[] {
   }));
 }
 
-function zoneRules({ pools, now, keepsZones }: PlanTask): Requirement[] {
+function zoneRules({ pools, now, keepsZones, terms }: PlanTask): Requirement[] {
   if (keepsZones !== true) return [];
   const inUse = pools.filter(({ name }) => (now[name] ?? 0) > 0);
   return [...groupedBy(inUse, ({ name }) => centreOfPool(name)).keys()].map((zone) => ({
     perNode: pools.map(({ name }) => Number(name.startsWith(`${zone}/`))),
     need: 1,
     losesNode: false,
-    text: `a node in centre ${zone}`,
+    text: `a node in ${placeText(termFor("centre", terms), zone)}`,
     isRule: true,
   }));
 }

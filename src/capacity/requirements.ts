@@ -6,7 +6,9 @@
  * for the remainder of each node that is too small for another pod. After each loss, the capacity of the remaining
  * nodes must cover the weight of the pods.
  */
+
 import { qualifiedName } from "../base/metrics/subject.js";
+import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Loss, lossName, placeOfLoss, type Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
@@ -14,6 +16,7 @@ import { copiesIn, type Demand, type PodClass, type Supplier } from "../placemen
 import { domainsNeeded, type Exposure } from "../placement/pools/gathering.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
+import { lossText } from "./detail-text.js";
 import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
 
 export interface BoundInput {
@@ -32,6 +35,7 @@ export interface BoundInput {
   readonly racks: ReadonlyMap<string, number>;
   /** The largest fraction of the allocatable CPU and memory that pods may request. */
   readonly utilisation?: number | undefined;
+  readonly terms?: TopologyTerms | undefined;
 }
 
 interface Measure {
@@ -110,7 +114,7 @@ function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
   const count = Math.min(pods, domainsNeeded(exposure));
   if (count < 2 || (isDrained && !own.every(({ isMovedByDrain }) => isMovedByDrain))) return [];
   const capacities = suppliers.map((_, index) => Number(own.some(({ slots }) => slots[index] !== 0)));
-  const text = `${count} ${scope}s that keep the replicas of ${qualifiedName(rule.of)} apart${isDrained ? DRAINED : ""}, as today`;
+  const text = `${count} ${termFor(scope, input.terms)}s that keep the replicas of ${qualifiedName(rule.of)} apart${isDrained ? DRAINED : ""}, as today`;
   const atLeast = (replaced: number, remaining: number[]): Requirement => ({
     ...requirementOf(
       input,
@@ -236,7 +240,13 @@ function unitsOf(classes: readonly PodClass[], requestOf: (one: PodClass) => num
 }
 
 /** The first outage is the state with all nodes up. */
-function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }: BoundInput): Outage[] {
+function outagesOf({
+  demand: { suppliers },
+  survive,
+  exemptLosses = [],
+  racks,
+  terms,
+}: BoundInput): Outage[] {
   const all = suppliers.map(() => 1);
   const outages: Outage[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
   const addDomains = (label: string, scope: Loss["scope"], lost: (domain: string) => number): number => {
@@ -246,7 +256,13 @@ function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }:
       // Racks are estimated by zone, so such an outage stands for no single loss.
       const name = scope === "rack" ? `a rack in ${domain}` : lossName(scope, domain);
       if (exemptLosses.includes(name)) continue;
-      outages.push({ name, text: ` after the loss of ${name}`, remaining, losesNode: false, keeps: 0 });
+      outages.push({
+        name,
+        text: ` after the loss of ${lossText(name, terms)}`,
+        remaining,
+        losesNode: false,
+        keeps: 0,
+      });
     }
     return new Set(domains).size;
   };
@@ -255,7 +271,7 @@ function outagesOf({ demand: { suppliers }, survive, exemptLosses = [], racks }:
     const keeps = 1 - 1 / addDomains(label, scope, () => 1);
     if (hasExemption({ exemptLosses }, scope)) return;
     outages.push({
-      text: ` after the loss of a ${scope}`,
+      text: ` after the loss of a ${termFor(scope, terms)}`,
       remaining: all.map(() => keeps),
       losesNode: false,
       keeps,

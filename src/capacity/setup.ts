@@ -146,6 +146,7 @@ export async function setUpPlan(
       now,
       utilisation: options.utilisation,
       keepsZones: isKeepingZones,
+      terms: model.terms,
     },
     // Each cluster has its own replicas, so there is no one number to report.
     sizing: hasSeveral ? { ...sizing, autoscaled: [] } : sizing,

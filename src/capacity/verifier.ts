@@ -13,7 +13,7 @@ import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import { ampleCounts, Baseline } from "./baseline.js";
 import { type Bottleneck, bottlenecksOf } from "./bottlenecks.js";
-import { gatheringText, objectivesText, strandedText } from "./detail-text.js";
+import { gatheringText, lossText, objectivesText, strandedText } from "./detail-text.js";
 import { distinctDoubts, doubtsOf } from "./doubts.js";
 import type { ExcusableHarm, Findings } from "./findings.js";
 import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
@@ -285,7 +285,8 @@ export class Verifier {
       workloads: [...new Set(subjects.map(qualifiedName))],
       ...(clusters && { clusters }),
       ...(binding !== undefined && { binding }),
-      ...(isHopeless && one.loss && { hopeless: `with ${one.loss.name} lost, ${cause}` }),
+      ...(isHopeless &&
+        one.loss && { hopeless: `with ${lossText(one.loss.name, this.#planner.task.terms)} lost, ${cause}` }),
       ...(findings.replication === undefined && {
         missed: [...new Set(missed.map(({ objective }) => objectiveName(objective)))],
       }),

@@ -14,7 +14,7 @@ import { firstDayText, limitText, monthName, periodText, totalOf } from "./month
 import { claimText, nodesText, unconfirmedDrainText } from "./multi-pool.js";
 import { purchasesOf } from "./purchases.js";
 import { rangeNote } from "./range.js";
-import { inTerms, shortfallText, type Terms } from "./words.js";
+import { shortfallText, type Terms } from "./words.js";
 
 export function monthsAnswer(report: MultiPoolReport, plan: MonthlyPlan, terms: Terms): SearchAnswer {
   const money = moneyOf(report);
@@ -73,9 +73,7 @@ function obstacleLines(plan: MonthlyPlan, terms: Terms): string[] {
   const { obstacle, months } = plan;
   if (obstacle === undefined) return [];
   const why =
-    typeof obstacle === "string"
-      ? inTerms(obstacle, terms)
-      : `with the most nodes tried, ${shortfallText(obstacle, terms)}`;
+    typeof obstacle === "string" ? obstacle : `with the most nodes tried, ${shortfallText(obstacle, terms)}`;
   return [`No nodes are enough in ${monthName(plan, months.length)}: ${why}.`];
 }
 

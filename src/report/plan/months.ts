@@ -9,13 +9,17 @@ import type { PlanPool, PricedPools } from "../../capacity/pools.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { constraintsOf } from "../../remedies/constraints.js";
 import type { Money } from "./money.js";
-import { inTerms, type Terms } from "./words.js";
+import type { Terms } from "./words.js";
 
-/** For example `month 8` or `August 2027`. Names without a year would repeat in a plan of more than a year. */
-export function monthName({ start, length }: MonthlyPlan, month: number, form?: "short"): string {
+/** For example `month 8` or `August 2027`. */
+export function monthName(plan: MonthlyPlan, month: number, form?: "short"): string {
   if (month === 0) return "today";
-  const isNamed = start !== undefined && (hasYear(start) || length <= 12);
-  return isNamed ? monthText(start + month - 1, form) : `month ${month}`;
+  return hasNames(plan) ? monthText(plan.start + month - 1, form) : `month ${month}`;
+}
+
+/** Names without a year would repeat in a plan of more than a year. */
+function hasNames(plan: MonthlyPlan): plan is MonthlyPlan & { start: number } {
+  return plan.start !== undefined && (hasYear(plan.start) || plan.length <= 12);
 }
 
 /** Sums the figures that are shown for the months, so that the reader can check the total. */
@@ -25,8 +29,7 @@ export function totalOf(months: readonly Pick<PlannedMonth, "cost">[], money: Mo
 
 /** For example `1 March 2027`, or `the start of month 3`. */
 export function firstDayText(plan: MonthlyPlan, month: number): string {
-  const name = monthName(plan, month);
-  return name.startsWith("month") ? `the start of ${name}` : `1 ${name}`;
+  return `${hasNames(plan) ? "1" : "the start of"} ${monthName(plan, month)}`;
 }
 
 /** For example `the year` or `the 18 months`. */
@@ -72,7 +75,7 @@ export function limitText(
   terms: Terms,
 ): string {
   if (gathering !== undefined) return `replicas of ${qualifiedName(gathering.of)}`;
-  if (rule !== undefined) return inTerms(rule, terms);
+  if (rule !== undefined) return rule;
   const reason = left.length === 0 ? "simulation" : (constraintsOf(left)[0]?.reason ?? "Pending pods");
   const when =
     lost === undefined

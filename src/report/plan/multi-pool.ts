@@ -16,7 +16,7 @@ import { riskClause } from "../risk-text.js";
 import type { PlanTable, SearchAnswer } from "./answer.js";
 import { growthText, lastingText } from "./growth.js";
 import { costSentence, costToday, type Money, moneyOf } from "./money.js";
-import { gapText, inTerms, lossesText, percent, shortfallText, type Terms } from "./words.js";
+import { gapText, lossesText, percent, shortfallText, type Terms } from "./words.js";
 
 export function todayAnswer(report: MultiPoolReport, terms: Terms, isRefuted: boolean): SearchAnswer {
   const { plan, proofs, settled } = report;
@@ -249,7 +249,7 @@ function noAnswer(report: MultiPoolReport, terms: Terms): { verdict: string[]; a
   if (obstacle === undefined)
     return { verdict: ["Interrupted before any node counts were found to be enough."] };
   if (hopeless !== undefined || typeof obstacle === "string")
-    return { verdict: [`No number of nodes is enough: ${inTerms(hopeless ?? String(obstacle), terms)}.`] };
+    return { verdict: [`No number of nodes is enough: ${hopeless ?? obstacle}.`] };
   const [binding] = constraintsOf(obstacle.left);
   const first = obstacle.left.find((pod) => constraintsOf([pod])[0]?.text === binding?.text);
   const head = plan.search.proven

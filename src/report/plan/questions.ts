@@ -10,7 +10,7 @@ import type { SizeAnswer } from "../../capacity/sizes.js";
 import type { Note } from "../data/report.js";
 import { lastingText } from "./growth.js";
 import { type Money, moneyOf } from "./money.js";
-import { inTerms, rounded, shortfallText, type Terms } from "./words.js";
+import { rounded, shortfallText, type Terms } from "./words.js";
 
 /** A paragraph in the terminal, and a card in the report. */
 export interface PlanBlock {
@@ -78,7 +78,7 @@ function sizeNotes(sizes: readonly SizeAnswer[], money: Money, terms: Terms): No
     ...sizes
       .filter(({ nodes }) => nodes === null)
       .map(({ size, reason }) => ({
-        text: `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${inTerms(reason, terms)}`}.`,
+        text: `Only ${size}: ${reason === undefined ? "none of the counts tried is enough" : `no number is enough, because ${reason}`}.`,
       })),
     ...(ratio
       ? [

@@ -1,7 +1,7 @@
 /** Phrases that the parts of a capacity plan's output share. */
 
 import { counted } from "../../base/text-table.js";
-import { placeText, type TopologyTerms, termFor } from "../../base/topology-terms.js";
+import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 import { gatheringText, lossText } from "../../capacity/detail-text.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Survival } from "../../outages/survivals.js";
@@ -10,20 +10,11 @@ import { constraintsOf } from "../../remedies/constraints.js";
 
 export type Terms = TopologyTerms | undefined;
 
-/** Puts a sentence of plan.json, which always says "centre" and "site", into the scenario's own words. */
-export function inTerms(text: string, terms: Terms): string {
-  const place =
-    /(?<=^with | of | of a | in )(centre|site)\b(?![-/])(?: ([\w-]+))?|(?<=\d )(centre|site)(?=s )/g;
-  return text.replace(place, (word: string, kind: string | undefined, name: string | undefined) =>
-    name === undefined ? termFor(word, terms) : placeText(termFor(kind ?? word, terms), name),
-  );
-}
-
 /** For example: `3 pods stay Pending when zone north fails (Insufficient cpu)`. */
 export function shortfallText(answer: FitResult, terms: Terms): string {
   const { lost, duringDrain, cluster, isScaledUp, drain, left, rule, gathering, outages } = answer;
-  if (gathering !== undefined) return gatheringText(gathering, { terms });
-  if (rule !== undefined) return `the plan does not have ${inTerms(rule, terms)}`;
+  if (gathering !== undefined) return gatheringText(gathering, terms);
+  if (rule !== undefined) return `the plan does not have ${rule}`;
   const also = duringDrain === undefined ? "" : ` with ${duringDrain.drained.join(", ")} drained`;
   const alone = drain === undefined ? "" : ` in a drain of ${drain.nodes.join(", ")}`;
   const when =
