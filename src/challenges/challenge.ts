@@ -52,12 +52,14 @@ export function challengePlacements(
     ...wanted.flatMap((one) => firstFailureUs(one, model) ?? []),
     ...steps.map(({ atUs }) => atUs),
   ]);
+  // With `--failure`, a machine stands for no others.
+  const areStandard = opened.options.eachFailure === true && model.onlyFailure === undefined;
   const byTime = Array.from(timesUs, (atUs) => {
     const turns = wanted.filter((one) => firstFailureUs(one, model) === atUs);
     const ofSteps = steps.flatMap((one) => (one.atUs === atUs ? one.family : []));
     return {
       turns: new Set([...turns, ...ofSteps.flatMap(({ failures }) => failures)]),
-      families: [...failureFamilies(turns, model, opened.options.eachFailure === true), ...ofSteps],
+      families: [...failureFamilies(turns, model, areStandard), ...ofSteps],
       trials: new Trials(version, atUs, options),
     };
   });
@@ -99,6 +101,7 @@ async function challengeFamilies(
 ): Promise<Part> {
   const { skipsHistory, skipsChosenRuns, countsOwnMisses, skipsMissedObjectives } = options;
   const { objectives } = trials.original;
+  const { onlyFailure } = trials.original.compiled.model;
   // Otherwise it would depend on the runs of this process whether the baselines are known.
   const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
   if (open.length === 0) return NOTHING_SEARCHED;
@@ -158,7 +161,11 @@ async function challengeFamilies(
         place,
         dependent,
         misses: distinctMisses([finding, ...same.map((one) => one.finding)]),
-        witness: { file: witnessFile(of, place, witnessFiles), fields },
+        witness: {
+          file: witnessFile(of, place, witnessFiles),
+          fields,
+          ...(onlyFailure && !fields.failures && { failure: onlyFailure.name }),
+        },
       });
       break;
     }

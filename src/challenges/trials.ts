@@ -320,7 +320,7 @@ function withFailure(
     compiled: {
       ...compiled,
       replications: 1,
-      model: { ...compiled.model, failures: failuresWith(failure, source) },
+      model: { ...compiled.model, failures: failuresWith(failure, source), onlyFailure: source.onlyFailure },
     },
   };
 }

@@ -11,6 +11,7 @@ import { clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { gracePeriodsOf } from "../cluster/results/grace-periods.js";
 import { mean } from "../engine/variates.js";
+import type { Exercise } from "../outages/exercises.js";
 import { fullReference } from "../scenario/scalars.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import { replicationLag } from "./calibrate-lag.js";
@@ -18,7 +19,6 @@ import { type ComparedStage, clusterToleranceUs } from "./compare.js";
 import { mayHaveWaited } from "./dependencies.js";
 import type { Incident } from "./evidence/incident.js";
 import type { Evidence } from "./evidence/read.js";
-import type { Exercise } from "./exercises.js";
 import { type Expectation, spreadOf } from "./expected.js";
 import { exactUs, type Moment, type PodHistory, type PodLoss } from "./pod-histories.js";
 

@@ -7,9 +7,9 @@ import { type Micros, SECOND } from "../base/units/time.js";
 import { budgetText, listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
+import { type Exercise, faultText } from "../outages/exercises.js";
 import { isWithoutQuorum } from "../outages/recovery-time.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
-import { type Exercise, faultText } from "./exercises.js";
 import { failoverStages } from "./failovers.js";
 import { harmStages } from "./harm-stages.js";
 import {

@@ -5,7 +5,7 @@ import type { Micros } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
 import type { Model } from "../cluster/model/model.js";
-import type { Exercise } from "./exercises.js";
+import type { Exercise } from "../outages/exercises.js";
 import type { AffectedNode } from "./pod-histories.js";
 import { BEGIN, type Stage, type StageKind, stageId } from "./stages.js";
 

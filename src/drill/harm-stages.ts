@@ -6,9 +6,9 @@ import { isPlacedStore } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
+import type { Exercise } from "../outages/exercises.js";
 import { quorumEnd, recoveryIn, recoveryTimeOf, rowsOf, wasDownBefore } from "../outages/recovery-time.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
-import type { Exercise } from "./exercises.js";
 import { BEGIN, type Stage, stageId } from "./stages.js";
 
 export function harmStages(

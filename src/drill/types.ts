@@ -1,11 +1,11 @@
 import type { Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
+import type { Exercise } from "../outages/exercises.js";
 import type { Judgement, Measurement } from "../outages/judgement/judge.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { Calibration } from "./calibrate.js";
 import type { ComparedStage } from "./compare.js";
-import type { Exercise } from "./exercises.js";
 import type { Expectation } from "./expected.js";
 import type { Total } from "./objectives.js";
 import type { Undo } from "./undo.js";

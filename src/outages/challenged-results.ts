@@ -2,7 +2,7 @@
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { CompactResult } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
-import { evaluateObjectives, type Verdict } from "../experiments/runner/objectives.js";
+import { evaluateObjectives, isUntested, type Verdict } from "../experiments/runner/objectives.js";
 import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { withChosenRuns } from "../experiments/statistics/summary.js";
 import type { Objective } from "../scenario/objectives.js";
@@ -28,7 +28,11 @@ export function challengedResults(
     summary: withChosenRuns(result.summary, chosen),
   };
   const context = objectiveContext(compiled.model, result.replications);
-  const verdicts = evaluateObjectives(objectives, result.header.policies, counted.summary, context);
+  const all = evaluateObjectives(objectives, result.header.policies, counted.summary, context);
+  const isOfOthers = ({ objective, untested, judged }: Verdict): boolean =>
+    untested !== undefined || (judged !== false && isUntested(objective, counted.summary));
+  // What only the other failures would test is neither met nor in doubt.
+  const verdicts = compiled.model.onlyFailure ? all.filter((one) => !isOfOthers(one)) : all;
   return {
     counted,
     verdicts,

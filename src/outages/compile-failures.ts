@@ -6,7 +6,7 @@ import {
 } from "../experiments/input/open-scenario.js";
 import type { NodePoolCount } from "../scenario/compile/topology.js";
 
-/** Like {@link compileAndValidate}, but it also applies `--each-failure`. */
+/** Like {@link compileAndValidate}, but it also applies `--each-failure` and `--failure`. */
 export async function compileWithFailures(
   opened: OpenedScenario,
   nodePoolCounts: readonly NodePoolCount[] = [],
@@ -15,10 +15,14 @@ export async function compileWithFailures(
   if (options.publishedRates === true && options.eachFailure !== true)
     throw new BadInput(["--published-rates: expected --each-failure as well"]);
   const valid = await compileAndValidate(opened, nodePoolCounts);
-  if (options.eachFailure !== true) return valid;
-  // This module loads the simulator, which the main thread otherwise does not need.
+  const { eachFailure = false, failure } = options;
+  if (!eachFailure && failure === undefined) return valid;
+  // These modules load the simulator, which the main thread otherwise does not need.
   const { withEachFailure } = await import("./each-failure.js");
-  return withEachFailure(valid, opened, (horizon) =>
-    compileAndValidate({ ...opened, options: { ...options, horizon } }, nodePoolCounts),
-  );
+  const withStandard = (omitsMachines: boolean) =>
+    withEachFailure(valid, omitsMachines ? { ...opened, omitsMachines } : opened, (horizon) =>
+      compileAndValidate({ ...opened, options: { ...options, horizon } }, nodePoolCounts),
+    );
+  if (failure === undefined) return withStandard(false);
+  return (await import("./one-failure.js")).withOneFailure(valid, failure, eachFailure, withStandard);
 }

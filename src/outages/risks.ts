@@ -65,9 +65,15 @@ export interface Risk {
   /** The first is that of the witness. */
   readonly misses: readonly Miss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
-  readonly witness: { readonly file: string; readonly fields: ScenarioFields };
+  readonly witness: WitnessFile & { readonly fields: ScenarioFields };
   /** It is null if no remedy applies or, with `--try-fixes`, if none removes all misses. */
   readonly fix: RiskFix | null;
+}
+
+export interface WitnessFile {
+  readonly file: string;
+  /** Set if it has to be run with this `--failure`. */
+  readonly failure?: string;
 }
 
 export interface RiskFix {
@@ -116,11 +122,13 @@ export type Omission =
     }
   /** A comparison of layouts has tried each failure alone, although a file has several in one run. */
   | { readonly kind: "splitFailures" }
+  /** `--failure` has left out the other failures. */
+  | { readonly kind: "oneFailure"; readonly failure: string }
   | { readonly kind: "policyError"; readonly policy: string; readonly error: string };
 
 /** An answer names only the file of a witness, whose fields list the node of every pod. */
 export interface ReportedRisk extends Omit<Risk, "witness"> {
-  readonly witness: { readonly file: string };
+  readonly witness: WitnessFile;
 }
 
 export interface ReportedFindings extends Omit<PlacementFindings, "risks" | "searches"> {
@@ -133,7 +141,10 @@ export function reportedFindings({
   risks,
   untried,
 }: PlacementFindings): ReportedFindings {
-  const reported = risks.map((risk) => ({ ...risk, witness: { file: risk.witness.file } }));
+  const reported = risks.map((risk) => {
+    const { fields: _, ...witness } = risk.witness;
+    return { ...risk, witness };
+  });
   return { samples, simulations, risks: reported, untried };
 }
 

@@ -122,6 +122,8 @@ export interface ScenarioResults {
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
   readonly omission?: Omission | undefined;
+  /** The name that `--failure` gave, if the scenario has other failures. */
+  readonly onlyFailure?: string;
   /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */
   readonly tried?: readonly TriedPolicy[];
   /** Set with `--survive`. */
@@ -194,6 +196,7 @@ export function scenarioResultsOf(
     outageDefaults,
     ...(unmodelled && { unmodelled }),
     ...(placements && { placements }),
+    ...(model.onlyFailure && { onlyFailure: model.onlyFailure.name }),
     separateFailures,
     hasFailures: model.failures.length > 0,
     recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),

@@ -1,7 +1,12 @@
 /** What the outcomes of a scenario's failures depend on, besides the runs. It is plain data, which a shard can store. */
 
 import { type FailureKindName, hasTrait } from "../base/failures/failure-kinds.js";
-import type { ClassifiedFailure, FailureClass } from "../base/failures/failure-selectors.js";
+import {
+  type ClassifiedFailure,
+  type FailureClass,
+  type FailureSelector,
+  selects,
+} from "../base/failures/failure-selectors.js";
 import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
@@ -122,10 +127,15 @@ function requiredRecovery(
   model: Model,
   { capacity, capacityWithout, ...rules }: RequirementsModel,
 ): RequiredRecovery {
+  const { failures, onlyFailure, topology } = model;
+  // What only the other failures would test is not required of the one that `--failure` names.
+  const applies = (selector: FailureSelector): boolean =>
+    !onlyFailure || failures.some((one) => selects(selector, classifyFailure(one, topology)));
   return {
     ...rules,
-    sites: capacityWithout.map(({ site }) => site),
-    needsLoss: capacity !== undefined && model.clusters === undefined,
+    ...(rules.recoverFrom && { recoverFrom: rules.recoverFrom.filter(applies) }),
+    sites: capacityWithout.map(({ site }) => site).filter((site) => applies({ site })),
+    needsLoss: capacity !== undefined && model.clusters === undefined && !onlyFailure,
     capacities: model.failures.flatMap((one) => {
       const required = requiredCapacity(model, one);
       return required === undefined ? [] : { failure: one.name, ...required };

@@ -1,12 +1,19 @@
 /** Puts the risks of placements into words. */
 
 import { unreachable } from "../base/assert.js";
+import { commandLine } from "../base/command-line.js";
 import { counted } from "../base/text-table.js";
 import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type { History, ReportedFindings, ReportedRisk, RiskPlacement } from "../outages/risks.js";
+import type {
+  History,
+  ReportedFindings,
+  ReportedRisk,
+  RiskPlacement,
+  WitnessFile,
+} from "../outages/risks.js";
 import type { Explanation } from "./summary/types.js";
 
 const HISTORIES: Readonly<Record<History, string>> = {
@@ -85,6 +92,12 @@ export function fixesLoss(
       (miss) =>
         miss.of === store && miss.failure === failure && DATA_METRICS.includes(miss.objective?.metric ?? ""),
     );
+}
+
+/** The command that shows a risk. `folder` is that of the results. */
+export function witnessCommand({ file, failure }: WitnessFile, folder?: string): string {
+  const flags = failure === undefined ? [] : ["--failure", failure];
+  return commandLine(["run", folder === undefined ? file : `${folder}/${file}`, ...flags]);
 }
 
 export interface RiskGroup {

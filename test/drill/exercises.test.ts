@@ -9,7 +9,7 @@ import {
   ownExercises,
   repairedAfter,
   sequenceOf,
-} from "../../src/drill/exercises.js";
+} from "../../src/outages/exercises.js";
 import { constant, partly, seconds } from "../hand-made.js";
 import { app, company } from "../outages/company.js";
 import { moment } from "./hand-made-stages.js";

@@ -4,8 +4,8 @@ import type { EventRow, Replication } from "../../src/base/metrics/replication.j
 import type { RunbookStep } from "../../src/base/metrics/runbooks.js";
 import { SECOND } from "../../src/base/units/time.js";
 import type { Model } from "../../src/cluster/model/model.js";
-import type { Exercise } from "../../src/drill/exercises.js";
 import { estimateOf, expectationOf } from "../../src/drill/expected.js";
+import type { Exercise } from "../../src/outages/exercises.js";
 import {
   causeRow,
   conditionRow,

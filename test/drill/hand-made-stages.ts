@@ -1,8 +1,8 @@
 /** Hand-made stages of a drill. All times are given in seconds. */
 import type { ComparedStage } from "../../src/drill/compare.js";
-import type { Exercise } from "../../src/drill/exercises.js";
 import { type Expectation, spreadOf } from "../../src/drill/expected.js";
 import { BEGIN, type Stage, type StageKind, stageId } from "../../src/drill/stages.js";
+import type { Exercise } from "../../src/outages/exercises.js";
 import { failureModel, seconds } from "../hand-made.js";
 
 /** Centre a loses power at 100s. */

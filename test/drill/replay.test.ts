@@ -3,9 +3,9 @@ import { present } from "../../src/base/assert.js";
 import { SECOND } from "../../src/base/units/time.js";
 import type { Incident } from "../../src/drill/evidence/incident.js";
 import { exerciseFor, withObservedEnd } from "../../src/drill/evidence/replay.js";
-import { modelFor } from "../../src/drill/exercises.js";
 import { mean } from "../../src/engine/variates.js";
 import { fileSource } from "../../src/kube/read/files.js";
+import { modelFor } from "../../src/outages/exercises.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { ROOT } from "../docs/pages.js";
 

@@ -135,11 +135,11 @@ export function addRunOptions(command: Command): Command {
     .option("--nodes <centre/pool=n>", "override the node count of a pool (repeatable)", nodePoolCounts)
     .addOption(wholeNumber("--replication <n>", "run only this replication, counted from 0", 0))
     .hook("preAction", (self) => {
-      const { replication, replications, eachFailure, failOnRisk } = self.opts<RunOptions>();
+      const { replication, replications, eachFailure, failure, failOnRisk } = self.opts<RunOptions>();
       if (failOnRisk === true && replication !== undefined)
         self.error("error: option '--fail-on-risk' needs all replications");
-      // With --each-failure, the number of runs decides which run has this number.
-      if (replication !== undefined && replications !== undefined && eachFailure !== true)
+      // With the standard failures, the number of runs decides which run has this number.
+      if (replication !== undefined && replications !== undefined && (eachFailure ?? failure) === undefined)
         self.error("error: option '--replication <n>' cannot be used with option '--replications <n>'");
     })
     .addOption(

@@ -7,7 +7,6 @@ import { VERSION } from "../../base/version.js";
 import type { Calibration } from "../../drill/calibrate.js";
 import { CALIBRATED_FILE, calibratedText } from "../../drill/calibrated-file.js";
 import { evaluateDrill } from "../../drill/evaluate.js";
-import { chooseExercise, sequenceOf } from "../../drill/exercises.js";
 import { type PredictOptions, predict } from "../../drill/predict.js";
 import { openRecords, type RecordOptions } from "../../drill/records.js";
 import type { DrillComparison } from "../../drill/types.js";
@@ -25,6 +24,7 @@ import {
   withResultsFolder,
 } from "../../experiments/results/results-folder.js";
 import { realPathOf, withSlashes } from "../../kube/read/files.js";
+import { chooseExercise, sequenceOf } from "../../outages/exercises.js";
 import { statusOf } from "../../outages/judgement/judge.js";
 import {
   coarseWarnings,

@@ -26,7 +26,7 @@ export function tryFixes(
   { progressOf, ...runner }: FollowUpOptions,
   screens = true,
 ): Promise<Improvements> {
-  const isEachFailure = opened.options.eachFailure === true;
+  const isEachFailure = opened.options.eachFailure === true && opened.options.failure === undefined;
   const before = versionResults(original, outcomes, isEachFailure, challenged);
   const simulate: Simulate = (scenario, count, files) => {
     const { compiled } = scenario;

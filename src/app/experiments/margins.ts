@@ -64,14 +64,15 @@ export async function marginsOf(
 
 function onPlacement(
   opened: OpenedScenario,
-  { model: { horizonUs, earlyEnd } }: ScenarioModel,
+  { model: { horizonUs, earlyEnd, failures, onlyFailure } }: ScenarioModel,
   { fields }: ChosenRun,
   challenge: Challenge,
 ): ScenarioModel {
   const { compiled } = compileWith(opened, fields, horizonUs);
   const parsed = withDerivedScenario(opened.parsed, withFields(opened.parsed.scenario, fields));
   const files = { ...opened, parsed, options: { ...opened.options, seed: compiled.model.seed } };
-  return challengedScenario(files, { ...compiled, model: { ...compiled.model, earlyEnd } }, challenge);
+  const model = { ...compiled.model, earlyEnd, ...(onlyFailure && !fields.failures && { failures }) };
+  return challengedScenario(files, { ...compiled, model }, challenge);
 }
 
 /** The number of a replication selects its failure and its seed. */

@@ -2,6 +2,7 @@
 
 import { VERSION } from "../../base/version.js";
 import {
+  defaultFolder,
   type ExecuteOptions,
   type Execution,
   finishExperiment,
@@ -12,7 +13,6 @@ import type { ExperimentHead, ExperimentKind } from "../../experiments/execution
 import { moveIntoSubFolder, shardFolders } from "../../experiments/execution/shard-folders.js";
 import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import { resultsFolder } from "../../experiments/input/open-scenario.js";
 import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
 import { compareTableOrder, parseShard, type Shard } from "../../experiments/runner/runs.js";
 import { realPathOf } from "../../kube/read/files.js";
@@ -56,7 +56,7 @@ export function mergeShards(
       `${first.folder}: expected a shard of Seatrial ${VERSION}; merge it with version ${head.seatrial}`,
     ]);
   }
-  const out = resultsFolder(options, head.name);
+  const out = options.out ?? defaultFolder(head);
   const isInOut = (shard: FinishedShard): boolean => realPathOf(shard.folder) === realPathOf(out);
   const read = (folder: string) => {
     const stored = readFinishedRuns(folder, head, kind);

@@ -54,6 +54,7 @@ export async function openFile(
   if (kind === "EtcdStudy") {
     const unsupported = [
       "eachFailure",
+      "failure",
       "publishedRates",
       "failOnRisk",
       "policy",
@@ -70,7 +71,11 @@ export async function openFile(
   }
   if (kind === "Study" && options.variant === undefined) {
     const expected = "applies only to a scenario, or to one variant of a study (--variant)";
-    refuseOptions(options, ["policy", "primary", "until", "nodes", "replication", "events"], expected);
+    refuseOptions(
+      options,
+      ["policy", "failure", "primary", "until", "nodes", "replication", "events"],
+      expected,
+    );
     return (await import("./study.js")).openStudyExperiment(file, options, expectRuns);
   }
   if (kind !== "Study") refuseOptions(options, ["variant"], `expected a file of kind Study, got "${file}"`);
@@ -88,7 +93,7 @@ export async function openComparison(
   if (files.length === 1) return openScenarioExperiment(file, options, defaultPolicies, expectRuns);
   refuseOptions(
     options,
-    ["primary", "until", "margins", "survive"],
+    ["failure", "primary", "until", "margins", "survive"],
     `expected one scenario, got ${files.length} layouts`,
   );
   return (await import("./layouts.js")).openLayoutsExperiment(files, options);

@@ -287,12 +287,14 @@ export async function openScenarioExperiment(
   if (options.margins === true) checkFollowUp("--margins", file, scenario, options, { objectives });
   if (survive !== undefined) checkSurvive(file, scenario, options);
   const omission = omissionOf(opened, options);
-  const isAssessed = omission === undefined && needsAssessment({ compiled, objectives }, options.eachFailure);
+  const { onlyFailure } = compiled.model;
+  const areStandard = onlyFailure?.isStandard ?? options.eachFailure === true;
+  const isAssessed = omission === undefined && needsAssessment({ compiled, objectives }, areStandard);
   // A drain or an upgrade can put an objective at risk in a scenario without failures.
   if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options, { isAssessed });
   const improves = options.tryFixes === true && scenario.model.failures.length > 0;
   const hasOtherLosses =
-    omission === undefined && scenario.policies.length > 1 && options.eachFailure !== true;
+    omission === undefined && scenario.policies.length > 1 && !areStandard && !onlyFailure;
   const kinds = hasOtherLosses ? lossKindsOf(scenario.model, survive) : [];
   const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
     if (primary !== undefined && policyIndex === 0 && run.replication === 0)
@@ -431,7 +433,8 @@ function withSelection(
   if (replication === undefined && eventsOf !== undefined && eventsOf > last)
     throw new BadInput([`--events: expected a replication from 0 to ${last}, got ${eventsOf}`]);
   // The nodes to fail were chosen only for the planned runs.
-  if (eachFailure === true && replication !== undefined && replication > last)
+  const areStandard = scenario.model.onlyFailure?.isStandard ?? eachFailure === true;
+  if (areStandard && replication !== undefined && replication > last)
     throw new BadInput([`--replication: expected a replication from 0 to ${last}, got ${replication}`]);
   return {
     ...scenario,

@@ -88,6 +88,8 @@ export interface Model {
   readonly rollouts: readonly RolloutModel[];
   readonly traffic: readonly TrafficModel[];
   readonly failures: readonly FailureModel[];
+  /** Set if `--failure` has left out other failures. The simulation does not read it. */
+  readonly onlyFailure?: { readonly name: string; readonly isStandard: boolean } | undefined;
   readonly actors: readonly ActorModel[];
   readonly metrics: MetricsModel;
   /** undefined if the scenario has no CronJobs. */

@@ -14,7 +14,7 @@ import {
   ownExercises,
   placeExercises,
   repairedAfter,
-} from "../exercises.js";
+} from "../../outages/exercises.js";
 import { type AffectedNode, exactUs } from "../pod-histories.js";
 import type { Incident } from "./incident.js";
 import { reportingGaps } from "./known-cluster.js";

@@ -80,8 +80,7 @@ export async function executeExperiment<Details, Setup, Result>(
   const { kind, setup, source, sideFolder, followUpFiles = [] } = experiment;
   const { shard, onWarning, onSetAside = onWarning } = options;
   const head = withShard(experiment.head, shard);
-  const outFolder =
-    out ?? resultsFolder({}, head.name, shard === undefined ? "" : `/${shardFolderName(shard)}`);
+  const outFolder = out ?? `${defaultFolder(head)}${shard === undefined ? "" : `/${shardFolderName(shard)}`}`;
   makeFolder(outFolder, onWarning);
   const mainFolder = shard === undefined ? outFolder : chooseShardFolder(outFolder, shard);
   const usesSideFolder =
@@ -99,6 +98,15 @@ export async function executeExperiment<Details, Setup, Result>(
   } finally {
     folder?.release();
   }
+}
+
+const FOLDER_NAME_MAX = 80;
+
+/** The results of `--failure` have a sub-folder, so that they do not replace those of all failures. */
+export function defaultFolder({ name, inputs: { overrides } }: ExperimentHead): string {
+  if (typeof overrides.failure !== "string") return resultsFolder({}, name);
+  const words = overrides.failure.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  return resultsFolder({}, name, `/${["failure", ...words].join("-").slice(0, FOLDER_NAME_MAX)}`);
 }
 
 /** The names of all files that the experiment can write. */

@@ -210,6 +210,7 @@ export interface RepeatOptions extends Pick<OpenedScenario, "file" | "policies" 
       | "check"
       | "kubernetesVersion"
       | "eachFailure"
+      | "failure"
       | "publishedRates"
       | "replications"]?: ScenarioOptions[Key] | undefined;
   };
@@ -223,7 +224,10 @@ export function repeatOptions({ file, parsed, policies, options, variantOf }: Op
   return {
     file,
     policies,
-    options: { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications },
+    options: {
+      ...{ horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications },
+      ...(options.failure !== undefined && { failure: options.failure }),
+    },
     ...(variantOf
       ? { variantOf }
       : { defaults: { policy: policyNames(parsed)[0], hasSeed: options.seed === undefined } }),
@@ -251,8 +255,9 @@ export function replayCommand(
   const { horizon, warmUp, traces, check, kubernetesVersion, eachFailure, publishedRates, replications } =
     options;
   // Which nodes are equivalent, and so the numbering of the runs, depends on the placements of all runs.
-  const needsAll = eachFailure === true && policies.length > 1;
-  const needsCount = eachFailure === true || run.replication === undefined;
+  const mayBeMerged = eachFailure === true || options.failure !== undefined;
+  const needsAll = mayBeMerged && policies.length > 1;
+  const needsCount = mayBeMerged || run.replication === undefined;
   // A variant runs under all policies of its study by default.
   const compares = needsAll && variantOf === undefined;
   const words = [
@@ -261,6 +266,7 @@ export function replayCommand(
     ...(compares ? policies.flatMap((policy) => ["--policy", policy.argument]) : []),
     ...(needsAll || argument === defaults?.policy ? [] : ["--policy", argument]),
     ...(eachFailure === true ? ["--each-failure"] : []),
+    ...(options.failure === undefined ? [] : ["--failure", options.failure]),
     ...(publishedRates === true ? ["--published-rates"] : []),
     ...(needsCount && replications !== undefined ? ["--replications", String(replications)] : []),
     ...(defaults?.hasSeed === true ? [] : ["--seed", run.seed]),

@@ -25,6 +25,8 @@ export interface ScenarioOptions {
    * centre. `replications` then counts the runs of each failure.
    */
   readonly eachFailure?: boolean;
+  /** Runs only the failure with this name: one of the scenario, or a standard one. The answer is then no PASS. */
+  readonly failure?: string;
   /** If false, only the scenario's own runs are judged, and the answer is no PASS. Default: true. */
   readonly challenge?: boolean;
   /** It affects only the exit code. */

@@ -93,7 +93,8 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
       .map((word) => ` ${quoted(word)}`)
       .join("");
   const { replications: _count, until: _until, ...withoutCount } = overrides as Overrides;
-  const others = "each-failure" in overrides ? (overrides as Overrides) : withoutCount;
+  const others =
+    "each-failure" in overrides || "failure" in overrides ? (overrides as Overrides) : withoutCount;
   const start = command.slice(0, command.length - optionsText(overrides as Overrides).length);
   return start + optionsText({ ...others, replication: String(replication) });
 }
@@ -137,6 +138,7 @@ function overridesOf(
   return givenOf([
     ["variant", variantOf?.variant.toString()],
     ["each-failure", options.eachFailure || undefined],
+    ["failure", options.failure],
     ["published-rates", options.publishedRates || undefined],
     ["no-challenge", options.challenge === false || undefined],
     ["seed", seed],

@@ -1,7 +1,6 @@
 /** The risks of placements on a page, each with its fix and the command that repeats it. */
 
-import { commandLine } from "../../base/command-line.js";
-import { riskGroups } from "../risk-text.js";
+import { riskGroups, witnessCommand } from "../risk-text.js";
 import type { Answer } from "../summary/types.js";
 import type { Note } from "./report.js";
 
@@ -16,7 +15,7 @@ export function riskNotes({ placements, rankings = [] }: Challenged, hasTryFixes
       { text: [fix, ...new Set(risks.flatMap((one) => one.fix?.caveats ?? []))].join(" ") },
       {
         text: "See it fail, in the folder of this report:",
-        command: commandLine(["run", risks[0].witness.file]),
+        command: witnessCommand(risks[0].witness),
       },
     ],
   );

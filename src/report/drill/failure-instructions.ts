@@ -10,11 +10,11 @@ import { centresOf, locationsOf, nameOf, processesIn } from "../../cluster/failu
 import { locationText } from "../../cluster/manual-actions/step-text.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
-import { type Exercise, nodeNames } from "../../drill/exercises.js";
 import { estimateOf } from "../../drill/expected.js";
 import { stageId } from "../../drill/stages.js";
 import type { Prediction } from "../../drill/types.js";
 import { mean } from "../../engine/variates.js";
+import { type Exercise, nodeNames } from "../../outages/exercises.js";
 import { targetTexts } from "../incidents.js";
 import { command, type Filter, NODES_LISTED_MAX } from "./commands.js";
 import { LINKS } from "./links.js";

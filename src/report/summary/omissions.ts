@@ -5,16 +5,22 @@ import type { Omission } from "../../outages/risks.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";
 
-export function withLabel<Result extends Answer>(answer: Result, omission: Omission | undefined): Result {
+/** `failure` is set if the others were not run. */
+export function withLabel<Result extends Answer>(
+  answer: Result,
+  omission: Omission | undefined,
+  failure?: string,
+): Result {
   const { verdict, judgement } = answer;
-  const label = labelOf(judgement, omission);
+  const others: Omission[] = failure === undefined ? [] : [{ kind: "oneFailure", failure }];
+  const label = labelOf(judgement, omission ?? others[0]);
   // A WARN for the missing challenge has its own sentence. Without a label, a single run needs no reservation.
   const isSilent =
     omission === undefined ||
     judgement.reasons.some(({ kind }) => kind === "unchallenged") ||
     (label.status === "none" && ["oneReplication", "stopped"].includes(omission.kind));
-  if (isSilent) return { ...answer, verdict: { ...verdict, ...label } };
-  const unchallenged = omissionSentence(omission);
+  const unchallenged = [...others, ...(isSilent ? [] : [omission])].map(omissionSentence).join(" ");
+  if (unchallenged === "") return { ...answer, verdict: { ...verdict, ...label } };
   const worded = verdictOf(label.status, [...verdict.sentences, unchallenged]);
   return { ...answer, verdict: { ...verdict, ...worded, ...label }, unchallenged };
 }
@@ -22,10 +28,11 @@ export function withLabel<Result extends Answer>(answer: Result, omission: Omiss
 export function omissionSentence(omission: Omission): string {
   if (omission.kind === "splitFailures")
     return "Each failure was tried alone, whereas seatrial run combines those without separateRuns.";
+  if (omission.kind === "oneFailure") return `Only ${omission.failure} was run, and not the other failures.`;
   return `Not challenged on other placements of the pods, because ${causeOf(omission)}.`;
 }
 
-function causeOf(omission: Exclude<Omission, { kind: "splitFailures" }>): string {
+function causeOf(omission: Exclude<Omission, { kind: "splitFailures" | "oneFailure" }>): string {
   switch (omission.kind) {
     case "declined":
       return "of --no-challenge";

@@ -100,7 +100,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   };
   const { unmodelled } = input;
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
-  return withLabel(withFailedRuns(qualified, input), input.omission);
+  return withLabel(withFailedRuns(qualified, input), input.omission, input.onlyFailure);
 }
 
 /** Returns the results under each failure that an objective covers, or under all if they share their runs. */

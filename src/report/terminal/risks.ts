@@ -1,9 +1,9 @@
 /** Shows the risks of placements, each with its fix and the command that repeats it. */
 
-import { commandLine, withProgram } from "../../base/command-line.js";
+import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import type { ReportedRisk } from "../../outages/risks.js";
-import { riskClause, riskGroups } from "../risk-text.js";
+import { riskClause, riskGroups, witnessCommand } from "../risk-text.js";
 import type { Line } from "./styles.js";
 import { commandLines, wrapped } from "./wrap.js";
 
@@ -36,7 +36,7 @@ export function riskLines(
       ...prose(fix),
       ...(showAll ? [...new Set(own.flatMap((one) => one.fix?.caveats ?? []))].flatMap(prose) : []),
       ...own.slice(0, showAll ? undefined : 1).flatMap(({ witness }) => {
-        const command = withProgram(commandLine(["run", `${folder}/${witness.file}`]), program);
+        const command = withProgram(witnessCommand(witness, folder), program);
         const line = `See it fail: ${command}`;
         return line.length <= width ? [line] : ["See it fail:", ...commandLines(command, width)];
       }),

@@ -21,6 +21,9 @@ Examples:
   # Find the RTO and RPO for the loss of each node, rack, centre, site and link
   seatrial run scenario.yaml --each-failure
 
+  # After an edit, repeat only the failure that missed an objective
+  seatrial run scenario.yaml --failure "centre a lost"
+
   # Find the changes that shorten the outages most
   seatrial run scenario.yaml --try-fixes
 
@@ -56,6 +59,10 @@ export function addRunCommand(program: Command, run: Run): void {
     .option(
       "--policy <policy>",
       "a policy of the scenario, a built-in policy, a .ts, .js or .py file, or a .yaml scheduler configuration",
+    )
+    .option(
+      "--failure <name>",
+      'run only this failure: one of the scenario, or one of --each-failure such as "centre a lost"',
     )
     .addOption(strictOption())
     .addOption(

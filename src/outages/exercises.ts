@@ -1,4 +1,4 @@
-/** The failures and drains that a drill can rehearse, and the model that has only one of them. */
+/** The failures and drains that a drill can rehearse and `run --failure` can repeat, and the model that has only one of them. */
 import type { ClassifiedFailure } from "../base/failures/failure-selectors.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { quoted } from "../base/shell-word.js";
@@ -13,10 +13,10 @@ import type { ActorModel } from "../cluster/model/manual-actions.js";
 import type { Model } from "../cluster/model/model.js";
 import { mean } from "../engine/variates.js";
 import { BadInput } from "../experiments/input/bad-input.js";
-import { injectionUs } from "../outages/each-failure.js";
-import { settlingUs } from "../outages/settling.js";
-import { standardFailures } from "../outages/standard-failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
+import { injectionUs } from "./each-failure.js";
+import { settlingUs } from "./settling.js";
+import { standardFailures } from "./standard-failures.js";
 
 export interface Exercise {
   readonly name: string;
@@ -41,7 +41,7 @@ export interface Exercise {
   readonly fixedBootUs?: Micros;
 }
 
-const LISTED_MAX = 20;
+export const LISTED_MAX = 20;
 
 /** Throws {@link BadInput} unless `name` exists, or is undefined and the scenario has exactly one failure or drain. */
 export function chooseExercise(
@@ -50,9 +50,7 @@ export function chooseExercise(
   source = "--failure",
   notes: readonly string[] = [],
 ): Exercise {
-  const [own, places] = [ownExercises(model), placeExercises(model)];
-  const listed = [...own, ...sequenceOf(model)];
-  const all = [...listed, ...places, ...nodeExercises(model)];
+  const { own, listed, places, all } = allExercises(model);
   const chosen = name === undefined && own.length === 1 ? own[0] : all.find((one) => one.name === name);
   if (chosen !== undefined) return chosen;
   const suggestion =
@@ -74,6 +72,13 @@ export function chooseExercise(
     `  Standard failures: ${names(places)}`,
     `  For each node, such as: ${names(nodeExercises(model).slice(0, 2))}`,
   ]);
+}
+
+/** `listed` are those that the scenario has. */
+export function allExercises(model: Model) {
+  const [own, places] = [ownExercises(model), placeExercises(model)];
+  const listed = [...own, ...sequenceOf(model)];
+  return { own, listed, places, all: [...listed, ...places, ...nodeExercises(model)] };
 }
 
 export function ownExercises(model: Model): Exercise[] {

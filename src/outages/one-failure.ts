@@ -1,0 +1,69 @@
+/**
+ * Applies `--failure`, which keeps one failure of a scenario, or one of `--each-failure`. Its runs have the random numbers
+ * and the length that they have among all failures, and so the same results.
+ */
+
+import { present } from "../base/assert.js";
+import { quoted } from "../base/shell-word.js";
+import { listText } from "../base/words.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { allExercises, chooseExercise, type Exercise, LISTED_MAX } from "./exercises.js";
+
+/** `withStandard` compiles the scenario as `--each-failure` does. With `prefersStandard`, its names come first. */
+export async function withOneFailure(
+  valid: ValidatedScenario,
+  name: string,
+  prefersStandard: boolean,
+  withStandard: (omitsMachines: boolean) => Promise<ValidatedScenario>,
+): Promise<ValidatedScenario> {
+  const { model } = valid.compiled;
+  const { listed, all } = allExercises(model);
+  const own = listed.find((one) => one.name === name);
+  if (own !== undefined && !prefersStandard) return withOwn(valid, own);
+  // Only a simulation gives the names of machines that stand for several, such as "a node of web lost (2)".
+  const standard = await withStandard(all.some((one) => one.name === name));
+  const { failures } = standard.compiled.model;
+  const row = failures.find((one) => one.name === name);
+  if (row === undefined && own !== undefined) return withOwn(valid, own);
+  const machines = failures.flatMap((one) =>
+    all.some(({ name }) => name === one.name) ? [] : quoted(one.name),
+  );
+  const notes = machines.length > 0 ? [`In --each-failure: ${listText(machines, LISTED_MAX)}`] : [];
+  const failure =
+    row ?? present(chooseExercise(model, name, "--failure", notes).failure, "it is not planned work");
+  const warnings = prefersStandard ? standard.warnings : valid.warnings;
+  return withOnly({ ...standard, warnings }, [{ ...failure, separateRuns: true }], {
+    name,
+    isStandard: true,
+  });
+}
+
+/** The actors stay. So do the failures that are in every run, as the conditions of one that has runs of its own. */
+function withOwn(valid: ValidatedScenario, exercise: Exercise): ValidatedScenario {
+  const { failures } = valid.compiled.model;
+  const names = [exercise, ...(exercise.later ?? [])].flatMap(({ failure }) => failure?.name ?? []);
+  const hasOwnRuns = failures.some(({ name, separateRuns }) => separateRuns && names.includes(name));
+  const kept = failures.filter(
+    ({ name, separateRuns }) => names.includes(name) || (hasOwnRuns && !separateRuns),
+  );
+  return kept.length === failures.length
+    ? valid
+    : withOnly(valid, kept, { name: exercise.name, isStandard: false });
+}
+
+function withOnly(
+  { compiled, ...rest }: ValidatedScenario,
+  kept: readonly FailureModel[],
+  onlyFailure: NonNullable<ValidatedScenario["compiled"]["model"]["onlyFailure"]>,
+): ValidatedScenario {
+  const { wantedReplications: _, model, ...scenario } = compiled;
+  const rounds = Math.ceil(compiled.replications / Math.max(1, separateFailuresOf(model).length));
+  // The downtime of one failure would pass for that of a year.
+  const failures = kept.map(({ expected: _rates, ...failure }) => failure);
+  return {
+    ...rest,
+    compiled: { ...scenario, replications: rounds, model: { ...model, failures, onlyFailure } },
+  };
+}

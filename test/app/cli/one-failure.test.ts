@@ -1,0 +1,103 @@
+/** Tests `run --failure` against the run of all failures. */
+import { afterAll, describe, expect, it } from "vitest";
+import type { Summary } from "../../../src/report/summary/types.js";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { app } from "../../outages/company.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const WEB = "deployment/default/web";
+const APART = app("web", 2, { pod: spread("web", ZONE, "DoNotSchedule") });
+const loss = (centre: string, more = {}) => ({
+  name: centre,
+  kind: "power",
+  scope: { centre },
+  at: "3m",
+  ...more,
+});
+
+function write(more: object, objects = APART, workload = {}): string {
+  return workspace.write(
+    "shop.yaml",
+    textOf(specOf(objects, { replications: 2, ...more }, workload, { a: 2, b: 2 })),
+  );
+}
+
+async function run(...args: string[]) {
+  const { json, ...result } = await workspace.withJson(["run", "shop.yaml", ...args]);
+  return { ...result, ...(json as { answer: Summary; folder: string }) };
+}
+
+function figuresOf({ answer }: { answer: Summary }, name: string) {
+  const { rto, failing } = answer.recovery?.failures.find(({ failure }) => failure === name) ?? {};
+  return [rto?.value, failing];
+}
+
+describe("run --failure", () => {
+  it("gives each kind of name the figures of the whole run, and leaves its results alone", async () => {
+    write({ failures: ["a", "b"].map((name) => loss(name, { separateRuns: true })) });
+    const own = await run();
+    const standard = await run("--each-failure", "--no-challenge");
+    const names = standard.answer.recovery?.failures.map(({ failure }) => failure) ?? [];
+    const merged = names.find((name) => /node of web/.test(name)) ?? "no machines were merged";
+    const before = workspace.read("results/shop/recovery.csv");
+    for (const [whole, name] of [
+      [own, "b"],
+      [standard, "centre b lost"],
+      [standard, merged],
+    ] as const) {
+      const one = await run("--failure", name, "--no-challenge");
+      expect(figuresOf(whole, name)[0], name).toBeGreaterThan(0);
+      expect(figuresOf(one, name), name).toEqual(figuresOf(whole, name));
+      expect(one.answer.recovery?.failures).toHaveLength(1);
+      expect(one.folder).toMatch(/^results\/shop\/failure-/);
+      expect(workspace.read(`${one.folder}/manifest.json`)).toContain("--failure");
+      expect(one.answer.worstRun?.command).toContain("--failure");
+    }
+    expect(workspace.read("results/shop/recovery.csv")).toBe(before);
+  });
+
+  it("is no PASS, and no WARN for what only the other failures would test", async () => {
+    write({
+      objectives: [rto(WEB, { under: ["anyCentre", "anyNode"] }), rto(WEB, { under: ["anyLink"] })],
+      requirements: { recoverFrom: ["anyNode"] },
+      workload: {
+        objects: app("web", 4, { pod: spread("web", ZONE, "DoNotSchedule") }),
+        defaultTraffic: { rate: "10/s" },
+      },
+    });
+    const { answer, code } = await run("--failure", "node a-w-0 lost");
+    expect([answer.verdict.label, answer.judgement.reasons, code]).toEqual(["MET", [], 0]);
+    expect(answer.verdict.text).toContain("Only node a-w-0 lost was run, and not the other failures.");
+    expect(answer.objectives).toHaveLength(1);
+  });
+
+  it("changes nothing if the scenario has no other failure", async () => {
+    write({ failures: [loss("a")] });
+    expect((await run("--failure", "a")).answer.verdict).toEqual((await run()).answer.verdict);
+  });
+
+  it("names the failure for a witness that keeps all of the file's", async () => {
+    write(
+      {
+        failures: [loss("a", { at: ["3m", "9m"], for: "5m" }), loss("b", { at: "1m", for: "10s" })],
+        horizon: "16m",
+        objectives: [rto(WEB)],
+      },
+      app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }),
+      { placement: [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }] },
+    );
+    const { stdout } = await run("--failure", "a");
+    const [command = ""] = /run \S+risks\S+ --failure a$/m.exec(stdout) ?? [];
+    expect((await workspace.inFolder(...command.split(" "))).code, stdout).toBe(1);
+  });
+
+  it("refuses an unknown name as drill does", async () => {
+    write({});
+    const { code, stderr } = await workspace.inFolder("run", "shop.yaml", "--failure", "centre b los");
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/did you mean "centre b lost"\?\n {2}In --each-failure: .*node of web/);
+  });
+});
