@@ -64,7 +64,8 @@ const DEPTHS = {
 
 export type Depth = keyof typeof DEPTHS;
 
-export type AssessOptions = FollowUpOptions & Pick<ChallengeOptions, "isWanted" | "unoptimised">;
+export type AssessOptions = FollowUpOptions &
+  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling">;
 
 /** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
 export async function assess(

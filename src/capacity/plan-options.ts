@@ -161,7 +161,7 @@ export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "work
    * waits for the result, so a caller can let its event loop deliver a signal.
    */
   readonly onSearching?: (best: BestSoFar | undefined) => void | Promise<void>;
-  /** Called with a description when a search for a design, or a plan with `range`, turns to its next question. */
+  /** Called with a description when a search for a design, or a plan by month, turns to its next question. */
   readonly onPhase?: (phase: string) => void;
   /** Called before each batch of simulations; it may return a callback for that batch's progress. */
   readonly onSimulating?: (label: string) => ExperimentOptions["onProgress"];

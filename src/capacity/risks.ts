@@ -54,6 +54,7 @@ export async function challengePlanned(
   const file = join(folder.path, PLAN_FILES.planned);
   const opened = await openScenario(file, options, "first", folder.sourceWith(file, text));
   const { workers, workerHeapMiB, signal } = execution;
+  execution.onSimulating?.("other placements");
   const assessed = await assess({ opened, ...(await compileWithFailures(opened)) }, depth, {
     workers,
     ...(workerHeapMiB !== undefined && { workerHeapMiB }),

@@ -32,6 +32,8 @@ export interface ChallengeOptions extends TrialOptions {
   /** Without it, the fix of a risk is the first remedy that applies, and is not simulated. */
   readonly triesFixes?: boolean;
   readonly skipsHistory?: boolean;
+  /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
+  readonly onSampling?: () => void;
   /** If set, an objective that one subject misses under one failure is searched for no other. */
   readonly skipsMissedObjectives?: boolean;
 }
@@ -105,6 +107,7 @@ async function challengeFamilies(
   // Otherwise it would depend on the runs of this process whether the baselines are known.
   const open = skipsMissedObjectives ? await familiesToTry(families, trials, false) : families;
   if (open.length === 0) return NOTHING_SEARCHED;
+  options.onSampling?.();
   const screened = trials.isUnoptimised
     ? undefined
     : {
@@ -170,9 +173,11 @@ async function challengeFamilies(
       break;
     }
   const unfixed = options.skipsFixes ? [] : risks.map(({ of }) => of);
-  const fixes = options.triesFixes
-    ? await findFixes(unfixed, findings, searches, trials, files)
-    : await suggestFixes(unfixed, findings, trials, files);
+  // The risks stand even if the search for their fixes is interrupted.
+  const tested = options.triesFixes
+    ? await unlessStopped(() => findFixes(unfixed, findings, searches, trials, files))
+    : undefined;
+  const fixes = tested ?? (await suggestFixes(unfixed, findings, trials, files));
 
   const chosenRuns: ChosenRun[] = [];
   for (const finding of skipsChosenRuns ? [] : findings) {

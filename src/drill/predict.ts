@@ -3,7 +3,7 @@
 import { present } from "../base/assert.js";
 import { selects } from "../base/failures/failure-selectors.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
-import { runExperiment } from "../experiments/runner/experiment.js";
+import { type ExperimentOptions, runExperiment } from "../experiments/runner/experiment.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../experiments/runner/objectives.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
@@ -18,16 +18,21 @@ import { withPlannedUndo } from "./undo.js";
 
 export interface PredictOptions extends PoolOptions {
   readonly replications: number;
+  /** Called as the runs of each prediction start. */
+  readonly progressOf?: (step: string) => NonNullable<ExperimentOptions["onProgress"]>;
 }
 
 export async function predict(
   { compiled, objectives: all }: ValidatedScenario,
   exercise: Exercise,
-  { replications, ...pool }: PredictOptions,
+  { replications, progressOf, ...pool }: PredictOptions,
 ): Promise<Prediction> {
   const model = modelFor(compiled.model, exercise);
   const scenario = { ...compiled, model, replications, options: { ...compiled.options, events: true } };
-  const result = await runExperiment(scenario, pool);
+  const result = await runExperiment(scenario, {
+    ...pool,
+    ...(progressOf && { onProgress: progressOf(exercise.name) }),
+  });
   const [failed] = result.failed;
   if (failed) throw new Error(`run ${failed.replication} of "${exercise.name}" failed: ${failed.error}`);
   const failures = [exercise, ...(exercise.later ?? [])].map((one) => classified(one, model));

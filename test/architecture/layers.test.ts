@@ -157,6 +157,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/runner/pool.ts",
     "experiments/runner/idle-workers.ts",
     "experiments/runner/worker.ts",
+    "app/cli/activity.ts",
     PROGRAMS,
   ],
   "node:fs": [

@@ -50,7 +50,7 @@ beforeAll(async () => {
     "--out",
     "out",
   );
-  expect({ code, stderr }).toEqual({ code: 1, stderr: "" });
+  expect({ code, stderr: stderr.replace(/^So far.*\n/, "") }).toEqual({ code: 1, stderr: "" });
 });
 afterAll(() => workspace.remove());
 

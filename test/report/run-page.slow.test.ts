@@ -40,7 +40,7 @@ beforeAll(async () => {
   workspace.write("web.yaml", deployment(6, "500m"));
   const options = ["--replications", "3", "--seed", "a b", "--workers", "0", "--out", "out"];
   const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", ...options);
-  expect({ code, stderr }).toEqual({ code: 1, stderr: "" });
+  expect({ code, stderr: stderr.replace(/^So far.*\n/, "") }).toEqual({ code: 1, stderr: "" });
 });
 afterAll(() => workspace.remove());
 

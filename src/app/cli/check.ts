@@ -15,7 +15,7 @@ import { EXIT } from "./exit.js";
 import { interruptible } from "./interrupt.js";
 import { openReport } from "./open-page.js";
 import { poolOf } from "./options.js";
-import { progressLine } from "./progress.js";
+import { ProgressDisplay } from "./progress.js";
 import { type Terminal, warningsTo } from "./terminal.js";
 import { userTrialCache } from "./user-cache.js";
 
@@ -76,10 +76,13 @@ function observers(
 ): Pick<CheckManifestsOptions, "onProgress" | "onFindings" | "onEdited"> {
   terminal.status("check: reading and rendering the manifests …");
   const { preview } = terminal;
-  let current: { readonly stage: string; readonly show: ReturnType<typeof progressLine> } | undefined;
+  const display = new ProgressDisplay(terminal.status);
+  let current:
+    | { readonly stage: string; readonly show: ReturnType<ProgressDisplay["countdown"]> }
+    | undefined;
   return {
     onProgress: (stage, finished, total) => {
-      if (current?.stage !== stage) current = { stage, show: progressLine(terminal, STAGE_LABELS[stage]) };
+      if (current?.stage !== stage) current = { stage, show: display.countdown(STAGE_LABELS[stage]) };
       if (finished > 0) current.show({ finished, total });
     },
     onFindings:

@@ -3,8 +3,9 @@
  * chooses the exit code.
  */
 import { join } from "node:path";
+import { listText } from "../../base/words.js";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
-import type { Experiment } from "../../experiments/execution/kind.js";
+import type { Experiment, ResultSoFar } from "../../experiments/execution/kind.js";
 import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
 import { fails, isAtRisk } from "../../outages/judgement/judge.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
@@ -15,14 +16,25 @@ import { reportFailures } from "./failed-runs.js";
 import { interruptible } from "./interrupt.js";
 import { openReport } from "./open-page.js";
 import { type ExecutionOptions, type OutputOptions, poolOf } from "./options.js";
-import { progressLine } from "./progress.js";
+import { type ProgressDisplay, withProgress } from "./progress.js";
 import type { Terminal } from "./terminal.js";
 
-/** Runs the experiment, prints its results and returns the exit code. */
-export async function runAndShow(
+/** Opens and runs the experiment, prints its results and returns the exit code. */
+export function runAndShow(
+  open: () => Experiment<ExperimentDetails> | Promise<Experiment<ExperimentDetails>>,
+  options: ExecutionOptions,
+  terminal: Terminal,
+): Promise<number> {
+  return withProgress(terminal, options, "preparing the runs", async (display) =>
+    runOpened(await open(), options, terminal, display),
+  );
+}
+
+async function runOpened(
   experiment: Experiment<ExperimentDetails>,
   options: ExecutionOptions,
   terminal: Terminal,
+  display: ProgressDisplay,
 ): Promise<number> {
   const { out, resume = false, shard, quiet } = options;
   // Only the command line does this, because the library lists failed runs and does not throw. The trial comes before
@@ -41,11 +53,12 @@ export async function runAndShow(
       ...(shard !== undefined && { shard }),
       ...(quiet !== true && {
         onWarning: terminal.err,
-        onProgress: progressLine(terminal, experiment.head.name),
-        progressOf: (step: string) => progressLine(terminal, step),
+        onProgress: display.countdown(experiment.head.name),
+        progressOf: (step: string) => display.progressOf(step),
+        onResultSoFar: (result: ResultSoFar) => terminal.err(soFarLine(result)),
       }),
     });
-    terminal.status("");
+    display.end();
     const code = await show(execution, options, terminal);
     if (execution.runs.skipped > 0 || execution.isFollowUpStopped) terminal.err(stoppedLine(execution));
     if (execution.canResume) terminal.err(RESUME_HINT);
@@ -91,14 +104,28 @@ function hasRisk({ kind, answer }: ExperimentDetails): boolean {
   return isAtRisk(answer.judgement) || (kind === "Layouts" && answer.choice?.passes === false);
 }
 
-function stoppedLine({ runs, files, folder, mainFolder }: Execution<ExperimentDetails>): string {
+/** It has no label unless something is wrong, because only the whole result can be a PASS. */
+export function soFarLine({ verdict: { status, headline }, isFinal, pending }: ResultSoFar): string {
+  const label = status === "fail" || status === "warn" ? ` (${status.toUpperCase()})` : "";
+  return isFinal
+    ? `Verdict${label}: ${headline} Still working on ${listText(pending)}.`
+    : `So far${label}: ${headline} Still trying ${listText(pending)}.`;
+}
+
+function stoppedLine({
+  runs,
+  missing = [],
+  files,
+  folder,
+  mainFolder,
+}: Execution<ExperimentDetails>): string {
   const left = leftResultsText(
     files.length === 0 ? undefined : folder,
     folder === mainFolder ? undefined : mainFolder,
   );
   const when =
     runs.skipped === 0
-      ? "in the simulations that follow the runs"
+      ? `after the main runs${missing.length > 0 ? `, before finishing ${listText(missing)}` : ""}`
       : `after ${runs.completed} of ${runs.planned} runs`;
   return `Stopped ${when}; ${left}.`;
 }

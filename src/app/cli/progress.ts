@@ -1,6 +1,7 @@
-/** The progress line on a terminal, and the lines that replace it in a log. */
+/** The one display of a command's progress. The terminal adds the elapsed time, and repeats the text in a log. */
+import { counted } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { MILLISECOND, SECOND } from "../../base/units/time.js";
+import { SECOND } from "../../base/units/time.js";
 import type { Terminal } from "./terminal.js";
 
 interface Progress {
@@ -11,52 +12,84 @@ interface Progress {
   readonly running?: number;
 }
 
-/** Returns a function that shows the finished runs, the elapsed time and the remaining time after `label`. */
-export function progressLine(terminal: Terminal, label: string): (progress: Progress) => void {
-  const startedMs = Date.now();
-  terminal.status(`${label}: simulating …`);
-  return ({ finished, total, resumed = 0, running = 0 }) => {
-    if (finished === total) return terminal.status("");
-    const done = finished + running;
-    const elapsedMs = Date.now() - startedMs;
-    const remainingMs = (elapsedMs / (done - resumed)) * (total - done);
-    const percent = `${Math.floor((100 * done) / total)}%`;
-    const runs = total === 1 ? "" : `, ${finished} of ${total} runs`;
-    terminal.status(
-      `${label}: ${percent}${runs}, ${formatMs(elapsedMs)} elapsed, about ${formatMs(remainingMs)} left`,
-    );
-  };
+type OnProgress = (progress: Progress) => void;
+
+/** Shows the progress of `work` from its start, unless `quiet` is set. */
+export async function withProgress<Result>(
+  terminal: Terminal,
+  { quiet }: { readonly quiet?: boolean },
+  firstPhase: string,
+  work: (display: ProgressDisplay) => Promise<Result>,
+): Promise<Result> {
+  const display = new ProgressDisplay(quiet === true ? () => {} : (terminal.activity ?? terminal.status));
+  display.begin(firstPhase);
+  try {
+    return await work(display);
+  } finally {
+    display.end();
+  }
 }
 
-/** A log gets at most one line of progress in this time, so a quick command writes none. */
-const LOG_INTERVAL_MS = 10_000;
+export class ProgressDisplay {
+  readonly #show: (text: string) => void;
+  #phase = "";
+  /** The text of each step that has unfinished runs, the oldest first. */
+  readonly #open = new Map<OnProgress, string>();
 
-export interface PhaseProgress {
-  begin(phase: string): void;
-  /** Shows that the phase goes on. It does nothing before the first phase. */
-  advance(detail?: string): void;
+  constructor(show: (text: string) => void) {
+    this.#show = show;
+  }
+
+  /** Names what the following steps belong to. */
+  begin(phase: string): void {
+    this.#phase = phase;
+    this.#open.clear();
+    this.#show(phase);
+  }
+
+  end(): void {
+    this.begin("");
+  }
+
+  /** Begins a phase whose runs are known in advance, so that its remaining time can be estimated. */
+  countdown(phase: string): OnProgress {
+    const startedMs = Date.now();
+    this.#phase = phase;
+    this.#update("simulating");
+    return ({ finished, total, resumed = 0, running = 0 }) => {
+      if (finished === total) return this.#update(doneText(total));
+      const done = finished + running;
+      const leftSeconds = (((Date.now() - startedMs) / 1000) * (total - done)) / (done - resumed);
+      const runs = total === 1 ? "" : `, ${finished} of ${total} runs`;
+      const left = durationText(Math.ceil(leftSeconds) * SECOND);
+      this.#update(`${Math.floor((100 * done) / total)}%${runs}, about ${left} left`);
+    };
+  }
+
+  /** Begins a step. It can have several batches of runs, and overlap with other steps. */
+  progressOf(step: string): OnProgress {
+    let earlier = 0;
+    const onProgress: OnProgress = ({ finished, total }) => {
+      if (finished < total) {
+        this.#open.set(onProgress, `${step}, ${earlier + finished} of ${earlier + total} runs`);
+      } else {
+        earlier += total;
+        this.#open.delete(onProgress);
+      }
+      this.#update(`${step}, ${doneText(earlier)}`);
+    };
+    this.#update(step);
+    return onProgress;
+  }
+
+  /** `latest` is shown only if no step has unfinished runs. */
+  #update(latest: string): void {
+    const [oldest = latest, ...others] = this.#open.values();
+    const more = others.length > 0 ? ` (and ${counted(others.length, "other step")})` : "";
+    this.#show(`${this.#phase}: ${oldest}${more}`);
+  }
 }
 
-/** Shows which phase of a long search is running: in the status line, or from time to time in a log. */
-export function phaseProgress(terminal: Terminal): PhaseProgress {
-  const startedMs = Date.now();
-  let loggedMs = startedMs;
-  let current: string | undefined;
-  return {
-    begin: (phase) => {
-      current = phase;
-      terminal.status(`${phase} …`);
-    },
-    advance: (detail) => {
-      if (terminal.isLog !== true || current === undefined || Date.now() - loggedMs < LOG_INTERVAL_MS) return;
-      loggedMs = Date.now();
-      terminal.err(
-        `${current}: ${detail === undefined ? "" : `${detail}, `}${formatMs(loggedMs - startedMs)} elapsed`,
-      );
-    },
-  };
-}
-
-function formatMs(ms: number): string {
-  return durationText(Math.round((ms * MILLISECOND) / SECOND) * SECOND);
+function doneText(runs: number): string {
+  return `${counted(runs, "run")} done`;
 }

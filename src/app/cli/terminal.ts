@@ -5,6 +5,7 @@
 import { commandLine, withProgram } from "../../base/command-line.js";
 import type { Warn } from "../../experiments/input/bad-input.js";
 import type { Line } from "../../report/terminal/styles.js";
+import { logActivity, statusActivity } from "./activity.js";
 import { renderedLine, usesColour } from "./colour.js";
 import { fittedMessage, printable } from "./terminal-text.js";
 
@@ -17,8 +18,8 @@ export interface Terminal {
   err(text: string): void;
   /** Replaces the status line on standard error. Does nothing if that is not a terminal. */
   status(text: string): void;
-  /** Whether standard error is a file or a pipe, which shows no status line. */
-  readonly isLog?: boolean;
+  /** Like `status`, with the elapsed time. A file or a pipe gets the latest text every ten seconds. */
+  readonly activity?: ((text: string) => void) | undefined;
   /**
    * Replaces the lines above the status line with those that `linesFor` fits into the window. Other output takes their
    * place. It exists only if both streams are terminals, because a pager must have the screen to itself.
@@ -71,6 +72,16 @@ export function processTerminal(
     if (lines.length > 0) stderr.write(`\x1b[?7l${lines.join("\n")}\n\x1b[?7h`);
     previewHeight = lines.length;
   };
+  const oneLine = (text: string): string => printable(text).replaceAll("\n", " ");
+  const status = (text: string): void => {
+    if (!stderr.isTTY) return;
+    clearStatus();
+    if (text === "") return;
+    stderr.write(oneLine(text).slice(0, (stderr.columns || WIDTH_MIN) - 1));
+    shown = true;
+  };
+  const log = typeof stderr.fd === "number" ? logActivity(stderr.fd) : undefined;
+  const activity = stderr.isTTY ? statusActivity(status) : log;
   return {
     program,
     out: (text) => {
@@ -89,18 +100,8 @@ export function processTerminal(
         : printable(text);
       stderr.write(`${fitted}\n`);
     },
-    status: (text) => {
-      if (!stderr.isTTY) return;
-      clearStatus();
-      if (text === "") return;
-      stderr.write(
-        printable(text)
-          .replaceAll("\n", " ")
-          .slice(0, (stderr.columns || WIDTH_MIN) - 1),
-      );
-      shown = true;
-    },
-    isLog: !stderr.isTTY,
+    status,
+    activity: activity && ((text) => activity(oneLine(text))),
     preview: stdout.isTTY && stderr.isTTY && process.env.TERM !== "dumb" ? preview : undefined,
     // The window may be resized between two checks of `--watch`.
     get width() {

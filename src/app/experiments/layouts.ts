@@ -66,6 +66,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import { hasSeveralClusters } from "../../scenario/schema/clusters.js";
 import { assessLayout, contendingLayouts } from "./layout-challenges.js";
 import { LAYOUT_TABLES, writeLayoutResults } from "./layout-tables.js";
+import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
 import { witnessFiles } from "./witness-files.js";
 
@@ -279,6 +280,9 @@ export async function openLayoutsExperiment(
     setup: { layouts, variants, assessed: [] },
     followsUpInShard: "first",
     async followUp(outcomes, runner, shard) {
+      new PendingParts([PENDING.placements], runner).announceFirst(
+        () => LAYOUTS.evaluate(experiment.setup, outcomes, experiment.head).details.answer.verdict,
+      );
       // A shard has too few runs to rank the layouts.
       const evaluateWith = shard
         ? undefined

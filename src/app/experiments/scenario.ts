@@ -11,7 +11,7 @@ import { commandLine } from "../../base/command-line.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { VERSION } from "../../base/version.js";
-import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import { measuringBeforeFailure } from "../../cluster/under-policy.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
@@ -42,6 +42,12 @@ import {
   scenarioOutcome,
   scenarioPlan,
 } from "../../experiments/runner/experiment.js";
+import {
+  type LaterCosts,
+  laterCosts,
+  runsWithoutCost,
+  withCosts,
+} from "../../experiments/runner/later-costs.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
@@ -51,6 +57,7 @@ import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials
 import { gainOf } from "../../outages/choices/policy-doubts.js";
 import { NEEDS_FILE, type PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
+import { reliesOn } from "../../outages/judgement/judge.js";
 import { lossKindsOf } from "../../outages/loss-kinds.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
 import type { Omission } from "../../outages/risks.js";
@@ -69,6 +76,8 @@ import type { Summary } from "../../report/summary/types.js";
 import type { NodePoolCount } from "../../scenario/compile/topology.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { checkFollowUp, checkSurvive } from "./follow-up-options.js";
+import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
 import { writeResult } from "./scenario-files.js";
 import { witnessFiles } from "./witness-files.js";
@@ -103,6 +112,7 @@ interface Setup {
   readonly settingLines?: ObjectLines | undefined;
   readonly improvements?: Improvements;
   readonly margins?: Margins;
+  readonly costs?: LaterCosts;
   readonly until?: number;
   /** It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly Assessment[];
@@ -117,10 +127,9 @@ interface Setup {
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
   evaluate(setup, outcomes) {
     const { scenario, until, inputs, warnings, repeat, nodes, skippedPolicies = 0 } = setup;
-    const { settingLines, improvements, margins, tried } = setup;
+    const { settingLines, improvements, margins } = setup;
     const result = ownResult(setup, outcomes);
-    const { verdicts, report: own, evidence } = assessedResults(setup, result);
-    const report = tried ? withTrials(own, tried) : own;
+    const { verdicts, report, evidence } = reportOf(setup, result);
     const summary = summaryOf(report, (run) =>
       replayCommand(repeat, { ...run, seed: result.header.seed }, nodes),
     );
@@ -189,10 +198,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     failedScenarioRun(scenario, run, run.error, (named) => repeatCommand(repeat, named, nodes)),
 };
 
-function ownResult({ scenario, repeat, nodes }: Setup, outcomes: readonly RunOutcome<RenderedRun>[]) {
+function ownResult({ scenario, repeat, nodes, costs }: Setup, outcomes: readonly RunOutcome<RenderedRun>[]) {
   // `--until` can add replications.
   const replications = Math.max(scenario.replications, outcomes.length / scenario.policies.length);
-  return resultOf({ ...scenario, replications }, outcomes.map(scenarioOutcome), (run) =>
+  return resultOf({ ...scenario, replications }, withCosts(outcomes, costs).map(scenarioOutcome), (run) =>
     repeatCommand(repeat, run, nodes),
   );
 }
@@ -211,6 +220,11 @@ function assessedResults(setup: Setup, result: CompactResult) {
   const omission = setup.omission ?? (isComplete ? evidence?.omission : ({ kind: "stopped" } as const));
   const { verdicts, results } = resultsWith(setup, result, evidence);
   return { verdicts, evidence, report: { ...results, question, settingLines, needs, omission } };
+}
+
+function reportOf(setup: Setup, result: CompactResult) {
+  const own = assessedResults(setup, result);
+  return { ...own, report: setup.tried ? withTrials(own.report, setup.tried) : own.report };
 }
 
 function planHintOf(
@@ -296,11 +310,25 @@ export async function openScenarioExperiment(
   const hasOtherLosses =
     omission === undefined && scenario.policies.length > 1 && !areStandard && !onlyFailure;
   const kinds = hasOtherLosses ? lossKindsOf(scenario.model, survive) : [];
-  const plan = scenarioPlan(withReportOptions(scenario, options), runs, (run, { policyIndex }) => {
-    if (primary !== undefined && policyIndex === 0 && run.replication === 0)
-      checkMeasured(primary, run.metrics);
-    return renderRun(run, replication);
-  });
+  const planWith = (more: RunOptions) => {
+    const plan = scenarioPlan(withReportOptions(scenario, options, more), runs, (run, { policyIndex }) => {
+      if (primary !== undefined && policyIndex === 0 && run.replication === 0)
+        checkMeasured(primary, run.metrics);
+      return renderRun(run, replication);
+    });
+    return until === undefined ? plan : untilSettled(plan, scenario, until);
+  };
+  // An error in a policy file has to fail the run in which it occurs.
+  const defersCosts =
+    scenario.model.failures.some(({ expected }) => expected) && policyFiles(scenario).length === 0;
+  const pending = [
+    isAssessed && PENDING.placements,
+    survive !== undefined && PENDING.needs,
+    kinds.length > 0 && PENDING.losses,
+    defersCosts && PENDING.costs,
+    improves && PENDING.fixes,
+    options.margins === true && PENDING.margins,
+  ].filter((part) => part !== false);
   const experiment: Experiment<ScenarioDetails, Setup, RenderedRun> = {
     kind: SCENARIO,
     head: { seatrial: VERSION, kind: "Scenario", ...identity, inputs },
@@ -319,7 +347,7 @@ export async function openScenarioExperiment(
       ...(omission && { omission }),
       ...(kinds.length > 0 && { tried: [], namesPolicies: !isDefaultChoice }),
     },
-    plan: until === undefined ? plan : untilSettled(plan, scenario, until),
+    plan: planWith({}),
     source: {
       command: "compare",
       entryFiles: [opened.parsed.file],
@@ -328,8 +356,7 @@ export async function openScenarioExperiment(
     warnings,
     ...(replication !== undefined && { isSingleReplication: true, sideFolder: `replication-${replication}` }),
   };
-  if (options.tryFixes !== true && options.margins !== true && !isAssessed && kinds.length === 0)
-    return experiment;
+  if (pending.length === 0) return experiment;
   return {
     ...experiment,
     followUpFiles: [
@@ -338,32 +365,67 @@ export async function openScenarioExperiment(
       ...(survive ? [NEEDS_FILE] : []),
     ],
     ...(!options.tryFixes && !options.margins && { followsUpInShard: "first" }),
+    ...(defersCosts && { earlyPlan: planWith({ defersCost: true }) }),
     followUp: async (outcomes, runner, shard) => {
       const subject = { opened, compiled, objectives, outcomes };
+      const uncosted = defersCosts && !shard ? runsWithoutCost(scenario, outcomes) : [];
+      const parts = new PendingParts(
+        pending.filter((part) => part !== PENDING.costs || uncosted.length > 0),
+        runner,
+      );
+      const { assessed: _, tried: _tried, ...unchallenged } = experiment.setup;
+      const onSampling = (): void => parts.announceFirst(() => summarySoFar(unchallenged, outcomes).verdict);
+      if (survive !== undefined || kinds.length > 0) onSampling();
+
       // A shard has too few runs to rank the policies.
       const result = shard ? undefined : ownResult(experiment.setup, outcomes);
       const ranked = result && ((some?: Evidence) => resultsWith(experiment.setup, result, some).results);
-      const assessed = isAssessed ? await assessPolicies(subject, ranked, runner) : undefined;
-      const [only] = assessed ?? [];
-      const improvements =
-        improves && (await (await import("./improvements.js")).tryFixes(subject, only, runner));
-      const margins =
-        options.margins &&
-        (await (await import("./margins.js")).marginsOf(subject, only?.chosenRuns ?? [], runner));
+      const assessed = isAssessed
+        ? await assessPolicies(subject, ranked, { ...runner, onSampling })
+        : undefined;
+      parts.ended(PENDING.placements, assessed?.length === scenario.policies.length);
       const needs =
         survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
-      const setup = { ...experiment.setup, needs, ...(assessed && { assessed }) };
+      parts.ended(PENDING.needs);
+      const challenged = { ...experiment.setup, needs, ...(assessed && { assessed }) };
       const tried =
         kinds.length > 0 &&
-        (await tryContenders(subject, kinds, result && assessedResults(setup, result).report, runner));
+        (await tryContenders(subject, kinds, result && assessedResults(challenged, result).report, runner));
+      parts.ended(PENDING.losses);
+      const setup = { ...challenged, ...(tried && { tried }) };
+      parts.announce(() => {
+        const { verdict, judgement } = summarySoFar(setup, outcomes);
+        // The margin of the load answers that doubt.
+        return { verdict, isFinal: !(options.margins && reliesOn(judgement, "unlimitedPods")) };
+      });
+
+      const isStopped = (): boolean => runner.signal?.aborted === true;
+      const costs = uncosted.length > 0 ? await laterCosts(scenario, uncosted, runner) : undefined;
+      parts.ended(PENDING.costs);
+      const costed = { ...subject, outcomes: withCosts(outcomes, costs) };
+      const [only] = assessed ?? [];
+      const improvements =
+        improves &&
+        !isStopped() &&
+        (await (await import("./improvements.js")).tryFixes(costed, only, runner));
+      parts.ended(PENDING.fixes);
+      const margins =
+        options.margins &&
+        !isStopped() &&
+        (await (await import("./margins.js")).marginsOf(subject, only?.chosenRuns ?? [], runner));
+      parts.ended(PENDING.margins);
       return {
         ...setup,
-        ...(tried && { tried }),
+        ...(costs && { costs }),
         ...(margins && { margins }),
         ...(improvements && { improvements }),
       };
     },
   };
+}
+
+function summarySoFar(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]): Summary {
+  return summaryOf(reportOf(setup, ownResult(setup, outcomes)).report, () => "");
 }
 
 function omissionOf({ parsed }: OpenedScenario, options: ExperimentInputOptions): Omission | undefined {
@@ -373,48 +435,18 @@ function omissionOf({ parsed }: OpenedScenario, options: ExperimentInputOptions)
   return isWitness(parsed.scenario) && !asksForMore ? { kind: "witness" } : undefined;
 }
 
-function checkFollowUp(
-  flag: string,
-  file: string,
-  { model, policies }: ScenarioModel,
-  { replication }: ExperimentInputOptions,
-  { isAssessed, objectives }: { readonly isAssessed?: boolean; readonly objectives?: readonly Objective[] },
-): void {
-  const errors = [
-    model.failures.length === 0 &&
-      !isAssessed &&
-      `expected a scenario with failures, but ${file} has none; add spec.failures, or --each-failure`,
-    objectives?.length === 0 &&
-      `expected a scenario with objectives, but ${file} has none; add spec.objectives`,
-    policies.length > 1 && `expected one policy, got ${policies.length}`,
-    replication !== undefined && "expected all replications, got only one",
-  ].filter((error) => error !== false);
-  if (errors.length > 0) throw new BadInput(errors.map((error) => `${flag}: ${error}`));
-}
-
-function checkSurvive(
-  file: string,
-  { policies }: ScenarioModel,
-  { replication, eachFailure, challenge }: ExperimentInputOptions,
-): void {
-  const errors = [
-    policies.length < 2 && "expected at least two policies; for one, use seatrial plan --survive",
-    file === "-" && "expected a file, got the standard input",
-    replication !== undefined && "expected all replications, got only one",
-    eachFailure === true && "cannot be used with --each-failure",
-    challenge === false && "cannot be used with --no-challenge",
-  ].filter((error) => error !== false);
-  if (errors.length > 0) throw new BadInput(errors.map((error) => `--survive: ${error}`));
-}
-
 /** Every run is recorded, because which runs the report plays back is known only when all have ended. */
-function withReportOptions(scenario: ScenarioModel, options: ExperimentInputOptions): ScenarioModel {
+function withReportOptions(
+  scenario: ScenarioModel,
+  options: ExperimentInputOptions,
+  more: RunOptions,
+): ScenarioModel {
   const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
   const { policies, declaredMetrics = [], model: own } = scenario;
   const ranksUse = declaredMetrics.length === 0 || declaredMetrics.some(isImprovedByHarm);
   const model =
     policies.length > 1 && own.failures.length > 0 && ranksUse ? measuringBeforeFailure(own) : own;
-  return { ...scenario, model, options: { ...scenario.options, playback, controlRun: true } };
+  return { ...scenario, model, options: { ...scenario.options, playback, controlRun: true, ...more } };
 }
 
 /** The single pods of a log would be nine tenths of its report, and say nothing about the waits unless something fails. */

@@ -46,6 +46,7 @@ import { CONFIRMATION_FILE, type Tuning, tuningFiles } from "../../experiments/r
 import { policyFileIfThrownIn } from "../../experiments/runner/experiment.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { RunPlan } from "../../experiments/runner/runner.js";
+import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
@@ -61,6 +62,7 @@ import { withLabel } from "../../report/summary/omissions.js";
 import { withUnmodelled } from "../../report/summary/unmodelled.js";
 import { studyAnswer } from "../../report/summary/variants.js";
 import type { ExtendStudy } from "./confirm-winner.js";
+import { PENDING, PendingParts } from "./pending.js";
 import { reportFile } from "./report-page.js";
 import { findSafeWinner, type TunedStudy } from "./safe-winner.js";
 import {
@@ -291,8 +293,15 @@ export async function openStudyExperiment(
       followUp: async (outcomes, runner, shard) => {
         const ended = outcomes.filter((run) => run.status !== "skipped");
         const wanted = shard ? partOf(head, shard) : summariseStudy(head, ended).unchallenged;
+        const pending = [
+          ...(isAssessed && wanted.length > 0 ? [PENDING.placements] : []),
+          ...(plan.tunedAxes && !shard ? [PENDING.winner] : []),
+        ];
+        const parts = new PendingParts(pending, runner);
+        parts.announceFirst(() => verdictSoFar(head, setup, outcomes));
         const challenged = isAssessed ? await assessVariants(opened, wanted, runner) : [];
         if (shard || !plan.tunedAxes) return { ...setup, challenged };
+        parts.ended(PENDING.placements);
         const tuned = await findSafeWinner(
           opened,
           rankedHead(head, ended),
@@ -311,6 +320,13 @@ export async function openStudyExperiment(
     },
     warnings,
   };
+}
+
+/** It is that of the same study without the challenge. */
+function verdictSoFar(head: StudyHead, setup: Setup, outcomes: readonly RunOutcome<StudyRun>[]) {
+  const inputs = { ...head.inputs, overrides: { ...head.inputs.overrides, "no-challenge": true } };
+  const declined: StudyHead = { ...head, inputs };
+  return STUDY.evaluate(setup, outcomes, declined).details.answer.verdict;
 }
 
 /** A study that compares no policies may well ask what a failure costs, so it keeps the metrics of the whole run. */

@@ -58,7 +58,11 @@ export async function confirmMonths(
   input: SimulatorSetup | undefined,
   setup: PlanSetup,
 ): Promise<Confirmation> {
-  if (input !== undefined) return simulate(months, steps, input, setup);
+  if (input !== undefined) {
+    const confirmation = await simulate(months, steps, input, setup);
+    input.execution.onPhase?.("Checking the plan");
+    return confirmation;
+  }
   const counts = steps.at(-1)?.counts;
   const outagesAsToday = counts ? months.timeline.plannerIn(steps.length).cluster.outages(counts) : [];
   return { steps, simulated: [], unreachable: [], ...(outagesAsToday.length > 0 && { outagesAsToday }) };
@@ -90,6 +94,7 @@ async function simulate(
   const passed = new Map<number, Counts>();
   const confirm: Confirm = async (month, given, most) => {
     if (passed.has(month) && isSame(given, passed.get(month))) return given;
+    input.execution.onPhase?.(`Confirming month ${month} of ${placed.length}`);
     const own = timeline.plannerIn(month);
     const plannerUpTo = (limits: Counts) =>
       new Planner(own.cluster, { ...own.task, pools: poolsFrom(own, given, limits) });

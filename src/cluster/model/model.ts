@@ -205,6 +205,8 @@ export interface RunOptions {
    * failure was repaired, because they also decide whether the outage waited for that. No metric depends on them.
    */
   readonly runbookCredit?: boolean;
+  /** Leave out the yearly downtime of a failure with rates, unless continuing the run is enough to measure it. */
+  readonly defersCost?: boolean;
   /** Set to false to skip the audit of isolation rules. */
   readonly audit?: boolean;
   /** Check every invariant after every event. */

@@ -18,6 +18,7 @@ import type {
   ExperimentHead,
   ExperimentKind,
   FollowUpOptions,
+  ResultSoFar,
   RunError,
   VariantVerdict,
 } from "./kind.js";
@@ -25,7 +26,7 @@ import { discardJournal, openJournal } from "./resume.js";
 import { chooseShardFolder, leaveShardFolder, shardFolderName } from "./shard-folders.js";
 import { finishedHead, readFinishedRuns, writeShard } from "./shards.js";
 
-export interface ExecuteOptions extends Omit<FollowUpOptions, "folder"> {
+export interface ExecuteOptions extends Omit<FollowUpOptions, "folder" | "onPending"> {
   /**
    * The results folder. The default is `results/NAME`, or `results/NAME/shard-I-of-N` for a shard. A shard
    * writes to the sub-folder `shard-I-of-N` if other results are already there.
@@ -38,6 +39,8 @@ export interface ExecuteOptions extends Omit<FollowUpOptions, "folder"> {
   readonly onSetAside?: (line: string) => void;
   /** Called as each run ends, and from time to time during a long run. */
   readonly onProgress?: (progress: RunProgress) => void;
+  /** Called after the main runs, and again once the verdict is known, if more simulations follow. A shard has no result. */
+  readonly onResultSoFar?: (result: ResultSoFar) => void;
 }
 
 /** The outcome of an experiment: its results, its failed runs and the files that were written. */
@@ -66,6 +69,8 @@ export interface Execution<Details> {
   readonly canResume: boolean;
   /** Set if all runs completed, but the simulations that follow them, such as those of `tryFixes`, were stopped. */
   readonly isFollowUpStopped?: true;
+  /** What those simulations had not finished. */
+  readonly missing?: readonly string[];
 }
 
 /**
@@ -122,9 +127,11 @@ export function resultFiles<Setup>({
 async function executeIn<Details, Setup, Result>(
   folder: ResultsFolder,
   experiment: Experiment<Details, Setup, Result>,
-  { resume = false, onSetAside, ...options }: Omit<ExecuteOptions, "out">,
+  { resume = false, onSetAside, onResultSoFar, ...options }: Omit<ExecuteOptions, "out">,
 ): Promise<Execution<Details>> {
-  const { kind, head, plan } = experiment;
+  const { kind, head } = experiment;
+  const announce = head.shard === undefined ? onResultSoFar : undefined;
+  const plan = (announce && experiment.earlyPlan) ?? experiment.plan;
   const { onWarning, onProgress } = options;
   const finished = resume ? finishedRuns(folder.path, head, kind) : undefined;
   const needsJournal = finished === undefined && (resume || experiment.isSingleReplication !== true);
@@ -157,14 +164,20 @@ async function executeIn<Details, Setup, Result>(
       followsUpInShard === "each" ||
       (shard?.index === 0 && followsUpInShard === "first")) &&
     outcomes.every(({ status }) => status === "done");
+  let missing: readonly string[] = [];
+  const onPending: FollowUpOptions["onPending"] = (pending, result) => {
+    missing = pending;
+    if (result && pending.length > 0 && options.signal?.aborted !== true)
+      announce?.({ ...result(), pending });
+  };
   const setup =
     (isComplete
-      ? await experiment.followUp?.(outcomes, { ...followUpOptions, folder: folder.path }, shard)
+      ? await experiment.followUp?.(outcomes, { ...followUpOptions, folder: folder.path, onPending }, shard)
       : undefined) ?? experiment.setup;
   const isFollowUpStopped =
     isComplete && experiment.followUp !== undefined && options.signal?.aborted === true;
   const execution = finishExperiment({ kind, head, setup }, outcomes, folder, isFollowUpStopped);
-  if (isFollowUpStopped) return { ...execution, isFollowUpStopped, canResume: isJournalled };
+  if (isFollowUpStopped) return { ...execution, isFollowUpStopped, missing, canResume: isJournalled };
   const { planned, skipped } = execution.runs;
   const isUnfinished = skipped > 0 || execution.writeErrors.length > 0;
   if (isUnfinished && skipped < planned) return { ...execution, canResume: isJournalled };

@@ -35,6 +35,8 @@ export interface Experiment<Details = unknown, Setup = unknown, Result = unknown
    */
   readonly setup: Setup;
   readonly plan: RunPlan<SimulationKind, Result>;
+  /** The same runs without their side questions, which the follow-up then adds. It serves the result so far. */
+  readonly earlyPlan?: RunPlan<SimulationKind, Result> | undefined;
   readonly source: ExperimentSource;
   /** Warnings about the input files, formatted for the user. */
   readonly warnings: readonly string[];
@@ -63,6 +65,18 @@ export interface FollowUpOptions extends RunnerOptions {
   readonly folder?: string;
   /** Called as each step of a follow-up starts. It returns the function that gets the step's progress. */
   readonly progressOf?: (step: string) => (progress: RunProgress) => void;
+  /**
+   * A follow-up calls it with what it has not finished: at its start, and after each part. `result` is given at the start,
+   * and once the verdict is known. It is a function, because it takes time.
+   */
+  readonly onPending?: (pending: readonly string[], result?: () => Omit<ResultSoFar, "pending">) => void;
+}
+
+export interface ResultSoFar {
+  readonly verdict: { readonly status: "pass" | "warn" | "fail" | "none"; readonly headline: string };
+  /** Whether what remains cannot change the verdict. */
+  readonly isFinal: boolean;
+  readonly pending: readonly string[];
 }
 
 /** What another machine needs to run the experiment. */

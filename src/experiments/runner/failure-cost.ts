@@ -11,13 +11,13 @@
  * samples. For repairs that are later than the simulated one, its last success rate is extrapolated.
  */
 import { present } from "../../base/assert.js";
-import type { Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.js";
+import type { FailureCost, Replication, SeriesTable, ServiceCost } from "../../base/metrics/replication.js";
 import { countBelow } from "../../base/units/lists.js";
 import { MINUTE, type Micros, SECOND, YEAR } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
-import { roundOf } from "../../cluster/under-policy.js";
+import { modelForRun, roundOf } from "../../cluster/under-policy.js";
 import { mean, quantile } from "../../engine/variates.js";
-import { type EndedSimulation, RepairRuns } from "./repair-runs.js";
+import { type EndedSimulation, RepairRuns, type RepeatedSimulation } from "./repair-runs.js";
 
 /** With the default timers, eviction (6m), a forced detach (6m more) and a new node fit into two thirds of this. */
 const LATE_REPAIR_MIN_US = 30 * MINUTE;
@@ -56,22 +56,41 @@ interface Probe {
 
 /** Adds `failureCost` to the results of a run, if its failure has rates. */
 export function withFailureCost(results: Replication, ended: EndedSimulation): Replication {
-  const { model, cluster } = ended;
-  const injected = cluster.core.model.failures;
-  const failure = injected.find(({ expected }) => expected !== undefined);
-  if (failure?.expected === undefined || failure.occurrence.kind !== "at") return results;
-  const atUs = present(failure.occurrence.timesUs[0], "a failure with rates has a time");
-  const services = Object.keys(results.backends ?? {});
-  if (atUs >= model.horizonUs || services.length === 0) return results;
+  const hasRates = ended.cluster.core.model.failures.some(({ expected }) => expected !== undefined);
+  if (!hasRates) return results;
   // The tables share lists with the cluster, which may be simulated further.
   const run = structuredClone(results);
+  const { replication, endUs, backends = {} } = run;
+  const failureCost = failureCostOf({ replication, endUs, services: Object.keys(backends) }, ended);
+  return failureCost ? { ...run, failureCost } : run;
+}
+
+/** What the downtime needs to know of a run. */
+export interface CostedRun {
+  readonly replication: number;
+  readonly endUs: Micros | undefined;
+  readonly services: readonly string[];
+}
+
+export function failureCostOf(
+  { replication, endUs, services }: CostedRun,
+  ended: RepeatedSimulation,
+): FailureCost | undefined {
+  const { model, policy } = ended;
+  const injected = modelForRun(model, policy, replication).failures;
+  const failure = injected.find(({ expected }) => expected !== undefined);
+  if (failure?.expected === undefined || failure.occurrence.kind !== "at") return undefined;
+  const atUs = present(failure.occurrence.timesUs[0], "a failure with rates has a time");
+  if (atUs >= model.horizonUs || services.length === 0) return undefined;
   const { timeToFailureUs, repairUs } = failure.expected;
-  const round = roundOf(model, run.replication);
-  const spanUs = (model.earlyEnd ? cluster.sim.now : model.horizonUs) - atUs;
+  const round = roundOf(model, replication);
+  const spanUs = ((model.earlyEnd && endUs) ?? model.horizonUs) - atUs;
   const plan = planRepairs(repairUs, spanUs, round);
   const endOf = (afterUs: Micros): Micros => Math.max(spanUs, afterUs + RETURN_US);
   const intervalUs = SECOND * Math.ceil((atUs + endOf(plan.lateUs)) / SECOND / SERIES_ROWS_MAX);
   const runs = new RepairRuns(ended, { failure, atUs, round, intervalUs });
+  // Continuing the run takes a fraction of the time that a later simulation from the start would.
+  if (ended.options.defersCost && (plan.earlyUs.length > 0 || !runs.mayContinue)) return undefined;
   const probe = (afterUs: Micros): Probe => ({
     repairUs: afterUs,
     endUs: endOf(afterUs),
@@ -80,7 +99,7 @@ export function withFailureCost(results: Replication, ended: EndedSimulation): R
   const control = runs.withoutFailure(endOf(plan.lateUs));
   const probes = { late: probe(plan.lateUs), early: plan.earlyUs.map(probe), control };
   const cycleUs = mean(timeToFailureUs) + mean(repairUs);
-  const failureCost = {
+  return {
     failure: failure.name,
     targets: failure.standsFor ?? failure.sampleOf ?? 1,
     timesPerYear: YEAR / cycleUs,
@@ -88,7 +107,6 @@ export function withFailureCost(results: Replication, ended: EndedSimulation): R
     leftOut: injected.filter((one) => one !== failure).map(({ name }) => name),
     services: services.map((of) => serviceCost(of, atUs, plan, probes)),
   };
-  return { ...run, failureCost };
 }
 
 /** `spanUs` is the time from the failure until the horizon. */

@@ -29,6 +29,9 @@ export interface EndedSimulation {
   readonly paired: SharedRuns;
 }
 
+/** Without the cluster, every repair is simulated from the start. */
+export type RepeatedSimulation = Omit<EndedSimulation, "cluster"> & Partial<Pick<EndedSimulation, "cluster">>;
+
 interface Subject {
   readonly failure: FailureModel;
   /** The time of the failure. */
@@ -40,15 +43,20 @@ interface Subject {
 
 /** The times that the methods take are measured from the failure. The columns are named `service/namespace/name`. */
 export class RepairRuns {
-  readonly #ended: EndedSimulation;
+  readonly #ended: RepeatedSimulation;
   readonly #subject: Subject;
   #mayContinue: boolean;
 
-  constructor(ended: EndedSimulation, subject: Subject) {
-    const { model } = ended.cluster.core;
+  constructor(ended: RepeatedSimulation, subject: Subject) {
+    const model = ended.cluster?.core.model;
     this.#ended = ended;
     this.#subject = subject;
-    this.#mayContinue = !ended.paired.isReference && occursOnce(model) && canContinue(model);
+    this.#mayContinue =
+      model !== undefined && !ended.paired.isReference && occursOnce(model) && canContinue(model);
+  }
+
+  get mayContinue(): boolean {
+    return this.#mayContinue;
   }
 
   withoutFailure(lengthUs: Micros): SeriesTable {
@@ -60,8 +68,8 @@ export class RepairRuns {
     const { cluster } = this.#ended;
     const { failure, atUs } = this.#subject;
     const ownUs = failure.repairUs?.kind === "constant" ? failure.repairUs.value : 0;
-    const isAhead = repairUs === ownUs || (repairUs < ownUs && atUs + repairUs > cluster.sim.now);
-    if (!this.#mayContinue || !isAhead)
+    const isAhead = (nowUs: Micros) => repairUs === ownUs || (repairUs < ownUs && atUs + repairUs > nowUs);
+    if (cluster === undefined || !this.#mayContinue || !isAhead(cluster.sim.now))
       return this.#simulate([{ ...failure, repairUs: { kind: "constant", value: repairUs } }], lengthUs);
     this.#mayContinue = false;
     if (repairUs < ownUs) cluster.failures.repairAt(0, atUs + repairUs);

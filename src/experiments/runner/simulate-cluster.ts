@@ -1,12 +1,12 @@
 import { present } from "../../base/assert.js";
-import type { Replication } from "../../base/metrics/replication.js";
+import type { FailureCost, Replication } from "../../base/metrics/replication.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
 import { loadPolicy } from "../../policies/load.js";
 import { registryWith } from "../../policies/registry.js";
 import { withMetricsBeforeFailure } from "./before-failure.js";
 import { sharingControlRuns, withControlRun } from "./control-run.js";
-import { withFailureCost } from "./failure-cost.js";
+import { type CostedRun, failureCostOf, withFailureCost } from "./failure-cost.js";
 import type { RunIndex } from "./runs.js";
 import { sharedWarmUp } from "./shared-warm-ups.js";
 import type { JobContext } from "./worker-messages.js";
@@ -32,6 +32,31 @@ export async function simulateCluster(
     return withFailureCost(withControlRun(withMetricsBeforeFailure(run, ended), ended), ended);
   }).finally(() => {
     for (const factory of registry.values()) factory.close?.();
+  });
+}
+
+/** Measures the yearly downtime of one of the runs that have `ended` without it. */
+export async function simulateCost(
+  scenario: ScenarioModel & { readonly ended: readonly (CostedRun & RunIndex)[] },
+  { policyIndex, replication }: RunIndex,
+  { blocking }: JobContext,
+): Promise<FailureCost | undefined> {
+  const { model, options, ended } = scenario;
+  const policy = present(scenario.policies[policyIndex], `the scenario has policy ${policyIndex}`);
+  const run = ended.find((one) => one.policyIndex === policyIndex && one.replication === replication);
+  const registry = await registryFor(policy);
+  return blocking(() => {
+    const warmUp = sharedWarmUp(scenario, policy, replication, options, registry);
+    const own = pairedRunsOf(model, policy, replication, options, registry, warmUp);
+    const paired = sharingControlRuns(own, model, policy, replication);
+    return failureCostOf(present(run, "the run has ended"), {
+      model,
+      policy,
+      registry,
+      options,
+      warmUp,
+      paired,
+    });
   });
 }
 

@@ -3,11 +3,12 @@
  * first needed, so an etcd run does not have to load the Kubernetes cluster simulator.
  */
 import { assert, present } from "../../base/assert.js";
-import type { MetricValue, Replication } from "../../base/metrics/replication.js";
+import type { FailureCost, MetricValue, Replication } from "../../base/metrics/replication.js";
 import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { EtcdStudyModel } from "../../etcd/standalone/model.js";
 import type { EtcdReplication } from "../../etcd/standalone/results.js";
+import type { CostedRun } from "./failure-cost.js";
 import type { RunIndex } from "./runs.js";
 import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
 
@@ -15,6 +16,7 @@ import { type JobContext, PLAIN_CONTEXT } from "./worker-messages.js";
 type AnySimulation =
   | ({ readonly kind: "cluster" } & ScenarioModel)
   | ({ readonly kind: "clusterSummary"; readonly seriesColumn?: string } & ScenarioModel)
+  | ({ readonly kind: "failureCost"; readonly ended: readonly (CostedRun & RunIndex)[] } & ScenarioModel)
   /** `study` holds only the variant to run. */
   | { readonly kind: "etcd"; readonly study: EtcdStudyModel }
   | { readonly kind: "commitLatency"; readonly model: Model };
@@ -27,6 +29,7 @@ export type Simulation<Kind extends SimulationKind = SimulationKind> = AnySimula
 export interface SimulationOutputs {
   readonly cluster: Replication;
   readonly clusterSummary: RunSummary;
+  readonly failureCost: { readonly failureCost: FailureCost | undefined };
   readonly etcd: EtcdReplication;
   readonly commitLatency: { readonly latencies: readonly CommitLatency[] };
 }
@@ -52,6 +55,8 @@ export async function runJob(
       const replication = await (await preload()).simulateCluster(simulation, run, context);
       return summaryOf(checked(replication), simulation.seriesColumn);
     }
+    case "failureCost":
+      return { failureCost: await (await preload()).simulateCost(simulation, run, context) };
     case "etcd": {
       const { runEtcdVariant } = await import("../../etcd/standalone/run.js");
       return checked(

@@ -56,6 +56,27 @@ async function compiledFrom(text: string, options: ScenarioOptions = { eachFailu
 
 const namesOf = ({ model }: ScenarioModel): string[] => model.failures.map(({ name }) => name);
 
+describe("--failure", () => {
+  const text = scenario(
+    TWO_REGIONS,
+    `  replications: 4
+  failures:
+    - { name: first, kind: power, scope: { zone: a }, at: 2m, separateRuns: true }
+    - { name: second, kind: power, scope: { zone: b }, at: 2m, separateRuns: true }
+    - { name: always, kind: isolate, scope: { zone: c }, at: 1m }`,
+  );
+
+  it.each([
+    ["second", ["second", "always"]],
+    ["always", ["always"]],
+    ["zone b lost", ["zone b lost"]],
+    ["node c-w-0 drained", ["node c-w-0 drained"]],
+  ])("%s keeps %j, with as many runs as it has among all", async (failure, names) => {
+    const { compiled } = await compiledFrom(text, { failure });
+    expect([namesOf(compiled), compiled.replications]).toEqual([names, 2]);
+  });
+});
+
 describe("the failures of --each-failure", () => {
   it("are those of the topology in the file's terms, without a region of one zone or a rack of one node", async () => {
     const { compiled } = await compiledFrom(scenario(TWO_REGIONS));

@@ -126,7 +126,7 @@ export class Workspace {
       stderr += chunk;
     });
     const ended = new Promise<CommandResult>((resolve) => {
-      child.on("close", (code) => resolve({ code: code ?? -1, stdout, stderr }));
+      child.on("close", (code) => resolve({ code: code ?? -1, stdout, stderr: withoutProgress(stderr) }));
     });
     return { child, ended };
   }
@@ -140,11 +140,16 @@ export class Workspace {
       const options = { cwd: this.folder, env: withCommand(), maxBuffer: 64 * 1024 * 1024 };
       execFile(program, args, options, (error, stdout, stderr) => {
         const code = error === null ? 0 : error.code;
-        if (typeof code === "number") resolve({ code, stdout, stderr });
+        if (typeof code === "number") resolve({ code, stdout, stderr: withoutProgress(stderr) });
         else reject(new Error(`${args.join(" ")} ended by ${error?.signal ?? code}:\n${stderr}`));
       });
     });
   }
+}
+
+/** Whether a log gets lines of progress depends on the speed of the machine. */
+function withoutProgress(stderr: string): string {
+  return stderr.replace(/^.*, [\dms ]+ elapsed\n/gm, "");
 }
 
 /** Puts `seatrial` on the PATH, as `npm link` does. */

@@ -61,7 +61,7 @@ it.each(COMMANDS)("%s leaves complete results unchanged when it is stopped", asy
   expect(whole.code, whole.stderr).toBeLessThan(2);
   const uninterrupted = workspace.allTexts("out");
   if (/try-fixes|tuning|layouts/.test(line))
-    expect(statuses.findLast(isStep)).toMatch(/^(?:change \d|confirming|the replay)/);
+    expect(statuses.findLast(isStep)).toMatch(/: (?:change \d|confirming|the replay)/);
   // Without a mark, a file that is written again would look unchanged.
   for (const file of Object.keys(uninterrupted))
     if (!file.endsWith(".shard")) appendFileSync(join(workspace.folder, "out", file), "\n");
@@ -84,9 +84,9 @@ it.each(COMMANDS)("%s leaves complete results unchanged when it is stopped", asy
   const later: string[] = [];
   const resumed = await workspace.observed([...args, "--resume"], (text) => later.push(text));
   expect(resumed.code, resumed.stderr).toBe(whole.code);
-  // Each run that is simulated is a step, or clears the status.
+  // Each run that is simulated is a step, or the last of its batch.
   const work = (all: readonly string[]): number =>
-    all.filter((text, index) => text === "" || isStep(text, index, all)).length;
+    all.filter((text, index) => text.endsWith(" done") || isStep(text, index, all)).length;
   if (steps > 0) expect(work(later)).toBeLessThan(work(statuses));
   // V8 can store one number in two ways, so equal runs of a shard need not have equal bytes.
   if (!line.includes("--shard")) expect(differing(uninterrupted)).toEqual([]);
@@ -98,7 +98,8 @@ const NO_HANDLER = "without a handler, Ctrl-C ends the process here";
 /** A step lies between two runs. A signal during the last run would come too late to stop anything. */
 function isStep(text: string, index: number, all: readonly string[]): boolean {
   const finished = (one = ""): string => /(\d+) of \d+ runs/.exec(one)?.[1] ?? "0";
-  return text.includes("%") ? finished(text) !== finished(all[index - 1]) : text !== "";
+  if (text.includes("%")) return finished(text) !== finished(all[index - 1]);
+  return !/^(?:|preparing the runs|Planning)$| done$/.test(text) && text !== all[index - 1];
 }
 
 /** Step 0 is the moment at which the command has installed its handler. */

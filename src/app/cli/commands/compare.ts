@@ -113,6 +113,6 @@ async function compare(files: string[], options: Options, terminal: Terminal): P
       import("../../experiments/open.js"),
       import("../experiment.js"),
     ]);
-    return runAndShow(await openComparison(files, { ...options, expectRuns }), options, terminal);
+    return runAndShow(() => openComparison(files, { ...options, expectRuns }), options, terminal);
   });
 }

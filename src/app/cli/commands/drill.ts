@@ -28,6 +28,7 @@ import {
 import { EXIT } from "../exit.js";
 import { addWorkerOptions, type OutputOptions, poolOf, type WorkerOptions, wholeNumber } from "../options.js";
 import type { Run } from "../program.js";
+import { withProgress } from "../progress.js";
 import { commandFor, type Terminal, warningsTo } from "../terminal.js";
 
 type Options = DrillOptions & WorkerOptions & OutputOptions;
@@ -72,11 +73,14 @@ export function addDrillCommand(program: Command, run: Run): void {
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
     .action((file: string, given: Omit<Options, "warn">) =>
-      run((terminal) => {
-        const options = { ...given, ...poolOf(given), warn: warningsTo(terminal, given) };
-        const hasRecords = (given.measured ?? given.clusterEvents ?? given.after) !== undefined;
-        return (hasRecords ? showComparison : showSheet)(file, options, terminal);
-      }),
+      run((terminal) =>
+        withProgress(terminal, given, "drill", (display) => {
+          const progressOf = (step: string) => display.progressOf(step);
+          const options = { ...given, ...poolOf(given), warn: warningsTo(terminal, given), progressOf };
+          const hasRecords = (given.measured ?? given.clusterEvents ?? given.after) !== undefined;
+          return (hasRecords ? showComparison : showSheet)(file, options, terminal);
+        }),
+      ),
     );
 }
 

@@ -53,6 +53,6 @@ export function addEtcdCommand(program: Command, run: Run): void {
     .option("--quiet", "print only errors")
     .addHelpText("after", EXAMPLES)
     .action((file: string, options: EtcdStudyOptions & ExecutionOptions) =>
-      run(async (terminal) => runAndShow(openEtcdExperiment(file, options), options, terminal)),
+      run((terminal) => runAndShow(() => openEtcdExperiment(file, options), options, terminal)),
     );
 }

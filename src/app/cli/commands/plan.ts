@@ -31,7 +31,7 @@ import {
   wholeNumber,
 } from "../options.js";
 import type { Run } from "../program.js";
-import { type PhaseProgress, phaseProgress, progressLine } from "../progress.js";
+import { type ProgressDisplay, withProgress } from "../progress.js";
 import { surviveOption } from "../survive-option.js";
 import type { Terminal } from "../terminal.js";
 
@@ -239,26 +239,27 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
   const { policy, layouts, ...rest } = flags;
   const options = policy === undefined ? rest : { ...rest, policy: [policy] };
   const isSilent = !printsText(flags);
-  const phases = phaseProgress(terminal);
-  return interruptible(async ({ signal }) => {
-    try {
-      const execution: PlanExecution = {
-        ...poolOf(flags),
-        signal,
-        onSearching: searchProgress(terminal, isSilent, phases),
-        onFailedRuns: (failed) => reportFailures(failed, terminal),
-        onSetAside: terminal.err,
-        onWriteError: (line) => terminal.err(line),
-        ...(flags.quiet === true ? {} : simulationProgress(terminal, phases)),
-        ...(isSilent ? {} : searchOutput(terminal)),
-      };
-      return await (layouts === true ? planLayouts : planNodes)(file, options, execution, terminal);
-    } catch (error) {
-      if (!(error instanceof PlanStopped)) throw error;
-      terminal.err(error.message);
-      return EXIT.internal;
-    }
-  });
+  return interruptible(({ signal }) =>
+    withProgress(terminal, flags, "Planning", async (display) => {
+      try {
+        const execution: PlanExecution = {
+          ...poolOf(flags),
+          signal,
+          onSearching: searchProgress(terminal, isSilent),
+          onFailedRuns: (failed) => reportFailures(failed, terminal),
+          onSetAside: terminal.err,
+          onWriteError: (line) => terminal.err(line),
+          ...(flags.quiet === true ? {} : simulationProgress(display)),
+          ...(isSilent ? {} : searchOutput(terminal)),
+        };
+        return await (layouts === true ? planLayouts : planNodes)(file, options, execution, terminal);
+      } catch (error) {
+        if (!(error instanceof PlanStopped)) throw error;
+        terminal.err(error.message);
+        return EXIT.internal;
+      }
+    }),
+  );
 }
 
 async function planNodes(
@@ -317,27 +318,14 @@ function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {
   return quiet !== true && json !== true;
 }
 
-function simulationProgress(terminal: Terminal, phases: PhaseProgress): Partial<PlanExecution> {
-  return {
-    onPhase: phases.begin,
-    onSimulating: (label) => {
-      const show = progressLine(terminal, label);
-      return (progress) => {
-        show(progress);
-        phases.advance(label);
-      };
-    },
-  };
+function simulationProgress(display: ProgressDisplay): Partial<PlanExecution> {
+  return { onPhase: (phase) => display.begin(phase), onSimulating: (label) => display.progressOf(label) };
 }
 
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
 const QUIET_MS = 3_000;
 
-function searchProgress(
-  terminal: Terminal,
-  isSilent: boolean,
-  phases: PhaseProgress,
-): NonNullable<PlanExecution["onSearching"]> {
+function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanExecution["onSearching"]> {
   const startedMs = Date.now();
   let printed = "";
   return async (best) => {
@@ -346,7 +334,6 @@ function searchProgress(
       terminal.err(line);
       printed = line;
     }
-    phases.advance();
     // Placement is synchronous, so Ctrl-C is delivered only if the event loop gets a turn.
     await setImmediate();
   };

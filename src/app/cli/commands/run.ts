@@ -96,7 +96,7 @@ function start(file: string, { policy, ...others }: Options, terminal: Terminal)
       import("../../experiments/open.js"),
       import("../experiment.js"),
     ]);
-    const experiment = await openFile(file, { ...options, defaultPolicies: "first", expectRuns });
-    return runAndShow(experiment, options, terminal);
+    const open = () => openFile(file, { ...options, defaultPolicies: "first", expectRuns });
+    return runAndShow(open, options, terminal);
   });
 }

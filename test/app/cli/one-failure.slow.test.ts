@@ -21,7 +21,7 @@ const loss = (centre: string, more = {}) => ({
 function write(more: object, objects = APART, workload = {}): string {
   return workspace.write(
     "shop.yaml",
-    textOf(specOf(objects, { replications: 2, ...more }, workload, { a: 2, b: 2 })),
+    textOf(specOf(objects, { replications: 2, ...more }, workload, { a: 2, b: 7 })),
   );
 }
 
@@ -41,7 +41,7 @@ describe("run --failure", () => {
     const own = await run();
     const standard = await run("--each-failure", "--no-challenge");
     const names = standard.answer.recovery?.failures.map(({ failure }) => failure) ?? [];
-    const merged = names.find((name) => /node of web/.test(name)) ?? "no machines were merged";
+    const merged = names.find((name) => /\(\d\)/.test(name)) ?? "no machines were merged";
     const before = workspace.read("results/shop/recovery.csv");
     for (const [whole, name] of [
       [own, "b"],
@@ -49,12 +49,11 @@ describe("run --failure", () => {
       [standard, merged],
     ] as const) {
       const one = await run("--failure", name, "--no-challenge");
-      expect(figuresOf(whole, name)[0], name).toBeGreaterThan(0);
+      expect(figuresOf(whole, name), name).not.toContain(undefined);
       expect(figuresOf(one, name), name).toEqual(figuresOf(whole, name));
       expect(one.answer.recovery?.failures).toHaveLength(1);
       expect(one.folder).toMatch(/^results\/shop\/failure-/);
       expect(workspace.read(`${one.folder}/manifest.json`)).toContain("--failure");
-      expect(one.answer.worstRun?.command).toContain("--failure");
     }
     expect(workspace.read("results/shop/recovery.csv")).toBe(before);
   });
@@ -72,6 +71,18 @@ describe("run --failure", () => {
     expect([answer.verdict.label, answer.judgement.reasons, code]).toEqual(["MET", [], 0]);
     expect(answer.verdict.text).toContain("Only node a-w-0 lost was run, and not the other failures.");
     expect(answer.objectives).toHaveLength(1);
+  });
+
+  it("has the same files from shards, and repeats a run with the flag", async () => {
+    write({ objectives: [rto(WEB, { atMost: "1s" })] });
+    const args = ["run", "shop.yaml", "--failure", "centre a lost"];
+    const { answer, folder } = await run(...args.slice(2), "--out", "whole");
+    expect(answer.worstRun?.command).toContain("--failure 'centre a lost'");
+    for (const part of [1, 2]) await workspace.inFolder(...args, "--shard", `${part}/2`);
+    await workspace.inFolder("merge", "results/shop/failure-centre-a-lost");
+    expect(workspace.allTexts("results/shop/failure-centre-a-lost")).toMatchObject(
+      workspace.allTexts(folder),
+    );
   });
 
   it("changes nothing if the scenario has no other failure", async () => {
@@ -98,6 +109,6 @@ describe("run --failure", () => {
     write({});
     const { code, stderr } = await workspace.inFolder("run", "shop.yaml", "--failure", "centre b los");
     expect(code).toBe(2);
-    expect(stderr).toMatch(/did you mean "centre b lost"\?\n {2}In --each-failure: .*node of web/);
+    expect(stderr).toMatch(/did you mean "centre b lost"\?\n {2}In --each-failure: .*node.* lost \(\d\)/);
   });
 });

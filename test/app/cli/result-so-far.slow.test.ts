@@ -1,0 +1,107 @@
+/** Tests the order in which a command with redirected output says what it knows, and what Ctrl-C leaves of it. */
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { main } from "../../../src/app/cli/program.js";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { app } from "../../outages/company.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const WEB = "deployment/default/web";
+const LOSS = { name: "loss", kind: "power", scope: { centre: "a" }, at: "3m" };
+
+function write(name: string, objects: readonly object[], more: object = {}, workload: object = {}): string {
+  const own = { replications: 1, failures: [LOSS], objectives: [rto(WEB)], ...more };
+  const spec = specOf(objects, own, workload, { a: 2, b: 2 });
+  return join(workspace.folder, workspace.write(`${name}.yaml`, textOf(spec).replace("shop", name)));
+}
+
+const SPREAD = app("web", 6, { pod: spread("web", ZONE, "DoNotSchedule") });
+const safe = write("safe", SPREAD);
+const risky = write(
+  "risky",
+  app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }),
+  {},
+  { placement: [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }] },
+);
+
+/** Returns the lines of both streams and the progress, in their order. Ctrl-C follows the first that matches `stopsAt`. */
+async function eventsOf(args: readonly string[], out: string, stopsAt?: RegExp): Promise<string> {
+  const events: string[] = [];
+  const others = process.listeners("SIGINT");
+  const record = (stream: string) => (text: string) => {
+    const line = `${stream}: ${text}`;
+    if (stopsAt?.test(line) && !events.some((one) => stopsAt.test(one)))
+      process.listeners("SIGINT").find((one) => !others.includes(one))?.("SIGINT");
+    events.push(line);
+  };
+  const terminal = { out: record("out"), err: record("err"), status: record("progress"), width: 80 };
+  await main([...args, "--workers=0", "--out", join(workspace.folder, out)], {
+    ...terminal,
+    styled: () => record("out")("the result"),
+  });
+  return events.join("\n");
+}
+
+it("gives the result so far before the challenge ends, and the verdict before the side questions", async () => {
+  const events = await eventsOf(["run", risky, "--try-fixes"], "order");
+  const order = events.match(/^err: .*|other placements(?=, \d)|^out: .*/gm) ?? [];
+  expect([...new Set(order)]).toEqual([
+    expect.stringMatching(/^err: So far.* Still trying other placements and fixes\.$/),
+    "other placements",
+    expect.stringMatching(/^err: Verdict \(WARN\): .* Still working on fixes\.$/),
+    "out: the result",
+  ]);
+  expect(events).not.toContain("PASS");
+});
+
+it.each([
+  ["a comparison of policies", ["compare", safe, "--policy", "default", "--policy", "BestFit"]],
+  ["a comparison of layouts", ["compare", safe, risky]],
+])("gives it once in %s", async (name, args) => {
+  const events = await eventsOf(args, name);
+  expect(events).toMatch(/^err: So far.*Still trying other placements[\s\S]*^progress: .*other placements/m);
+  expect(events.match(/^err: /gm)).toHaveLength(1);
+});
+
+it.each([["--no-challenge"], ["--shard=1/1"], ["--quiet"]])("does not give it with %s", async (flag) => {
+  expect(await eventsOf(["run", safe, flag], flag)).not.toContain("err: ");
+});
+
+it("does not give it if the runs have missed the only objective, which leaves nothing to try", async () => {
+  const file = write("missed", SPREAD, { objectives: [rto(WEB, { atMost: "1s" })] });
+  expect(await eventsOf(["run", file], "missed")).not.toContain("err: ");
+});
+
+it("keeps the risks if the search for their fixes is stopped", async () => {
+  const whole = await eventsOf(["run", risky], "untested");
+  const runs = [...whole.matchAll(/other placements, (\d+) runs? done/g)].at(-1)?.[1];
+  const stopsAt = new RegExp(`other placements, ${runs} runs? done`);
+  expect(await eventsOf(["run", risky, "--try-fixes"], "stopped", stopsAt)).toContain(
+    "before finishing fixes;",
+  );
+  expect(workspace.list("stopped/risks")).toEqual(workspace.list("untested/risks"));
+});
+
+it("says what Ctrl-C has left out", async () => {
+  expect(await eventsOf(["run", risky, "--margins"], "early", /So far/)).toMatch(
+    /^err: Stopped .*, before finishing other placements and margins;/m,
+  );
+  expect(await eventsOf(["run", risky, "--margins"], "late", /margin of/)).toMatch(
+    /^err: Stopped .*, before finishing margins;/m,
+  );
+});
+
+it("measures early repairs after the verdict, with the same files as within the runs", async () => {
+  const { at: _, ...failure } = LOSS;
+  const rates = { timeToFailure: "1y", timeToRepair: { exponential: { mean: "10m" } } };
+  const file = write("rated", SPREAD, { failures: [{ ...failure, ...rates }] });
+  const args = ["run", file, "--each-failure", "--no-challenge"];
+  expect(await eventsOf(args, "later")).toMatch(
+    /^err: Verdict.*yearly downtime\.\nprogress: rated: yearly downtime$/m,
+  );
+  await eventsOf([...args, "--quiet"], "within");
+  expect(workspace.allTexts("later")).toEqual(workspace.allTexts("within"));
+});
