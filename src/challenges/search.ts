@@ -233,7 +233,7 @@ function actualOf(
   placement: SampledPlacement,
   { run, pods, results: { model } }: TrialResult,
 ): SampledPlacement {
-  const isRefused = run.warnings.some((one) => one.startsWith("workload.placement:"));
+  const isRefused = run.facts?.isPlacementRefused === true;
   const clusters = placement.clusters.map((one, index) => {
     const name = clustersOf(model)[index]?.name;
     const own = pods.filter(({ cluster = name }) => cluster === name);

@@ -65,6 +65,9 @@ export function tablesOf(
   );
   const redirected = simulated instanceof ClusterSet ? [...(simulated.globalServices?.redirected ?? [])] : [];
   const slowedCommits = [...(simulated.applications?.slowedCommits.values() ?? [])];
+  const isPlacementRefused =
+    clustersIn(simulated).some(({ scheduler }) => scheduler.hasRefusedPlacement) ||
+    simulated.applications?.all.some(({ warnings }) => warnings.length > 0);
   const busiest = simulated.loadResults?.busiest.found;
   const facts = {
     ...tables.facts,
@@ -72,6 +75,7 @@ export function tablesOf(
     ...(dataPods.length > 0 && { dataPods }),
     ...(usedStandby && { usedStandby }),
     ...(workloadPods.length > 0 && { workloadPods }),
+    ...(isPlacementRefused && { isPlacementRefused }),
     ...(busiest && { busiest }),
     ...(simulated instanceof ClusterSet && { serviceUses: simulated.serviceUses }),
     ...(partlyStopped.length > 0 && { partlyStopped }),

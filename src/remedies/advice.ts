@@ -164,7 +164,8 @@ const ROOT_REMEDIES: {
   needsRunbook: ({ step, isPlanned, atEnd }, { object, facts }) => {
     if (!isPlanned && step === "relaxReplication" && facts.storeTrait === "arbiter")
       return `replace the arbiter of ${object} with a member that holds data`;
-    const member = step === "relaxReplication" ? `give ${object} one more member that survives this failure` : "";
+    const member =
+      step === "relaxReplication" ? `give ${object} one more member that survives this failure` : "";
     if (!isPlanned) return anyOf(member, `add a runbook step that ${RECOVERY_STEPS[step](object)} (${step})`);
     if (atEnd === "working") return "raise the horizon, because the run ended before the runbook was done";
     if (atEnd === "refused") return `remove the reason for which the step ${step} was refused`;
@@ -489,7 +490,7 @@ function secondReplica(words: Words): string {
   if (words.kind === "daemonset") return `let ${words.object} run on more nodes`;
   if (words.kind === "pod") return `replace ${words.object} with a Deployment of at least 2 replicas`;
   if (words.facts.storeTrait === "longhornVolume" && (words.facts.holdsData || words.kind === "statefulset"))
-    return `release the volume of ${words.object}, whose pod stays Terminating on a lost node: set Longhorn's node-down-pod-deletion-policy, or taint the node (the step outOfService); for a shorter outage, replicate the data with failover`;
+    return `release the volume of ${words.object} from a lost node, with Longhorn's node-down-pod-deletion-policy or the step outOfService; only replication with failover is faster`;
   if (words.facts.holdsData) return replicate(words, `spread the copies over zones with ${SPREAD}`);
   // A second pod of a database has its own volume, so it does not help by itself.
   const caveat =

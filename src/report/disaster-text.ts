@@ -35,7 +35,7 @@ export function loadSentences({ recovery }: Pick<Summary, "recovery">): string[]
     .sort((a, b) => (b.busiest?.fraction ?? 0) - (a.busiest?.fraction ?? 0));
   return [
     most?.busiest &&
-      `The surviving pods of ${nameText(most.busiest.of)} are up to ${percentText(most.busiest.fraction)} busy${when(most)}.`,
+      `The surviving pods of ${nameText(most.busiest.of)} are ${most.carriedLoad?.served === undefined ? `up to ${percentText(most.busiest.fraction)} busy` : "overloaded"}${when(most)}.`,
     least?.carriedLoad &&
       fractionOf(least) < CAPACITY_MIN &&
       `${capitalised(fitText(least.carriedLoad, "the remaining nodes"))}${when(least)}.`,

@@ -37,12 +37,14 @@ export function failureGroups(failures: readonly FailureOutcome[], terms?: Topol
     isGrouped ? `${kindOf(one)}${endingOf(one)}${one.result !== "missed" && one.atRisk}` : one.failure,
   );
   const kinds = new Set<string>();
+  const classes = new Set<FailureClass | undefined>();
   return Array.from(groups.values(), (members): FailureGroup => {
     const slowest = present(members.toSorted(slowerRowFirst)[0], "a group has a member");
     const isFirstOfKind = !kinds.has(kindOf(slowest));
     kinds.add(kindOf(slowest));
-    const plain =
-      members.length === 1 ? slowest.failure : `${kindText(slowest, terms)} (${failureCount(members)})`;
+    const text = classes.has(slowest.class) ? otherText(slowest, terms) : kindText(slowest, terms);
+    if (slowest.class !== undefined) classes.add(slowest.class);
+    const plain = members.length === 1 ? slowest.failure : `${text} (${failureCount(members)})`;
     const label = isPrimary(slowest) && isFirstOfKind ? "the primary's node" : plain;
     const failing = slowest.failing === null ? null : Math.max(...members.map((one) => one.failing ?? 0));
     const [noQuorum = null] = members.flatMap((one) => one.noQuorum ?? []).sort((a, b) => b.value - a.value);
@@ -102,17 +104,30 @@ function endingOf(outcome: FailureOutcome): string {
 }
 
 function kindText({ class: own, kind }: FailureOutcome, terms: TopologyTerms | undefined): string {
-  const texts: Record<FailureClass, string> = {
-    anyNode: "a node lost",
-    anyRack: "a rack lost",
-    anyCentre: `a ${termFor("centre", terms)} lost`,
-    anySite: `a ${termFor("site", terms)} lost`,
-    anyCluster: "a cluster lost",
-    anyLink: "a link down",
-    anyIsolation: "an isolation",
-    anyDrain: "a drain",
+  if (own === undefined) return `${kind ?? "other"} failures`;
+  if (own === "anyIsolation") return "an isolation";
+  return `a ${classNoun(own, terms)}${own === "anyLink" ? " down" : own === "anyDrain" ? "" : " lost"}`;
+}
+
+/** For a group whose class already has a row. */
+function otherText(outcome: FailureOutcome, terms: TopologyTerms | undefined): string {
+  return outcome.class === undefined
+    ? kindText(outcome, terms)
+    : `another ${classNoun(outcome.class, terms)}`;
+}
+
+export function classNoun(own: FailureClass, terms: TopologyTerms | undefined): string {
+  const nouns: Record<FailureClass, string> = {
+    anyNode: "node",
+    anyRack: "rack",
+    anyCentre: termFor("centre", terms),
+    anySite: termFor("site", terms),
+    anyCluster: "cluster",
+    anyLink: "link",
+    anyIsolation: "isolation",
+    anyDrain: "drain",
   };
-  return own === undefined ? `${kind ?? "other"} failures` : texts[own];
+  return nouns[own];
 }
 
 function totalDowntime(members: readonly FailureOutcome[]): YearlyDowntime | undefined {

@@ -39,6 +39,8 @@ export function hiddenText(hidden: readonly RecoveryRow[], noun: string): string
     ...(count("warn") > 0 ? [`${count("warn")} with a warning`] : []),
     ...(count("met") > 0 ? [`${count("met")} met`] : []),
   ];
+  if (hidden.length > 1 && count("met") === hidden.length)
+    return `… and ${counted(hidden.length, `more ${noun}`)}, all met.`;
   return `… and ${counted(hidden.length, `more ${noun}`)}${parts.length === 0 ? "" : `: ${parts.join(", ")}`}.`;
 }
 

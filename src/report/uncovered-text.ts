@@ -9,7 +9,7 @@ import { hasLostData } from "../outages/data-losses.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import { moreLossFirst, slowerRowFirst } from "../outages/recovery-table.js";
 import type { FailureOutcome, RecoveryTable } from "../outages/types.js";
-import { failureCount } from "./failure-groups.js";
+import { classNoun, failureCount } from "./failure-groups.js";
 import { rpoCell, rtoCell } from "./recovery-text.js";
 
 const GROUPS_MAX = 3;
@@ -41,17 +41,13 @@ export function uncoveredSentence({ kind, of, failure, candidate }: Reason): str
 function namesOf(failures: readonly FailureOutcome[], terms: TopologyTerms | undefined): string {
   const [first] = failures;
   if (first?.class === undefined || failures.length === 1) return first?.failure ?? "";
-  const nouns: Record<FailureClass, string> = {
-    anyNode: "lost node",
-    anyRack: "lost rack",
-    anyCentre: `lost ${termFor("centre", terms)}`,
-    anySite: `lost ${termFor("site", terms)}`,
-    anyCluster: "lost cluster",
+  const noun = classNoun(first.class, terms);
+  const named: Partial<Record<FailureClass, string>> = {
     anyLink: "failed link",
-    anyIsolation: "isolation",
-    anyDrain: "drain",
+    anyIsolation: `isolated ${termFor("centre", terms)}`,
+    anyDrain: noun,
   };
-  return counted(failureCount(failures), nouns[first.class]);
+  return counted(failureCount(failures), named[first.class] ?? `lost ${noun}`);
 }
 
 /** The lowest rank is the worst. */

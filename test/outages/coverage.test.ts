@@ -6,6 +6,11 @@ import { app } from "./company.js";
 
 const WEB = "deployment/default/web";
 const STRICT = spread("web", ZONE, "DoNotSchedule");
+const PREFERS_A = {
+  preferredDuringSchedulingIgnoredDuringExecution: [
+    { weight: 100, preference: { matchExpressions: [{ key: ZONE, operator: "In", values: ["a"] }] } },
+  ],
+};
 const NODES = { a: 1, b: 1, c: 1 };
 const CENTRE = { name: "a-lost", kind: "power", scope: { centre: "a" }, at: "3m", separateRuns: true };
 const SITE = { ...CENTRE, name: "city-lost", scope: { site: "city" } };
@@ -58,6 +63,24 @@ describe("a failure that nothing covers", () => {
     expect(judgement.reasons[0]?.failure).toBe("city-lost");
   });
 
+  it("does not let its objective bound an outage under another failure", async () => {
+    const admin = app("admin", 1, { pod: { affinity: { nodeAffinity: PREFERS_A } } });
+    const node = { ...CENTRE, name: "b-node", scope: { node: "b-w-0" } };
+    const { opening } = await answerOf(
+      {
+        failures: [node, { ...node, name: "a-node", scope: { node: "a-w-0" } }],
+        objectives: [
+          rto(WEB, { under: ["anyNode"] }),
+          rto("deployment/default/admin", { under: ["b-node"] }),
+        ],
+      },
+      [...app("web", 3, { pod: STRICT }), ...admin],
+    );
+    expect(opening.sentences.join(" ")).toMatch(
+      /harm that they do not cover\. admin takes \dm.* under a-node/,
+    );
+  });
+
   it("is covered if nothing is required", async () => {
     const { recovery } = await answerOf({ failures: [SITE, CENTRE], objectives: [] });
     expect(recovery?.failures[0]).toMatchObject({ failure: "city-lost", result: "warn" });
@@ -83,7 +106,29 @@ describe("pods that wait for their centre", () => {
       batch,
     ]);
     expect(verdict.status).toBe("warn");
-    expect(judgement.reasons).toMatchObject([{ kind: "badState", of: "deployment/default/batch" }]);
+    expect(judgement.reasons[0]).toMatchObject({ kind: "noRunningPod", of: "deployment/default/batch" });
+  });
+
+  it("are harm if the only pod of a StatefulSet is never replaced", async () => {
+    const [queue = {}] = app("queue", 1, { kind: "StatefulSet", pod: { nodeSelector: { [ZONE]: "a" } } });
+    const { opening, explanation } = await answerOf({ failures: [CENTRE] }, [
+      ...app("web", 3, { pod: STRICT }),
+      queue,
+    ]);
+    expect(opening.sentences[1]).toBe("StatefulSet queue is left without a running pod.");
+    expect(explanation.cause.join()).toContain("Terminating");
+  });
+
+  it("are no harm if the Service has a workload in each centre", async () => {
+    const [, service = {}] = app("web", 1);
+    const sets = Object.keys(NODES).map((centre) => ({
+      ...pinned("web", centre)[0],
+      metadata: { name: `web-${centre}` },
+    }));
+    const objectives = [rto("deployment/default/web-*")];
+    expect((await answerOf({ failures: [CENTRE], objectives }, [...sets, service])).verdict.status).toBe(
+      "pass",
+    );
   });
 
   const twoLost = [CENTRE, { ...CENTRE, name: "b-lost", scope: { centre: "b" } }].map(

@@ -21,7 +21,7 @@ describe("the first screen of a study", () => {
       "RTO of shop/web ≤ 10s  30s      missed",
       "RTO of shop/web ≤ 1m   30s      met",
     ]);
-    expect(failures).toMatch(/^UNDER outage/);
+    expect(failures).toMatch(/^SERVICE/);
   });
 
   it("does not repeat the only objective, and counts the rows that do not fit", () => {

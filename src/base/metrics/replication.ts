@@ -422,6 +422,8 @@ export interface Replication {
     readonly usedStandby?: true;
     /** Set if the placement was chosen as a bad one. The run then counts for the worst case, and for no mean. */
     readonly hasChosenPlacement?: true;
+    /** Set if a pod or a role could not start where `workload.placement` puts it. */
+    readonly isPlacementRefused?: true;
     /** The workloads that lost pods, or all if there is an objective on latency. */
     readonly workloadPods?: readonly WorkloadPods[];
     /** Only a scenario with a load model and failures has it. */

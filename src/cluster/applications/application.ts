@@ -176,6 +176,7 @@ export class Application {
     for (const leadership of this.#leaderships) leadership.failureBegan();
   }
 
+  /** They name the roles that could not start where `workload.placement` puts them. */
   get warnings(): string[] {
     const lacks = (node: string, role: string): string =>
       `workload.placement: ${this.model.name} has no member on ${node} that can start as its ${role}`;

@@ -215,6 +215,11 @@ export class Scheduler {
     this.warnings.add(warning);
   }
 
+  /** Whether a pod could not start where `workload.placement` puts it. */
+  get hasRefusedPlacement(): boolean {
+    return this.#refusals.size > 0;
+  }
+
   onStoppedLeading(centre: number): void {
     // A late notification from a former leader must not affect its successor.
     if (this.#centre !== centre) return;

@@ -180,7 +180,7 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
       );
     case "uncoveredOutage":
       // The RTO does not measure an outage that no failure caused, but still says how long one may last.
-      return !objectives.some(
+      return !(doubt.secondsAnyway === undefined ? applying : objectives).some(
         (one) =>
           isAbout(one, REQUEST_METRICS, [doubt.of, ...doubt.workloads]) &&
           (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),

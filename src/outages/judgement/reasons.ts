@@ -75,6 +75,7 @@ const TABLE = {
   noQuorum: { result: "warn", isHarm: true },
   dataLoss: { result: "warn", always: true, isHarm: true },
   uncoveredOutage: { result: "warn", isHarm: true },
+  noRunningPod: { result: "warn", isHarm: true },
   untestedStore: { result: "warn" },
   isolation: { result: "warn", isHarm: true },
   badState: { result: "warn", always: true, isHarm: true },

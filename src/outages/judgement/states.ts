@@ -9,6 +9,7 @@ import { diagnoseStates } from "../diagnosis/states.js";
 import type { StateDiagnosis } from "../diagnosis/types.js";
 import type { OutageRun } from "../recovery-time.js";
 import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
+import type { SimplificationFacts } from "../simplifications/facts.js";
 import { dependentsOf } from "../simplifications/row.js";
 import { NO_FACTS } from "../simplifications/table.js";
 import type { TrialFacts } from "../trial-facts.js";
@@ -24,14 +25,26 @@ export function stateDoubts(
     (one) => isRelevant(one.row) && !placeholders.includes(one.object) && needsAttention(one, endUs),
   );
   const obstacles = (run.conditions ?? []).filter((row) => isRelevant(row) && isObstacle(row));
-  const waiting = new Set<ConditionRow>(
-    states.flatMap((one) => (one.isCaused && waitsForRepair(one.row, run, simplifications) ? one.row : [])),
+  const caused = states.flatMap(({ isCaused, row }) =>
+    isCaused && WAITS.includes(row.condition) ? row : [],
+  );
+  const waiting = new Set<ConditionRow>(caused.filter(({ of }) => hasEnoughPods(of, run, simplifications)));
+  // A StatefulSet does not replace the pod of a lost node, so none is Pending.
+  const stuck = (run.conditions ?? []).filter(
+    (row) => row.cause === "waitsForNode" && row.untilUs === null && isRelevant(row),
+  );
+  const served = Object.values(run.backends ?? {}).flat();
+  // The RTO shows what becomes of a workload with traffic.
+  const stopped = [...new Set([...caused, ...stuck].map(({ of }) => of))].filter(
+    (of) =>
+      !served.includes(of) && !placeholders.includes(of) && runningFraction(of, run, simplifications) === 0,
   );
   const detailsOf = (row: ConditionRow) => ({
     condition: row.condition,
     ...(waiting.has(row) && ({ isMinor: true } as const)),
   });
   return [
+    ...stopped.map((of): Reason => ({ kind: "noRunningPod", of })),
     ...states.map(({ object, row }): Reason => ({ kind: "badState", of: object, ...detailsOf(row) })),
     ...obstacles.map((row): Reason => ({ kind: "obstacle", of: ownerOf(row), ...detailsOf(row) })),
   ];
@@ -40,20 +53,39 @@ export function stateDoubts(
 /** These hold the replacement of a pod until its node, its centre or its volume is back. */
 const WAITS: readonly ConditionName[] = ["unscheduled", "volume"];
 
-/**
- * Whether pods wait while enough others do their work. A load model and the rules of a store simulate what too few pods
- * mean. Without them, a Service needs half of its pods.
- */
-function waitsForRepair({ of, condition }: ConditionRow, run: OutageRun, facts = NO_FACTS): boolean {
-  if (!WAITS.includes(condition)) return false;
-  const replicas = run.facts?.workloadPods?.find((one) => one.of === of)?.countBefore ?? 0;
-  const missing = sumOf(run.failures, (one) => (one.workload === of ? (one.capacity?.missingPods ?? 0) : 0));
-  const waiting = sumOf(run.conditions ?? [], (one) =>
-    one.of === of && one.untilUs === null && WAITS.includes(one.condition) ? one.amount : 0,
-  );
-  const running = replicas - Math.max(missing, waiting);
+/** A load model and the rules of a store simulate what too few pods mean. Without them, a Service needs half of its pods. */
+function hasEnoughPods(of: string, run: OutageRun, facts = NO_FACTS): boolean {
+  const fraction = runningFraction(of, run, facts) ?? 0;
   const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
-  return running > 0 && (running >= CAPACITY_MIN * replicas || !isServing || !isUnlimited(of, facts));
+  return fraction > 0 && (fraction >= CAPACITY_MIN || !isServing || !isUnlimited(of, facts));
+}
+
+/**
+ * Returns the fraction of its pods that runs at the end. The workloads of one store or one Service, such as one for each zone,
+ * count together. It is undefined if the failures took none of its pods, or took its whole cluster.
+ */
+function runningFraction(
+  of: string,
+  run: OutageRun,
+  { stores }: SimplificationFacts = NO_FACTS,
+): number | undefined {
+  const counts = new Map(run.facts?.workloadPods?.map((one) => [one.of, one.countBefore]));
+  const count = counts.get(of) ?? 0;
+  if (count === 0 || run.failures.some((one) => one.workload === of && one.lostClusters)) return undefined;
+  const groups = [...stores.map(({ workloads }) => workloads), ...Object.values(run.backends ?? {})];
+  const group = [...new Set([of, ...groups.filter((some) => some.includes(of)).flat()])];
+  // Only the workloads that lost pods are counted, so another is taken to be as large.
+  const sizeOf = (one: string): number => counts.get(one) ?? count;
+  return sumOf(group, (one) => Math.max(0, sizeOf(one) - absentPods(one, run))) / sumOf(group, sizeOf);
+}
+
+function absentPods(of: string, { failures, conditions = [] }: OutageRun): number {
+  return Math.max(
+    sumOf(failures, (one) => (one.workload === of ? (one.capacity?.missingPods ?? 0) : 0)),
+    sumOf(conditions, (one) =>
+      one.of === of && one.untilUs === null && WAITS.includes(one.condition) ? one.amount : 0,
+    ),
+  );
 }
 
 /** Whether requests, a runbook, a Job or pods did not get to their end. */

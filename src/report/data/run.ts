@@ -1,11 +1,12 @@
 /** The data of the report on a scenario's runs. */
-import { commandLine } from "../../base/command-line.js";
+
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { loadSentences } from "../disaster-text.js";
 import { measuredText } from "../recovery-text.js";
+import { witnessCommand } from "../risk-text.js";
 import type { Highlight } from "../summary/facts/fact.js";
 import { assumedSentences, proseOf, stepTexts, tableRemarks, unstated } from "../summary/prose.js";
 import { PolicyResults } from "../summary/spread.js";
@@ -157,7 +158,7 @@ function explanationParts(summary: Summary, hasTryFixes: boolean): ExplanationPa
     ...(cause.length > 0 ? [{ label: "Cause", text: cause.join(" ") }] : []),
     ...stepTexts(summary, hasTryFixes),
     ...(witness
-      ? [{ label: "See it fail", text: `${commandLine(["run", witness])}, in the folder of this report` }]
+      ? [{ label: "See it fail", text: `${witnessCommand(witness)}, in the folder of this report` }]
       : []),
   ];
 }

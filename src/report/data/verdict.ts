@@ -9,12 +9,10 @@ export function verdictOf(
   numbers: readonly LargeNumber[],
   assumptions: readonly Assumption[] = [],
 ): VerdictData {
-  const { status, label: own, headline, detail, sentences } = verdict;
+  const { status, label, headline, detail, sentences } = verdict;
   // A verdict that was shortened to its opening must still say that it was not challenged.
   const omitted = unchallenged === undefined || sentences.includes(unchallenged) ? [] : [unchallenged];
   const sorted = assumptions.toSorted((a, b) => Number(b.isKey ?? false) - Number(a.isKey ?? false));
-  // A bare PASS would seem to contradict a headline about failed requests.
-  const label = own ?? (status === "pass" ? "OBJECTIVES MET" : undefined);
   return {
     status,
     ...(label && { label }),

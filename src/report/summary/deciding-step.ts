@@ -68,6 +68,8 @@ export function decidingStep(reason: Reason, { input, results, recovery }: FactS
       return reason.secondsAnyway === undefined
         ? `Give ${name} an RTO objective.`
         : `Give ${name} an objective on its availability.`;
+    case "noRunningPod":
+      return `Give ${name} a replica that survives this failure, or traffic and an RTO objective.`;
     case "isolation":
       return `Enforce ${name} in the manifests or with another policy (--policy), or make it preferred.`;
     case "unmodelled":
@@ -75,4 +77,9 @@ export function decidingStep(reason: Reason, { input, results, recovery }: FactS
     default:
       return undefined;
   }
+}
+
+/** For harm without a known remedy. */
+export function requiringStep({ of }: Reason): string {
+  return `Change ${nameText(of)} so that it recovers, or say in spec.objectives and spec.requirements what it must achieve.`;
 }

@@ -2,13 +2,16 @@
  * Finds the one cause and the one next step that follow a verdict. Both are about the outage that the verdict names: the same
  * failure, the same Service or store, and its worst run.
  */
+
+import { outageStartUs } from "../../base/metrics/replication.js";
+import { isPlacedStore } from "../../base/metrics/subject.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { capitalised, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import { fails, type Judgement, REQUEST_METRICS, statusOf } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
-import { isChosen, type ReportedRisk } from "../../outages/risks.js";
+import { isChosen, type ReportedRisk, reportedFindings } from "../../outages/risks.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { capacityRemedy } from "../../remedies/harms.js";
 import { quorumAdvice } from "../../remedies/quorum-advice.js";
@@ -16,7 +19,8 @@ import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";
 import { idleRunbookSentences, refusalSentences } from "../disaster-text.js";
 import { riskClause, riskFixText } from "../risk-text.js";
-import { decidingStep } from "./deciding-step.js";
+import { decidingStep, requiringStep } from "./deciding-step.js";
+import { conditionFacts } from "./facts/conditions.js";
 import { lossCause } from "./facts/data.js";
 import { expiryFacts, missedRtoExpiry } from "./facts/expiry.js";
 import { type FactSources, outcomeIn } from "./facts/fact.js";
@@ -64,8 +68,12 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
   const decides = decidingStep(deciding, under(deciding.failure, sources));
   // Nothing needs a remedy before it is known to be missed.
   if (fails(judgement) && decides !== undefined) return { cause: found.cause, decides };
-  if (shortage) return { cause: found.cause, remedy: shortage.remedy };
-  return { ...found, ...(decides !== undefined && { decides }) };
+  // More nodes do not help pods that a constraint keeps Pending.
+  const isConstrained = found.setting !== undefined && found.setting !== "resources.requests";
+  if (shortage && !isConstrained) return { cause: found.cause, remedy: shortage.remedy };
+  const step =
+    decides ?? (found.remedy === undefined && !fails(judgement) ? requiringStep(deciding) : undefined);
+  return { ...found, ...(step !== undefined && { decides: step }) };
 }
 
 /** Returns the reason for the subject and the failure that the objective's sentence names. */
@@ -103,6 +111,7 @@ function subjectOf(reason: Reason): Subject | undefined {
         reason.condition === "unanswered" || reason.condition === "stepRefused" ? "requests" : "state",
       );
     case "badState":
+    case "noRunningPod":
       return about("state");
     default:
       return undefined;
@@ -123,8 +132,9 @@ function harmExplanation({ harm, of, failure }: Subject, all: FactSources): Expl
       if (of === "etcd") return quorumExplanation(sources) ?? NONE;
       return (
         outageExplanation(of, sources) ??
+        (of === undefined ? stateExplanation(of, sources) : undefined) ??
+        lossExplanation(of, sources) ??
         stateExplanation(of, sources) ??
-        (of === undefined ? lossExplanation(of, sources) : undefined) ??
         NONE
       );
     case "state":
@@ -140,7 +150,12 @@ function harmExplanation({ harm, of, failure }: Subject, all: FactSources): Expl
 function outageExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
   const { input, results, services } = sources;
   const harmed = services.filter(isHarmed);
-  const service = harmed.find((one) => one.of === of || one.workloads.includes(of ?? "")) ?? harmed[0];
+  const isWhole = of === undefined || of === "cluster" || of.startsWith("actor/");
+  // A store without users of its own is explained by the Service that needs it.
+  const dependent = sources.causes.find(({ matters, objects }) => matters && objects[0] === of)?.services[0];
+  const service =
+    harmed.find((one) => isWhole || one.of === of || one.workloads.includes(of)) ??
+    harmed.find((one) => one.of === dependent);
   if (service === undefined) return undefined;
   const { recovery, failedRequests } = service;
   const run = results.run((recovery?.worst.value ? recovery : failedRequests).worst.replication);
@@ -151,27 +166,31 @@ function outageExplanation(of: string | undefined, sources: FactSources): Explan
   const outcome = outcomeIn(sources);
   const refusals = outcome ? refusalSentences(outcome) : [];
   const etcd = outcome?.noQuorum?.censored && isUnrecovered(service) ? quorumExplanation(sources) : undefined;
-  const own = [
-    `${cause.via ? `${service.name} needs ${nameText(cause.via)}. ` : ""}${capitalised(cause.clause)}.`,
-    cause.note,
-  ];
+  const needs = cause.via ? `${service.name} needs ${nameText(cause.via)}. ` : "";
+  const [culprit = ""] = cause.objects;
+  const own = outcome?.stores.some(
+    ({ store, rpo }) => store === culprit && isPlacedStore(store) && rpo?.censored,
+  )
+    ? [`${needs}Every copy of ${nameText(culprit)} failed.`]
+    : [`${needs}${capitalised(cause.clause)}.`, cause.note];
   const needsEtcd =
     etcd !== undefined && (cause.roots.includes("noLeader") || cause.remedy === "" || refusals.length > 0);
+  const risk = isChosen(run) ? riskOf(cause.objects, sources) : undefined;
   const sentences = [
+    ...(needsEtcd ? etcd.cause : []),
     ...refusals,
     // The refusal already says what etcd's loss has stopped.
     ...(needsEtcd && refusals.length > 0 ? [] : own),
-    ...(needsEtcd ? etcd.cause : []),
+    risk ? `It depends on the placement: ${riskClause(risk)}.` : "",
     isUnrecovered(service)
       ? stuckPodSentence(cause, run.conditions)
-      : lengthSentence(service, outcome, sources),
+      : lengthSentence(service, cause, outcome, sources),
     ...(outcome ? idleRunbookSentences(outcome) : []),
     ...neverScheduledFacts(sources).flatMap((fact) => fact.sentences ?? []),
   ].filter((text) => text !== "");
-  const risk = isChosen(run) ? riskOf(cause.objects, sources) : undefined;
   const steps = risk?.fix
     ? riskSteps(risk, sources)
-    : { ...(cause.remedy === "" && etcd), ...remedyOf(cause), ...(risk && { witness: risk.witness.file }) };
+    : { ...(cause.remedy === "" && etcd), ...remedyOf(cause), ...(risk && { witness: risk.witness }) };
   return { ...steps, cause: sentences };
 }
 
@@ -193,11 +212,16 @@ const LONGEST_STEPS = 2;
 /** Says where the time went. */
 function lengthSentence(
   service: ServiceRow,
+  { worst }: RankedCause,
   outcome: FailureOutcome | undefined,
   { results }: FactSources,
 ): string {
   const hasRunbook = outcome?.timeline?.of === service.of && outcome.timeline.stages.length > 0;
-  const rows = hasRunbook ? (recoveryCourse(outcome)?.rows ?? []) : slowestRecovery(results, service).stages;
+  const { stages, row } = slowestRecovery(results, service);
+  const fromUs = row ? outageStartUs(row) : 0;
+  // The slowest recovery from a failure can be another outage than that of the cause.
+  if (worst.untilUs < fromUs || worst.fromUs > fromUs + (row?.rtoUs ?? 0)) return "";
+  const rows = hasRunbook ? (recoveryCourse(outcome)?.rows ?? []) : stages;
   const longest = rows
     .filter((one) => !("kind" in one) || one.kind !== "aside")
     .toSorted((a, b) => b.seconds - a.seconds)
@@ -206,12 +230,12 @@ function lengthSentence(
       "stage" in one && one.stage === "recovered" ? [] : `${secondsText(one.seconds)} ${one.text}`,
     );
   if (longest.length === 0) return "";
-  return hasRunbook ? `The recovery needs ${longest.join(", and ")}.` : `The longest wait is ${longest[0]}.`;
+  return hasRunbook ? `The recovery needs ${longest.join(", and ")}.` : `The recovery waits ${longest[0]}.`;
 }
 
 function lossExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
   const { stores = [] } = outcomeIn(sources) ?? {};
-  const store = of ?? stores.find(hasLostData)?.store;
+  const store = stores.find((one) => hasLostData(one) && one.store === (of ?? one.store))?.store;
   const cause = store === undefined ? undefined : lossCause(sources, store).cause;
   if (store === undefined || cause === undefined) return undefined;
   const run = sources.results.run(stores.find((one) => one.store === store)?.rpo?.replication ?? -1);
@@ -220,17 +244,26 @@ function lossExplanation(of: string | undefined, sources: FactSources): Explanat
   return { ...riskSteps(risk, sources), cause: [`${capitalised(riskClause(risk))}.`, cause.sentence] };
 }
 
-/** For a metric of the whole cluster, it is the most urgent state. */
+/** For the whole cluster, it is the most urgent state. */
 function stateExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
   const facts = stateFacts(sources);
-  const own = facts.filter((one) => one.of === of);
+  const isAffected = ({ results }: FactSources, state: string | undefined): boolean =>
+    results.runs.some(({ conditions }) =>
+      conditions?.some((row) => row.of === of && row.condition === state),
+    );
+  // States with one root share the diagnosis of the first.
   const fact =
-    own[0] ?? facts.find(({ cause }) => cause !== undefined) ?? (of === "cluster" ? facts[0] : undefined);
-  const expiry = own.length > 0 ? undefined : expiryFacts(sources).find((one) => one.of === of);
-  if (expiry?.sentences) return { cause: expiry.sentences };
-  return (
-    fact?.diagnosis && { cause: [fact.cause?.sentence ?? fact.diagnosis.reason], ...remedyOf(fact.diagnosis) }
-  );
+    facts.find((one) => one.of === of) ??
+    facts.find(
+      ({ cause, diagnosis }) =>
+        cause && (of === undefined || of === "cluster" || isAffected(sources, diagnosis?.state)),
+    ) ??
+    (of === "cluster" ? facts[0] : undefined);
+  if (fact?.diagnosis)
+    return { cause: [fact.cause?.sentence ?? fact.diagnosis.reason], ...remedyOf(fact.diagnosis) };
+  const { sentences } =
+    [...expiryFacts(sources), ...conditionFacts(sources)].find((one) => one.of === of) ?? {};
+  return sentences && { cause: sentences };
 }
 
 function quorumExplanation(sources: FactSources): Explanation | undefined {
@@ -249,8 +282,10 @@ function remedyOf({
     : { remedy, ...(setting !== "" && { setting }), ...(location !== "" && { location }) };
 }
 
-function risksIn({ input, results }: FactSources): ReportedRisk[] {
-  return (input.placements?.risks ?? []).filter(({ policy }) => policy === results.policy);
+function risksIn({ input: { placements }, results }: FactSources): ReportedRisk[] {
+  return (placements ? reportedFindings(placements).risks : []).filter(
+    ({ policy }) => policy === results.policy,
+  );
 }
 
 /** Call it only for a run on a chosen placement. The scenario's own placements did better, so another one helps. */
@@ -260,5 +295,5 @@ function riskOf(subjects: readonly string[], sources: FactSources): ReportedRisk
 }
 
 function riskSteps(risk: ReportedRisk, sources: FactSources): Explanation {
-  return { cause: [], ...riskFixText(risk, risksIn(sources)), witness: risk.witness.file };
+  return { cause: [], ...riskFixText(risk, risksIn(sources)), witness: risk.witness };
 }

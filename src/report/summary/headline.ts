@@ -77,7 +77,7 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow, follow
 function partialClause(service: string, outage: Outage): string {
   if (2 * outage.longestDownUs > outage.value * SECOND) {
     const down = durationText(outage.longestDownUs);
-    return `requests to ${service} failed for ${timeText(outage)} (all of them for at least ${down})`;
+    return `requests to ${service} failed for ${timeText(outage)} (for at least ${down} of that, every request failed)`;
   }
   const failing = 1 - outage.lowestSuccess;
   const part = isDown(outage.lowestSuccess) ? "some or all" : `up to ${amountText(failing, "share")} of the`;

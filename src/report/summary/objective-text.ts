@@ -76,6 +76,8 @@ export function objectiveSentence(verdicts: ObjectiveVerdicts): string {
     return `${measured}, ${relation} the objective of ${limit}${runsText(worst)}.`;
   }
   const { runsFraction: _, ...bound } = objective;
+  if (objective.metric === "rpo" && objective.atMost === 0 && !verdicts.hasPolicies)
+    return `${nameText(worst.of)} loses ${closeAmountText(worst.worst?.value ?? 0, unit)} of writes${whereText(verdicts)}; the RPO objective allows no loss.`;
   if (objective.metric === "rto" && verdicts.needsRepair)
     return `${nameText(worst.of)} does not recover${whereText(verdicts) || (verdicts.hadRunbook ? "" : " until the repair")}${verdicts.hadRunbook ? ", not even with the runbook" : ""}; the RTO objective is ${limit}.`;
   const others = verdicts.hasPolicies ? othersText(verdicts, false) : "";

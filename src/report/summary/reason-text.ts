@@ -136,6 +136,8 @@ function clauseOf(reason: Reason): string {
       return reason.secondsAnyway === undefined
         ? `No objective covers the outage of ${name}${when}`
         : `${name} is down for ${secondsText(reason.secondsAnyway)} even without a failure, which no objective covers`;
+    case "noRunningPod":
+      return `${subjectText(reason.of)} is left without a running pod${when}`;
     case "untestedStore":
       return `The runs do not show whether ${name} loses writes${when}`;
     case "isolation":

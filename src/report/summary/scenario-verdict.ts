@@ -1,20 +1,27 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
 
 import { counted } from "../../base/text-table.js";
+import { secondsText } from "../../base/units/duration-text.js";
+import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { type Judgement, type Status, statusOf } from "../../outages/judgement/judge.js";
 import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { requirementsIn } from "../../outages/judgement/results.js";
 import { failsRequirement } from "../../outages/judgement/shortfalls.js";
-import { type FailureOutcome, REQUIREMENTS, type RecoveryResult } from "../../outages/types.js";
+import {
+  type FailureOutcome,
+  REQUIREMENTS,
+  type RecoveryResult,
+  type RecoveryTable,
+} from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
 import { uncoveredSentence } from "../uncovered-text.js";
 import type { ComparisonAnswer } from "./comparison.js";
 import type { Topic } from "./explanation.js";
 import type { FactSources } from "./facts/fact.js";
 import type { RankedFact } from "./facts/table.js";
-import { untestedSentence } from "./objective-text.js";
+import { untestedSentence, whenText } from "./objective-text.js";
 import { statedObjectives } from "./objectives.js";
 import { mainCauses, verdictOf, withPolicy } from "./prose.js";
 import { firstDoubt, isOfAny, reasonSentence, SELF_EXPLAINED, simplificationsAmong } from "./reason-text.js";
@@ -67,11 +74,11 @@ export function scenarioVerdict(
         ({ objective }) =>
           objective.metric === one.metric && objective.status === status && !objective.isSimplified,
       );
-    return own ? [own] : reasonStatements(one, policies);
+    return own ? [own] : (harmStatement(one, judgement, only) ?? reasonStatements(one, policies));
   };
   const unmodelled = unmodelledSentences(policies[0]?.input.unmodelled ?? []);
   const reasons = judgement.reasons.filter(({ kind }) => !SELF_EXPLAINED.includes(kind));
-  const [reason] = reasons;
+  const reason = withLongestOutage(reasons, only?.recovery);
   const why = reason ? explain(reason) : [];
   const assumed = simplificationsAmong(
     judgement.reasons.filter((one) => isOfAny(one, choice?.chosen ?? [])),
@@ -118,7 +125,7 @@ export function scenarioVerdict(
     const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
     return ordered(
       ...first.toSpliced(1, 0, ...countStatements(failures, noun), ...coldStartStatements(only, reason)),
-      ...harmStatements(only, missed[0]?.objective),
+      ...lossStatements(only, missed[0]?.objective),
       ...outcome.slice(0, 1),
     );
   }
@@ -165,8 +172,49 @@ function uncoveredStatements(
   return reason ? [{ text: uncoveredSentence(reason) }] : [];
 }
 
+function rtoOf({ kind, of, failure }: Reason, table: RecoveryTable | null | undefined): number {
+  const rows =
+    kind === "uncoveredOutage" ? table?.failures.find((one) => one.failure === failure)?.rows : undefined;
+  return rows?.find((row) => row.of === of)?.rto?.value ?? 0;
+}
+
+/** Returns the first reason. Of several outages that no objective bounds, it is the longest. */
+function withLongestOutage(
+  reasons: readonly Reason[],
+  table: RecoveryTable | null | undefined,
+): Reason | undefined {
+  return reasons
+    .filter(({ kind }) => kind === reasons[0]?.kind)
+    .sort((a, b) => rtoOf(b, table) - rtoOf(a, table))[0];
+}
+
+/** Words the harm beside met objectives in a short sentence. The cause has the details. */
+function harmStatement(
+  reason: Reason,
+  { reasons }: Judgement,
+  only: PolicyFacts | undefined,
+): Statement[] | undefined {
+  if (only === undefined || !requiresAnything(requirementsIn(only.input))) return undefined;
+  const { failure: _, ...unnamed } = reason;
+  const seconds = rtoOf(reason, only.recovery);
+  if (reason.kind === "uncoveredOutage" && reason.secondsAnyway === undefined && seconds > 0) {
+    const when = only.underFailures ? whenText(reason) : "";
+    return [
+      {
+        text: `${nameText(reason.of)} takes ${secondsText(seconds)} to recover${when}, and no objective bounds that.`,
+      },
+    ];
+  }
+  if (reason.kind !== "badState" || reason.condition !== "unscheduled") return undefined;
+  const alike = reasons.filter(
+    (one) => one.kind === "badState" && one.of === reason.of && one.condition === reason.condition,
+  );
+  const covered = only.recovery?.failures.filter(({ isUncovered }) => !isUncovered) ?? [];
+  return [{ text: reasonSentence(alike.length < covered.length ? reason : unnamed) }];
+}
+
 /** A missed RPO is followed by the writes that were lost, and not by the requests that failed. */
-function harmStatements({ facts }: PolicyFacts, missed: ObjectiveResult | undefined): Statement[] {
+function lossStatements({ facts }: PolicyFacts, missed: ObjectiveResult | undefined): Statement[] {
   const isAboutData = missed !== undefined && DATA_METRICS.includes(missed.metric);
   const [text] =
     facts.find(({ kind, of }) => isAboutData && kind === "data" && of === missed.worst.of)?.sentences ?? [];

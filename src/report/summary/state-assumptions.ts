@@ -28,6 +28,7 @@ export function stateAssumptions(
   );
   const waiting = new Set(states.flatMap(({ kind, of }) => (kind === "simplification" ? [] : nameText(of))));
   const file = input.outageDefaults?.[0]?.file ?? "";
+  const pods = input.trialFacts?.simplifications?.withLoad.length ? "pods without a load model" : "pods";
   const hasLimit =
     limit < 1 && !input.trialFacts?.simplifications?.hasBusyMargin && !reliesOn(judgement, "unlimitedPods");
   const assumption = (text: string, field: string): Assumption => ({
@@ -38,7 +39,7 @@ export function stateAssumptions(
     decidesResult: true,
   });
   return [
-    ...(hasLimit ? [assumption(`pods are ${busyText(limit)}`, "workload.load")] : []),
+    ...(hasLimit ? [assumption(`${pods} are ${busyText(limit)}`, "workload.load")] : []),
     ...(waiting.size > 0
       ? [assumption(`some pods of ${listText([...waiting], 2)} may wait for the repair`, "requirements")]
       : []),

@@ -11,7 +11,7 @@ import type { Unmodelled } from "../../base/unmodelled.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { Judgement, Status } from "../../outages/judgement/judge.js";
-import type { ReportedFindings } from "../../outages/risks.js";
+import type { ReportedFindings, WitnessFile } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import type { Margins } from "../../remedies/margins/types.js";
@@ -127,7 +127,7 @@ export interface Explanation {
   /** The edit or command that decides a WARN, or an objective that the runs left undecided. */
   readonly decides?: string;
   /** The scenario in the results folder that repeats a bad placement. */
-  readonly witness?: string;
+  readonly witness?: WitnessFile;
 }
 
 /** The values of a metric over runs. The median is the `p50` of summary.csv, unless `failure` is set. */

@@ -2,11 +2,14 @@
  * The first screen of `run` and `compare`. It has fixed parts, in this order: the verdict, at most two tables, one cause, one
  * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
  */
-import { commandLine, withProgram } from "../../base/command-line.js";
+
+import { withProgram } from "../../base/command-line.js";
+import { nameText } from "../../base/words.js";
 import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
 import { rankingTable } from "../ranking-table.js";
+import { witnessCommand } from "../risk-text.js";
 import { SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import { assumedSentences, stepTexts, verdictOf } from "../summary/prose.js";
@@ -48,7 +51,7 @@ export interface ScreenFrame {
 const NO_MARGINS = "No objective is met, so there are no margins.";
 const TABLES_MAX = 2;
 const POLICY_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7];
-const CAUSE_RANKS = [0, 0.5, 1, 2.5];
+const CAUSE_RANKS = [0, 0.5, 0.5, 2.5];
 const NOTE_RANKS = [0.5, 0.5, 2, 2, 4];
 const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
 const ASSUMPTION_LINES_MAX = 3;
@@ -129,12 +132,10 @@ function explanationSections(
   const labelled = (label: string, text: string): Line[] =>
     labelledLines({ text: `${label}:`.padEnd("Cause:".length).concat(" "), style: "bold" }, { text }, line);
   const steps = stepTexts(summary, hasTryFixes === true);
-  // An obstacle, such as requests that still fail, repeats another reason.
-  const kinds = new Set(
-    summary.judgement.reasons.flatMap((one) => (one.kind === "obstacle" ? [] : one.kind)),
-  );
-  const further = summary.verdict.status === "warn" ? kinds.size - 1 : 0;
-  const command = witness && withProgram(commandLine(["run", `${folder}/${witness}`]), program);
+  // Several reasons about one subject are one problem.
+  const subjects = new Set(summary.judgement.reasons.map(({ of }) => nameText(of)));
+  const further = summary.verdict.status === "warn" ? subjects.size - 1 : 0;
+  const command = witness && withProgram(witnessCommand(witness, folder), program);
   const replay = `See it fail: ${command}`;
   return [
     growing(CAUSE_RANKS, cause.length, false, (count) => labelled("Cause", cause.slice(0, count).join(" "))),

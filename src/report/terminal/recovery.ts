@@ -3,7 +3,12 @@
 import { tableBlocks } from "../../base/text-table.js";
 import { inClustersText, listText, nameText, rangeText } from "../../base/words.js";
 import { moreLossFirst } from "../../outages/recovery-table.js";
-import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
+import {
+  type FailureOutcome,
+  REQUIREMENTS,
+  type RecoveryRow,
+  type RecoveryTable,
+} from "../../outages/types.js";
 import { type FailureGroup, failureGroups, worstStores } from "../failure-groups.js";
 import {
   failingCell,
@@ -25,6 +30,7 @@ import {
   yearlySentences,
 } from "../recovery-text.js";
 import { sampledText } from "../risk-text.js";
+import { whenText } from "../summary/objective-text.js";
 import type { Summary } from "../summary/types.js";
 import { growing, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
@@ -36,8 +42,6 @@ const SERVICE_RANKS = [0, 1, 1, 1, 2, 2, 3, 3, 6, 6, 8, 8];
 /** The same for the groups of failures. */
 const GROUP_RANKS = [0, 0.4, 0.4, 1, 1, 1.5, 2, 2, 3, 3, 6, 6];
 const GAP = 2;
-/** A longer name of a failure would take the room of the columns. */
-const TITLE_MAX = 24;
 
 interface Entry {
   readonly label: string;
@@ -78,7 +82,7 @@ const OWN_RPO: Column = {
  */
 export function recoverySection(
   recovery: RecoveryTable | null,
-  { objectives, rankings, terms, placements, explanation }: Summary,
+  { objectives, rankings, terms, placements, explanation, incident }: Summary,
   width: number,
   showAll: boolean,
 ): Section {
@@ -89,10 +93,12 @@ export function recoverySection(
   if (recovery === null || first === undefined || failures.every(hasNoValues)) return [];
   const hasObjectives =
     objectives.some(({ status }) => status !== "none") && failures.some(({ result }) => result !== "none");
-  const result = hasObjectives || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
+  const hasRequirements = failures.some(({ bounded }) => bounded.includes(REQUIREMENTS));
+  const result = hasObjectives || hasRequirements || failures.some(({ atRisk }) => atRisk) ? [RESULT] : [];
   const runs = failures.map((one) => one.runs);
   const scope = [
     showAll || explanation.decides === undefined ? horizonText(failures) : "",
+    showAll || failures.length > 1 ? "" : incident || `This is${whenText(first)}.`,
     stepsText(failures),
     rankings.length > 0 ? `With ${recovery.policy}.` : "",
     recovery.sharedFailures ? sharedText(recovery.sharedFailures) : "",
@@ -114,8 +120,7 @@ export function recoverySection(
       row,
     })),
   );
-  const isNamed = showAll || first.failure.length <= TITLE_MAX;
-  const title = failures.length > 1 ? "FAILURE" : isNamed ? `UNDER ${first.failure}` : "SERVICE";
+  const title = failures.length > 1 ? "FAILURE" : showAll ? `UNDER ${first.failure}` : "SERVICE";
   if (showAll) {
     const service = failures.length > 1 ? [SERVICE] : [];
     const all = measured([...service, FAILING, RTO, OWN_RPO, LOST_WRITES, QUORUM, MANUAL, YEAR], entries);
@@ -204,7 +209,7 @@ function storeColumns(failures: readonly FailureOutcome[]): Column[] {
 function troubleColumns(failures: readonly FailureOutcome[]): Column[] {
   const lost = failures.flatMap(({ failure, noQuorum }) => (noQuorum?.value ? failure : []));
   const clusters = new Set(failures.flatMap(({ noQuorum }) => (noQuorum?.value && noQuorum.clusters) || []));
-  const note = `etcd loses its quorum${inClustersText([...clusters])} under ${listText(lost, 2)}.`;
+  const note = `etcd loses its quorum${inClustersText([...clusters])} ${lost.length === 1 ? whenText({ failure: lost.join() }).trimStart() : `under ${listText(lost, 2)}`}.`;
   const quorum = { ...QUORUM, dispensable: 2, note };
   return [
     ...(lost.length > 0 ? [quorum] : []),

@@ -142,11 +142,10 @@ function storesOf(
     addAssumption(place, [], `StorageClass ${object.metadata.name} ${text}`, problems, KEY);
   const compile = (settings: PlacedStoreSettings): PlacedStoreModel => {
     const { failover = settings.failover, standby } = input ?? {};
-    if (input?.failover === undefined)
-      assume(`pauses for ${failover} when it loses a replica, unless spec.storage gives its failover`);
+    if (input?.failover === undefined) assume(`pauses for ${failover} when it loses a replica`);
     const store = compilePlacedStore(of, { ...settings, failover, standby }, topology, place, problems);
     if (!runsOnWorkers(object)) return store;
-    assume("has its replicas on the workers of each centre that fail last");
+    assume("keeps its replica in a centre while any worker there is up");
     if (object.replicas?.product !== "portworx" || store.election !== "quorum")
       return { ...store, isOnWorkers: true };
     assume("has a Portworx storage node on every worker");

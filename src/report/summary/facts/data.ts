@@ -125,9 +125,8 @@ function lossReason(
       `The copy of ${name} in ${row?.detail} kept falling behind, because the writes need more bandwidth than its path has.`,
       "Add bandwidth, or write less.",
     ];
-  const copy =
-    row?.cause === null && row.detail !== "" ? `the best copy (in ${row.detail})` : "the best copy";
-  const sentence = `The primary of ${name} failed or was cut off before ${copy} had its last writes.`;
+  const copy = row?.cause === null && row.detail !== "" ? `its copy in ${row.detail}` : "its copies";
+  const sentence = `The primary of ${name} acknowledged writes that ${copy} did not have yet.`;
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
   // Without a rate of writes, no row names the copy. Replicas that confirm writes do not lag as a standby does.
   if (row === undefined && sync && standby?.sync === "placed") return [sentence, STANDBY_REMEDIES.placed];
