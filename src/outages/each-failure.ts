@@ -11,6 +11,7 @@ import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import { type Simulated, simulatedUntil } from "../cluster/simulate.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
+import { deliverSignals } from "../experiments/runner/pool.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
@@ -175,10 +176,12 @@ export async function failuresToTry(
     const values: Value[] = [];
     for (const policy of needsStates ? policies : []) {
       const registry = await registryFor(policy);
-      for (let round = 0; round < rounds; round++)
+      for (let round = 0; round < rounds; round++) {
+        await deliverSignals();
         values.push(
           read(simulatedUntil({ ...model, failures: [] }, policy, round, atUs, registry), policy.name),
         );
+      }
     }
     return values;
   };

@@ -153,6 +153,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   ],
   "csv-stringify": ["experiments/results/csv.ts"],
   "csv-stringify/sync": ["experiments/results/csv.ts"],
+  "node:events": ["experiments/runner/pool.ts"],
   "node:worker_threads": [
     "experiments/runner/pool.ts",
     "experiments/runner/idle-workers.ts",

@@ -19,6 +19,8 @@ export const REPLICATIONS_MAX = 100_000;
 export interface WorkerOptions {
   readonly workers: number;
   readonly heap?: number;
+  /** Set unless the user has asked for workers. */
+  readonly savesWorkers?: boolean | undefined;
 }
 
 export interface OutputOptions {
@@ -88,12 +90,17 @@ export function addWorkerOptions(command: Command): Command {
         "up to one for each core",
       ),
     )
-    .addOption(wholeNumber("--heap <MiB>", "heap limit of each worker thread", 16));
+    .addOption(wholeNumber("--heap <MiB>", "heap limit of each worker thread", 16))
+    .hook("preAction", () => {
+      // Only workers have a heap limit, so --heap asks for them just as --workers does.
+      const isDefault = command.getOptionValueSource("workers") === "default";
+      command.setOptionValue("savesWorkers", isDefault && command.getOptionValue("heap") === undefined);
+    });
 }
 
 /** Converts `--workers` and `--heap` to the options of the worker thread pool. */
-export function poolOf({ workers, heap }: WorkerOptions): PoolOptions {
-  return { workers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
+export function poolOf({ workers, heap, savesWorkers }: WorkerOptions): PoolOptions {
+  return { workers, savesWorkers, ...(heap === undefined ? {} : { workerHeapMiB: heap }) };
 }
 
 /** The option of every command that writes a report. `openReport` acts on it. */

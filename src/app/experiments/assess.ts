@@ -1,6 +1,7 @@
 /** The answer of `seatrial run` or `seatrial compare` for a program, without result files. */
 import { evaluateInMemory, type InMemoryOptions } from "../../experiments/execution/in-memory.js";
 import type { Evaluation } from "../../experiments/execution/kind.js";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import type { Headline } from "../../report/summary/types.js";
 import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.js";
 
@@ -19,6 +20,6 @@ export async function assessFiles(
 ): Promise<AssessedFiles> {
   const experiment = await openExperiment([files].flat(), { defaultPolicies: "first", ...options });
   const runner = { workers, ...(signal && { signal }), ...(onProgress && { onProgress }) };
-  const evaluation = await evaluateInMemory(experiment, runner);
+  const evaluation = await keepingWorkers(() => evaluateInMemory(experiment, runner));
   return { verdict: evaluation.details.answer.verdict, ...evaluation };
 }

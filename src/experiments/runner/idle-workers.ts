@@ -19,7 +19,7 @@ export async function keepingWorkers<Result>(work: () => Promise<Result>): Promi
   try {
     return await work();
   } finally {
-    if (--keepers === 0) await endIdle([...idle.keys()]);
+    if (--keepers === 0) await endIdle();
   }
 }
 
@@ -27,9 +27,10 @@ export function idleCount(): number {
   return idle.size;
 }
 
-/** Terminates those of the given workers that are idle. */
-export async function endIdle(workers: readonly Worker[]): Promise<void> {
-  await Promise.all(workers.filter((worker) => idle.delete(worker)).map((worker) => worker.terminate()));
+async function endIdle(): Promise<void> {
+  const workers = [...idle.keys()];
+  idle.clear();
+  await Promise.all(workers.map((worker) => worker.terminate()));
 }
 
 /**
@@ -51,9 +52,9 @@ export function leaveIdle(worker: Worker, heapMiB: number | undefined): void {
   for (const event of ["error", "exit"]) worker.on(event, () => idle.delete(worker));
 }
 
-/** Returns an idle worker with this heap limit, if there is one. */
+/** Returns an idle worker with this heap limit, if there is one. The one that was busy last has the most optimised code. */
 export function takeWorker(heapMiB: number | undefined): Worker | undefined {
-  for (const [worker, limitMiB] of idle) {
+  for (const [worker, limitMiB] of [...idle].reverse()) {
     if (limitMiB !== heapMiB) continue;
     idle.delete(worker);
     return worker;

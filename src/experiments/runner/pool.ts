@@ -1,10 +1,14 @@
-/** Runs jobs on worker threads. If a worker dies, only its current job fails, and a new worker takes its place. */
+/**
+ * Runs jobs on worker threads. All sets of jobs wait in one queue, in the order in which they were submitted, so callers can
+ * submit independent work at the same time. If a worker dies, only its current job fails, and a new worker takes its place.
+ */
+import { setMaxListeners } from "node:events";
 import { Worker } from "node:worker_threads";
-import { assert } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import { builtFile } from "../../base/package-files.js";
-import { endIdle, idleCount, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
+import { idleCount, keepingWorkers, keepWorker, leaveIdle, takeWorker } from "./idle-workers.js";
 import { type JobKinds, JobQueue } from "./job-queue.js";
-import { type WorkEstimate, type WorkerLimit, workerCount } from "./worker-count.js";
+import { USEFUL_WORKERS_MIN, type WorkEstimate, type WorkerLimit, workerCount } from "./worker-count.js";
 import {
   errorText,
   inSteps,
@@ -56,7 +60,7 @@ export interface JobSet<Common, Job, Result> extends WorkEstimate {
    * imported.
    */
   readonly load?: () => Promise<TaskModule<Common, Job, Result>>;
-  /** Terminates the workers afterwards, even within `keepingWorkers`. */
+  /** A worker that has run one of these jobs is never kept idle, and runs only further jobs that have this flag. */
   readonly endsWorkers?: boolean;
   /** Called as each job ends. It is not called for skipped jobs. */
   readonly onOutcome: (index: number, outcome: JobOutcome<Result>) => void;
@@ -96,7 +100,7 @@ export async function runJobs<Common, Job, Result>(
     Number.isInteger(options.workers) && options.workers >= 0,
     "workers must be a whole number of at least 0",
   );
-  const workers = workerCount(options, set, idleCount());
+  const workers = workerCount(options, set, idleCount() + busyLanes.size);
   if (workers === 0) await runInline(set, options);
   else await runInWorkers(set, { ...options, workers });
 }
@@ -109,25 +113,20 @@ export type ExpectRuns = (runs: number) => void;
 
 /**
  * Runs `work`, and starts worker threads as soon as `work` calls `expectRuns`. The workers then load the
- * simulator while `work` is still reading its input. Workers that never get a job are terminated when `work`
- * ends.
+ * simulator while `work` is still reading its input. All its sets of jobs share the workers, which are terminated when
+ * `work` ends.
  */
-export async function withEarlyWorkers<Result>(
-  { workers, workerHeapMiB }: PoolOptions,
+export function withEarlyWorkers<Result>(
+  { workers, workerHeapMiB, savesWorkers }: PoolOptions,
   work: (expectRuns: ExpectRuns) => Promise<Result>,
 ): Promise<Result> {
-  const early: Worker[] = [];
-  try {
-    return await work((runs) => {
-      while (early.length < Math.min(workers, runs)) {
-        const worker = newWorker(workerHeapMiB, bundledTask());
-        leaveIdle(worker, workerHeapMiB);
-        early.push(worker);
-      }
-    });
-  } finally {
-    await endIdle(early);
-  }
+  let started = 0;
+  const most = savesWorkers === true ? Math.min(workers, USEFUL_WORKERS_MIN) : workers;
+  const expectRuns: ExpectRuns = (runs) => {
+    for (; started < Math.min(most, runs); started++)
+      leaveIdle(newWorker(workerHeapMiB, bundledTask()), workerHeapMiB);
+  };
+  return keepingWorkers(() => work(expectRuns));
 }
 
 function jobOf<Common, Job, Result>({ jobs }: JobSet<Common, Job, Result>, index: number): Job {
@@ -168,116 +167,152 @@ async function runInline<Common, Job, Result>(
   }
 }
 
-/**
- * One worker slot (lane) of the pool, with the callbacks that its worker needs. If the worker dies, a new one
- * takes over the slot.
- */
-interface Lane {
-  takeJob(): number | undefined;
-  /** The functions that terminate each running worker. */
+/** A set of jobs in the queue. */
+interface Batch extends PoolOptions {
+  readonly set: JobSet<unknown, unknown, unknown>;
+  readonly jobs: JobQueue;
+  /** For each worker whose latest job is of this batch, the function that terminates it. */
   readonly stops: Set<() => void>;
-  /** Runs `action`. If it throws, all workers of the pool are stopped. */
+  /** Runs `action`. If it throws, the batch is stopped. */
   guard(action: () => void): void;
+  /** Is called when a worker no longer belongs to the batch. */
+  release(stop: () => void): void;
 }
+
+/** The batches that have jobs to start, the oldest first. */
+const queue = new Set<Batch>();
+/** A lane is a numbered slot for one worker. A batch may use the lanes below its number of workers. */
+const busyLanes = new Set<number>();
+const lastSent = new WeakMap<Worker, SharedData<unknown>>();
 
 async function runInWorkers<Common, Job, Result>(
   set: JobSet<Common, Job, Result>,
-  { workers, signal, workerHeapMiB }: PoolOptions,
+  options: PoolOptions,
 ): Promise<void> {
-  const laneCount = Math.min(workers, set.order.length);
-  const queue = new JobQueue(set.order, laneCount, set.kinds);
-  const stops = new Set<() => void>();
+  const { workers, signal } = options;
+  if (set.order.length === 0 || signal?.aborted) return;
+  // Node.js would warn of a leak if more than ten batches wait.
+  if (signal) setMaxListeners(0, signal);
   const errors: unknown[] = [];
-  const stopAll = (): void => {
-    for (const stop of stops) stop();
-  };
-  const guard = (action: () => void): void => {
-    try {
-      action();
-    } catch (error) {
-      errors.push(error);
-      stopAll();
-    }
-  };
-  const runLane = async (index: number): Promise<void> => {
-    const lane: Lane = { takeJob: () => queue.take(index), stops, guard };
-    while (!queue.isEmpty && !signal?.aborted && errors.length === 0)
-      await runWorker(set, lane, workerHeapMiB);
-  };
-  signal?.addEventListener("abort", stopAll, { once: true });
-  await Promise.all(Array.from({ length: laneCount }, (_, index) => runLane(index)));
-  signal?.removeEventListener("abort", stopAll);
+  await new Promise<void>((resolve) => {
+    const stops = new Set<() => void>();
+    const endIfDone = (): void => {
+      if (queue.has(batch) || stops.size > 0) return;
+      signal?.removeEventListener("abort", stopAll);
+      resolve();
+    };
+    const stopAll = (): void => {
+      queue.delete(batch);
+      for (const stop of stops) stop();
+      endIfDone();
+    };
+    const batch: Batch = {
+      ...options,
+      set: set as JobSet<unknown, unknown, unknown>,
+      jobs: new JobQueue(set.order, Math.min(workers, set.order.length), set.kinds),
+      stops,
+      guard(action) {
+        try {
+          action();
+        } catch (error) {
+          errors.push(error);
+          stopAll();
+        }
+      },
+      release(stop) {
+        stops.delete(stop);
+        endIfDone();
+      },
+    };
+    signal?.addEventListener("abort", stopAll, { once: true });
+    queue.add(batch);
+    fillLanes();
+  });
   if (errors.length > 0) throw errors[0];
 }
 
-/** Gives jobs to one worker until none is left, the jobs are stopped, or the worker dies. */
-function runWorker<Common, Job, Result>(
-  set: JobSet<Common, Job, Result>,
-  { takeJob, stops, guard }: Lane,
-  heapMiB: number | undefined,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const task = set.task ?? bundledTask(set.bundle);
-    const worker = takeWorker(heapMiB) ?? newWorker(heapMiB);
-    let sent: SharedData<Common> | undefined;
-    let current: number | undefined;
-    let causeOfDeath: string | undefined;
-    const stop = (): void => {
-      current = undefined;
-      void worker.terminate();
-    };
-    const end = (): void => {
-      stops.delete(stop);
-      resolve();
-    };
-    const startNextJob = (): void => {
-      const index = takeJob();
-      if (index === undefined) {
-        if (set.endsWorkers !== true && keepWorker(worker, heapMiB)) end();
-        else stop();
-        return;
-      }
-      const common = commonOf(set, index);
-      if (sent === undefined || sent.common !== common) {
-        sent = { common, task };
-        worker.postMessage(sent);
-      }
-      const request: JobRequest<Job> = { index, job: jobOf(set, index) };
-      current = index;
-      worker.postMessage(request);
-    };
-    const report = (index: number, outcome: JobOutcome<Result>): void =>
-      guard(() => set.onOutcome(index, outcome));
-    stops.add(stop);
-    worker.on("message", (reply: JobReply<Result> | JobProgress) => {
-      // A reply that arrives after the jobs were stopped is dropped, and its job counts as skipped.
-      if (current === undefined) return;
-      if ("fraction" in reply) guard(() => set.onJobProgress?.(reply.index, reply.fraction));
-      else if ("error" in reply) {
-        report(reply.index, { status: "failed", error: reply.error });
-        // The exception may have left the worker in an inconsistent state, so terminate it. A new worker
-        // takes over its slot.
-        stop();
-      } else {
-        // The next job goes out first, so that the worker does not wait while its result is stored.
-        guard(startNextJob);
-        report(reply.index, { status: "done", result: reply.result });
-      }
-    });
-    worker.on("error", (error) => {
-      causeOfDeath = errorText(error);
-    });
-    worker.on("messageerror", (error) => {
-      causeOfDeath = errorText(error);
-      void worker.terminate();
-    });
-    worker.on("exit", (code) => {
-      const error = causeOfDeath ?? `the worker thread exited with code ${code}`;
-      if (current !== undefined) report(current, { status: "failed", error });
-      end();
-    });
-    guard(startNextJob);
+function batchFor(lane: number): Batch | undefined {
+  for (const batch of queue) if (lane < batch.workers) return batch;
+  return undefined;
+}
+
+function fillLanes(): void {
+  for (let lane = 0, batch = batchFor(0); batch !== undefined; batch = batchFor(++lane))
+    if (!busyLanes.has(lane)) runWorker(lane, batch);
+}
+
+/** Gives jobs to one worker until none is left for it, its batch is stopped, or it dies. */
+function runWorker(lane: number, first: Batch): void {
+  const { workerHeapMiB: heapMiB } = first;
+  const worker = takeWorker(heapMiB) ?? newWorker(heapMiB);
+  let batch = first;
+  let current: number | undefined;
+  let causeOfDeath: string | undefined;
+  const stop = (): void => {
+    current = undefined;
+    void worker.terminate();
+  };
+  const end = (): void => {
+    busyLanes.delete(lane);
+    batch.release(stop);
+    fillLanes();
+  };
+  const startJob = (): void => {
+    const { set, jobs } = batch;
+    const index = present(jobs.take(lane), "a batch in the queue has a job");
+    if (jobs.isEmpty) queue.delete(batch);
+    const shared = { common: commonOf(set, index), task: set.task ?? bundledTask(set.bundle) };
+    const sent = lastSent.get(worker);
+    if (sent?.task !== shared.task || sent.common !== shared.common) worker.postMessage(shared);
+    lastSent.set(worker, shared);
+    const request: JobRequest<unknown> = { index, job: jobOf(set, index) };
+    current = index;
+    worker.postMessage(request);
+  };
+  const startNextJob = (): void => {
+    const [next, mustEnd] = [batchFor(lane), batch.set.endsWorkers === true];
+    if (next === undefined || next.workerHeapMiB !== heapMiB || (mustEnd && next.set.endsWorkers !== true)) {
+      if (!mustEnd && keepWorker(worker, heapMiB)) end();
+      else stop();
+      return;
+    }
+    if (next !== batch) batch.release(stop);
+    batch = next;
+    batch.stops.add(stop);
+    batch.guard(startJob);
+  };
+  const report = ({ set, guard }: Batch, index: number, outcome: JobOutcome<unknown>): void =>
+    guard(() => set.onOutcome(index, outcome));
+  worker.on("message", (reply: JobReply<unknown> | JobProgress) => {
+    // A reply that arrives after the jobs were stopped is dropped, and its job counts as skipped.
+    if (current === undefined) return;
+    const own = batch;
+    if ("fraction" in reply) own.guard(() => own.set.onJobProgress?.(reply.index, reply.fraction));
+    else if ("error" in reply) {
+      report(own, reply.index, { status: "failed", error: reply.error });
+      // The exception may have left the worker in an inconsistent state, so a new worker takes over its lane.
+      stop();
+    } else {
+      // The next job goes out first, so that the worker does not wait while its result is stored.
+      startNextJob();
+      report(own, reply.index, { status: "done", result: reply.result });
+    }
   });
+  worker.on("error", (error) => {
+    causeOfDeath = errorText(error);
+  });
+  worker.on("messageerror", (error) => {
+    causeOfDeath = errorText(error);
+    void worker.terminate();
+  });
+  worker.on("exit", (code) => {
+    const error = causeOfDeath ?? `the worker thread exited with code ${code}`;
+    if (current !== undefined) report(batch, current, { status: "failed", error });
+    end();
+  });
+  busyLanes.add(lane);
+  batch.stops.add(stop);
+  batch.guard(startJob);
 }
 
 function newWorker(heapMiB: number | undefined, taskToPreload?: string): Worker {

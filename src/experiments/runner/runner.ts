@@ -20,7 +20,8 @@ import {
   startOrder,
 } from "./runs.js";
 import type { Simulation, SimulationKind, SimulationOutputs } from "./task.js";
-import type { WorkEstimate } from "./worker-count.js";
+import { workOfRuns } from "./work-estimate.js";
+import { USEFUL_WORKERS_MIN, type WorkEstimate } from "./worker-count.js";
 import { errorText } from "./worker-messages.js";
 
 /** Returns a run if it has ended. */
@@ -186,13 +187,16 @@ async function runRound<Kind extends SimulationKind, Result>(
   // Reuse the same object for consecutive runs of a variant, because the pool copies it to a worker again
   // whenever its identity changes.
   let last: { readonly variant: number; readonly simulation: Simulation<Kind> } | undefined;
+  const common = (index: number): Simulation<Kind> => {
+    const { variant } = idOf(index);
+    if (last?.variant !== variant) last = { variant, simulation: plan.simulation(variant) };
+    return last.simulation;
+  };
+  // The variants of a study can differ in size, and are compiled only when their runs start.
+  const isEstimated = options.savesWorkers === true && plan.variantCount === 1;
   await runJobs<Simulation<Kind>, RunIndex, SimulationOutputs[Kind]>(
     {
-      common: (index) => {
-        const { variant } = idOf(index);
-        if (last?.variant !== variant) last = { variant, simulation: plan.simulation(variant) };
-        return last.simulation;
-      },
+      common,
       jobs: runs.map(({ policyIndex, replication }) => ({ policyIndex, replication })),
       order: startOrder(runs, plan.interleave),
       // Let each worker prefer certain policies, but only if there is a single variant. Otherwise the jobs
@@ -200,7 +204,7 @@ async function runRound<Kind extends SimulationKind, Result>(
       ...(plan.variantCount === 1 && { kinds: { count: policies, of: (index) => idOf(index).policyIndex } }),
       ...(options.task !== undefined && { task: options.task }),
       endsWorkers: plan.endsWorkers === true,
-      workInStarts: plan.workInStarts,
+      workInStarts: plan.workInStarts ?? (isEstimated ? workOf(common(0), runs.length) : undefined),
       onJobProgress: (index, fraction) => onRunning(idOf(index), fraction),
       onOutcome: (index, outcome) => {
         if (outcome.status !== "skipped") onEnded(endedRun(plan, idOf(index), outcome));
@@ -208,6 +212,12 @@ async function runRound<Kind extends SimulationKind, Result>(
     },
     options,
   );
+}
+
+/** A run can take far longer than estimated, so it never stays in this thread. */
+function workOf(simulation: Simulation, runCount: number): number | undefined {
+  const work = "policies" in simulation ? workOfRuns(simulation, runCount) : undefined;
+  return work === undefined ? undefined : Math.max(USEFUL_WORKERS_MIN, work);
 }
 
 function endedRun<Kind extends SimulationKind, Result>(

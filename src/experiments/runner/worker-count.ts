@@ -16,15 +16,15 @@ export interface WorkEstimate {
 }
 
 /** A single worker gains nothing, because this thread only waits for it. */
-const USEFUL_WORKERS_MIN = 2;
+export const USEFUL_WORKERS_MIN = 2;
 
-/** Returns 0 if the jobs should run in this thread. Idle workers have been paid for, so they are always used. */
+/** Returns 0 if the jobs should run in this thread. Workers that exist have been paid for, so they are always used. */
 export function workerCount(
   { workers, savesWorkers }: WorkerLimit,
   { workInStarts }: WorkEstimate,
-  idleCount: number,
+  startedCount: number,
 ): number {
   if (savesWorkers !== true || workInStarts === undefined) return workers;
   const repaid = workInStarts < USEFUL_WORKERS_MIN ? 0 : Math.floor(workInStarts);
-  return Math.min(workers, Math.max(repaid, idleCount));
+  return Math.min(workers, Math.max(repaid, startedCount));
 }

@@ -1,9 +1,11 @@
 /** Tests `--workers` and `--heap` by observing the threads that a command starts. */
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
 import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
+
+vi.mock("node:os", async (original) => ({ ...(await original<object>()), availableParallelism: () => 8 }));
 
 let workspace: Workspace;
 let started: Worker[];
@@ -64,6 +66,13 @@ describe("worker threads of the command line", () => {
     expect(await main(args, terminal)).toBeLessThan(2);
     expect(workspace.has("out/fixes")).toBe(!flags.includes("--no-fixes"));
     expect(started).toHaveLength(count);
+  });
+
+  it("number two of eight for a few small runs, unless --workers is given", async () => {
+    const args = ["run", join(workspace.folder, "scenario.yaml"), "--out", join(workspace.folder, "out")];
+    const terminal = { out: () => {}, styled: () => {}, err: () => {}, status: () => {}, width: 80 };
+    expect(await main([...args, "--replications=8"], terminal)).toBe(0);
+    expect(started).toHaveLength(2);
   });
 
   it("are terminated if the input is invalid", async () => {

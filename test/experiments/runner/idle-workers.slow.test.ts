@@ -64,6 +64,37 @@ describe("idle workers", () => {
     expect(started).toHaveLength(2);
   });
 
+  it("are shared by sets of jobs that are submitted at the same time", async () => {
+    const names = [..."abcdefghijkl"];
+    const options = { workers: 2, signal: new AbortController().signal };
+    const answers = await Promise.all(names.map((name) => run(name, ["a", "b", "c"], options)));
+    expect(answers.map((own) => own.map(({ common }) => common).join(""))).toEqual(
+      names.map((name) => name.repeat(3)),
+    );
+    expect(started).toHaveLength(2);
+  });
+
+  it("go on with the other sets of jobs if one is aborted, or has a job that fails", async () => {
+    const stop = new AbortController();
+    const sets = [
+      run("running", ["a", "b"], { workers: 1, signal: stop.signal }),
+      run("waiting", ["a"], { workers: 1, signal: stop.signal }),
+      run("failing", ["throws", "a"], { workers: 1 }),
+      run("other", ["a", "b"], { workers: 1 }),
+    ];
+    stop.abort();
+    expect((await Promise.all(sets)).map(({ length }) => length)).toEqual([0, 0, 1, 2]);
+  });
+
+  it("run no other job after one of a policy file", async () => {
+    const scenario = scenarioOf(["a"], 1);
+    const policies = scenario.policies.map((policy) => ({ ...policy, file: "own.ts" }));
+    const ofFile = runScenario({ ...scenario, policies }, planRuns(1, 1), { workers: 1, task: TASK });
+    await vi.waitFor(() => expect(started).toHaveLength(1), { interval: 1 });
+    await Promise.all([ofFile, run("other", ["a"], { workers: 1 })]);
+    expect(started).toHaveLength(2);
+  });
+
   it("start only as far as the work repays them, and then also get small sets of jobs", () =>
     keepingWorkers(async () => {
       const threadsFor = async (workInStarts: number) => {

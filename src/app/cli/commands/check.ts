@@ -46,7 +46,6 @@ export interface Options
   readonly base?: string;
   readonly init?: boolean;
   readonly watch?: boolean;
-  readonly savesWorkers: boolean;
   readonly cache: boolean;
   readonly failOn: FailOn;
   readonly format: (typeof FORMATS)[number];
@@ -145,11 +144,9 @@ export function addCheckCommand(program: Command, run: Run): void {
   addSourceOptions(command);
   addWorkerOptions(command)
     .addHelpText("after", EXAMPLES)
-    .action((paths: readonly string[], flags: Omit<Options, "savesWorkers">) => {
-      // Only workers have a heap limit, so --heap asks for them just as --workers does.
-      const savesWorkers = command.getOptionValueSource("workers") === "default" && flags.heap === undefined;
+    .action((paths: readonly string[], flags: Options) => {
       const format = flags.json ? "json" : flags.format;
-      return run((terminal) => start(paths, { ...flags, format, savesWorkers }, terminal));
+      return run((terminal) => start(paths, { ...flags, format }, terminal));
     });
 }
 
