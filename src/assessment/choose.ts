@@ -3,28 +3,37 @@
  * repeat. An assessment can cost a candidate its place, and the next one then needs its own.
  */
 
+import { concurrently } from "../experiments/runner/concurrency.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
+import type { PoolOptions } from "../experiments/runner/pool.js";
 
 /** Returns the candidates whose assessment can still change the answer. It may include those that have one. */
 export type Contenders<Name, Evidence, Result = readonly Name[]> = (
   assessed: ReadonlyMap<Name, Evidence>,
 ) => Result;
 
-/** Returns the evidence in the order in which it was found. It ends early if `assess` returns none. */
+/**
+ * Returns the evidence in the order in which it was asked for. It ends early if `assess` returns none. With `pool`, the
+ * contenders of one ranking are assessed at the same time.
+ */
 export function choose<Name, Evidence>(
   contenders: Contenders<Name, Evidence, readonly Name[] | Promise<readonly Name[]>>,
   assess: (name: Name) => Promise<Evidence | undefined>,
+  pool: Pick<PoolOptions, "workers"> = { workers: 0 },
 ): Promise<Map<Name, Evidence>> {
   return keepingWorkers(async () => {
     const assessed = new Map<Name, Evidence>();
     for (;;) {
       const open = lacking(await contenders(assessed), assessed);
       if (open.length === 0) return assessed;
-      for (const name of open) {
-        const evidence = await assess(name);
-        if (evidence === undefined) return assessed;
-        assessed.set(name, evidence);
-      }
+      let isStopped = false;
+      const found = await concurrently(open, pool, async (name) => {
+        const evidence = isStopped ? undefined : await assess(name);
+        isStopped ||= evidence === undefined;
+        return { name, evidence };
+      });
+      for (const { name, evidence } of found) if (evidence !== undefined) assessed.set(name, evidence);
+      if (isStopped) return assessed;
     }
   });
 }

@@ -30,8 +30,10 @@ export async function assessPolicies(
 ): Promise<Assessment[]> {
   const names = subject.compiled.policies.map(({ name }) => name);
   const depth = names.length === 1 ? "scenario" : "candidate";
-  const assessed = await choose(resultsWith ? contendersAmong(names, resultsWith) : () => names, (policy) =>
-    assess({ ...subject, policy }, depth, runner),
+  const assessed = await choose(
+    resultsWith ? contendersAmong(names, resultsWith) : () => names,
+    (policy) => assess({ ...subject, policy }, depth, runner),
+    runner,
   );
   return [...assessed.values()];
 }
@@ -79,8 +81,10 @@ export async function tryContenders(
   runner: AssessOptions,
 ): Promise<TriedPolicy[]> {
   const names = subject.compiled.policies.map(({ name }) => name);
-  const tried = await choose(results ? nextToTry(results) : () => names, (policy) =>
-    assessUnderOtherLosses({ ...subject, policy }, kinds, runner),
+  const tried = await choose(
+    results ? nextToTry(results) : () => names,
+    (policy) => assessUnderOtherLosses({ ...subject, policy }, kinds, runner),
+    runner,
   );
   return [...tried.values()];
 }

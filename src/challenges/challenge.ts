@@ -6,11 +6,13 @@
  * repeats it (witness.ts), and with a change that may remove it (fixes.ts). The result depends only on the files.
  */
 
+import { transpose } from "d3-array";
 import { present } from "../base/assert.js";
 import { groupedBy, sumOf } from "../base/units/lists.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { concurrently } from "../experiments/runner/concurrency.js";
 import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
 import { REQUIREMENTS } from "../outages/types.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
@@ -20,7 +22,7 @@ import { type FailureFamily, failureFamilies } from "./failure-families.js";
 import { firstFailureUs, turnsOf } from "./failure-runs.js";
 import { findFixes, suggestFixes } from "./fixes.js";
 import { screenedSamples } from "./screened-samples.js";
-import { FamilySearch, type Finding, familiesToTry, runPass } from "./search.js";
+import { FamilySearch, type Finding, familiesToTry, inTurns, runSearch } from "./search.js";
 import { stepFamilies } from "./step-families.js";
 import { isOnEveryRun, placementFields, type TrialOptions, Trials } from "./trials.js";
 import { failureFields, witnessFile } from "./witness.js";
@@ -68,7 +70,8 @@ export function challengePlacements(
   return unlessStopped(async () => {
     const missed = new Set<Objective | undefined>();
     for (const { turns, trials } of options.skipsMissedObjectives ? byTime : [])
-      for (const turn of turns) for (const one of await trials.certainMisses(turn)) missed.add(one);
+      for (const own of await concurrently(turns, options, (turn) => trials.certainMisses(turn)))
+        for (const one of own) missed.add(one);
     const witnessFiles = new Set<string>();
     const parts: Part[] = [];
     for (const { families, trials } of byTime) {
@@ -114,64 +117,63 @@ async function challengeFamilies(
         inNewCluster: await familiesToTry(families, trials, false),
         afterHistory: skipsHistory ? [] : await familiesToTry(families, trials, true),
       };
-  const { own, samples, screening } = await screenedSamples(
-    trials.original,
-    trials.atUs,
-    trials.rounds,
-    screened,
-  );
+  const { own, samples, screening } = await screenedSamples(trials.original, trials, trials.rounds, screened);
   const searches = families.map((family) => new FamilySearch(family, screening));
   // Under an objective on the mean, a placement that only some runs had can still be a risk.
   if (!countsOwnMisses) for (const search of searches) search.clear(own, !objectives.every(isOnEveryRun));
 
-  const findings: Finding[] = [];
-  const untried = [];
-  for (const needsHistory of skipsHistory ? [false] : [false, true]) {
+  const passOf = async (search: FamilySearch, needsHistory: boolean) => {
+    if (needsHistory && skipsHistory) return { findings: [], untried: [] };
     const offered = [...samples, ...(countsOwnMisses ? own : [])].filter(
       ({ history }) => (history !== "new") === needsHistory,
     );
-    for (const search of searches) search.offer(offered, () => true);
+    search.offer(offered, () => true);
     // Only a run on the placement of a new cluster can be chosen, and then counts like one of the scenario's own.
     const use = needsHistory || skipsChosenRuns ? "misses" : "everything";
-    findings.push(...(await runPass(searches, trials, files, needsHistory, use)));
-    untried.push(...searches.flatMap((search) => search.untried()));
-  }
+    return { findings: await runSearch(search, trials, files, needsHistory, use), untried: search.untried() };
+  };
+  const passes = transpose<Awaited<ReturnType<typeof passOf>>>(
+    await concurrently(searches, trials.pool, async (one) => [
+      await passOf(one, false),
+      await passOf(one, true),
+    ]),
+  );
+  const findings = passes.flatMap((pass) => inTurns(pass.map((one) => one.findings)));
+  const untried = passes.flat().flatMap((one) => one.untried);
 
   const fieldsOf = (finding: Finding, wanted: Parameters<typeof failureFields>[3]) => ({
     ...placementFields(files, finding.placement),
     ...failureFields(finding, files, objectives, wanted, trials.atUs),
   });
   const blamed = findings.flatMap((finding) => finding.culprits.map((culprit) => ({ finding, culprit })));
-  const risks: Omit<Risk, "fix">[] = [];
-  for (const [of, same] of groupedBy(blamed, ({ culprit }) => culprit.of))
-    for (const {
-      finding,
-      culprit: { kind, count, size, dependent },
-    } of same) {
+  const bySubject = groupedBy(blamed, ({ culprit }) => culprit.of);
+  const witnessed = await concurrently(bySubject.values(), trials.pool, async (same) => {
+    for (const { finding, culprit } of same) {
       const fields = fieldsOf(finding, finding.misses);
-      if (!(await trials.fails(files, fields, finding.failure))) continue;
-      const {
-        place,
-        placement: { history },
-      } = finding;
-      risks.push({
-        policy,
-        of,
-        history,
-        kind,
-        count,
-        size,
-        place,
-        dependent,
-        misses: distinctMisses([finding, ...same.map((one) => one.finding)]),
-        witness: {
-          file: witnessFile(of, place, witnessFiles),
-          fields,
-          ...(onlyFailure && !fields.failures && { failure: onlyFailure.name }),
-        },
-      });
-      break;
+      if (await trials.fails(files, fields, finding.failure)) return [{ finding, culprit, fields, same }];
     }
+    return [];
+  });
+  const risks = witnessed.flat().map(({ finding, culprit, fields, same }): Omit<Risk, "fix"> => {
+    const { of, kind, count, size, dependent } = culprit;
+    const { place, placement } = finding;
+    return {
+      policy,
+      of,
+      history: placement.history,
+      kind,
+      count,
+      size,
+      place,
+      dependent,
+      misses: distinctMisses([finding, ...same.map((one) => one.finding)]),
+      witness: {
+        file: witnessFile(of, place, witnessFiles),
+        fields,
+        ...(onlyFailure && !fields.failures && { failure: onlyFailure.name }),
+      },
+    };
+  });
   const unfixed = options.skipsFixes ? [] : risks.map(({ of }) => of);
   // The risks stand even if the search for their fixes is interrupted.
   const tested = options.triesFixes

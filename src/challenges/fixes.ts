@@ -193,7 +193,7 @@ async function searchAgain(
   const screened = trials.isUnoptimised ? undefined : { inNewCluster: families, afterHistory: families };
   const { own, samples, screening } = await screenedSamples(
     { ...trials.original, compiled },
-    trials.atUs,
+    trials,
     1,
     screened,
   );

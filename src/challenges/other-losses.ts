@@ -10,6 +10,7 @@ import type { FailureModel } from "../cluster/model/failures.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { concurrently } from "../experiments/runner/concurrency.js";
 import { scenarioPlan } from "../experiments/runner/experiment.js";
 import { runPlan } from "../experiments/runner/runner.js";
 import { heldRun, planRuns } from "../experiments/runner/runs.js";
@@ -34,11 +35,7 @@ export function tryOtherLosses(
   kinds: readonly LossKind[],
   options: TrialOptions,
 ): Promise<LossTrial[] | undefined> {
-  return unlessStopped(async () => {
-    const trials: LossTrial[] = [];
-    for (const kind of kinds) trials.push(await tryKind(opened, version, kind, options));
-    return trials;
-  });
+  return unlessStopped(() => concurrently(kinds, options, (kind) => tryKind(opened, version, kind, options)));
 }
 
 async function tryKind(

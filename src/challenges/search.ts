@@ -5,11 +5,12 @@
  * has the worst value of the most suspects, so that one harmless run clears them all. A run that misses an objective is
  * put down to the suspects that its own causes name.
  */
-import { greatest, sum } from "d3-array";
+import { greatest, range, sum } from "d3-array";
 import { present } from "../base/assert.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { clustersOf } from "../cluster/model/clusters.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { concurrently } from "../experiments/runner/concurrency.js";
 import { REQUEST_METRICS } from "../outages/judgement/judge.js";
 import { wasDownBefore } from "../outages/recovery-time.js";
 import type { SampledPlacement } from "../placement/sampling/samples.js";
@@ -178,34 +179,35 @@ export async function runPass(
   trials: Trials,
   files: OpenedScenario,
   needsBound: boolean,
+): Promise<Finding[]> {
+  return inTurns(
+    await concurrently(searches, trials.pool, (search) => runSearch(search, trials, files, needsBound)),
+  );
+}
+
+/** Runs the offered candidates of one search. No search depends on the runs of another. */
+export async function runSearch(
+  search: FamilySearch,
+  trials: Trials,
+  files: OpenedScenario,
+  needsBound: boolean,
   use: TrialUse = "misses",
 ): Promise<Finding[]> {
-  const nextOf = async (search: FamilySearch): Promise<SuspectPlacement | undefined> => {
-    for (let next = search.next(); next !== undefined; next = search.next()) {
-      if (isWorthTrying(await trials.baseline(next.failure.own), needsBound)) return next;
-      search.drop(next.failure);
-    }
-    return undefined;
-  };
   const findings: Finding[] = [];
-  for (let step = 0, active = searches; step < RUNS_MAX && active.length > 0; step++) {
-    const chosen = [];
-    for (const search of active) {
-      const candidate = await nextOf(search);
-      if (candidate !== undefined) chosen.push({ search, candidate });
-    }
-    const results = await trials.run(
-      files,
-      chosen.map(({ candidate }) => candidate),
-      use,
-    );
-    for (const [index, { search, candidate }] of chosen.entries()) {
-      const result = present(results[index], "every trial has a result");
+  while (findings.length < RUNS_MAX) {
+    const candidate = search.next();
+    if (candidate === undefined) break;
+    if (isWorthTrying(await trials.baseline(candidate.failure.own), needsBound)) {
+      const result = present((await trials.run(files, [candidate], use))[0], "every trial has a result");
       findings.push(search.record(candidate, result, actualOf(candidate.placement, result), trials.atUs));
-    }
-    active = chosen.map(({ search }) => search);
+    } else search.drop(candidate.failure);
   }
   return findings;
+}
+
+/** Lists the first run of each search, then the second, and so on, because a search tries its worst placement first. */
+export function inTurns(bySearch: readonly (readonly Finding[])[]): Finding[] {
+  return range(RUNS_MAX).flatMap((step) => bySearch.flatMap((findings) => findings[step] ?? []));
 }
 
 /** Leaves out the families of which such a pass is known to run no candidate, whatever the samples are. */

@@ -9,7 +9,9 @@ import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model, RunOptions, ScenarioModel } from "../cluster/model/model.js";
 import { compileWith, type Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import { type RunnerOptions, runPlan } from "../experiments/runner/runner.js";
+import { concurrently } from "../experiments/runner/concurrency.js";
+import type { PoolOptions } from "../experiments/runner/pool.js";
+import { type RunnerOptions, type RunProgress, runPlan } from "../experiments/runner/runner.js";
 import { heldRun } from "../experiments/runner/runs.js";
 import { isMissed } from "../outages/judgement/judge.js";
 import type { Miss } from "../outages/risks.js";
@@ -33,6 +35,8 @@ export interface TrialOptions extends RunnerOptions {
   readonly skipsChosenRuns?: boolean;
   /** Makes every paired run and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
+  /** The total grows as the search goes on. */
+  readonly onProgress?: (progress: RunProgress) => void;
 }
 
 /**
@@ -86,8 +90,10 @@ export class Trials {
   readonly atUs: Micros;
   readonly rounds: number;
   readonly isUnoptimised: boolean;
+  readonly pool: PoolOptions;
   readonly #options: TrialOptions;
-  readonly #baselines = new Map<FailureModel, OwnRuns>();
+  readonly #progress = { finished: 0, total: 0, resumed: 0 };
+  readonly #baselines = new Map<FailureModel, Promise<OwnRuns>>();
   #settled: readonly Bound["objective"][] = [];
   readonly #credited = new WeakMap<CompactRun, VersionResults>();
 
@@ -98,6 +104,7 @@ export class Trials {
     this.atUs = atUs;
     this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / turnCountOf(model)));
     this.isUnoptimised = options.unoptimised === true;
+    this.pool = options;
     this.#options = options;
   }
 
@@ -134,17 +141,23 @@ export class Trials {
     return !this.#settled.includes(bound.objective) && !missed.has(keyOf(bound, this.original.objectives));
   }
 
-  async #ownRuns(failure: FailureModel): Promise<OwnRuns> {
-    const cached = this.#baselines.get(failure);
-    if (cached !== undefined) return cached;
+  #ownRuns(failure: FailureModel): Promise<OwnRuns> {
+    const own = this.#baselines.get(failure) ?? this.#judgeOwnRuns(failure);
+    this.#baselines.set(failure, own);
+    return own;
+  }
+
+  async #judgeOwnRuns(failure: FailureModel): Promise<OwnRuns> {
     const { objectives } = this.original;
     const version = withFailure(this.original, failure);
     const use = this.#options.skipsChosenRuns ? "misses" : "recovery";
-    const runs: CompactRun[] = [];
-    for (const [round, known] of this.#knownRuns(failure).entries())
-      runs.push(
-        ...(known ? [known] : (await this.#simulate([version.compiled], use, round)).map(({ run }) => run)),
-      );
+    const byRound = await concurrently(
+      this.#knownRuns(failure).entries(),
+      this.pool,
+      async ([round, known]) =>
+        known ? [known] : (await this.#simulate([version.compiled], use, round)).map(({ run }) => run),
+    );
+    const runs = byRound.flat();
     const results = runs.map((run) => resultsOf(version, run));
     const misses = groupedBy(
       this.#options.countsOwnMisses ? [] : results.flatMap((one) => missesIn(one, failure.name)),
@@ -162,9 +175,7 @@ export class Trials {
         ? [{ of: "cluster" }]
         : []),
     ];
-    const own = { results, bounds, missed };
-    this.#baselines.set(failure, own);
-    return own;
+    return { results, bounds, missed };
   }
 
   /** Returns the baseline only if it takes no simulation. */
@@ -242,6 +253,11 @@ export class Trials {
 
   async #simulate(scenarios: readonly ScenarioModel[], use: TrialUse, replication = 0) {
     const { known: _, ...runner } = this.#options;
+    this.#progress.total += scenarios.length;
+    const onProgress = (): void => {
+      this.#progress.finished++;
+      runner.onProgress?.({ ...this.#progress });
+    };
     const needed = NEEDED[this.isUnoptimised ? "everything" : use];
     // Only a run that is shown, or an objective, reads response times.
     const responseTimes = needed.responseTimes || this.original.objectives.some(isOnLatency);
@@ -265,7 +281,7 @@ export class Trials {
         keep: ({ pods, nodes: _nodes, events: _events, ...run }) => ({ run, pods: pods.filter(isRunning) }),
         endsWorkers: this.original.compiled.policies.some(({ file }) => file !== undefined),
       },
-      runner,
+      { ...runner, onProgress },
     );
     return outcomes.map(resultOfTrial);
   }

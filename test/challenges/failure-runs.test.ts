@@ -120,7 +120,7 @@ describe("two pods that can share a node", () => {
 
 describe("the samples", () => {
   const samplesOf = async (spec: object, atUs = 3 * MINUTE) =>
-    (await screenedSamples((await openedOf(spec, false)).version, atUs, 1)).samples;
+    (await screenedSamples((await openedOf(spec, false)).version, { atUs, pool: { workers: 0 } }, 1)).samples;
 
   it("give a node to a pod that is Pending in the scenario's own run, and leave another Pending", async () => {
     const samples = await samplesOf(

@@ -89,6 +89,7 @@ async function changesFor(findings: Finding[], { again = [], before = [], ...scr
     });
   };
   const trials = partly<Trials>({
+    pool: { workers: 0 },
     original: version,
     atUs: seconds(5),
     baseline: async () => partly({ isOpen: true, results: [resultsWith(...before)] }),

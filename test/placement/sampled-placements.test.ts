@@ -6,7 +6,8 @@ import { Rehearsal } from "../../src/placement/sampling/rehearsal.js";
 import {
   actualPlacement,
   type SampleOptions,
-  samplePlacements,
+  samplingSteps,
+  simplestFirst,
   startedIn,
 } from "../../src/placement/sampling/samples.js";
 import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.js";
@@ -128,8 +129,8 @@ describe("the samples", () => {
   it("come in a fixed number for each history, the simplest first", () => {
     const { started, options } = start(app("web", 1), { a: 1, b: 1 });
     const counts = { new: 100, upgrade: 100, rollout: 20, nodeLoss: 20, centreLoss: 30, several: 10 };
-    const samples = samplePlacements([started], { ...options, hasHistory: true });
-    expect(samples.map(({ history }) => history)).toEqual(
+    const samples = samplingSteps([started], { ...options, hasHistory: true }).flatMap((step) => step());
+    expect(simplestFirst(samples).map(({ history }) => history)).toEqual(
       Object.entries(counts).flatMap(([history, count]) => Array(count).fill(history)),
     );
     expect(samples.filter(({ seed }) => seed !== undefined)).toEqual([]);
@@ -149,9 +150,9 @@ describe("the samples", () => {
       {},
       { placement: [{ of: WEB, nodes: ["a-w-1"] }] },
     );
-    const nodes = samplePlacements([started], options).flatMap(({ clusters }) =>
-      clusters[0]?.layout.map(({ node }) => node),
-    );
+    const nodes = samplingSteps([started], options)
+      .flatMap((step) => step())
+      .flatMap(({ clusters }) => clusters[0]?.layout.map(({ node }) => node));
     expect(nodes).toEqual(Array(count).fill("a-w-1"));
   });
 });

@@ -22,6 +22,7 @@ const { metafile } = await build({
     { in: "src/experiments/runner/worker.ts", out: "workers/worker" },
     { in: "src/experiments/runner/task.ts", out: "workers/task" },
     { in: "src/check/trials/task.ts", out: "workers/trials" },
+    { in: "src/placement/sampling/task.ts", out: "workers/sampling" },
     { in: "src/policies/programs/pipes.ts", out: "workers/pipes" },
   ],
   outdir: STAGING.code,

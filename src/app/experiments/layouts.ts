@@ -290,6 +290,7 @@ export async function openLayoutsExperiment(
       const assessed = await choose<string, Assessment>(
         (some) => evaluateWith?.(some).contenders ?? [...assessors.keys()],
         (name) => present(assessors.get(name), "every layout can be assessed")(runner),
+        runner,
       );
       return { layouts, variants, assessed: [...assessed] };
     },

@@ -35,17 +35,23 @@ export async function marginsOf(
     ]),
   );
   const known = new Map<string, Sample>();
-  let latest: { readonly key: string; readonly scenario: ScenarioModel } | undefined;
+  // The inputs are searched at the same time, and each keeps the scenario of its latest value.
+  const latest = new WeakMap<
+    Challenge["input"],
+    { readonly key: string; readonly scenario: ScenarioModel }
+  >();
   const simulate: SimulateChallenge = async (challenge, replications) => {
     const { input, value, mayLengthen } = challenge;
     const key = [input.input, input.of, input.field, value, mayLengthen].join();
     const missing = replications.filter((one) => !known.has(`${key}/${one}`)).sort((a, b) => a - b);
     if (missing.length > 0) {
-      if (latest?.key !== key) latest = { key, scenario: challengedScenario(opened, compiled, challenge) };
+      const before = latest.get(input);
+      const changed = before?.key === key ? before.scenario : challengedScenario(opened, compiled, challenge);
+      latest.set(input, { key, scenario: changed });
       const onProgress = progressOf?.(`margin of ${input.input}`);
       const options = { ...runner, ...(onProgress && { onProgress, onRunning: onProgress }) };
       const planned = missing.filter((one) => !chosen.has(one));
-      for (const sample of await simulateRuns(latest.scenario, planned, objectives, options))
+      for (const sample of await simulateRuns(changed, planned, objectives, options))
         known.set(`${key}/${sample.replication}`, sample);
       for (const [replication, run] of chosen) {
         if (run === undefined || !missing.includes(replication)) continue;
@@ -59,7 +65,10 @@ export async function marginsOf(
     return replications.map((one) => present(known.get(`${key}/${one}`), "each run has been simulated"));
   };
   const original = { compiled, spec: opened.parsed.scenario.spec, objectives, runs: [...own, ...placed] };
-  return { objectives: await keepingWorkers(() => findMargins(original, simulate)), runs: known.size };
+  return {
+    objectives: await keepingWorkers(() => findMargins(original, simulate, runner)),
+    runs: known.size,
+  };
 }
 
 function onPlacement(

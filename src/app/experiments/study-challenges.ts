@@ -59,6 +59,7 @@ export async function assessVariants(
       );
       return { ...found, variant: one.variant, chosenRuns };
     },
+    runner,
   );
   return [...assessed.values()];
 }

@@ -56,6 +56,8 @@ const SAMPLE_COUNTS: ReadonlyMap<History, number> = new Map([
   ["several", 10],
 ]);
 
+const SIMPLEST_FIRST = [...SAMPLE_COUNTS.keys()];
+
 /** With more replicas than these, the numbers of samples shrink in proportion. */
 const [REPLICAS_MAX, REPLICAS_WITH_HISTORY_MAX] = [1000, 300];
 const SAMPLES_MIN = 3;
@@ -64,7 +66,7 @@ const SAMPLES_MIN = 3;
 const START_COST = 10;
 
 export function startedIn(
-  { model, policy, atUs, registry }: SampleOptions,
+  { model, policy, atUs, registry }: Pick<SampleOptions, "model" | "policy" | "atUs" | "registry">,
   round: number,
   seed = model.seed,
 ): StartedCluster[] {
@@ -80,13 +82,13 @@ export function actualPlacement(started: readonly StartedCluster[]): SampledPlac
 }
 
 /**
- * Returns the samples, those with the simplest history first. Their random numbers do not depend on the scenario's seed,
- * so that the seed does not decide a verdict.
+ * Returns the steps that each take a few samples. They are independent, so any thread can run any of them. Their random
+ * numbers do not depend on the scenario's seed, so that the seed does not decide a verdict.
  */
-export function samplePlacements(
+export function samplingSteps(
   started: readonly StartedCluster[],
   options: SampleOptions,
-): SampledPlacement[] {
+): (() => SampledPlacement[])[] {
   const { model, policy, registry, hasHistory, countsPods, needsShortage = () => true } = options;
   const workloads = started.flatMap((one) => one.workloads);
   const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
@@ -99,8 +101,7 @@ export function samplePlacements(
     return Math.max(SAMPLES_MIN, Math.ceil(fraction * (SAMPLE_COUNTS.get(history) ?? 0)));
   };
   const drains = drainsWithLosses(model);
-  const samples: SampledPlacement[] = [];
-  const after = (history: History, index: number, before: readonly Rehearsal[]): Rehearsal[] | undefined => {
+  const after = (history: History, index: number, before: readonly Rehearsal[]) => {
     const rehearsals = before.map((one) => one.fork({ seed: `${history}/${index}` }));
     for (const one of rehearsals) {
       HISTORIES[history](one);
@@ -112,25 +113,29 @@ export function samplePlacements(
       ...placementOf(one.started, one.roles, (replica) => one.nodeOf(replica)),
       shortages: shortagesOf(one, countsPods, drains, (loss) => needsShortage(loss, history)),
     }));
-    samples.push({ history, clusters });
-    return rehearsals;
+    return { rehearsals, sample: { history, clusters } };
   };
 
   const isFixed = workloads.every(({ isPinned }) => isPinned);
   const isRehearsed = !isFixed && started.every((one) => isUpToScheduler(one, model, options.atUs));
-  for (const index of range(isFixed || isRehearsed ? 0 : countOf("new", START_COST))) {
+  const starts = range(isFixed || isRehearsed ? 0 : countOf("new", START_COST)).map((index) => () => {
     const seed = `placement-${index}`;
-    samples.push({ ...actualPlacement(startedIn(options, 0, seed)), seed });
-  }
+    return [{ ...actualPlacement(startedIn(options, 0, seed)), seed }];
+  });
   const empty = started.map((one) => Rehearsal.of(one, { profiles: policy.profiles, registry }));
   const actual = empty.map(asSimulated);
-  const histories = [...SAMPLE_COUNTS.keys()];
-  for (const index of range(countOf("new"))) {
-    const built = (isRehearsed ? after("new", index, empty) : undefined) ?? actual;
-    for (const history of hasHistory ? histories.slice(1) : [])
-      if (index < countOf(history)) after(history, index, built);
-  }
-  return samples.sort((a, b) => histories.indexOf(a.history) - histories.indexOf(b.history));
+  const rehearsed = range(countOf("new")).map((index) => () => {
+    const built = isRehearsed ? after("new", index, empty) : undefined;
+    const later = (hasHistory ? SIMPLEST_FIRST.slice(1) : []).flatMap((history) =>
+      index < countOf(history) ? (after(history, index, built?.rehearsals ?? actual)?.sample ?? []) : [],
+    );
+    return built ? [built.sample, ...later] : later;
+  });
+  return [...starts, ...rehearsed];
+}
+
+export function simplestFirst(samples: readonly SampledPlacement[]): SampledPlacement[] {
+  return samples.toSorted((a, b) => SIMPLEST_FIRST.indexOf(a.history) - SIMPLEST_FIRST.indexOf(b.history));
 }
 
 /** Nodes that join late and manual actions decide a placement too, and only a simulation has them. */

@@ -11,8 +11,10 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
+import { concurrently } from "../../experiments/runner/concurrency.js";
 import { objectiveContext } from "../../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../experiments/runner/objectives.js";
+import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { summarise } from "../../experiments/statistics/summary.js";
 import { fails, isTested } from "../../outages/judgement/judge.js";
 import { judgeVerdicts } from "../../outages/judgement/results.js";
@@ -48,20 +50,20 @@ interface Group extends Baseline {
 export async function findMargins(
   original: Original,
   simulate: SimulateChallenge,
+  pool: Pick<PoolOptions, "workers"> = { workers: 0 },
 ): Promise<ObjectiveMargins[]> {
   const results: ObjectiveMargins[] = [];
   for (const [objective, groups] of metObjectives(original)) {
     const outages = groups.flatMap((group) => group.outages);
-    const margins: Margin[] = [];
-    const unknown: ObjectiveMargins["unknown"][number][] = [];
-    for (const input of inputsOf({ ...original.compiled, spec: original.spec, outages })) {
-      try {
-        margins.push(await marginOf(input, objective, groups, simulate));
-      } catch (error) {
+    const inputs = inputsOf({ ...original.compiled, spec: original.spec, outages });
+    const found = await concurrently(inputs, pool, (input) =>
+      marginOf(input, objective, groups, simulate).catch((error) => {
         if (!(error instanceof BadInput)) throw error;
-        unknown.push({ ...plain(input), reason: error.message.split("\n", 1).join() });
-      }
-    }
+        return { ...plain(input), reason: error.message.split("\n", 1).join() };
+      }),
+    );
+    const margins = found.flatMap((one) => ("reason" in one ? [] : one));
+    const unknown = found.filter((one) => "reason" in one);
     results.push({ objective, margins: margins.sort((a, b) => tightness(b) - tightness(a)), unknown });
   }
   return results.sort((a, b) => tightness(b.margins[0]) - tightness(a.margins[0]));

@@ -9,10 +9,11 @@ import type { RunIndex } from "../../../experiments/runner/runs.js";
 import { type Simulation as RunSimulation, runJob } from "../../../experiments/runner/task.js";
 import { workerCount } from "../../../experiments/runner/worker-count.js";
 import { errorText, inSteps, PLAIN_CONTEXT } from "../../../experiments/runner/worker-messages.js";
+import * as sampling from "../../../placement/sampling/task.js";
 
-/** The page has one script for all workers, so it runs both tasks: that of experiments, and that of the check. */
-export type Simulation = RunSimulation | trials.TrialsTask;
-/** A run of an experiment, or a part of the trials. */
+/** The page has one script for all workers, so it runs the tasks of experiments, of the check and of sampling. */
+export type Simulation = RunSimulation | trials.TrialsTask | sampling.SamplingTask;
+/** A run of an experiment, or a part of another task. */
 type Run = RunIndex | number;
 
 /**
@@ -38,6 +39,9 @@ export async function deliverSignals(): Promise<void> {}
 let scriptUrl: string | undefined;
 /** Workers are kept between experiments, because a new one has to compile the simulator again. */
 const idleWorkers: Worker[] = [];
+/** Sets of jobs that are submitted at the same time share the workers. These wait for one, the oldest first. */
+const waiting: (() => void)[] = [];
+let busyCount = 0;
 
 /**
  * Sets the script that the pool's Web Workers execute, which is the same one as this worker's. If it is not
@@ -48,11 +52,12 @@ export function setWorkerScript(source: Blob): void {
 }
 
 export async function runJobs(set: SimulationJobs, options: PoolOptions): Promise<void> {
-  const workers = workerCount(options, set, idleWorkers.length);
+  const startedCount = idleWorkers.length + busyCount;
+  const workers = workerCount(options, set, startedCount);
   const queue = [...set.order];
   const url = scriptUrl;
   // A single run gains nothing from a new worker, which would have to compile the simulator first.
-  const isAlone = queue.length === 1 && idleWorkers.length === 0;
+  const isAlone = queue.length === 1 && startedCount === 0;
   if (url === undefined || workers === 0 || isAlone || typeof Worker === "undefined") {
     for (const index of queue) {
       const onProgress = (fraction: number): void => set.onJobProgress?.(index, fraction);
@@ -61,7 +66,15 @@ export async function runJobs(set: SimulationJobs, options: PoolOptions): Promis
     return;
   }
   const runLane = async (): Promise<void> => {
-    while (queue.length > 0) await runWorker(url, set, queue);
+    if (busyCount < workers) busyCount++;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      while (queue.length > 0) await runWorker(url, set, queue);
+    } finally {
+      const next = waiting.shift();
+      if (next) next();
+      else busyCount--;
+    }
   };
   await Promise.all(Array.from({ length: Math.min(workers, queue.length) }, runLane));
 }
@@ -77,7 +90,9 @@ export async function outcomeOf(
     const result =
       simulation.kind === "trials"
         ? await trials.runJob(simulation, run as number, context)
-        : await runJob(simulation, run as RunIndex, context);
+        : simulation.kind === "sampling"
+          ? await sampling.runJob(simulation, run as number, context)
+          : await runJob(simulation, run as RunIndex, context);
     return { status: "done", result };
   } catch (error) {
     return { status: "failed", error: errorText(error) };

@@ -1,0 +1,54 @@
+/** The jobs that start a cluster and sample its placements, in any thread. */
+import { PolicyRunError } from "../../base/policy-run-error.js";
+import { registryFor } from "../../experiments/runner/simulate-cluster.js";
+import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.js";
+import { type SampledPlacement, type SampleOptions, samplingSteps, startedIn } from "./samples.js";
+import type { StartedCluster } from "./started-cluster.js";
+
+/** The nodes whose loss needs a shortage, by the label that they share with the other lost nodes. */
+export type LostNodes = ReadonlyMap<string, ReadonlySet<string>>;
+
+export interface SamplingTask extends Pick<SampleOptions, "model" | "policy" | "atUs"> {
+  readonly kind: "sampling";
+  /** Without it, a job starts the clusters of one round. With it, a job runs one of `parts` parts of the steps. */
+  readonly from?: Pick<SampleOptions, "hasHistory" | "countsPods"> & {
+    readonly started: readonly StartedCluster[];
+    readonly parts: number;
+    readonly shortages?: { readonly inNewCluster: LostNodes; readonly afterHistory: LostNodes };
+  };
+}
+
+export interface SamplingResult {
+  readonly started?: readonly StartedCluster[];
+  /** By the number of the step. */
+  readonly samples?: ReadonlyMap<number, readonly SampledPlacement[]>;
+  /** An error loses its class on the way to another thread. */
+  readonly policyError?: Pick<PolicyRunError, "file" | "line" | "message" | "stack">;
+}
+
+export async function runJob(
+  { from, ...task }: SamplingTask,
+  job: number,
+  { blocking }: JobContext = PLAIN_CONTEXT,
+): Promise<SamplingResult> {
+  const options = { ...task, registry: await registryFor(task.policy) };
+  try {
+    if (from === undefined) return { started: await blocking(() => startedIn(options, job)) };
+    const { started, parts, shortages } = from;
+    const needsShortage: SampleOptions["needsShortage"] = ({ topologyKey, node }, history) => {
+      const lost = history === "new" ? shortages?.inNewCluster : shortages?.afterHistory;
+      return lost === undefined || lost.get(topologyKey)?.has(node) === true;
+    };
+    const steps = await blocking(() => samplingSteps(started, { ...options, ...from, needsShortage }));
+    const samples = new Map<number, SampledPlacement[]>();
+    for (const [index, step] of steps.entries())
+      if (index % parts === job) samples.set(index, await blocking(step));
+    return { samples };
+  } catch (error) {
+    if (!(error instanceof PolicyRunError)) throw error;
+    const { file, line, message, stack = "" } = error;
+    return { policyError: { file, line, message, stack } };
+  } finally {
+    for (const factory of options.registry.values()) factory.close?.();
+  }
+}
