@@ -19,7 +19,7 @@ import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanJournal } from "./plan-journal.js";
-import { type PlanExecution, PlanStopped } from "./plan-options.js";
+import { type PlanExecution, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface EvaluatedRuns {
   readonly result: ExperimentResult;
@@ -53,16 +53,13 @@ export async function simulateCounts(
   objectives: readonly Objective[],
   { execution, folder, journal, label, until, save, ...repeat }: Batch,
 ): Promise<EvaluatedRuns> {
-  const { workers, workerHeapMiB, signal } = execution;
   const onProgress = execution.onSimulating?.(label);
   const runs = await runUntilDecided(scenario, objectives, until, journal.nextBatch(), {
-    workers,
+    ...poolOf(execution),
     ...repeat,
-    ...(workerHeapMiB !== undefined && { workerHeapMiB }),
-    ...(signal && { signal }),
     ...(onProgress && { onProgress }),
   });
-  if (signal?.aborted === true) throw new PlanStopped(folder);
+  if (execution.signal?.aborted === true) throw new PlanStopped(folder);
   execution.onFailedRuns?.(runs.result.failed);
   save?.(runs.readResult);
   if (runs.result.failed.length > 0) throw new PlanStopped(folder);

@@ -26,7 +26,7 @@ import type { Alternative, MultiPoolPlan, MultiPoolReport, Verification } from "
 import { Planner } from "./plan.js";
 import { assumptionsOf, decidingAssumptionsOf } from "./plan-assumptions.js";
 import type { PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlanExecution, type PlanOptions, PlanStopped, poolOf } from "./plan-options.js";
 import { totalsOfSearch } from "./plan-totals.js";
 import { unlessInvalid } from "./planned.js";
 import { refuterOf } from "./pool-risks.js";
@@ -75,7 +75,11 @@ export async function planMultiPool(
     await execution.onSearching?.(best ?? undefined);
     return !isStopped();
   };
-  const planner = new Planner(setup.cluster.inHardOrder(), { ...setup.task, proceed: () => proceed() });
+  const planner = new Planner(setup.cluster.inHardOrder(), {
+    ...setup.task,
+    proceed: () => proceed(),
+    pool: poolOf(execution),
+  });
   const timeline = projection && new Timeline(planner, setup.model, projection);
   const isMonthly = projection?.months !== undefined;
   const planRange =

@@ -4,6 +4,7 @@ import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
+import type { PoolOptions } from "../experiments/runner/pool.js";
 import type { Omission } from "../outages/risks.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
@@ -148,7 +149,7 @@ export interface BestSoFar {
 }
 
 /** How the simulations run, and the callbacks that observe the search. */
-export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "workerHeapMiB" | "signal"> {
+export interface PlanExecution extends PoolOptions {
   readonly onWarning?: (line: string) => void;
   /** Called with a message if an earlier result or a journal is set aside. The default is `onWarning`. */
   readonly onSetAside?: (line: string) => void;
@@ -168,6 +169,16 @@ export interface PlanExecution extends Pick<ExperimentOptions, "workers" | "work
   readonly onFailedRuns?: (failed: readonly FailedScenarioRun[]) => void;
   /** Called for each result file that could not be written. */
   readonly onWriteError?: (line: string) => void;
+}
+
+/** Leaves out the callbacks, some of which mean something else to the runner. */
+export function poolOf({ workers, savesWorkers, workerHeapMiB, signal }: PlanExecution): PoolOptions {
+  return {
+    workers,
+    savesWorkers,
+    ...(workerHeapMiB !== undefined && { workerHeapMiB }),
+    ...(signal && { signal }),
+  };
 }
 
 /** The search could not go on, because it was aborted or a run failed. */

@@ -4,8 +4,10 @@ import { present } from "../base/assert.js";
 import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import { groupedBy } from "../base/units/lists.js";
+import type { PoolOptions } from "../experiments/runner/pool.js";
 import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import { type Demand, obstacleOf } from "../placement/pools/demand.js";
+import { answerInWorkers } from "../placement/pools/parallel-check.js";
 import type { ClusterPart, FitResult, PlanCluster } from "../placement/pools/plan-cluster.js";
 import { constraintOf } from "../remedies/constraints.js";
 import { lossText } from "./detail-text.js";
@@ -38,6 +40,8 @@ export interface PlanTask {
   readonly terms?: TopologyTerms | undefined;
   /** Called before each check. If it returns false, the search ends. */
   readonly proceed?: () => Promise<boolean>;
+  /** Without it, all checks run in this thread. */
+  readonly pool?: PoolOptions;
 }
 
 /** The scheduling result if one pool has one node fewer than the plan recommends. */
@@ -111,22 +115,45 @@ export class Planner {
 
   /** Schedules the pods on these counts. Pools that are not listed keep their current counts. */
   answer(counts: Counts): FitResult {
-    const point = pointOf(this.space, { ...this.task.now, ...counts });
-    let answer = this.#known.get(point.join());
-    if (answer === undefined) {
-      answer = this.cluster.answer({ ...this.task.now, ...counts }, this.#lastFailedLoss);
-      this.#lastFailedLoss = answer.duringDrain?.lost ?? answer.lost ?? this.#lastFailedLoss;
-      const broken = this.brokenRule(counts);
-      if (answer.fits && broken !== undefined) answer = { ...answer, fits: false, rule: broken };
-      this.#known.set(point.join(), answer);
-    }
-    return answer;
+    const all = { ...this.task.now, ...counts };
+    return this.#answerOf(all) ?? this.#record(all, this.cluster.answer(all, this.#lastFailedLoss));
   }
 
   /** Like `answer(counts).fits`, but it rejects counts that miss a requirement without scheduling any pod. */
   fits(counts: Counts): boolean {
+    return this.#meetsRequirements(counts) && this.answer(counts).fits;
+  }
+
+  /** Like {@link fits}, but it uses the task's workers. */
+  async check(counts: Counts): Promise<boolean> {
+    return this.#meetsRequirements(counts) && (await this.#answerInWorkers(counts)).fits;
+  }
+
+  async #answerInWorkers(counts: Counts): Promise<FitResult> {
+    const { now, pool = { workers: 0 } } = this.task;
+    const all = { ...now, ...counts };
+    const check = { counts: all, first: this.#lastFailedLoss };
+    return (
+      this.#answerOf(all) ??
+      this.#record(all, await answerInWorkers(this.cluster, check, this.podCount, pool))
+    );
+  }
+
+  #meetsRequirements(counts: Counts): boolean {
     const point = pointOf(this.space, { ...this.task.now, ...counts });
-    return this.space.requirements.every((one) => isMet(one, point)) && this.answer(counts).fits;
+    return this.space.requirements.every((one) => isMet(one, point));
+  }
+
+  #answerOf(counts: Counts): FitResult | undefined {
+    return this.#known.get(pointOf(this.space, counts).join());
+  }
+
+  #record(counts: Counts, placed: FitResult): FitResult {
+    this.#lastFailedLoss = placed.duringDrain?.lost ?? placed.lost ?? this.#lastFailedLoss;
+    const rule = this.brokenRule(counts);
+    const answer = placed.fits && rule !== undefined ? { ...placed, fits: false, rule } : placed;
+    this.correct(counts, answer);
+    return answer;
   }
 
   /** Whether the counts are within the limits and ratios, and meet the requirements. */
@@ -154,7 +181,7 @@ export class Planner {
     return cheapest({
       ...this.space,
       known: this.#tried(true).map((point) => countsOf(this.space, point)),
-      isEnough: (counts) => this.answer(counts).fits,
+      isEnough: async (counts) => (await this.#answerInWorkers(counts)).fits,
       repair: (counts, factor) => {
         const answer = this.answer(counts);
         return this.#bounds

@@ -12,7 +12,7 @@ import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
 import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, PlanStopped } from "./plan-options.js";
+import { type PlanExecution, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface PlanRisks extends PlacementFindings {
   /**
@@ -53,13 +53,8 @@ export async function challengePlanned(
   if (known !== undefined) return known;
   const file = join(folder.path, PLAN_FILES.planned);
   const opened = await openScenario(file, options, "first", folder.sourceWith(file, text));
-  const { workers, workerHeapMiB, signal } = execution;
   execution.onSimulating?.("other placements");
-  const assessed = await assess({ opened, ...(await compileWithFailures(opened)) }, depth, {
-    workers,
-    ...(workerHeapMiB !== undefined && { workerHeapMiB }),
-    ...(signal && { signal }),
-  });
+  const assessed = await assess({ opened, ...(await compileWithFailures(opened)) }, depth, poolOf(execution));
   if (assessed === undefined) throw new PlanStopped(folder.path);
   const { findings, bases } = assessed;
   const found: PlanRisks = {

@@ -23,6 +23,7 @@ const { metafile } = await build({
     { in: "src/experiments/runner/task.ts", out: "workers/task" },
     { in: "src/check/trials/task.ts", out: "workers/trials" },
     { in: "src/placement/sampling/task.ts", out: "workers/sampling" },
+    { in: "src/placement/pools/task.ts", out: "workers/node-counts" },
     { in: "src/policies/programs/pipes.ts", out: "workers/pipes" },
   ],
   outdir: STAGING.code,

@@ -84,7 +84,7 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
   const relaxed = (await solve(busiest.space))?.point;
   const isPromising =
     busiest.podCount * length <= SECOND_WORK_MAX ||
-    (relaxed !== undefined && busiest.fits(countsOf(busiest.space, relaxed)));
+    (relaxed !== undefined && (await busiest.check(countsOf(busiest.space, relaxed))));
   const idle = idleCosts(months);
   const { bound, least } = (await solveMonths(months, steps, isPromising ? { idle } : undefined)) ?? {};
   const costOf = (one: readonly Step[]): number => costsOf(pools, one).total + idleCostOf(pools, idle, one);
@@ -165,7 +165,7 @@ async function neededAfter(
     floor((pool) => (isOwned(pool) ? 0 : least[pool.name])),
     most,
   );
-  if (planner.fits(withoutPurchase)) return withoutPurchase;
+  if (await planner.check(withoutPurchase)) return withoutPurchase;
   const effort = Math.min(TARGET_EFFORT, 1 / length);
   const priced = pricesIn(month, months);
   const open = poolsFrom(
@@ -222,7 +222,7 @@ export async function cheapestFrom(
   target?: Counts,
 ): Promise<Counts | undefined> {
   const least = Object.fromEntries(pools.map(({ name, min }) => [name, min]));
-  if (planner.fits(least)) return least;
+  if (await planner.check(least)) return least;
   if (pools.every(({ min, max }) => min === max)) return undefined;
   const inUse = new Set(pools.filter(({ name, min }) => min > 0 || target?.[name]).map(({ group }) => group));
   const preferred: ((pool: SearchPool) => number)[] = [

@@ -31,7 +31,7 @@ import {
 
 export interface SearchTask extends Space {
   /** Whether the counts are enough. It is called at most once for each combination. */
-  readonly isEnough: (counts: Counts) => boolean;
+  readonly isEnough: (counts: Counts) => boolean | Promise<boolean>;
   /**
    * Suggests requirements that would repair counts that are not enough. `factor` scales what they add. They only
    * guide the search, so they need not be necessary conditions.
@@ -167,7 +167,7 @@ class Search {
     if (this.#isSpent() || !admits(this.#task, point)) return false;
     this.#isStopped = (await this.#task.proceed?.(this.#result(false))) === false;
     if (this.#isStopped) return false;
-    const isEnough = this.#task.isEnough(countsOf(this.#task, point));
+    const isEnough = await this.#task.isEnough(countsOf(this.#task, point));
     this.#checked.set(point.join(), { point, isEnough });
     if (isEnough && this.#isBetter(point)) this.#best = point;
     return isEnough;

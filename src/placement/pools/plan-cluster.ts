@@ -19,6 +19,7 @@ import {
   type Outage,
   type Survival,
 } from "../../outages/survivals.js";
+import { POLICY_REGISTRY } from "../../policies/registry.js";
 import type { Topology } from "../../topology/topology.js";
 import { type ClusterOptions, type PlacedPod, PlacementCluster } from "../cluster.js";
 import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
@@ -125,6 +126,20 @@ const [RESHUFFLES_MAX, RESHUFFLED_PODS_MAX] = [8, 400];
 /** With more losses than this, single-node losses are first checked without a copy of the cluster. */
 const COPIED_LOSSES_MAX = 24;
 
+export const FITS: FitResult = { fits: true, lost: undefined, left: [] };
+
+export interface PlanClusterData extends Pick<Model, "topology" | "objects"> {
+  readonly options: PlanClusterOptions;
+}
+
+export interface CheckStep {
+  /** The steps of one group share their placements and depend on each other, so they run in one thread. */
+  readonly group: "main" | "hardOrder" | "rare";
+  readonly run: () => FitResult | undefined;
+}
+
+type LossCheck = (placed: PlacementCluster) => LossShortfall | undefined;
+
 export class PlanCluster {
   readonly #topology: Topology;
   readonly #objects: readonly KubernetesObject[];
@@ -133,6 +148,7 @@ export class PlanCluster {
   readonly #pending: PendingRules;
   readonly #objectAt: ObjectLookup;
   #demand: Demand | undefined;
+  #data: PlanClusterData | undefined;
 
   /** `model` must be compiled with at least one node in each pool to be sized. */
   constructor(model: Pick<Model, "topology" | "objects">, options: PlanClusterOptions) {
@@ -352,11 +368,20 @@ export class PlanCluster {
    * Pending.
    */
   answer(counts: Counts, first?: string): FitResult {
+    for (const { run } of this.steps(counts, first)) {
+      const shortfall = run();
+      if (shortfall) return shortfall;
+    }
+    return FITS;
+  }
+
+  /** The first step that finds a shortfall gives the {@link answer}. A step places the pods only when it runs. */
+  *steps(counts: Counts, first?: string): Generator<CheckStep> {
     const { reshuffles = 0, today } = this.#options;
     const wanted = this.today.length === 0 ? 0 : (today?.samples ?? 0);
     const samples: Sample[] = [];
-    const expanded = this.expand(counts);
-    const unplaced = this.#unplaced(expanded, today?.rules);
+    const expanded = once(() => this.expand(counts));
+    const unplaced = once(() => this.#unplaced(expanded(), today?.rules));
     const rules = {
       losses: this.losses(counts),
       drainCount: this.drained,
@@ -364,31 +389,51 @@ export class PlanCluster {
       pending: this.#pending,
     };
     const even = new EvenSpread(rules);
-    let usual: PlacementCluster | undefined;
+    const usual = once(() => this.#place(unplaced()));
+    const afterLosses = (group: CheckStep["group"], placer: () => Placer, check: LossCheck): CheckStep => ({
+      group,
+      run: () => {
+        // An earlier step reports the pods that are Pending without a loss.
+        const shortfall = this.left(placer().cluster, true).length === 0 && check(placer().cluster);
+        return shortfall ? resultOf(shortfall) : undefined;
+      },
+    });
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
-      const placer = this.#place(unplaced, index);
-      const placed = placer.cluster;
+      const placer = index === 0 ? usual : once(() => this.#place(unplaced(), index));
       const drained: Layout[] = [];
-      const shortfall =
-        index <= reshuffles &&
-        (this.#shortfall(placed, expanded.objects, (after) => drained.push(placer.layout(after))) ??
-          this.#lossShortfall(counts, placed, first, index > 0 ? even : undefined));
-      if (shortfall) return shortfall;
-      usual ??= placed;
-      if (wanted === 0) continue;
-      if (this.left(placed).length === 0) samples.push(this.#sampleOf(placer, drained));
-      // Most counts that gather replicas do so in the first placement.
-      const isDue = index === 0 || index === Math.max(reshuffles, wanted - 1);
-      const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
-      if (gathering) return { fits: false, lost: gathering.lost, left: [], gathering };
+      const onDrained = (after: PlacementCluster) => drained.push(placer().layout(after));
+      if (index <= reshuffles) {
+        yield {
+          group: "main",
+          run: () => this.#shortfall(placer().cluster, expanded().objects, onDrained),
+        };
+        if (index > 0) yield afterLosses("hardOrder", placer, (placed) => even.shortfall(placed));
+        yield afterLosses(index === 0 ? "main" : "hardOrder", placer, (placed) =>
+          this.#lossShortfall(counts, placed, first, index > 0),
+        );
+      }
+      const gathered = (): FitResult | undefined => {
+        if (this.left(placer().cluster).length === 0) samples.push(this.#sampleOf(placer(), drained));
+        // Most counts that gather replicas do so in the first placement.
+        const isDue = index === 0 || index === Math.max(reshuffles, wanted - 1);
+        const gathering = isDue && gatheringOf(this.today, this.exposures(counts, samples));
+        return gathering ? { fits: false, lost: gathering.lost, left: [], gathering } : undefined;
+      };
+      if (wanted > 0) yield { group: "main", run: gathered };
     }
     // A small cluster has already had the most reshuffles, and its simulation uses further seeds.
-    const unlucky =
-      reshuffles > 0 &&
-      reshuffles < RESHUFFLES_MAX &&
-      usual &&
-      rareShortfall(usual, (index, order) => this.#place(unplaced, index, order).cluster, rules);
-    return unlucky ? resultOf(unlucky) : { fits: true, lost: undefined, left: [] };
+    if (reshuffles > 0 && reshuffles < RESHUFFLES_MAX)
+      yield afterLosses("rare", usual, (placed) =>
+        rareShortfall(placed, (index, order) => this.#place(unplaced(), index, order).cluster, rules),
+      );
+  }
+
+  /** Returns what another thread needs to build this cluster, or undefined if it has a plugin from a user's file. */
+  get data(): PlanClusterData | undefined {
+    const { registry, ...options } = this.#options;
+    if (registry && ![...registry.values()].every((one) => POLICY_REGISTRY.includes(one))) return undefined;
+    this.#data ??= { topology: this.#topology, objects: this.#objects, options };
+    return this.#data;
   }
 
   /** `known` has the outcomes of the drains, if the caller has computed them anyway. */
@@ -421,26 +466,24 @@ export class PlanCluster {
     return undefined;
   }
 
-  /** With `even`, the lost pods are also replaced in the hard order. */
+  /** With `isHard`, the lost pods are replaced in the hard order. */
   #lossShortfall(
     counts: Counts,
     placed: PlacementCluster,
     first: string | undefined,
-    even: EvenSpread | undefined,
-  ): FitResult | undefined {
+    isHard: boolean,
+  ): LossShortfall | undefined {
     const count = this.drained;
-    const shortfall = even?.shortfall(placed);
-    if (shortfall) return resultOf(shortfall);
     const losses = this.losses(counts).sort((a, b) => Number(b.name === first) - Number(a.name === first));
     const survivesNode =
       count === 0 && losses.length > COPIED_LOSSES_MAX
-        ? nodeLossCheck(placed, this.#objectAt, this.#pending, even !== undefined)
+        ? nodeLossCheck(placed, this.#objectAt, this.#pending, isHard)
         : undefined;
     for (const loss of losses) {
       if (loss.scope === "node" && survivesNode?.(loss.of) === true) continue;
       for (const drained of count === 0 ? [[]] : drainSets(placed, count, loss.nodes)) {
-        const left = this.left(this.lose(placed, loss.nodes, drained, even && inHardOrder));
-        if (left.length > 0) return resultOf({ loss, drained, left });
+        const left = this.left(this.lose(placed, loss.nodes, drained, isHard ? inHardOrder : undefined));
+        if (left.length > 0) return { loss, drained, left };
       }
     }
     return undefined;
@@ -460,4 +503,9 @@ function resultOf({ loss, drained, ...pods }: LossShortfall): FitResult {
   if (drained.length === 0) return { fits: false, lost: loss.name, ...pods };
   const lost = `${loss.name} (${drained.join(", ")} drained)`;
   return { fits: false, lost, ...pods, duringDrain: { lost: loss.name, drained } };
+}
+
+function once<Value>(compute: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => (value ??= compute());
 }

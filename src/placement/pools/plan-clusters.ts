@@ -9,7 +9,7 @@ import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
 import { type KnownOutage, type Loss, lossName, type Survival } from "../../outages/survivals.js";
 import { clusterNames } from "../../topology/topology.js";
 import type { Counts } from "./counts.js";
-import { type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
+import { FITS, type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
 
 /** It has the nodes and losses of all clusters. Only its `parts` may place pods. */
 export class PlanClusters extends PlanCluster {
@@ -44,7 +44,7 @@ export class PlanClusters extends PlanCluster {
       const answer = one.answer(counts, first);
       if (!answer.fits) return { ...answer, ...one.part };
     }
-    return { fits: true, lost: undefined, left: [] };
+    return FITS;
   }
 
   /** A replicated application serves from its primary's cluster, and has a copy of its data in the others. */
