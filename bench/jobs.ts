@@ -7,8 +7,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Cost, commandIn, measureAgainst } from "./against.js";
+import { SHARED_JOBS as JOBS, LONG_JOBS } from "./long-jobs.js";
 
-const JOBS = "../shared/jobs";
 const GNU_TIME = "/usr/bin/time";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
@@ -16,10 +16,10 @@ try {
   if (process.platform === "linux" && existsSync(GNU_TIME))
     measureAgainst("jobs", "the build in npm ci", buildCost);
   else console.log("The build is skipped, because GNU time is missing.");
-  measure("npm start", ["compare", "scenarios/production-centre-lost/scenario.yaml"]);
+  measure("npm start", LONG_JOBS.comparison);
   measure("design search", ["plan", "docs/examples/designs.yaml", "--layouts"]);
   if (existsSync(JOBS)) {
-    measure("tickets study", ["run", `${JOBS}/tickets/scenario.yaml`, "--each-failure"]);
+    measure("tickets study", LONG_JOBS.tickets);
     measureInsurer();
   } else console.log(`The ticket shop and the insurer are skipped, because ${JOBS} is missing.`);
 } finally {
@@ -27,15 +27,8 @@ try {
 }
 
 function measureInsurer(): void {
-  const survival = ["--survive", "anyZone", "--drained", "1"];
-  measure("plan by month", [
-    "plan",
-    `${JOBS}/speed/servers.yaml`,
-    ...survival,
-    "--forecast",
-    `${JOBS}/insurer/forecast.csv`,
-  ]);
-  const small = measure("each failure", ["run", `${JOBS}/insurer/stretched.yaml`, "--each-failure"]);
+  measure("plan by month", LONG_JOBS.months);
+  const small = measure("each failure", LONG_JOBS.insurer);
   execFileSync("python3", [`${JOBS}/speed/grow.py`, "10", folder]);
   // Versions before 0.5.0 refuse this size.
   const large = measure(

@@ -29,11 +29,12 @@ const ALL = [
   "check",
   "studies",
   "jobs",
+  "cores",
   "plan",
   "page",
 ];
 /** Arguments that individual benches read themselves. */
-const BENCH_ARGUMENTS = ["small", "snapshot", "study"];
+const BENCH_ARGUMENTS = ["small", "snapshot", "study", "comparison", "tickets", "insurer", "months"];
 /** Maps the old name of a renamed benchmark to its current name. */
 const ALIASES = { way: "request-path", start: "studies" };
 const { values, positionals } = parseArgs({
