@@ -63,7 +63,7 @@ describe("lost writes", () => {
         { metrics: [measurement("rpo", of, lost), ...LOST_WRITES] },
         { storage: [partly({ of, workloads: [DB] })] },
       )?.sentence,
-    ).toContain(`The primary of ${name} failed`);
+    ).toContain(`The primary of ${name} acknowledged`);
   });
 });
 

@@ -154,8 +154,8 @@ describe("a WARN", () => {
 
   it.each([
     [{}, "dataLoss"],
-    [{ of: DB }, "badState"],
-    [{ failure: "b" }, "badState"],
+    [{ of: DB }, "StatefulSet shop/db has Pending pods."],
+    [{ failure: "b" }, "Deployment shop/web has Pending pods."],
     [{ condition: "notReplaced" }, "badState"],
   ] as const)("for too little capacity, beside Pending pods with %j, also gives the reason %s", (fields, text) => {
     const reasons: Partly<Reason>[] = [

@@ -43,9 +43,10 @@ describe("the summary of one policy", () => {
         "      The RTO of shop/cart is 3m 10s on average, within the objective of 4m, but",
         "      missed in 2 of 5 runs.",
         "",
-        "UNDER outage  REQUESTS FAILING     RTO  RESULT",
-        "shop/cart                100 %  6m 27s  warning",
-        "shop/web                   0 %      0s  no objective",
+        "SERVICE    REQUESTS FAILING     RTO  RESULT",
+        "shop/cart             100 %  6m 27s  warning",
+        "shop/web                0 %      0s  no objective",
+        "Centre a lost its power at 1m, permanently.",
         "",
         "Decide it: Say in which fraction of the runs it must hold, with over: worst or a",
         "           percentage.",
@@ -144,7 +145,7 @@ describe("the summary of one policy", () => {
       inputOf(SOMETIMES_DOWN, [{ metric: "availability", of: "service/shop/web", atLeast: 0.99 }]),
     );
     expect(verdict.status).toBe("warn");
-    expect(verdict.detail).toContain("No objective covers the outage of shop/cart.");
+    expect(verdict.detail).toContain("shop/cart takes 6m 27s to recover, and no objective bounds that.");
   });
 
   it("groups many failures by how they end, so that the worst do not hide the others", () => {
@@ -174,7 +175,7 @@ describe("the summary of one policy", () => {
     const input = inputOf(runs, objectives, { separateFailures }, ["statefulset/shop/redis"]);
     const screen = screenOf(input);
     expect(screen.slice(0, 7)).toEqual([
-      "FAIL  The RPO of shop/pg is 5s under loss-1; the objective is at most 0s.",
+      "FAIL  shop/pg loses 5s of writes under loss-1; the RPO objective allows no loss.",
       "      The other failure meets its objectives.",
       "",
       "FAILURE  REQUESTS FAILING  RTO of shop/web  RPO of pg  RESULT",
@@ -304,7 +305,9 @@ describe("the summary of one policy", () => {
     );
     expect(headlineOf([1, 0.004, 0.004, 0.004, 1])).toMatch(/^shop\/db was down /);
     expect(headlineOf([1, 0.01, 0.01, 0.01, 1])).toMatch(/^Some or all requests /);
-    expect(headlineOf([1, 0.9, 0, 0, 1])).toMatch(/failed for 3m \(all of them for at least 2m\) when /);
+    expect(headlineOf([1, 0.9, 0, 0, 1])).toMatch(
+      /failed for 3m \(for at least 2m of that, every request failed\) when /,
+    );
     expect(headlineOf([1, 0, 0.6, 0.6, 1])).toMatch(/^Some or all requests to shop\/db failed for 3m /);
   });
 

@@ -105,8 +105,12 @@ function hasRisk({ kind, answer }: ExperimentDetails): boolean {
 }
 
 /** It has no label unless something is wrong, because only the whole result can be a PASS. */
-export function soFarLine({ verdict: { status, headline }, isFinal, pending }: ResultSoFar): string {
-  const label = status === "fail" || status === "warn" ? ` (${status.toUpperCase()})` : "";
+export function soFarLine({
+  verdict: { status, label: own, headline },
+  isFinal,
+  pending,
+}: ResultSoFar): string {
+  const label = status === "fail" || status === "warn" ? ` (${own ?? status.toUpperCase()})` : "";
   return isFinal
     ? `Verdict${label}: ${headline} Still working on ${listText(pending)}.`
     : `So far${label}: ${headline} Still trying ${listText(pending)}.`;

@@ -73,7 +73,11 @@ export interface FollowUpOptions extends RunnerOptions {
 }
 
 export interface ResultSoFar {
-  readonly verdict: { readonly status: "pass" | "warn" | "fail" | "none"; readonly headline: string };
+  readonly verdict: {
+    readonly status: "pass" | "warn" | "fail" | "none";
+    readonly label?: string;
+    readonly headline: string;
+  };
   /** Whether what remains cannot change the verdict. */
   readonly isFinal: boolean;
   readonly pending: readonly string[];

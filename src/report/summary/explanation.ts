@@ -47,9 +47,15 @@ export interface Topic {
   readonly unsaid: readonly string[];
 }
 
-export function explanationOf(sources: FactSources, judgement: Judgement, topic: Topic): Explanation {
+/** `said` are the sentences with which the verdict opens. */
+export function explanationOf(
+  sources: FactSources,
+  judgement: Judgement,
+  topic: Topic,
+  said: readonly string[],
+): Explanation {
   const { cause, ...steps } = explainTopic(sources, judgement, topic);
-  return { cause: [...topic.unsaid, ...cause], ...steps };
+  return { cause: [...topic.unsaid, ...cause.filter((text) => !said.includes(text))], ...steps };
 }
 
 function explainTopic(sources: FactSources, judgement: Judgement, { reason, objective }: Topic): Explanation {
@@ -261,8 +267,12 @@ function stateExplanation(of: string | undefined, sources: FactSources): Explana
     (of === "cluster" ? facts[0] : undefined);
   if (fact?.diagnosis)
     return { cause: [fact.cause?.sentence ?? fact.diagnosis.reason], ...remedyOf(fact.diagnosis) };
+  const isWhole = of === undefined || of === "cluster";
+  // Pods that have only begun to wait have no diagnosis, but the scheduler's message says why they do.
   const { sentences } =
-    [...expiryFacts(sources), ...conditionFacts(sources)].find((one) => one.of === of) ?? {};
+    [...expiryFacts(sources), ...conditionFacts(sources)].find((one) =>
+      isWhole ? one.condition === "unscheduled" : one.of === of,
+    ) ?? {};
   return sentences && { cause: sentences };
 }
 

@@ -1,14 +1,12 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 
-import { type Assumption, placeholderSentences, shownFileOf } from "../../base/assumption.js";
+import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
 import type { Status } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
-import { wasTriedInVain } from "../improvement-text.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
-import { unmodelledSentences } from "./unmodelled.js";
 
 export const STATUS_LABELS: Readonly<Record<Status, string>> = {
   pass: "PASS",
@@ -108,43 +106,6 @@ export function assumptionsText(
   });
   const more = sorted.length > max ? [`${sorted.length - max} more (--details)`] : [];
   return parts.length === 0 ? "" : `Assumed: ${[...parts, ...more].join("; ")}.`;
-}
-
-/** Everything on which the result rests, with at most `max` of the assumptions. */
-export function assumedSentences(summary: Summary, max?: number): string[] {
-  const { assumptions, unmodelled = [], opening, choice } = summary;
-  const omitted = choice ? [] : unmodelledSentences(unmodelled).slice(0, 1);
-  return [
-    ...placeholderSentences(assumptions),
-    max === 0 ? "" : assumptionsText(summary, max),
-    ...omitted.filter((text) => !opening.sentences.includes(text)),
-  ].filter((text) => text !== "");
-}
-
-/** Advice that was not simulated begins with "Try". `hasTryFixes` says that the command has the flag that simulates it. */
-export function stepTexts(
-  { explanation, improvements, recovery, verdict }: Summary,
-  hasTryFixes: boolean,
-): { label: "Try" | "Fix" | "Decide it"; text: string }[] {
-  const { isSimulated, location, decides, witness, setting = "" } = explanation;
-  // The changes that were simulated take the place of the advice.
-  const isReplaced =
-    !isSimulated &&
-    (improvements?.helpful.length ||
-      wasTriedInVain({ setting, failure: recovery?.failures[0]?.failure }, improvements));
-  const remedy = isReplaced ? undefined : explanation.remedy;
-  const where = location === undefined ? "" : ` See ${location}.`;
-  const canTest =
-    hasTryFixes &&
-    !improvements &&
-    (witness !== undefined || (verdict.status === "fail" && recovery !== null));
-  const test = canTest ? " To simulate fixes, add --try-fixes." : "";
-  return [
-    ...(remedy === undefined
-      ? []
-      : [{ label: isSimulated ? "Fix" : "Try", text: remedy + where + test } as const]),
-    ...(decides === undefined ? [] : [{ label: "Decide it", text: decides } as const]),
-  ];
 }
 
 export function statedSentences(facts: readonly RankedFact[]): string[] {

@@ -69,7 +69,10 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   );
   const summary = {
     ...verdict,
-    explanation: shown && policies.length === 1 ? explanationOf(shown, judgement, topic) : { cause: [] },
+    explanation:
+      shown && policies.length === 1
+        ? explanationOf(shown, judgement, topic, verdict.opening.sentences)
+        : { cause: [] },
     judgement,
     ...(input.placements && { placements: reportedFindings(input.placements) }),
     question,

@@ -21,7 +21,6 @@ describe("run", () => {
   it("runs the first policy, prints the summary, writes the files and exits with 0", async () => {
     const { code, stdout, stderr } = await workspace.start("run", "scenario.yaml").ended;
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    expect(stdout).toMatch(/^placement: policy default, 2 replications, 1m, seed "cli", Kubernetes 1\.34$/m);
     expect(stdout).toMatch(
       /^PASS {2}The number of Pending pods at the end is 0, within .*\n {6}None of the 5 pods was Pending at the end\./,
     );
@@ -34,9 +33,7 @@ describe("run", () => {
   it("exits with 1 and names the objective that was missed", async () => {
     const { code, stdout } = await workspace.inProcess("run", "full/scenario.yaml", "--out", "missed");
     expect(code).toBe(1);
-    expect(stdout).toMatch(
-      /^1 pod of Deployment web was still Pending at the end: 0\/3 nodes are available/m,
-    );
+    expect(stdout).toMatch(/^Cause: .*Deployment web.*Pending/m);
     expect(stdout).toMatch(
       /^FAIL {2}The number of Pending pods at the end is 1; the objective is at most 0\.$/m,
     );

@@ -87,7 +87,7 @@ describe("the label of a comparison of layouts", () => {
     workspace.write("one.yaml", withoutEtcd(layout("one", ["a"], failures)) + objective(bound));
     workspace.write("two.yaml", withoutEtcd(layout("two", ["a", "b", "c"], [LOST])) + objective(bound));
     const { code, stdout, stderr } = await workspace.inFolder("compare", "one.yaml", "two.yaml", ...flags);
-    expect(stderr).toBe("");
+    expect(stderr).toMatch(/^(So far.*\n)?$/);
     return [code, stdout.split("  ")[0]];
   }
 

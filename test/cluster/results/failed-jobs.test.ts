@@ -61,11 +61,11 @@ describe("a Job that fails", () => {
     ).toEqual([]);
   });
 
-  it("is in the headline, and turns a PASS into a WARN", () => {
+  it("is in the verdict, and turns a PASS into a WARN", () => {
     const objective = { metric: "podsPendingAtEnd", of: "cluster", atMost: 5 };
     const { verdict } = summaryOf(inputOf([runOf(job("backoffLimit: 2"))], [objective]));
     expect(verdict.status).toBe("warn");
-    expect(verdict.headline).toBe("The objective is met, but Job work has failed.");
+    expect(verdict.headline).toBe("The objective is met, but there is harm that it does not cover.");
     expect(verdict.detail).toMatch(
       /^Job work failed at 2m.*: evicted, preempted or lost pods exceeded backoffLimit/,
     );

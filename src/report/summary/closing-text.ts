@@ -1,0 +1,43 @@
+/** The next step and the assumptions, with which the first screen of the terminal and of the report ends. */
+import { placeholderSentences } from "../../base/assumption.js";
+import { wasTriedInVain } from "../improvement-text.js";
+import { assumptionsText } from "./prose.js";
+import type { Summary } from "./types.js";
+import { unmodelledSentences } from "./unmodelled.js";
+
+/** Everything on which the result rests, with at most `max` of the assumptions. */
+export function assumedSentences(summary: Summary, max?: number): string[] {
+  const { assumptions, unmodelled = [], opening, choice } = summary;
+  const omitted = choice ? [] : unmodelledSentences(unmodelled).slice(0, 1);
+  return [
+    ...placeholderSentences(assumptions),
+    max === 0 ? "" : assumptionsText(summary, max),
+    ...omitted.filter((text) => !opening.sentences.includes(text)),
+  ].filter((text) => text !== "");
+}
+
+/** Advice that was not simulated begins with "Try". `hasTryFixes` says that the command has the flag that simulates it. */
+export function stepTexts(
+  { explanation, improvements, recovery, verdict }: Summary,
+  hasTryFixes: boolean,
+): { label: "Try" | "Fix" | "Decide it"; text: string }[] {
+  const { isSimulated, location, decides, witness, setting = "" } = explanation;
+  // The changes that were simulated take the place of the advice.
+  const isReplaced =
+    !isSimulated &&
+    (improvements?.helpful.length ||
+      wasTriedInVain({ setting, failure: recovery?.failures[0]?.failure }, improvements));
+  const remedy = isReplaced ? undefined : explanation.remedy;
+  const where = location === undefined ? "" : ` See ${location}.`;
+  const canTest =
+    hasTryFixes &&
+    !improvements &&
+    (witness !== undefined || (verdict.status === "fail" && recovery !== null));
+  const test = canTest ? " To simulate fixes, add --try-fixes." : "";
+  return [
+    ...(remedy === undefined
+      ? []
+      : [{ label: isSimulated ? "Fix" : "Try", text: remedy + where + test } as const]),
+    ...(decides === undefined ? [] : [{ label: "Decide it", text: decides } as const]),
+  ];
+}
