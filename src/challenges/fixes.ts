@@ -100,7 +100,11 @@ export async function suggestFixes(
   const files = new EditedFiles(opened);
   for (const of of subjects) {
     const own = blamedOn(of, findings);
-    const first = await proposalsFor(of, own, files, trials).next();
+    const proposals = proposalsFor(of, own, files, trials);
+    let first = await proposals.next();
+    // Honor lets the pods gather in the zones that an outage leaves, which is how this placement came about.
+    if (!first.done && first.value.mustSuffice && own[0]?.placement.history === "centreLoss")
+      first = await proposals.next();
     if (!first.done) fixes.set(of, fixOf([first.value], files, false));
     else if (areAboutRoles(of, own)) fixes.set(of, fixOf([SWITCH_BACK], files, false));
   }

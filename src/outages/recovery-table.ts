@@ -1,7 +1,5 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
 
-import { failureFactsByName, failuresIn, isCovered } from "./judgement/coverage.js";
-import { requirementsOf } from "./judgement/requirements.js";
 import { assert, present } from "../base/assert.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -10,20 +8,22 @@ import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { injectedIn, runsByFailure } from "../experiments/statistics/failure-runs.js";
 import { busiestIn, capacityLeft, longestInOneCluster, quorumOutcomes } from "./aftermath.js";
 import { dataLosses, hasLostData, worst } from "./data-losses.js";
+import { failureFactsByName, failuresIn, isCovered } from "./judgement/coverage.js";
 import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
 import { harmsIn } from "./judgement/harms.js";
 import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
 import { REASONS, type Reason } from "./judgement/reasons.js";
+import { requirementsOf } from "./judgement/requirements.js";
 import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement/shortfalls.js";
 import { lateFailures } from "./judgement/untested-failures.js";
 import {
   failingFractionOf,
-  peakFailingOf,
   isWithoutQuorum,
   manualActionFor,
   needsHelpForQuorum,
   OUTAGE_ENDS,
   type OutageRun,
+  peakFailingOf,
   recoveryTimeOf,
   settledAtUs,
   slowerFirst,
@@ -380,7 +380,12 @@ function judged(
     bounded.filter(isOwn),
   );
   const isSearched = didOccur && wasSearched(search, bounded.filter(isOwn), verdicts, recovery !== undefined);
-  return { ...measured, ...result, ...(!isCovered && { isUncovered: true }), ...(isSearched && { isSearched }) };
+  return {
+    ...measured,
+    ...result,
+    ...(!isCovered && { isUncovered: true }),
+    ...(isSearched && { isSearched }),
+  };
 }
 
 const COLUMN_VALUES = { missed: "missed", undecided: "missed", untested: "warn", warn: "warn" } as const;

@@ -1,8 +1,8 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
-import type { CauseRow } from "../base/metrics/causes.js";
 import { present } from "../base/assert.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
+import type { CauseRow } from "../base/metrics/causes.js";
 import { type CauseName, type ConditionRow, isPlacedFailover } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
 import {
@@ -205,12 +205,17 @@ function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Cour
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
   const needsStep = causes.some((one) => AWAITING_STEP.includes(one.facts?.outage));
   const isStuck = isStuckWithoutHelp(run, service, facts);
-  if (causes.some((one) => (isStuck || isPlacedStore(one.object)) && hasNoCopy(one, run, facts))) return "untilRepair";
+  if (causes.some((one) => (isStuck || isPlacedStore(one.object)) && hasNoCopy(one, run, facts)))
+    return "untilRepair";
   return courseAtEnd(run, facts, isStuck, needsStep);
 }
 
 /** No timer, runbook or provider brings back a store whose every copy is lost. Users can still move to another cluster. */
-function hasNoCopy({ object, facts: own }: CauseRow, { metrics }: OutageRun, { caches }: TrialFacts): boolean {
+function hasNoCopy(
+  { object, facts: own }: CauseRow,
+  { metrics }: OutageRun,
+  { caches }: TrialFacts,
+): boolean {
   const store = own?.storage?.of ?? object;
   return (
     own?.worksElsewhere !== true &&

@@ -218,10 +218,16 @@ export function waterfallsOf(result: ScenarioResults): Waterfall[] {
 /** Says which runs the figures cover, such as `the worst of 3 runs`. */
 export function worstRunsText({ replications, layouts }: LayoutsView): string {
   const runs = replications === 1 ? "one run" : `the worst of ${replications} runs`;
-  const sampled = layouts
-    .filter(({ cells }) => cells.some(({ result }) => result.placements?.samples))
-    .map(({ name }) => name);
-  return sampled.length === 0
-    ? runs
-    : `${runs} and the worst placement found${sampled.length < layouts.length ? ` (searched for ${listText(sampled, 3)})` : ""}`;
+  return layouts.some(isSearched) ? `${runs}, including other placements` : runs;
+}
+
+/** Returns a sentence after a space if other placements were tried for only some of the layouts. */
+export function searchedText({ layouts }: LayoutsView): string {
+  const names = layouts.filter(isSearched).map(({ name }) => name);
+  const isPartial = names.length > 0 && names.length < layouts.length;
+  return isPartial ? ` Other placements were tried only for ${listText(names, 3)}.` : "";
+}
+
+function isSearched({ cells }: LayoutsView["layouts"][number]): boolean {
+  return cells.some(({ result }) => result.placements?.samples);
 }

@@ -169,7 +169,7 @@ export function riskFixText(
           ? PENDING_REMEDY
           : `Keep the pods of ${nameText(of)} apart, or add nodes or replicas.`,
     };
-  const alike = all.filter((one) => one !== risk && isDeepEqual(one.fix?.changes, fix.changes));
+  const alike = all.filter((one) => one.of !== of && isDeepEqual(one.fix?.changes, fix.changes));
   const [edit] = fix.edits;
   return {
     remedy: `For ${namesOf([risk, ...alike])}, ${fix.changes.join("; ")}.`,

@@ -35,7 +35,7 @@ export function uncoveredText(table: RecoveryTable | null, terms?: TopologyTerms
 /** The second sentence of a verdict, for one of `Judgement.uncovered`. */
 export function uncoveredSentence({ kind, of, failure, candidate }: Reason): string {
   const harm = kind === "dataLoss" ? "loses data" : "does not recover until the repair";
-  return `No objective covers "${failure}", under which ${nameText(of)} ${harm}${candidate ? ` with ${candidate}` : ""}.`;
+  return `No objective covers "${failure}", under which ${nameText(of)} ${harm}${candidate ? ` (with ${candidate})` : ""}.`;
 }
 
 function namesOf(failures: readonly FailureOutcome[], terms: TopologyTerms | undefined): string {

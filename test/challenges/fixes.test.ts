@@ -120,6 +120,12 @@ describe("without a search", () => {
     expect(fix?.edits).not.toEqual([]);
   });
 
+  it("Honor is not named for a placement that an outage has left", async () => {
+    expect((await suggested(finding({}, { placement: { history: "centreLoss" } })))?.changes).toEqual([
+      STRICT,
+    ]);
+  });
+
   it("a switchover is named only if history has moved the roles", async () => {
     const moved = finding({ kind: "standby" }, { placement: { history: "upgrade" } });
     expect((await suggested(moved))?.changes).toEqual([expect.stringMatching(/^move the primary/)]);

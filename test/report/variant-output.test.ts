@@ -4,7 +4,7 @@ import { type SummaryRow, summaryRow } from "../../src/experiments/statistics/su
 import { heatScale } from "../../src/report/data/heat-scale.js";
 import { verdictOf } from "../../src/report/summary/prose.js";
 import { neverNotes } from "../../src/report/terminal/estimates.js";
-import { SCREEN_LINES } from "../../src/report/terminal/screen.js";
+import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { variantOutputLines } from "../../src/report/terminal/variant-output.js";
 
@@ -51,7 +51,7 @@ describe("the terminal output of variants", () => {
         verdicts: [],
         report: undefined,
         belowVerdict: ["The paragraph."],
-        main: Array.from({ length: SCREEN_LINES }, () => "a row"),
+        main: Array.from({ length: FIRST_SCREEN_LINES }, () => "a row"),
         best: () => ["the best row"],
         further: [],
         caveats: [],

@@ -1,11 +1,12 @@
 /** Records the load results: time series, and metrics for the period after the warm-up. */
-import { Busiest } from "./busiest.js";
+
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type Measurement, type MetricName, measurement } from "../../base/metrics/metric-table.js";
 import type { SeriesTable } from "../../base/metrics/replication.js";
 import { SeriesRecorder } from "../../base/metrics/series.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import type { Model } from "../model/model.js";
+import { Busiest } from "./busiest.js";
 import type { Load } from "./load.js";
 import type { LoadProbes } from "./load-probes.js";
 

@@ -1,8 +1,9 @@
 /** Decides which failures the user has asked about. The others are reported, but do not change the label. */
+
+import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { FailureFacts, TrialFacts } from "../trial-facts.js";
-import { type ClassifiedFailure, selects } from "../../base/failures/failure-selectors.js";
 import type { Outcome } from "./judge.js";
 import type { Requirements } from "./requirements.js";
 import { hasRequirement } from "./shortfalls.js";

@@ -1,5 +1,5 @@
 /** Divides the runs of a policy into one outcome for each failure, and judges them together. */
-import { failureFactsByName, failuresIn } from "./coverage.js";
+
 import { assert } from "../../base/assert.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -8,6 +8,7 @@ import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
 import { placementDoubts } from "../risks.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
+import { failureFactsByName, failuresIn } from "./coverage.js";
 import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS } from "./doubts.js";
 import { harmsIn } from "./harms.js";
 import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";

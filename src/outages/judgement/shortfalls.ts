@@ -62,7 +62,10 @@ function doubt(kind: "untriedRecovery" | "untriedCapacity", failures: FailureSel
 }
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
-export function hasRequirement(outcome: Pick<Outcome, "failure" | "occurred">, recovery: RequiredRecovery | undefined): boolean {
+export function hasRequirement(
+  outcome: Pick<Outcome, "failure" | "occurred">,
+  recovery: RequiredRecovery | undefined,
+): boolean {
   return mustRecover(outcome, recovery) || isUnder(recovery?.sites?.map((site) => ({ site })) ?? [], outcome);
 }
 

@@ -130,25 +130,31 @@ export function reliancesIn(
     const { find, metrics, remedy } = SIMPLIFICATIONS[name];
     const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
     uses.sort((a, b) => Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1));
-    return Array.from(groupedBy(uses, (use) => `${use.text} ${use.metrics} ${use.isMinor}`).values(), (alike) => {
-      const { of, text, metrics, run, lacksRemedy, isMinor, limit } = present(alike[0], "a group is not empty");
-      const field = remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
-      const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
-      const subjects = new Set([
-        ...alike.flatMap((use) => use.subjects ?? []),
-        ...dependentsOf(roots, run, facts),
-      ]);
-      const worstSeconds = alike.reduce((most, use) => Math.max(most, use.worstSeconds ?? Infinity), 0);
-      return {
-        name,
-        of,
-        text,
-        metrics,
-        field,
-        ...(isMinor && { isMinor, limit }),
-        ...(worstSeconds < Infinity && { worstSeconds }),
-        ...(!subjects.has("cluster") && { subjects: [...subjects] }),
-      };
-    });
+    return Array.from(
+      groupedBy(uses, (use) => `${use.text} ${use.metrics} ${use.isMinor}`).values(),
+      (alike) => {
+        const { of, text, metrics, run, lacksRemedy, isMinor, limit } = present(
+          alike[0],
+          "a group is not empty",
+        );
+        const field = remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
+        const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
+        const subjects = new Set([
+          ...alike.flatMap((use) => use.subjects ?? []),
+          ...dependentsOf(roots, run, facts),
+        ]);
+        const worstSeconds = alike.reduce((most, use) => Math.max(most, use.worstSeconds ?? Infinity), 0);
+        return {
+          name,
+          of,
+          text,
+          metrics,
+          field,
+          ...(isMinor && { isMinor, limit }),
+          ...(worstSeconds < Infinity && { worstSeconds }),
+          ...(!subjects.has("cluster") && { subjects: [...subjects] }),
+        };
+      },
+    );
   });
 }

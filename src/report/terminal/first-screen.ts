@@ -24,13 +24,11 @@ import { objectiveSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
 import { riskLines } from "./risks.js";
-import { fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
+import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
 import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.js";
-
-export const FIRST_SCREEN_LINES = 30;
 
 export interface ScreenLayout {
   readonly width: number;

@@ -25,10 +25,10 @@ import {
   latencyText,
   priceText,
   quorumText,
+  searchedText,
   storeName,
   timeText,
   valueColumns,
-  worstRunsText,
 } from "../layouts.js";
 import { quorumCell, rpoCell } from "../recovery-text.js";
 import { NONE } from "./estimates.js";
@@ -64,7 +64,7 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
   const measured = (figures: readonly Figure[]): Figure[] =>
     figures.filter(({ texts }) => texts.some((text) => text !== NONE));
   const legend = hasMisses ? ` ${MISSED} marks a missed objective.` : "";
-  const title = wrapped(`Recovery time (RTO) in ${worstRunsText(view)}.${legend}`, width);
+  const title = wrapped(`The worst recovery time (RTO) that was found.${legend}${searchedText(view)}`, width);
   const names = ranked.map(({ name }) => name);
   const values = valueColumns(ranked);
   const rowsOf = (first: readonly Figure[], count: number): string[] =>

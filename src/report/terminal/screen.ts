@@ -1,6 +1,9 @@
 /** Fits an output into one screen. Each section has forms of growing length, and the most useful ones get the room. */
 import { joinedSections, type Line } from "./styles.js";
 
+/** The first screen of `run` and `compare`. */
+export const FIRST_SCREEN_LINES = 30;
+/** That of a plan or a drill. */
 export const SCREEN_LINES = 40;
 
 export interface Form {

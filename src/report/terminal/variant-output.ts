@@ -3,7 +3,7 @@ import { counted } from "../../base/text-table.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
 import { openingOf } from "../summary/choice-text.js";
 import type { Headline } from "../summary/types.js";
-import { fittedLines, SCREEN_LINES, type Section, whole } from "./screen.js";
+import { FIRST_SCREEN_LINES, fittedLines, type Section, whole } from "./screen.js";
 import { joinedSections, type Line, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { variantVerdictLines } from "./variant-verdicts.js";
@@ -39,7 +39,7 @@ export function variantOutputLines(output: VariantOutput, width: number, showAll
   const below = [output.risks ?? [], notes, variantVerdictLines(verdicts, width, showAll)];
   const closing = [...caveats, ...(report === undefined ? [] : [`Report: ${report}`])];
   const all = joinedSections([top, main, ...below, ...further, closing]);
-  if (showAll || all.length <= SCREEN_LINES) return all;
+  if (showAll || all.length <= FIRST_SCREEN_LINES) return all;
   const hint = styledLines(["--details prints all tables."], "dim");
   const always = (lines: readonly Line[]): Section => whole(0, lines);
   const screen = (table: Section, others: readonly Section[] = []): Line[] =>
@@ -47,13 +47,16 @@ export function variantOutputLines(output: VariantOutput, width: number, showAll
       [always(top), table, ...below.map(always), ...others, always([...closing, ...hint])].map((one) => [
         one,
       ]),
+      FIRST_SCREEN_LINES,
     );
   const withMain = screen(
     always(main),
     further.map((lines) => whole(1, lines)),
   );
-  if (withMain.length <= SCREEN_LINES) return withMain;
-  return screen(Array.from({ length: SCREEN_LINES }, (_, rank) => ({ rank, lines: best(ROWS_MIN + rank) })));
+  if (withMain.length <= FIRST_SCREEN_LINES) return withMain;
+  return screen(
+    Array.from({ length: FIRST_SCREEN_LINES }, (_, rank) => ({ rank, lines: best(ROWS_MIN + rank) })),
+  );
 }
 
 /** The last section of a Study or an EtcdStudy: its question, what was run (`setup`), and the files that were written. */
