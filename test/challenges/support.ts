@@ -1,7 +1,7 @@
 /** Runs `--each-failure` and its challenge on small scenarios that exist only in memory. */
 
 import { resolve } from "node:path";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
 import { present } from "../../src/base/assert.js";
 import { type ChallengeOptions, challengePlacements } from "../../src/challenges/challenge.js";
 import type { FailureModel } from "../../src/cluster/model/failures.js";

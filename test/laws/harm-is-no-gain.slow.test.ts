@@ -6,7 +6,7 @@
  */
 import { resolve } from "node:path";
 import { cross } from "d3-array";
-import { openScenarioExperiment } from "../../src/app/experiments/scenario.js";
+import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
 import { present } from "../../src/base/assert.js";
 import type { Ranking } from "../../src/base/metrics/ranking.js";
 import { withUnwritten } from "../../src/experiments/input/files.js";

@@ -8,7 +8,8 @@ import type { ExperimentInputOptions } from "../../experiments/input/options.js"
 import { layoutFiles, scenarioFile } from "../../experiments/input/shipped.js";
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import type { EtcdDetails, LayoutsDetails, StudyDetails } from "../../report/experiment-details.js";
-import { openScenarioExperiment, type ScenarioDetails } from "./scenario.js";
+import type { ScenarioDetails } from "./scenario.js";
+import { openScenarioExperiment } from "./scenario-experiment.js";
 
 /** The results of an experiment, discriminated by `kind`. */
 export type ExperimentDetails = ScenarioDetails | StudyDetails | EtcdDetails | LayoutsDetails;

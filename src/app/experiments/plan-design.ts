@@ -22,7 +22,8 @@ import { placementsJson } from "../../report/plan/risks.js";
 import type { Headline } from "../../report/summary/types.js";
 import { writePlanFiles } from "./plan.js";
 import { reportFile } from "./report-page.js";
-import { openScenarioExperiment, runReport, SCENARIO } from "./scenario.js";
+import { runReport, SCENARIO } from "./scenario.js";
+import { openScenarioExperiment } from "./scenario-experiment.js";
 
 export function planDesign(
   file: string,

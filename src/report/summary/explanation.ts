@@ -241,7 +241,9 @@ function lengthSentence(
 
 function lossExplanation(of: string | undefined, sources: FactSources): Explanation | undefined {
   const { stores = [] } = outcomeIn(sources) ?? {};
-  const store = stores.find((one) => hasLostData(one) && one.store === (of ?? one.store))?.store;
+  const store = stores.find(
+    (one) => (one.objective === "missed" || hasLostData(one)) && one.store === (of ?? one.store),
+  )?.store;
   const cause = store === undefined ? undefined : lossCause(sources, store).cause;
   if (store === undefined || cause === undefined) return undefined;
   const run = sources.results.run(stores.find((one) => one.store === store)?.rpo?.replication ?? -1);

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from "vitest";
-import { openScenarioExperiment } from "../../../src/app/experiments/scenario.js";
+import { openScenarioExperiment } from "../../../src/app/experiments/scenario-experiment.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { ExperimentInputOptions } from "../../../src/experiments/input/options.js";
 import { runPlan } from "../../../src/experiments/runner/runner.js";
