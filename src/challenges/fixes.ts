@@ -102,8 +102,7 @@ export async function suggestFixes(
     const own = blamedOn(of, findings);
     const proposals = proposalsFor(of, own, files, trials);
     let first = await proposals.next();
-    // Honor lets the pods gather in the zones that an outage leaves, which is how this placement came about.
-    if (!first.done && first.value.mustSuffice && own[0]?.placement.history === "centreLoss")
+    if (!first.done && first.value.mustSuffice && own[0] && gathersAfterOutage(own[0]))
       first = await proposals.next();
     if (!first.done) fixes.set(of, fixOf([first.value], files, false));
     else if (areAboutRoles(of, own)) fixes.set(of, fixOf([SWITCH_BACK], files, false));
@@ -270,4 +269,10 @@ async function unlessInvalid<Result>(work: () => Promise<Result>): Promise<Resul
     if (error instanceof BadInput) return undefined;
     throw error;
   }
+}
+
+/** With `nodeTaintsPolicy: Honor`, an outage leaves the pods in the remaining zones. If that is one zone, it is the risk itself. */
+function gathersAfterOutage({ placement, results }: Finding): boolean {
+  const zones = new Set(results.model.topology.nodes.map(({ centre }) => centre));
+  return placement.history === "centreLoss" || zones.size < 3;
 }

@@ -113,17 +113,22 @@ const LOST_WRITES = resultsWith({ store: WEB, rpo: { value: 5 }, lostWrites: { v
 
 describe("without a search", () => {
   const suggested = async (one: Finding) => (await suggestFixes([WEB], [one], { credited }, opened)).get(WEB);
+  const topology = { ...model.topology, nodes: [0, 1, 2].map((centre) => ({ centre })) };
+  const inThreeZones = (fields: Partly<Finding> = {}): Finding =>
+    finding({}, {
+      results: { ...resultsWith(), model: { ...model, topology } },
+      ...fields,
+    } as Partly<Finding>);
 
   it("the first remedy is named with its edits, and marked as not simulated", async () => {
-    const fix = await suggested(finding());
+    const fix = await suggested(inThreeZones());
     expect(fix).toMatchObject({ changes: [HONOR], simulated: false });
     expect(fix?.edits).not.toEqual([]);
   });
 
-  it("Honor is not named for a placement that an outage has left", async () => {
-    expect((await suggested(finding({}, { placement: { history: "centreLoss" } })))?.changes).toEqual([
-      STRICT,
-    ]);
+  it("Honor is not named with two zones, or for a placement that an outage has left", async () => {
+    for (const one of [finding(), inThreeZones({ placement: { history: "centreLoss" } })])
+      expect((await suggested(one))?.changes).toEqual([STRICT]);
   });
 
   it("a switchover is named only if history has moved the roles", async () => {

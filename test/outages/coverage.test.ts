@@ -81,6 +81,17 @@ describe("a failure that nothing covers", () => {
     );
   });
 
+  it("is no part of a policy's worst RTO", async () => {
+    const more = { horizon: "20m", failures: [SITE, CENTRE], objectives: [rto(WEB)] };
+    const spec = specOf(app("web", 3, { pod: STRICT }), more, {}, NODES);
+    const { answer } = await resultOf(spec, {
+      replications: 1,
+      challenge: false,
+      policy: ["default", "BestFit"],
+    });
+    expect(answer.choice?.figures.map(({ slowest }) => slowest?.failure)).toEqual(["a-lost", "a-lost"]);
+  });
+
   it("is covered if nothing is required", async () => {
     const { recovery } = await answerOf({ failures: [SITE, CENTRE], objectives: [] });
     expect(recovery?.failures[0]).toMatchObject({ failure: "city-lost", result: "warn" });
@@ -119,16 +130,24 @@ describe("pods that wait for their centre", () => {
     expect(explanation.cause.join()).toContain("Terminating");
   });
 
-  it("are no harm if the Service has a workload in each centre", async () => {
-    const [, service = {}] = app("web", 1);
+  it("are no harm if their Service, even one without traffic, has a workload in each centre", async () => {
+    const [, service = {}] = app("api", 1);
     const sets = Object.keys(NODES).map((centre) => ({
-      ...pinned("web", centre)[0],
-      metadata: { name: `web-${centre}` },
+      ...pinned("api", centre)[0],
+      metadata: { name: `api-${centre}` },
     }));
-    const objectives = [rto("deployment/default/web-*")];
-    expect((await answerOf({ failures: [CENTRE], objectives }, [...sets, service])).verdict.status).toBe(
-      "pass",
+    const workload = {
+      defaultTraffic: undefined,
+      traffic: [{ service: "default/web", from: { city: "10/s" } }],
+    };
+    const objects = [...app("web", 3, { pod: STRICT }), ...sets, service];
+    const spec = specOf(
+      objects,
+      { horizon: "20m", failures: [CENTRE], objectives: [rto(WEB)] },
+      workload,
+      NODES,
     );
+    expect((await resultOf(spec, { replications: 1, challenge: false })).answer.verdict.status).toBe("pass");
   });
 
   const twoLost = [CENTRE, { ...CENTRE, name: "b-lost", scope: { centre: "b" } }].map(

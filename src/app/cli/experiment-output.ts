@@ -10,6 +10,7 @@ import { withoutRuns } from "../../experiments/statistics/summary.js";
 import { rankLayouts } from "../../outages/choices/layout-ranking.js";
 import { layoutsTable, requestLatencyOf } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
+import { decidingSentence } from "../../report/summary/deciding-step.js";
 import type { Answer } from "../../report/summary/types.js";
 import { etcdTables } from "../../report/terminal/etcd-report.js";
 import { layoutTables } from "../../report/terminal/layouts.js";
@@ -18,7 +19,7 @@ import { riskLines } from "../../report/terminal/risks.js";
 import { studyTables } from "../../report/terminal/study.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
-import { proseWidth } from "../../report/terminal/wrap.js";
+import { proseWidth, wrapped } from "../../report/terminal/wrap.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import type { Terminal } from "./terminal.js";
 
@@ -29,9 +30,11 @@ export function resultLines(
 ): Line[] {
   const { head, details, verdicts, runs, folder, files } = execution;
   const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
-  const afterVerdict = ({ verdict, placements }: Answer, tables: VariantTables): Line[] => {
+  const afterVerdict = ({ verdict, placements, judgement }: Answer, tables: VariantTables): Line[] => {
     const layout = { folder, program, width: proseWidth(width), showAll: showDetails };
-    const risks = riskLines(placements?.risks ?? [], verdict.detail, layout);
+    const [reason] = verdict.status === "warn" ? judgement.reasons : [];
+    const step = wrapped((reason && decidingSentence(reason)) ?? "", layout.width, "  ");
+    const risks = [...step, ...riskLines(placements?.risks ?? [], verdict.detail, layout)];
     return variantOutputLines({ ...tables, verdict, verdicts, risks, report }, width, showDetails);
   };
   switch (details?.kind) {

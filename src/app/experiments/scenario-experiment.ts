@@ -35,6 +35,7 @@ import { lossKindsOf } from "../../outages/loss-kinds.js";
 import type { Omission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
+import { openingOf } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
@@ -152,7 +153,8 @@ export async function openScenarioExperiment(
         runner,
       );
       const { assessed: _, tried: _tried, ...unchallenged } = experiment.setup;
-      const onSampling = (): void => parts.announceFirst(() => summarySoFar(unchallenged, outcomes).verdict);
+      const onSampling = (): void =>
+        parts.announceFirst(() => openingOf(summarySoFar(unchallenged, outcomes)).verdict);
       if (survive !== undefined || kinds.length > 0) onSampling();
 
       // A shard has too few runs to rank the policies.

@@ -75,7 +75,7 @@ export interface PolicyFigures {
   readonly isUndecided: boolean;
   /** Whether an objective, or a failure that it names, was not tested. */
   readonly hasUntested: boolean;
-  /** The slowest recovery of any Service, under any failure and in any run. It is null without failures or traffic. */
+  /** The slowest recovery of any Service, under any covered failure and in any run. It is null without failures or traffic. */
   readonly slowest: (RecoveryRow & { readonly failure: string; readonly isOtherLoss?: true }) | null;
   readonly need?: PolicyNeed | undefined;
   /** These are means over the runs that are ranked. They are null if nothing was measured. */
@@ -201,7 +201,12 @@ function slowestOf(input: ScenarioResults, policy: string): PolicyFigures["slowe
   const others = otherOutcomes(input.tried?.find((one) => one.policy === policy))
     .flatMap(rowsOf)
     .map((row) => ({ ...row, isOtherLoss: true as const }));
-  const [slowest = null] = [...failuresOf(input, policy).flatMap(rowsOf), ...others]
+  const [slowest = null] = [
+    ...failuresOf(input, policy)
+      .filter(({ isUncovered }) => !isUncovered)
+      .flatMap(rowsOf),
+    ...others,
+  ]
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
     .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
   return slowest;

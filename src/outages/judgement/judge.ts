@@ -153,7 +153,7 @@ export function isTested({ runs, unharmed, met }: Measurement): boolean {
 function reasonOf(verdict: Measurement, { course, capacityCourse }: Outcome): Reason | undefined {
   const { objective, of, met, judged, sharedWith, untested, missedRuns, worst } = verdict;
   const { metric, atMost = 0 } = objective;
-  if (untested) return { kind: "noSuchFailure", of };
+  if (untested) return { kind: "noSuchFailure", of, failures: untested };
   if (sharedWith) return { kind: "sharedRuns", of, metric };
   if (judged === false) return { kind: "noRun", of };
   if (met) return missedRuns > 0 ? { kind: "missedRuns", of, metric } : undefined;

@@ -101,6 +101,7 @@ interface Details {
   unmeasured: { readonly metric: string };
   missedRuns: { readonly metric: string };
   requirement: { readonly harm: Harm };
+  noSuchFailure: { readonly failures?: readonly FailureSelector[] };
   untriedRecovery: { readonly failures: readonly FailureSelector[] };
   untriedCapacity: Details["untriedRecovery"];
   openRequirement: Details["requirement"];

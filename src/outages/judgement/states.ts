@@ -29,13 +29,16 @@ export function stateDoubts(
     isCaused && WAITS.includes(row.condition) ? row : [],
   );
   const waiting = new Set<ConditionRow>(caused.filter(({ of }) => hasEnoughPods(of, run, simplifications)));
-  // A StatefulSet does not replace the pod of a lost node, so none is Pending.
+  // A StatefulSet does not replace the pod of a lost node, so that none is Pending.
   const stuck = (run.conditions ?? []).filter(
-    (row) => row.cause === "waitsForNode" && row.untilUs === null && isRelevant(row),
+    (row) =>
+      (row.cause === "waitsForNode" || WAITS.includes(row.condition)) &&
+      row.untilUs === null &&
+      isRelevant(row),
   );
   const served = Object.values(run.backends ?? {}).flat();
   // The RTO shows what becomes of a workload with traffic.
-  const stopped = [...new Set([...caused, ...stuck].map(({ of }) => of))].filter(
+  const stopped = [...new Set(stuck.map(({ of }) => of))].filter(
     (of) =>
       !served.includes(of) && !placeholders.includes(of) && runningFraction(of, run, simplifications) === 0,
   );
@@ -67,12 +70,12 @@ function hasEnoughPods(of: string, run: OutageRun, facts = NO_FACTS): boolean {
 function runningFraction(
   of: string,
   run: OutageRun,
-  { stores }: SimplificationFacts = NO_FACTS,
+  { stores, interchangeable = [] }: SimplificationFacts = NO_FACTS,
 ): number | undefined {
   const counts = new Map(run.facts?.workloadPods?.map((one) => [one.of, one.countBefore]));
   const count = counts.get(of) ?? 0;
   if (count === 0 || run.failures.some((one) => one.workload === of && one.lostClusters)) return undefined;
-  const groups = [...stores.map(({ workloads }) => workloads), ...Object.values(run.backends ?? {})];
+  const groups = [...stores.map(({ workloads }) => workloads), ...interchangeable];
   const group = [...new Set([of, ...groups.filter((some) => some.includes(of)).flat()])];
   // Only the workloads that lost pods are counted, so another is taken to be as large.
   const sizeOf = (one: string): number => counts.get(one) ?? count;

@@ -16,12 +16,15 @@ import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { mean } from "../../engine/variates.js";
 import { gracePeriodUs } from "../../kube/api/pods.js";
 import { isScalable, podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
+import { interchangeableWorkloads } from "./shared-services.js";
 
 export interface SimplificationFacts {
   readonly accepted: readonly string[];
   readonly stores: readonly Store[];
   /** For each Service that is called, the workloads that call it and those behind it. */
   readonly calls: readonly { readonly from: readonly string[]; readonly to: readonly string[] }[];
+  /** The sets of workloads that stand in for each other behind a Service. */
+  readonly interchangeable?: readonly (readonly string[])[];
   readonly storeRisks?: Model["storeRisks"];
   readonly undetected: readonly string[];
   readonly etcdWorkloads?: readonly { readonly of: string; readonly replicas: number }[];
@@ -107,6 +110,7 @@ export function simplificationFactsOf(model: Model): SimplificationFacts {
       ),
       to: calls.slice(0, 1).flatMap((call) => workloadsBehind(call, model)),
     })),
+    interchangeable: interchangeableWorkloads(model),
     ...(model.storeRisks && { storeRisks: model.storeRisks }),
     undetected: (model.undetectedStores ?? []).filter(
       (one) => !data.some(({ of, source }) => of === one && source),

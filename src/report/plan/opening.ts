@@ -3,8 +3,11 @@
 import { labelOf, planLabelOf } from "../../assessment/label.js";
 import { listText, nameText } from "../../base/words.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { fails } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
+import { SURVIVALS } from "../../outages/survivals.js";
 import type { Note } from "../data/report.js";
+import { decidingSentence } from "../summary/deciding-step.js";
 import { verdictOf } from "../summary/prose.js";
 import { reasonSentence, simplificationsAmong } from "../summary/reason-text.js";
 import type { Answer, Headline } from "../summary/types.js";
@@ -48,13 +51,23 @@ export function planOpening(
   const doubts = [...new Set(texts)].filter((text) => text !== "");
   // The reason that decides the label comes before the rest of the answer.
   const deciding = doubts.slice(0, texts[0] ? 1 : 0);
+  const [first] = judgement.reasons;
+  const step = first && own[0] === undefined && !fails(judgement) ? stepFor(first) : undefined;
   const [second, ...remarks] = [
-    ...[...deciding, ...conditions, ...others].map((text): Note => ({ text })),
+    ...[...deciding, ...(step ? [step] : []), ...conditions, ...others].map((text): Note => ({ text })),
     ...doubts.slice(deciding.length).map((text): Note => ({ text, health: "degraded" })),
   ];
   const label = labelOf(judgement, omission);
   const verdict = { ...verdictOf(label.status, second ? [answer, second.text] : [answer]), ...label };
   return { verdict, judgement, remarks, notes, warnings: [...doubts, ...conditions, ...notes] };
+}
+
+function stepFor(reason: Reason): string | undefined {
+  const classes =
+    reason.kind === "noSuchFailure"
+      ? reason.failures?.filter((one) => SURVIVALS.some((loss) => loss === one))
+      : [];
+  return classes?.length ? `Decide it: Add ${classes.join(" ")} to --survive.` : decidingSentence(reason);
 }
 
 /** What follows the verdict. */

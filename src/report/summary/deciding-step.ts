@@ -2,16 +2,17 @@
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { nameText } from "../../base/words.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
+import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { wasStarting } from "../../outages/recovery-time.js";
 import { SIMPLIFICATIONS } from "../../outages/simplifications/table.js";
 import { horizonFlag } from "../recovery-text.js";
 import type { FactSources } from "./facts/fact.js";
 
-/** It is undefined for a miss, and for harm that only its remedy can remove. */
-export function decidingStep(reason: Reason, { input, results, recovery }: FactSources): string | undefined {
+/** It is undefined for a miss, and for harm that only its remedy can remove. `sources` are the results of `run`. */
+export function decidingStep(reason: Reason, sources?: FactSources): string | undefined {
+  const { input, results, recovery } = sources ?? {};
   const name = nameText(reason.of);
-  const hasStandard = input.trialFacts?.failures?.some(({ isUnlisted }) => isUnlisted) === true;
+  const hasStandard = input?.trialFacts?.failures?.some(({ isUnlisted }) => isUnlisted) === true;
   const inject = (what: string): string =>
     hasStandard
       ? `--each-failure does not inject ${what}; add it to spec.failures, and run without that flag.`
@@ -32,7 +33,7 @@ export function decidingStep(reason: Reason, { input, results, recovery }: FactS
       return inject("such a failure");
     case "untriedRecovery":
     case "untriedCapacity":
-      return inject(`the loss of ${selectorsText(reason.failures, input.terms)}`);
+      return inject(`the loss of ${selectorsText(reason.failures, input?.terms)}`);
     case "unmeasured":
       return `Add a failure or traffic that affects ${name}, or remove the objective.`;
     case "didNotOccur":
@@ -40,7 +41,7 @@ export function decidingStep(reason: Reason, { input, results, recovery }: FactS
     case "earlyRepair":
       return "Let the failure last longer, or remove its repair (for).";
     case "wasDown":
-      return results.runs.some((run) => wasStarting(run, reason.of))
+      return results?.runs.some((run) => wasStarting(run, reason.of))
         ? "Inject the failure later, after a longer warmUp."
         : `Make ${name} work without any failure first.`;
     case "simplification": {
@@ -83,3 +84,11 @@ export function decidingStep(reason: Reason, { input, results, recovery }: FactS
 export function requiringStep({ of }: Reason): string {
   return `Change ${nameText(of)} so that it recovers, or say in spec.objectives and spec.requirements what it must achieve.`;
 }
+
+/** The step for the WARN of a plan, a study or a comparison of layouts, which have no diagnosis of their own. */
+export function decidingSentence(reason: Reason): string | undefined {
+  const step = decidingStep(reason) ?? (REASONS[reason.kind].isHarm ? DIAGNOSE : undefined);
+  return step && `Decide it: ${step}`;
+}
+
+const DIAGNOSE = "Give the scenario to seatrial run, which names the cause and a remedy.";

@@ -97,7 +97,9 @@ function clauseOf(reason: Reason): string {
     case "lateFailure":
       return `The run ended too soon to show the harm of ${reason.of}; raise the horizon`;
     case "noSuchFailure":
-      return "An objective names a failure that did not occur";
+      return reason.failures
+        ? `The objective for ${selectorsText(reason.failures)} was not tested, because no such failure occurred`
+        : "An objective names a failure that did not occur";
     case "unappliedObjectives":
       return "The scenario's objectives are not applied";
     case "unobservedStage":
