@@ -122,7 +122,7 @@ describe("the advice for an outage", () => {
     [
       "a promoted primary without a replica",
       { failure: CITY, db: SYNC, steps: [RESTORE_ETCD, PROMOTE] },
-      /^Add a runbook step .*\(relaxReplication\)\.$/,
+      /^Give StatefulSet db one more member .*\(relaxReplication\)\.$/,
       { steps: [RESTORE_ETCD, PROMOTE, "{ relaxReplication: { of: statefulset/default/db } }"] },
       180,
     ],

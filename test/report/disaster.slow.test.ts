@@ -94,9 +94,9 @@ describe("a disaster that a runbook ends", () => {
     screen = await run(scenario(), "--out", "out");
   });
 
-  it("has its timeline, the way back and the capacity that is left on the first screen", () => {
+  it("has its timeline, the way back and the capacity that is left on the first screen", async () => {
     const lines = screen.trimEnd().split("\n");
-    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines.length).toBeLessThanOrEqual(30);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
     expect(prose(screen)).toMatch(
       /web recovers in 16m 0\ds by runbook "disaster": AT TAKES 0s 3m until the runbook is triggered 3m 7m to decide 10m 4m to restart etcd/,
@@ -104,14 +104,11 @@ describe("a disaster that a runbook ends", () => {
     expect(prose(screen)).toMatch(
       /The way back to normal operation takes 1[0-3]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
     );
-    expect(prose(screen)).toContain(
-      "less than 33 % busy, with headroom for timeouts and probes (workload.load). The remaining nodes have only 4 of the 12 cores that web requests (33 %).",
-    );
     expect(prose(screen)).toMatch(
-      /RTO of web ≤ 20m 16m 0\ds met, in doubt RPO of pg ≤ 1m 5s met Time to spare: 3m 5\ds of 20m/,
+      /less than 33 % busy .*RTO of web ≤ 20m 16m 0\ds met, in doubt .*The remaining nodes have only 4 of the 12 cores that web requests \(33 %\)/,
     );
-    expect(prose(screen)).toMatch(
-      /met\* .*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
+    expect(prose(await run(scenario(), "--out", "details", "--details"))).toMatch(
+      /Time to spare: 3m 5\ds of 20m.*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
     );
   });
 
@@ -149,10 +146,10 @@ describe("a disaster that a runbook ends", () => {
 });
 
 describe("a runbook that does not end the outage", () => {
-  it("has its refused step beside the verdict", async () => {
+  it("has its refused step as the cause", async () => {
     const screen = prose(await run(scenario({ promoteIn: "b" }), "--out", "refused"));
     expect(screen).toMatch(
-      /^FAIL .* Runbook "disaster" stopped, because it could not promote pg in b: no member that could do so was running there\. .*UNDER/,
+      /^FAIL .* Cause: Runbook "disaster" could not promote pg in b: no member that could do so was running there\./,
     );
   });
 
@@ -173,7 +170,12 @@ describe("a runbook that does not end the outage", () => {
 
   it("says that the repair came in the middle of a step, and why etcd then refused it", async () => {
     const screen = prose(
-      await run(scenario({ repair: ", for: 11m" }).replace("for: 3m", "for: 2m"), "--out", "middle"),
+      await run(
+        scenario({ repair: ", for: 11m" }).replace("for: 3m", "for: 2m"),
+        "--out",
+        "middle",
+        "--details",
+      ),
     );
     expect(screen).toContain("could not restart etcd from etcd-far-0: etcd has a leader.");
     expect(screen).toContain('repaired after 11m, during the step "restart etcd from etcd-far-0"');
@@ -240,7 +242,7 @@ describe("a run that recovers without its runbook", () => {
 
 it("warns of a pending fence although another runbook has ended the outage", async () => {
   const late = `    - { name: late, when: { unreachable: { location: city, for: 1m } }, after: 2h, do: [{ fence: { ${PG}, in: far } }] }\n`;
-  const screen = prose(await run(scenario({ repair: "" }) + late, "--out", "helped"));
+  const screen = prose(await run(scenario({ repair: "" }) + late, "--out", "helped", "--details"));
   expect(screen).toMatch(/^WARN .*The run ended before runbook "late" could finish/);
 });
 
@@ -291,5 +293,5 @@ describe("a planned switchover", () => {
 it("names the step that a runbook lacks, although the table of failures fills the screen", async () => {
   const text = scenario().replace(/.*relaxReplication.*\n/, "");
   const screen = await run(text, "--each-failure", "--out", "lacking");
-  expect(prose(screen)).toMatch(/Fix(?: under site city lost)?: Add a runbook step .*\(relaxReplication\)/);
+  expect(prose(screen)).toMatch(/Try: .*add a runbook step .*\(relaxReplication\)/);
 });

@@ -322,7 +322,7 @@ describe("the matrix of layouts in the terminal", () => {
       layout(`layout-${n}`, failures(n === 44 ? recovers() : NEVER)),
     );
     const { lines } = compared(...layouts);
-    expect(lines()).toHaveLength(40);
+    expect(lines()).toHaveLength(30);
     expect(lines().filter((line) => line.length > 80)).toEqual([]);
     expect(lines().join("\n")).toMatch(/^layout-44 .*^… and \d+ more layouts and \d+ more columns$/ms);
     expect(lines(true).join("\n")).toMatch(/failure-11.*^layout-28 /ms);

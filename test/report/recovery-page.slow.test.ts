@@ -50,7 +50,7 @@ beforeAll(async () => {
     "--out",
     "out",
   );
-  expect({ code, stderr: stderr.replace(/^So far.*\n/, "") }).toEqual({ code: 1, stderr: "" });
+  expect({ code, stderr: stderr.replace(/^(So far|Verdict).*\n/gm, "") }).toEqual({ code: 1, stderr: "" });
 });
 afterAll(() => workspace.remove());
 

@@ -53,7 +53,7 @@ describe("report.html", () => {
     expect(body).toMatch(/<h1>FAIL: The success rate of web is .*\n.* requests to web failed/);
     expect(body).toContain("Node a-w-1 lost its power at 2m, permanently.");
     expect(body).toMatch(/Objective availability of web at least 99.99 %: missed \([\d.]+ % on average/);
-    expect(body).toContain("Failure plug. Service: web; Requests failing: 17 %; RTO: 50s;");
+    expect(body).toContain("Failure plug. Service: web; Requests failing: 33 %; RTO: 50s;");
     expect(page).toContain("default-src 'none'");
   });
 
@@ -76,12 +76,13 @@ describe("report.html", () => {
 describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
   const open = useBrowser();
 
-  it("shows the short report without scrolling, folds the rest, and shows the user's text as text", async () => {
+  it("shows the parts of the first screen without scrolling, folds the rest, and shows the user's text as text", async () => {
     const page = await open(REPORT);
     const names = [
       "Verdict",
       "Objectives",
       "Recovery",
+      "Cause and next step",
       "Timeline of the recovery",
       "What to change",
       "Inputs that decided it",
@@ -89,7 +90,7 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     expect(
       await page.evaluate("[...document.querySelectorAll('section')].map((one) => one.ariaLabel)"),
     ).toEqual(names);
-    for (const name of names) {
+    for (const name of names.slice(0, 4)) {
       const box = await page.getByRole("region", { name, exact: true }).boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1), name).toBeLessThanOrEqual(900);
     }

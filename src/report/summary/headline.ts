@@ -69,7 +69,9 @@ export function harmHeadline(results: PolicyResults, service: ServiceRow, follow
   // "Up to" also covers a run that was slightly shorter but deeper, so that it agrees with the table of Services.
   const lowest = service.lowestSuccess?.worst.value ?? 1;
   const isSimilar = lowest < worst.lowestSuccess && lowest > worst.lowestSuccess - SIMILAR_RATE_MAX;
-  const lowestSuccess = isSimilar && !areAlike ? lowest : worst.lowestSuccess;
+  // The table has the peak of all runs, so the sentence has it too, unless that was a total outage.
+  const peak = Math.min(...outages.map((one) => (isDown(one.lowestSuccess) ? 1 : one.lowestSuccess)));
+  const lowestSuccess = Math.min(peak, isSimilar && !areAlike ? lowest : worst.lowestSuccess);
   const text = `${capitalised(partialClause(name, { ...worst, lowestSuccess }))} ${when}${runs}.`;
   return { text, lowestSuccess, isAboutFailure: true };
 }

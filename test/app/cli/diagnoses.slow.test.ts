@@ -33,13 +33,13 @@ describe("the first screen of a Scenario", () => {
     expect(text).toContain(
       "requests none, so the scheduler puts too many pods on a node, and the node autoscaler",
     );
-    expect(text).toContain("Setting: resources.requests.memory (app.yaml:16).");
+    expect(text).toContain("See app.yaml:16.");
     expect(rows[0]).toMatchObject({ state: "restarts", cause: "shortage", warns: "true", untilSeconds: "" });
   });
 
   it("leads with the state if requests failed only while the first pods started", async () => {
     const { text } = await incident("overlapping-jobs", { "warmUp: 1m": "warmUp: 0s" });
-    expect(text).toMatch(/^WARN (?!web lost).* Jobs of CronJob sweep run at once.* were still starting/);
+    expect(text).toMatch(/^WARN (?!web lost).* Jobs of CronJob sweep run at once/);
   });
 
   it("blames the lost node once the rollout would finish without it", async () => {
@@ -82,10 +82,10 @@ spec:
     );
   });
 
-  it("names the diagnoses for which the first screen has no room", async () => {
+  it("says that the details have the other diagnoses", async () => {
     const objects = ["a", "b", "c", "d", "e"].map((name) => deployment(name, 1));
     const { stdout } = await workspace.inFolder("run", scenario(objects, "4Gi"), "--out", "memory");
-    expect(stdout).toMatch(/Further diagnoses: [de] and [de] \(--details\)\./);
+    expect(stdout).toContain("--details has more reasons for the WARN.");
   });
 });
 

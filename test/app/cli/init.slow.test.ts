@@ -129,7 +129,7 @@ spec:
     expect(await init("city=a,b,c")).toMatchObject({ code: 0 });
     const short = ["--horizon", "8m", "--out"];
     const run = await workspace.inProcess("run", "sites/scenario.yaml", ...short, "sites/run");
-    expect(run.stdout).toMatch(/^PASS .*(\n .*)*\n\nThis rests on 6 unchanged placeholders/);
+    expect(run.stdout).toMatch(/^PASS .*\nThis rests on 6 unchanged placeholders/s);
     const both = await workspace.inProcess(
       "compare",
       "sites/scenario.yaml",

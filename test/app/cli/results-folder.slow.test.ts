@@ -44,7 +44,7 @@ describe("a name that is taken while the experiment runs", () => {
     const args = ["scenario.yaml", "--policy", "blocking.ts", "--out", "blocked"];
     const { code, stdout, stderr } = await workspace.inProcess("run", ...args);
     expect(code).toBe(2);
-    expect(stdout).toMatch(/^placement: /m);
+    expect(stdout).toMatch(/^PASS /);
     expect(stderr).toMatch(/blocked\/summary\.csv: the results would replace this file/);
     expect(workspace.read("blocked/summary.csv")).toBe("mine");
     const manifest = JSON.parse(workspace.read("blocked/manifest.json"));

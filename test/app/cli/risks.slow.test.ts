@@ -33,7 +33,7 @@ describe("a comparison of layouts", () => {
     const compare = (...args: string[]) => each("compare", lucky, placed, safe, ...args);
     const { code, stdout } = await compare("--out", "whole");
     expect(prose(stdout)).toMatch(
-      /^WARN Choose placed.* With placed, after .* placement of lucky and placed\./,
+      /^WARN Choose placed.* With placed, after .* tried only for lucky and placed\./,
     );
     expect(code).toBe(0);
     expect(workspace.read("whole/recovery.csv")).toMatch(/^placed,.*,true,$/m);
@@ -69,8 +69,8 @@ describe("a comparison of layouts", () => {
       "--out",
       "own",
     );
-    expect(prose(stdout)).toMatch(/^WARN Choose apart.* With apart, after .* placement of soft and apart\./);
-    expect(prose(stdout)).not.toContain("Not challenged");
+    expect(prose(stdout)).toMatch(/^WARN Choose apart.* With apart, after .* can be in centre/);
+    expect(prose(stdout)).not.toMatch(/Not challenged|tried only for/);
     expect(code).toBe(1);
     const [witness = ""] = /own\/risks\/apart\S+/.exec(stdout) ?? [];
     expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);

@@ -142,7 +142,7 @@ export default definePolicy({ name: "Bad", dependsOn: "node", create: () => { le
       /repeat it with: seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
     );
     const args = ["--variant", "2", "--policy", "default", "--replication", "0", "--workers", "0"];
-    const one = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one");
+    const one = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one", "--details");
     expect(one.stdout).toMatch(/^nodes-variant-2: policy default/m);
     expect(workspace.list("one")).toContain("pods.csv");
   });

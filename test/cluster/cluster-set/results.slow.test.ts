@@ -93,7 +93,7 @@ describe("an objective", () => {
 describe("the loss of a whole cluster", () => {
   it("needs no manual action for its etcd, but a standby that stays small gets a caveat", async () => {
     const text = await output("run", write("warm", WARM), "--out", "warm", "--details");
-    expect(text).toContain("only 1 of the 4 replicas of web run in cluster dr (25 %)");
+    expect(text).toContain("Only 1 of the 4 replicas of web run in cluster dr (25 %)");
     expect(text).toContain("kept in dr");
     expect(text).not.toMatch(/needs manual action|had no leader|not replaced/);
   });
@@ -110,7 +110,7 @@ describe("the loss of a whole cluster", () => {
       "pending",
       "--details",
     );
-    expect(text).toMatch(/only 1 of the \d+ replicas of web run in cluster dr/);
+    expect(text).toMatch(/Only 1 of the \d+ replicas of web run in cluster dr/);
   });
 
   it("credits the switchover that users of a former primary cluster wait for, and blames no placement", () => {
@@ -362,7 +362,7 @@ describe("the advice on writes that a standby cluster lacks", () => {
     ["a store without a leader", { rule: { of: DB, serves: "quorum" }, workload: PLAIN }, "Reduce the lag"],
   ])("fits %s", async (_, kind, advice) => {
     const file = write("advice", specOf({ ...kind, failures: [MAIN_LOST], horizon: "4m" }));
-    expect(await output("run", file)).toContain(advice);
+    expect(await output("run", file, "--details")).toContain(advice);
   });
 });
 

@@ -139,7 +139,7 @@ describe("the table of several link failures", () => {
     const failure = { kind: "linkDown", scope: { eachLink: true }, at: "3m", separateRuns: true };
     const files = { ...MANIFESTS, "links.yaml": textOf({ convergence: "1s" }, [failure]) };
     for (const [name, text] of Object.entries(files)) workspace.write(name, text);
-    const { stdout } = await workspace.inProcess("run", "links.yaml", "--replications", "3");
+    const { stdout } = await workspace.inProcess("run", "links.yaml", "--replications", "3", "--details");
     expect(stdout.replace(/\s+/g, " ").match(/While traffic is rerouted \(.*?\)/g)).toEqual([
       "While traffic is rerouted (cut-link-a-b)",
     ]);
@@ -154,7 +154,7 @@ describe("the sentence about slower writes", () => {
     const text = textOf({ convergence: "1s" }, [linkDown("ab", "3m")]).replace('"primaryIn":["a"],', "");
     for (const [name, content] of Object.entries({ ...MANIFESTS, "any.yaml": text }))
       workspace.write(name, content);
-    const { stdout } = await workspace.inProcess("run", "any.yaml", "--replications", "6");
+    const { stdout } = await workspace.inProcess("run", "any.yaml", "--replications", "6", "--details");
     workspace.remove();
     expect(stdout.replace(/\s+/g, " ")).toContain("a write of db takes 60ms instead of 2ms");
   });
