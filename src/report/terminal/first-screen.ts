@@ -13,7 +13,7 @@ import { witnessCommand } from "../risk-text.js";
 import { SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
-import { verdictOf } from "../summary/prose.js";
+import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
 import { uncoveredText } from "../uncovered-text.js";
@@ -111,7 +111,9 @@ function tableSections(summary: Summary, width: number, isolation: readonly Line
         keyNumbers.filter(({ metric }) => !REQUEST_METRICS.includes(metric)),
         summary.runs,
       );
-  const others = isShown(recovery) || isShown(ranking) || plain.length === 0 ? [] : whole(1, plain);
+  const incident = styledLines(wrapped(unstated(summary).incident, line), "dim");
+  const others =
+    isShown(recovery) || isShown(ranking) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
   return [ranking, bounds, isRepeated ? [] : recovery, course, rules, others]
     .filter(isShown)
     .slice(0, TABLES_MAX);
