@@ -61,7 +61,8 @@ export class Simulator {
       (byName.get(file) ?? []).map((data) => generatedDocument(file, data)),
     );
     const configuration = new PodConfiguration();
-    this.#overrides = { objects: readManifests(documents, problems, { configuration }), configuration };
+    const objects = readManifests(documents, problems, { configuration });
+    this.#overrides = { objects, configuration, omitsFacts: true };
     if (problems.hasErrors) failWith(problems);
   }
 

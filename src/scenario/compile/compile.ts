@@ -4,6 +4,7 @@
  */
 
 import type { ObjectLines } from "../../base/metrics/settings.js";
+import type { SimplificationName } from "../../base/simplification-names.js";
 import type { Micros } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
@@ -20,6 +21,7 @@ import { type Calibration, calibrationOf, explicitEntries, hasBusy } from "../bu
 import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
+import { Facts } from "../evidence/facts.js";
 import { isEntryPointObject } from "../evidence/timers.js";
 import type { Objective } from "../objectives.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
@@ -79,6 +81,8 @@ export interface CompileOverrides {
   readonly configuration?: PodConfiguration;
   readonly editManifests?: ObjectContext["editManifests"];
   readonly options?: RunOptions;
+  /** Set by `check`, which has written the facts that it simulates into its scenario, and has rules for the others. */
+  readonly omitsFacts?: true;
 }
 
 /** The range of node counts that `seatrial plan` searches for one pool, which is named `<centre>/<pool>`. */
@@ -155,11 +159,11 @@ function compileInAnyNamespace(
   overrides: CompileOverrides,
   calibration: Calibration,
 ): Compilation {
-  const result = compileOnce(parsed, from, overrides, calibration);
+  const result = compileWithFacts(parsed, from, overrides, calibration);
   const moved = result.problems.hasErrors ? releaseNamespaceWarning(result.problems) : undefined;
   if (moved === undefined) return result;
   // Version 0.1.0 read these objects as being in `default`, and a scenario of that time names them so.
-  const former = compileOnce(parsed, { ...from, keepsDefaultNamespace: true }, overrides, calibration);
+  const former = compileWithFacts(parsed, { ...from, keepsDefaultNamespace: true }, overrides, calibration);
   if (former.problems.hasErrors) return result;
   const message =
     "no namespace is set; using default, as the scenario does, although Helm would use that of the release";
@@ -167,11 +171,36 @@ function compileInAnyNamespace(
   return former;
 }
 
+/** A fact that contradicts what the scenario states is left out. Its simplification then qualifies the result. */
+function compileWithFacts(
+  parsed: ScenarioFile,
+  from: FileSource,
+  overrides: CompileOverrides,
+  calibration: Calibration,
+): Compilation {
+  if (overrides.omitsFacts) return compileOnce(parsed, from, overrides, calibration, undefined);
+  const accepted = acceptedIn(parsed.scenario);
+  const facts = new Facts(accepted);
+  const result = compileOnce(parsed, from, overrides, calibration, facts);
+  if (!result.problems.hasErrors) return result;
+  const used = [...facts.used];
+  for (const omitted of [...used.map((name) => [name]), ...(used.length > 1 ? [used] : [])]) {
+    const without = compileOnce(parsed, from, overrides, calibration, new Facts([...accepted, ...omitted]));
+    if (!without.problems.hasErrors) return without;
+  }
+  return result;
+}
+
+function acceptedIn({ spec }: Scenario): SimplificationName[] {
+  return (spec.assumptions ?? []).flatMap(({ accepts }) => accepts ?? []);
+}
+
 function compileOnce(
   parsed: ScenarioFile,
   from: FileSource,
   overrides: CompileOverrides,
   calibration: Calibration,
+  facts: Facts | undefined,
 ): Compilation {
   const { file, document, scenario } = parsed;
   const { spec } = scenario;
@@ -200,6 +229,7 @@ function compileOnce(
     problems,
     settingLines,
     calibration,
+    facts,
     describes: (object, kind) => isEntryPointObject(object, kind, spec.network?.entryPoints ?? []),
   };
   const input = { parsed, clusterScheduler, overrides, policyOf };
@@ -227,7 +257,7 @@ function compileOnce(
   const wanted = overrides.replications ?? spec.replications ?? SCENARIO_DEFAULTS.replications;
   const replications = replicationsFor(wanted, model.failures);
   const unmodelled = problems.unmodelled();
-  const accepted = (spec.assumptions ?? []).flatMap(({ accepts }) => accepts ?? []);
+  const accepted = acceptedIn(scenario);
   const compiled = {
     model: {
       ...withWaitSubjects(model, policies, namedMetrics(spec)),

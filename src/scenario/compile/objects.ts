@@ -40,6 +40,7 @@ import { storageAssumptions } from "../../kube/rules/storage-assumptions.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import type { Calibration } from "../busy/calibration.js";
+import type { Facts } from "../evidence/facts.js";
 import { isEvidence, type RawManifest } from "../evidence/manifests.js";
 import { pathBeside, shownPath } from "../paths.js";
 import { type DistributionSpec, durationUs, ratePerSecond, variateUs } from "../scalars.js";
@@ -80,6 +81,8 @@ export interface ObjectContext {
   /** If set, it is filled with the lines of the objects in the manifests. */
   readonly settingLines?: ObjectLines;
   readonly calibration?: Calibration;
+  /** Without it, only what the scenario states is simulated. */
+  readonly facts?: Facts | undefined;
   /** Whether the scenario itself describes an object that has no reader. */
   readonly describes?: (object: Field, kind: string) => boolean;
 }
