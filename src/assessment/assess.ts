@@ -23,8 +23,10 @@ import { coversAny } from "../outages/judgement/coverage.js";
 import { requirementsOf } from "../outages/judgement/requirements.js";
 import type { LossKind } from "../outages/loss-kinds.js";
 import type { ChosenRun, Omission, PlacementFindings } from "../outages/risks.js";
+import { doubtsAbout } from "../outages/simplifications/readings.js";
 import { trialFactsOf } from "../outages/trial-facts.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
+import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import { policyErrorOf } from "./policy-errors.js";
 import { type WitnessBases, witnessBases } from "./witnesses.js";
 
@@ -53,13 +55,19 @@ const DEPTHS = {
   /** One of several. A comparison reports each Service, so a miss of one does not end the search for the others. */
   candidate: {},
   /** The files with a change that is being tried. */
-  change: { skipsFixes: true },
+  change: { skipsFixes: true, skipsDoubts: true },
   /** A plan, whose own trials have been judged. It reads only the risks. */
   plan: { skipsChosenRuns: true },
   /** The same for a month that is no extreme. History takes most of the time, and adds no nodes. */
   planWhenNew: { skipsChosenRuns: true, skipsHistory: true },
   /** It can only discard a candidate. Nothing else has judged its own runs, so their misses count too. */
-  screening: { skipsChosenRuns: true, skipsHistory: true, skipsFixes: true, countsOwnMisses: true },
+  screening: {
+    skipsChosenRuns: true,
+    skipsHistory: true,
+    skipsFixes: true,
+    skipsDoubts: true,
+    countsOwnMisses: true,
+  },
 } as const satisfies Record<string, Omit<ChallengeOptions, "workers">>;
 
 export type Depth = keyof typeof DEPTHS;
@@ -82,9 +90,10 @@ export async function assess(
     bases: {},
     ...(lacksFixedTimes(version) && { omission: { kind: "randomTimes" } }),
   };
-  if (!canChallenge(version)) return empty;
+  const hasDoubts = doubtsAbout(opened.parsed.scenario.spec, version.compiled.model).length > 0;
+  if (!canChallenge(version) && !hasDoubts) return empty;
   // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengePlacements } = await import("../challenges/challenge.js");
+  const { challengeWithDoubts } = await import("../challenges/doubts.js");
   const isOneOfSeveral = subject.compiled.policies.length > 1;
   const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
   try {
@@ -99,10 +108,11 @@ export async function assess(
       known,
       ...(onProgress && { onProgress }),
     };
-    const challenge = await challengePlacements(opened, version, options);
+    const challenge = await challengeWithDoubts(opened, version, options);
     if (challenge === undefined) return undefined;
     const { chosenRuns, ...findings } = challenge;
-    const bases = findings.risks.length > 0 ? witnessBases(opened, version.compiled.model.terms) : {};
+    const hasWitness = findings.risks.length > 0 || (findings.deciding ?? []).length > 0;
+    const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
     return { ...empty, findings, chosenRuns, bases };
   } catch (error) {
     // A plan has no results of its own runs to keep.
@@ -138,11 +148,15 @@ export async function assessUnderOtherLosses(
   }
 }
 
-/** Whether a placement can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
-export function needsAssessment(version: Version, isEachFailure = false): boolean {
-  const { failures, requirements } = version.compiled.model;
+/** Whether a placement or a doubt can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
+export function needsAssessment(version: Version, isEachFailure = false, spec?: ScenarioSpec): boolean {
+  const { failures, actors, requirements } = version.compiled.model;
   const isRequired = version.objectives.length > 0 || requirements !== undefined;
-  return (isRequired || isEachFailure) && (failures.length > 0 || canChallenge(version));
+  const hasDoubtfulSteps = (): boolean =>
+    actors.length > 0 && spec !== undefined && doubtsAbout(spec, version.compiled.model).length > 0;
+  return (
+    (isRequired || isEachFailure) && (failures.length > 0 || canChallenge(version) || hasDoubtfulSteps())
+  );
 }
 
 /** Whether a placement can decide the harm of a failure or a step that has a fixed time. */

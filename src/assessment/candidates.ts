@@ -3,6 +3,7 @@
 import { sumOf } from "../base/units/lists.js";
 import { WITNESS_FOLDER, withDistinctFile } from "../challenges/witness.js";
 import type { PlacementFindings, Risk } from "../outages/risks.js";
+import type { DecidingDoubt } from "../outages/tried-doubts.js";
 import type { Assessment } from "./assess.js";
 
 export { WITNESS_FOLDER };
@@ -11,15 +12,16 @@ export type Evidence = Omit<Assessment, "policy">;
 
 export function joinedFindings(all: readonly PlacementFindings[]): PlacementFindings {
   const files = new Set<string>();
+  const distinct = <Found extends Risk | DecidingDoubt>(one: Found): Found => ({
+    ...one,
+    witness: { ...one.witness, file: withDistinctFile(one.witness.file, files) },
+  });
   return {
     samples: sumOf(all, ({ samples }) => samples),
     simulations: sumOf(all, ({ simulations }) => simulations),
-    risks: all
-      .flatMap(({ risks }) => risks)
-      .map((risk) => ({
-        ...risk,
-        witness: { ...risk.witness, file: withDistinctFile(risk.witness.file, files) },
-      })),
+    risks: all.flatMap(({ risks }) => risks).map(distinct),
+    settled: all.flatMap(({ settled = [] }) => settled),
+    deciding: all.flatMap(({ deciding = [] }) => deciding).map(distinct),
     untried: all.flatMap(({ untried }) => untried),
     searches: all.flatMap(({ searches = [] }) => searches),
   };
@@ -44,13 +46,14 @@ export function asCandidate<Part extends Pick<Evidence, "findings" | "bases">>(
   candidate: string,
   filePrefix: string,
 ): Part {
-  const marked = ({ witness, ...risk }: Risk): Risk => {
-    const file = witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
-    return { ...risk, candidate, witness: { ...witness, file } };
+  const { risks, deciding = [] } = part.findings;
+  const marked = <Found extends Risk | DecidingDoubt>(one: Found): Found => {
+    const file = one.witness.file.replace(`${WITNESS_FOLDER}/`, `${WITNESS_FOLDER}/${filePrefix}.`);
+    return { ...one, candidate, witness: { ...one.witness, file } };
   };
   return {
     ...part,
-    findings: { ...part.findings, risks: part.findings.risks.map(marked) },
+    findings: { ...part.findings, risks: risks.map(marked), deciding: deciding.map(marked) },
     bases: Object.fromEntries(Object.values(part.bases).map((base) => [candidate, base])),
   };
 }

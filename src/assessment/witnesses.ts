@@ -24,7 +24,7 @@ export function witnessBases(
 
 const SUFFIX = /-risk$/;
 
-export function witnessOf({ witness }: Risk, base: PortableScenario): PortableScenario {
+export function witnessOf({ witness }: Pick<Risk, "witness">, base: PortableScenario): PortableScenario {
   const { spec, ...head } = withFields(base.scenario, witness.fields);
   // With the same name, its run would replace the results that it belongs to.
   const name = `${head.metadata.name.replace(SUFFIX, "").slice(0, 58)}-risk`;

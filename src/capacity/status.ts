@@ -3,6 +3,7 @@
 import type { Judgement } from "../outages/judgement/judge.js";
 import { type PlanReasonKind, REASONS, type Reason, ranked } from "../outages/judgement/reasons.js";
 import { placementOf } from "../outages/risks.js";
+import { withTriedDoubts } from "../outages/tried-doubts.js";
 import { doubtsAt } from "./certainty.js";
 import type { DesignPlan } from "./designs/plan-designs.js";
 import type { MultiPoolPlan } from "./multi-pool-report.js";
@@ -18,7 +19,7 @@ export function judgePlan(plan: CapacityPlan): Judgement {
   return judgementOf([
     // A search that was interrupted has not shown that no nodes are enough.
     ...(isOfPools && plan.report.stopped ? ofCluster("interrupted", true) : misses(plan, plan.isFeasible)),
-    ...(hasNodes ? doubts : []),
+    ...withTriedDoubts(hasNodes ? doubts : [], plan.placements ?? {}, undefined, undefined),
     ...(hasNodes || byMonth ? (isOfPools ? poolsDoubts(plan) : countDoubts(plan)) : []),
     ...placementDoubts(plan),
   ]);
@@ -29,7 +30,7 @@ export function judgeDesign(
 ): Judgement {
   return judgementOf([
     ...misses(plan, plan.best !== undefined),
-    ...plan.doubts,
+    ...withTriedDoubts(plan.doubts, plan.placements ?? {}, undefined, undefined),
     ...ofCluster("unappliedObjectives", plan.untested.length > 0),
     ...placementDoubts(plan),
   ]);

@@ -34,6 +34,7 @@ export interface ChallengeOptions extends TrialOptions {
   /** Without it, the fix of a risk is the first remedy that applies, and is not simulated. */
   readonly triesFixes?: boolean;
   readonly skipsHistory?: boolean;
+  readonly skipsDoubts?: boolean;
   /** Called before each sampling. There is none if the scenario's own runs have left nothing open. */
   readonly onSampling?: () => void;
   /** If set, an objective that one subject misses under one failure is searched for no other. */

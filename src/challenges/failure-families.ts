@@ -121,6 +121,14 @@ function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFam
   ];
 }
 
+/** Returns how a file names the target of a failure of `--each-failure`, if it is one place or one link. */
+export function standardScope({ kind, targets }: FailureModel, model: Model): Place["scope"] {
+  const [first] = targets;
+  return first && targets.length === (kind === "linkDown" ? 2 : 1)
+    ? placesOf(first, model)[0]?.scope
+    : undefined;
+}
+
 /** A link has two places. A cluster has none, because it takes all its pods wherever they run. */
 function placesOf(target: FailureTarget, model: Model): Place[] {
   const { topology, terms } = model;

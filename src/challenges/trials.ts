@@ -35,6 +35,12 @@ export interface TrialOptions extends RunnerOptions {
   readonly skipsChosenRuns?: boolean;
   /** Makes every paired run and finds every shortage, even if nothing reads it. Tests compare the two. */
   readonly unoptimised?: boolean;
+  /** The runs of each failure that count as the scenario's own. */
+  readonly roundsMax?: number;
+  /** Called for each run of the scenario itself. */
+  readonly onOwnRun?: (replication: number, run: CompactRun) => void;
+  /** Called for each run on a chosen placement. */
+  readonly onTrial?: (files: OpenedScenario, failure: FailureModel, results: VersionResults) => void;
   /** The total grows as the search goes on. */
   readonly onProgress?: (progress: RunProgress) => void;
 }
@@ -102,7 +108,7 @@ export class Trials {
     const { model, replications } = original.compiled;
     this.original = original;
     this.atUs = atUs;
-    this.rounds = Math.min(ROUNDS_MAX, Math.ceil(replications / turnCountOf(model)));
+    this.rounds = Math.min(options.roundsMax ?? ROUNDS_MAX, Math.ceil(replications / turnCountOf(model)));
     this.isUnoptimised = options.unoptimised === true;
     this.pool = options;
     this.#options = options;
@@ -158,6 +164,7 @@ export class Trials {
         known ? [known] : (await this.#simulate([version.compiled], use, round)).map(({ run }) => run),
     );
     const runs = byRound.flat();
+    for (const [round, run] of runs.entries()) this.#options.onOwnRun?.(this.#numberOf(failure, round), run);
     const results = runs.map((run) => resultsOf(version, run));
     const misses = groupedBy(
       this.#options.countsOwnMisses ? [] : results.flatMap((one) => missesIn(one, failure.name)),
@@ -213,6 +220,7 @@ export class Trials {
       const ownRuns = await this.#ownRuns(own);
       const version = present(versions[index], "a run has a version");
       const results = resultsOf(version, run);
+      this.#options.onTrial?.(files, own, results);
       found.push({
         version,
         run,
@@ -237,18 +245,31 @@ export class Trials {
 
   /** Whether `seatrial run` misses an objective with these fields. */
   async fails(files: OpenedScenario, fields: ScenarioFields, { own, scope }: AimedFailure): Promise<boolean> {
+    const results = await this.witnessed(files, fields, scope === undefined ? own : undefined);
+    return missesIn(results, "").length > 0;
+  }
+
+  /** Simulates a witness. `own` is the failure to inject, unless the fields have their own. */
+  async witnessed(
+    files: OpenedScenario,
+    fields: ScenarioFields,
+    own?: FailureModel,
+  ): Promise<VersionResults> {
     const whole = compileWith(files, fields);
-    const version = scope === undefined ? withFailure(whole, own, this.original.compiled.model) : whole;
+    const version = own ? withFailure(whole, own, this.original.compiled.model) : whole;
     this.simulations++;
-    const ended = await this.#simulate([version.compiled], "misses");
-    return ended.some(({ run }) => missesIn(resultsOf(version, run), "").length > 0);
+    const [ended] = await this.#simulate([version.compiled], "misses");
+    return resultsOf(version, present(ended, "a witness has a run").run);
   }
 
   /** Returns the scenario's own run of each round, where this process has it. */
   #knownRuns(failure: FailureModel): (CompactRun | undefined)[] {
+    return range(this.rounds).map((round) => this.#options.known?.(this.#numberOf(failure, round)));
+  }
+
+  #numberOf(failure: FailureModel, round: number): number {
     const { model } = this.original.compiled;
-    const turn = Math.max(0, turnsOf(model).indexOf(failure));
-    return range(this.rounds).map((round) => this.#options.known?.(round * turnCountOf(model) + turn));
+    return round * turnCountOf(model) + Math.max(0, turnsOf(model).indexOf(failure));
   }
 
   async #simulate(scenarios: readonly ScenarioModel[], use: TrialUse, replication = 0) {
@@ -317,7 +338,7 @@ export function placementFields(
 }
 
 /** A scenario whose only outages are those of steps has one kind of run. */
-function turnCountOf(model: Model): number {
+export function turnCountOf(model: Model): number {
   return Math.max(1, turnsOf(model).length);
 }
 
@@ -349,7 +370,7 @@ function resultsOf(version: Version, run: CompactRun): VersionResults {
   );
 }
 
-function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): Miss[] {
+export function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): Miss[] {
   return [
     ...verdicts.flatMap(({ met, of, objective }) => (met ? [] : { failure, of, objective })),
     ...unmet.slice(0, 1).map(() => ({ failure, of: "cluster" })),

@@ -1,6 +1,7 @@
 /** Finds the fields and the file name of a witness, with which `seatrial run` repeats a finding. */
 
 import { parseSubject } from "../base/metrics/subject.js";
+import type { SimplificationName } from "../base/simplification-names.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import type { Miss } from "../outages/risks.js";
@@ -13,15 +14,13 @@ export const WITNESS_FOLDER = "risks";
 /** Returns the fields besides the placement. `compiled` has one objective for each of the file's. */
 export function failureFields(
   { failure: { own, scope }, run, results }: Finding,
-  { parsed }: OpenedScenario,
+  files: OpenedScenario,
   compiled: readonly Objective[],
   wanted: readonly Pick<Miss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
   if (scope === undefined) return { replications: 1, horizon: formatDuration(results.model.horizonUs) };
-  const objectives = (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
-    wanted.some(({ objective }) => objective === compiled[index]) ? written : [],
-  );
+  const objectives = writtenObjectives(files, compiled, wanted);
   const repair = own.repairUs?.kind === "constant" && { for: formatDuration(own.repairUs.value) };
   return {
     replications: 1,
@@ -31,11 +30,30 @@ export function failureFields(
   };
 }
 
+/** Returns the wanted objectives as the file has them, for a witness with one failure. */
+export function writtenObjectives(
+  { parsed }: OpenedScenario,
+  compiled: readonly Objective[],
+  wanted: readonly Pick<Miss, "objective">[],
+): NonNullable<ScenarioFields["objectives"]> {
+  return (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
+    wanted.some(({ objective }) => objective === compiled[index]) ? written : [],
+  );
+}
+
 const NAME_MAX = 80;
 
 /** For example `risks/zk-in-a.yaml`. It adds the name to `taken`. */
 export function witnessFile(of: string, place: string, taken: Set<string>): string {
-  const words = `${parseSubject(of).name || "pods"}-in-${place.split(" ").at(-1)}`;
+  return fileNamed(`${parseSubject(of).name || "pods"}-in-${place.split(" ").at(-1)}`, taken);
+}
+
+/** For example `risks/web-unlisted-call.yaml`. */
+export function doubtFile(of: string, name: SimplificationName, taken: Set<string>): string {
+  return fileNamed(`${parseSubject(of).name || "cluster"}-${name.replace(/[A-Z]/g, "-$&")}`, taken);
+}
+
+function fileNamed(words: string, taken: Set<string>): string {
   const stem = `${WITNESS_FOLDER}/${words
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")

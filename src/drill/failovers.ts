@@ -1,10 +1,12 @@
 /** The stages in which a store or the users' traffic fails over without people. */
+
 import type { Replication } from "../base/metrics/replication.js";
 import { isStep } from "../base/step-kinds.js";
 import type { Micros } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
 import { storeRulesOf } from "../cluster/applications/rules/places.js";
 import type { Model } from "../cluster/model/model.js";
+import { usesEntryFailover } from "../cluster/model/network.js";
 import type { Exercise } from "../outages/exercises.js";
 import type { AffectedNode } from "./pod-histories.js";
 import { BEGIN, type Stage, type StageKind, stageId } from "./stages.js";
@@ -51,7 +53,7 @@ export function failoverStages(
     ({ kind, fromUs }) => kind === "entryFailover" && fromUs < untilUs,
   );
   const movedUs = Math.max(...stranded.map((row) => (row.ongoing ? Infinity : row.untilUs)));
-  const hasMoved = model.network.entryPoints === undefined && movedUs > exercise.atUs && movedUs < untilUs;
+  const hasMoved = usesEntryFailover(model.network) && movedUs > exercise.atUs && movedUs < untilUs;
   return [
     ...stores,
     ...names,

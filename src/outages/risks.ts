@@ -8,6 +8,7 @@ import type { Objective } from "../scenario/objectives.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import type { Measurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
+import { type DoubtFindings, type ReportedDoubt, reportedDoubt, withTriedDoubts } from "./tried-doubts.js";
 import type { REQUIREMENTS } from "./types.js";
 
 /** How a cluster gets a placement. `several` is a series of the other events. */
@@ -92,7 +93,7 @@ export interface RiskFix {
   readonly simulated?: boolean;
 }
 
-export interface PlacementFindings {
+export interface PlacementFindings extends DoubtFindings {
   readonly samples: number;
   readonly simulations: number;
   readonly risks: readonly Risk[];
@@ -131,8 +132,9 @@ export interface ReportedRisk extends Omit<Risk, "witness"> {
   readonly witness: WitnessFile;
 }
 
-export interface ReportedFindings extends Omit<PlacementFindings, "risks" | "searches"> {
+export interface ReportedFindings extends Pick<PlacementFindings, "samples" | "simulations" | "untried"> {
   readonly risks: readonly ReportedRisk[];
+  readonly doubts?: readonly ReportedDoubt[];
 }
 
 export function reportedFindings({
@@ -140,12 +142,14 @@ export function reportedFindings({
   simulations,
   risks,
   untried,
+  deciding = [],
 }: PlacementFindings): ReportedFindings {
   const reported = risks.map((risk) => {
     const { fields: _, ...witness } = risk.witness;
     return { ...risk, witness };
   });
-  return { samples, simulations, risks: reported, untried };
+  const doubts = deciding.length > 0 && { doubts: deciding.map(reportedDoubt) };
+  return { samples, simulations, risks: reported, untried, ...doubts };
 }
 
 /** Keeps what concerns one of the failures that take turns. */
@@ -155,6 +159,10 @@ export function findingsUnder(findings: PlacementFindings, failure: string): Pla
     ...findings,
     risks: findings.risks.map((risk) => ({ ...risk, misses: risk.misses.filter(isOwn) })),
     untried: findings.untried.filter(isOwn),
+    settled: (findings.settled ?? []).flatMap(({ isPartial: _, ...one }) =>
+      one.failures.includes(failure) ? one : [],
+    ),
+    deciding: (findings.deciding ?? []).filter(({ miss }) => isOwn(miss)),
   };
 }
 
@@ -198,13 +206,16 @@ export function openMisses(
   );
 }
 
-/** Returns what the findings hold against the result of one policy under one failure. */
-export function placementDoubts(
-  { risks, untried }: PlacementFindings,
+/** Returns what counts against one policy under one failure, from the doubts of its own runs and the challenge. */
+export function challengedDoubts(
+  doubts: readonly Reason[],
+  findings: PlacementFindings | undefined,
   policy: string,
   failure: string | undefined,
   verdicts: readonly Measurement[],
 ): Reason[] {
+  if (findings === undefined) return [...doubts];
+  const { risks, untried } = findings;
   const atRisk = risks.flatMap((risk) => {
     const [{ of }, placement] = [risk, placementOf(risk)];
     return (risk.policy === policy ? openMisses(risk, failure, verdicts) : []).map(
@@ -212,7 +223,11 @@ export function placementDoubts(
     );
   });
   const own = untried.filter((one) => one.policy === policy && one.failure === (failure ?? one.failure));
-  return [...atRisk, ...own.map(({ of }): Reason => ({ kind: "untriedPlacement", of }))];
+  return [
+    ...withTriedDoubts(doubts, findings, policy, failure),
+    ...atRisk,
+    ...own.map(({ of }): Reason => ({ kind: "untriedPlacement", of })),
+  ];
 }
 
 export type RiskPlacement = Pick<Risk, "of" | "history" | "kind" | "count" | "size" | "place" | "dependent">;

@@ -136,6 +136,8 @@ const ROOT_REMEDIES: {
       ? `replace node group ${groupToSplit} with one node group for each zone`
       : "remove what keeps the autoscaler from adding a node, or lower the requests",
   sharedClaim: () => "give each replica its own claim and replicate the data, or use a ReadWriteMany volume",
+  lostApiEndpoint: () =>
+    "put a load balancer or a virtual IP in front of the API servers, and make it kubeadm's controlPlaneEndpoint",
   onePodService: ({ service }) =>
     `give the clients of ${subjectText(service)} a Service that selects every pod that can serve them`,
   noFailover: (_, { object, facts }) =>
@@ -373,6 +375,7 @@ const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => string>> 
   hotZone: () => "let requests cross zones, or size each zone for its own demand",
   localTrafficPolicy: ({ detail }) => `run a pod wherever requests arrive, or set ${detail}: Cluster`,
   noPods: () => "check that the selector matches the labels of the pods",
+  unreachablePort: () => "set targetPort to the name or the number of a port of the containers",
   invalidBackend: () => "correct the route's backend, or add the object that it needs",
   staleEndpoints: none,
   notReadyPublished: () =>

@@ -64,10 +64,11 @@ export interface CompiledUsers {
  */
 export function usersOfServices(
   spec: ScenarioSpec,
-  { objects, complete }: ScenarioObjects,
+  loaded: ScenarioObjects,
   place: Place,
   problems: Problems,
 ): CompiledUsers {
+  const { objects, complete } = loaded;
   const has = (wanted: string): boolean =>
     spec.network?.entryPoints?.some(({ kind }) => kind === wanted) === true;
   const routing: Routing = {
@@ -78,7 +79,7 @@ export function usersOfServices(
         .filter((object) => object.kind === "Service")
         .map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]),
     ),
-    direct: new Set(has("ingress") ? directServices(objects, has("cloudLoadBalancer")) : []),
+    direct: new Set(has("ingress") ? directServices(loaded, has("cloudLoadBalancer")) : []),
     hasIngress: has("ingress"),
     hasCloudLoadBalancer: has("cloudLoadBalancer"),
     missing: new Map(),

@@ -81,6 +81,7 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut-places",
       "laws/one-store",
       "laws/overload",
+      "laws/stated-facts.slow",
       "cluster/load/steady-load",
     ]),
     // A seed of these takes 4 to 8 s, so each law has two steps.

@@ -15,7 +15,7 @@ import type { Answer } from "../../report/summary/types.js";
 import { etcdTables } from "../../report/terminal/etcd-report.js";
 import { layoutTables } from "../../report/terminal/layouts.js";
 import { reportLines } from "../../report/terminal/report.js";
-import { riskLines } from "../../report/terminal/risks.js";
+import { doubtLines, riskLines } from "../../report/terminal/risks.js";
 import { studyTables } from "../../report/terminal/study.js";
 import type { Line } from "../../report/terminal/styles.js";
 import { type VariantTables, variantOutputLines } from "../../report/terminal/variant-output.js";
@@ -34,7 +34,11 @@ export function resultLines(
     const layout = { folder, program, width: proseWidth(width), showAll: showDetails };
     const [reason] = verdict.status === "warn" ? judgement.reasons : [];
     const step = wrapped((reason && decidingSentence(reason)) ?? "", layout.width, "  ");
-    const risks = [...step, ...riskLines(placements?.risks ?? [], verdict.detail, layout)];
+    const risks = [
+      ...step,
+      ...doubtLines(judgement, layout),
+      ...riskLines(placements?.risks ?? [], verdict.detail, layout),
+    ];
     return variantOutputLines({ ...tables, verdict, verdicts, risks, report }, width, showDetails);
   };
   switch (details?.kind) {

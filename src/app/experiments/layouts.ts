@@ -162,7 +162,7 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       write: (folder) =>
         writeLayoutResults(folder, all, complete, verdicts, [
           reportFile(layoutsReport(details)),
-          ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
+          ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
         ]),
     };
   },

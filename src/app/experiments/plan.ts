@@ -48,7 +48,7 @@ export function writePlanFiles(
   placements: PlanRisks | undefined,
   folder: ResultsFolder,
 ): void {
-  const witnesses = witnessFiles(placements?.risks ?? [], placements?.bases ?? {}, folder);
+  const witnesses = witnessFiles(placements, placements?.bases ?? {}, folder);
   folder.writeTexts([
     ...Object.entries(texts).flatMap(([path, text]) => (text ? { path, text } : [])),
     ...witnesses.map(({ file, chunks }) => ({ path: file, text: [...chunks].join("") })),

@@ -82,7 +82,9 @@ export async function openScenarioExperiment(
   const omission = omissionOf(opened, options);
   const { onlyFailure } = compiled.model;
   const areStandard = onlyFailure?.isStandard ?? options.eachFailure === true;
-  const isAssessed = omission === undefined && needsAssessment({ compiled, objectives }, areStandard);
+  const isAssessed =
+    omission === undefined &&
+    needsAssessment({ compiled, objectives }, areStandard, opened.parsed.scenario.spec);
   // A drain or an upgrade can put an objective at risk in a scenario without failures.
   if (options.tryFixes === true) checkFollowUp("--try-fixes", file, scenario, options, { isAssessed });
   const improves = options.tryFixes === true && scenario.model.failures.length > 0;

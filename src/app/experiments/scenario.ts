@@ -146,7 +146,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           },
           [
             reportFile(scenarioReport(details)),
-            ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
+            ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
           ],
         ),
     };

@@ -49,11 +49,11 @@ export function judgeVariant(
   variant: number,
   runs: readonly Pick<StudyRun, "outcomeJson">[],
   verdicts: readonly Measurement[],
-  doubtsUnder: (failure: string | undefined) => Reason[],
+  challenged: (doubts: readonly Reason[], failure: string | undefined) => Reason[],
 ): Judgement {
   const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? [])).map((one) => ({
     ...one,
-    doubts: [...(one.doubts ?? []), ...doubtsUnder(one.hasOwnRuns ? one.failure : undefined)],
+    doubts: challenged(one.doubts ?? [], one.hasOwnRuns ? one.failure : undefined),
   }));
   const { reasons, ...rest } = withDoubts(
     judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),

@@ -150,7 +150,7 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
         ? [
             ...tuningFiles(tuning),
             reportFile(studyReport(details)),
-            ...witnessFiles(evidence?.findings.risks ?? [], evidence?.bases ?? {}, folder),
+            ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
           ]
         : challengeFiles(setup.challenged ?? []);
     return {

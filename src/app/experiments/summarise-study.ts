@@ -25,7 +25,7 @@ import { StudySummariser, type VariantRun } from "../../experiments/statistics/s
 import { summarise } from "../../experiments/statistics/summary.js";
 import { fails, type Judgement, ofCandidate, withDoubts } from "../../outages/judgement/judge.js";
 import { RUN_ERROR } from "../../outages/judgement/results.js";
-import { type PlacementFindings, placementDoubts } from "../../outages/risks.js";
+import { challengedDoubts, type PlacementFindings } from "../../outages/risks.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import type { ChallengedVariant, VariantPolicy } from "./study-challenges.js";
 import {
@@ -99,8 +99,8 @@ export function summariseStudy(
       if (!isJudged(plan) || plan.shard !== undefined) continue;
       const judged = (findings?: PlacementFindings): Judgement => {
         const verdicts = verdictsOf({ variant, policy });
-        return judgeVariant(plan, variant, counted.filter(isOwn), verdicts, (failure) =>
-          findings ? placementDoubts(findings, policy, failure, verdicts) : [],
+        return judgeVariant(plan, variant, counted.filter(isOwn), verdicts, (doubts, failure) =>
+          challengedDoubts(doubts, findings, policy, failure, verdicts),
         );
       };
       let judgement = judged();

@@ -1,4 +1,4 @@
-/** Writes the witnesses of risks into a results folder. */
+/** Writes the witnesses of risks and doubts into a results folder. */
 import { join } from "node:path";
 import { WITNESS_FOLDER } from "../../assessment/candidates.js";
 import { type WitnessBases, witnessOf } from "../../assessment/witnesses.js";
@@ -7,21 +7,28 @@ import { capitalised } from "../../base/words.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
-import type { Risk } from "../../outages/risks.js";
+import type { PlacementFindings } from "../../outages/risks.js";
 import { riskClause } from "../../report/risk-text.js";
 
 /** The paths in the files are relative to their folder. The witnesses of an earlier result are removed. */
 export function witnessFiles(
-  risks: readonly Risk[],
+  findings: PlacementFindings | undefined,
   bases: WitnessBases,
   folder: ResultsFolder,
 ): ResultFile[] {
+  const risks = [
+    ...(findings?.risks ?? []).map((one) => ({
+      ...one,
+      question: `${capitalised(riskClause(one))}. What happens then?`,
+    })),
+    ...(findings?.deciding ?? []).map((one) => ({ ...one, question: `What happens if ${one.worse}?` })),
+  ];
   for (const file of folder.recordedIn(WITNESS_FOLDER))
     if (!risks.some(({ witness }) => witness.file === file))
       unlessSystemError(() => folder.removeEarlier(file));
   return risks.map((risk) => {
     const base = present(bases[risk.candidate ?? risk.policy], "a risk is of a policy that has run");
-    const comment = `# ${capitalised(riskClause(risk))}. What happens then?\n#\n# Written by Seatrial. The next result replaces the file, so edit a copy.\n`;
+    const comment = `# ${risk.question.replaceAll(/\s/g, " ")}\n#\n# Written by Seatrial. The next result replaces the file, so edit a copy.\n`;
     return {
       file: risk.witness.file,
       chunks: [comment, portableText(witnessOf(risk, base), join(folder.path, WITNESS_FOLDER))],

@@ -69,6 +69,8 @@ export interface CauseFacts {
   readonly operator?: { readonly of: string; readonly replicas: number; readonly placement: PlacementCause };
   /** The Service, if its selector names one pod of a StatefulSet that has several. */
   readonly onePodService?: string;
+  /** The node that has the only address of the API, if the failure took it. */
+  readonly lostApiEndpoint?: string;
   readonly partition?: Partition;
   /** For a partition: set if the pods on the proxies' own side could have answered, with all their calls. */
   readonly canStayLocal?: true;

@@ -413,6 +413,12 @@ export const CAUSE_KINDS = {
     sentence: ({ object }) => `${object} selected no pod`,
     setting: "spec.selector",
   },
+  unreachablePort: {
+    description: "No container declares the Service's named `targetPort` (detail: that name).",
+    sentence: ({ object, detail }) =>
+      `${object} had no endpoints, because no container declares its targetPort "${detail}"`,
+    setting: "targetPort",
+  },
   invalidBackend: {
     description:
       "An Ingress, HTTPRoute or VirtualService has a backend that the proxies cannot use (detail: the route and the fault).",

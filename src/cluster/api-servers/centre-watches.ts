@@ -281,6 +281,7 @@ export class CentreWatches {
     // On a control plane node, kube-controller-manager and kube-scheduler use the API server of that node.
     if (clients === "ownCentre" || nodeAt(model, centre) >= 0)
       return this.#isLocal(server, centre) || !this.#hasServer(centre);
+    if (typeof clients === "number") return server.id === clients;
     // A server that has lost its local etcd member is not ready, so the load balancer removes it.
     return etcdMembers === "all" || server.member >= 0 || assumesEtcd;
   }

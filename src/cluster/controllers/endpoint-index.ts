@@ -48,6 +48,7 @@ export class EndpointIndex {
    * store changes, so a caller that keeps it must copy it.
    */
   ready(service: number): readonly number[] {
+    if (this.#store.service(service).unreachablePort !== undefined) return [];
     const { ready, serving } = this.#endpoints(service);
     return ready.length > 0 || serving.size === 0 ? ready : this.terminating(service);
   }

@@ -21,6 +21,7 @@ import { isSilent, NO_RETRY } from "../traffic/request-path.js";
 import { BgpEntryPoint } from "./bgp-entry-point.js";
 import { CloudLoadBalancer } from "./cloud-load-balancer.js";
 import { DnsEntryPoint } from "./dns-entry-point.js";
+import { EntryFailover } from "./entry-failover.js";
 import type { CentreFraction, EntryPoint, EntryPointContext, NoTarget, RetryPolicy } from "./entry-point.js";
 import { IngressEntryPoint } from "./ingress-entry-point.js";
 import { Machines } from "./machines.js";
@@ -81,6 +82,7 @@ export class EntryPointChain {
   readonly #proxies: ObservedEndpoints;
   readonly #views: DelayedViews;
   readonly #machines: Machines;
+  readonly #failover: EntryFailover | undefined;
   readonly #hosts: readonly EntryPointHost[];
   readonly #killed = new Set<EntryPointHost>();
   /** The hosts in `#killed` whose process shut down gracefully instead of crashing. */
@@ -125,7 +127,9 @@ export class EntryPointChain {
     this.#proxies = proxies;
     this.#views = new DelayedViews(core, "entry-point-view");
     this.#hosts = hostsOf(models);
-    this.#machines = new Machines(core, this.#views, () => this.#onBooted());
+    this.#machines = new Machines(core, this.#views, () => this.#onMoved());
+    if (core.model.network.keepsEntryFailover)
+      this.#failover = new EntryFailover(core, this.#machines, () => this.#onMoved());
     this.#instances = models.map((whole, position) => {
       const clusters = isPerCluster(models, position) ? core.model.clusters : undefined;
       return (clusters ?? [undefined]).map((cluster) => {
@@ -151,6 +155,7 @@ export class EntryPointChain {
         this.#pendingChanges = undefined;
         for (const [instance, { position, change }] of changes) this.#changed(position, instance, change);
       },
+      "entry-failover": (home, generation) => this.#failover?.complete(home, generation),
       "entry-point-dns": (position: number) => {
         const entryPoint = this.#at(position, 0)?.entryPoint;
         if (entryPoint instanceof DnsEntryPoint) entryPoint.advance();
@@ -170,6 +175,7 @@ export class EntryPointChain {
 
   readonly handlers: {
     readonly "entry-point-view": () => void;
+    readonly "entry-failover": (home: number, generation: number) => void;
     /** The event's subject is the entry point's index in the chain. */
     readonly "entry-point-dns": (position: number) => void;
     readonly "entry-point-check": (position: number) => void;
@@ -184,7 +190,7 @@ export class EntryPointChain {
     const key = service * this.#core.model.topology.centres.length + home;
     let entries = this.#entries.get(key);
     if (entries === undefined) {
-      entries = this.#route(0, home, service);
+      entries = this.#route(0, this.#failover?.centreOf(home) ?? home, service);
       this.#entries.set(key, entries);
     }
     return entries;
@@ -192,7 +198,7 @@ export class EntryPointChain {
 
   /** Returns where the requests fail that {@link entriesOf} leaves out. */
   lossesOf(home: number, service: number): EntryLoss[] {
-    return this.#losses(0, home, service, 1);
+    return this.#losses(0, this.#failover?.centreOf(home) ?? home, service, 1);
   }
 
   /** See {@link Machines.answersAt}. */
@@ -270,6 +276,7 @@ export class EntryPointChain {
   networkChanged(): void {
     const withNodes = this.#hasTargetGroups || this.#entryPoints.some((one) => one instanceof NodeBalancer);
     this.#machines.refresh(this.#hosts, withNodes);
+    this.#failover?.machinesChanged();
     this.#refreshBefore(this.#models.length);
   }
 
@@ -298,10 +305,11 @@ export class EntryPointChain {
   }
 
   /**
-   * Called when a machine has gone down or finished booting. The listeners are notified at once, because an
-   * entry point without health checks reports no change itself.
+   * Called when a machine has gone down or finished booting, or when users have failed over. The listeners are notified
+   * at once, because an entry point without health checks reports no change itself.
    */
-  #onBooted(): void {
+  #onMoved(): void {
+    this.#failover?.machinesChanged();
     this.#refreshBefore(this.#models.length);
     for (const listener of this.#listeners) listener();
   }

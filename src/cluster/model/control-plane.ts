@@ -67,8 +67,8 @@ export interface ApiServerModel {
   readonly instances: readonly { readonly name: string; readonly centre: number }[];
   /** The etcd members that each API server uses (--etcd-servers). */
   readonly etcdMembers: "all" | "ownCentre";
-  /** The API servers that the clients in each centre use. */
-  readonly clients: "all" | "ownCentre";
+  /** The API servers that the clients in each centre use. A number is the index of the only one. */
+  readonly clients: "all" | "ownCentre" | number;
   /** The time to handle a request, excluding etcd and the network, in µs. */
   readonly requestUs: Variate;
   /**

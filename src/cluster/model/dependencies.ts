@@ -23,4 +23,10 @@ export interface HiddenDependency {
   readonly isForStart?: true;
   /** Continues "This assumes that", without a full stop. */
   readonly text: string;
+  /** Continues "unless". It is set if a scenario can simulate the dependency. */
+  readonly worse?: string;
+  /** For a call: the Service as `namespace/name`, and the fraction of the requests that make it. */
+  readonly call?: { readonly to: string; readonly fraction?: number };
+  /** Set if it is the address of the API. */
+  readonly isApi?: true;
 }

@@ -28,9 +28,11 @@ export interface NetworkModel {
   readonly entryFailoverUs: Variate;
   /**
    * The entry points of user traffic, such as DNS and load balancers, in the order in which a request passes
-   * them. If set, they replace `entryFailoverUs`.
+   * them. If set, they replace `entryFailoverUs`, unless `keepsEntryFailover` is set.
    */
   readonly entryPoints?: readonly EntryPointModel[];
+  /** Set if the only entry points are ingress controllers, which cannot move users, and `entryFailoverUs` does that. */
+  readonly keepsEntryFailover?: true;
   /** For one of several clusters, which has no `traffic`: its Services with users outside, as `NAMESPACE/NAME`. */
   readonly externalServices?: readonly string[];
   /**
@@ -78,4 +80,8 @@ export interface TrafficModel {
   readonly deadConnectionUs?: Micros;
   /** Set if the clients are pods of the cluster, whose requests pass no entry point. */
   readonly inCluster?: true;
+}
+
+export function usesEntryFailover({ entryPoints, keepsEntryFailover }: NetworkModel): boolean {
+  return entryPoints === undefined || keepsEntryFailover === true;
 }

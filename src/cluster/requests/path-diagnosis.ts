@@ -391,7 +391,9 @@ export class PathDiagnosis {
     const { store, model } = this.#core;
     if (isOnlyElsewhere(model, centre, object))
       return Blame.of({ kind: "serviceMissing", object, effect: "direct" });
-    const { routing, invalidBackend } = store.service(service);
+    const { routing, invalidBackend, unreachablePort } = store.service(service);
+    if (unreachablePort !== undefined)
+      return Blame.of({ kind: "unreachablePort", object, effect: "direct", detail: unreachablePort });
     if (invalidBackend !== undefined)
       return Blame.of({ kind: "invalidBackend", object, effect: "direct", detail: invalidBackend });
     const endpoints = readyEndpoints(this.#published(service, centre));

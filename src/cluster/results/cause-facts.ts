@@ -1,5 +1,6 @@
 /** Adds to the causes of failed requests the facts that do not change during a run. */
 
+import { present } from "../../base/assert.js";
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
 import { isSlowPath } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
@@ -15,7 +16,8 @@ import { storeRulesOf } from "../applications/rules/places.js";
 import { promotesWithoutQuorum, refusedProcedures } from "../applications/rules/procedures.js";
 import type { ClusterModel } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
-import { isForeign } from "../network/rules/locations.js";
+import { usesEntryFailover } from "../model/network.js";
+import { isForeign, nodeAt } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { moverBetweenClusters, partitionFacts } from "./partition-facts.js";
@@ -119,7 +121,17 @@ function factFinder(
     const { initial = 0, full = 0 } = scope.sizes?.get(object) ?? {};
     return initial < full && podsAt([object], ongoing ? untilUs : fromUs).length < full;
   };
+  const { clients, instances } = own.controlPlane.apiServers;
+  const endpoint =
+    typeof clients === "number"
+      ? nodeAt(own, present(instances[clients], "an endpoint is a server").centre)
+      : -1;
+  const lostEndpoint = ({ failure }: CauseRow): string | undefined =>
+    endpoint >= 0 && failure !== undefined && nodesOf(failure)?.has(scope.firstNode + endpoint)
+      ? own.topology.nodes[endpoint]?.name
+      : undefined;
   return (row) => {
+    const lostApiEndpoint = lostEndpoint(row);
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];
     const isReplicated = replicated.has(row.object);
     // A selector that is simply wrong selects no pod from the start.
@@ -133,6 +145,7 @@ function factFinder(
       ...row.facts,
       ...(safeguards.length > 0 && { safeguards }),
       ...(stores.has(row.object) && { holdsData: true }),
+      ...(lostApiEndpoint && { lostApiEndpoint }),
       ...(storeTrait && { storeTrait }),
       ...(own.controlPlane.isManaged && { isControlPlaneManaged: true }),
       ...(autoscaler && { autoscaler: subjectOf(autoscaler) }),
@@ -142,7 +155,7 @@ function factFinder(
       ...(redundant.has(row.object) && hasLostAllHosts(row) && { hasLostAllHosts: true }),
       ...timerFacts(row, model, bySubject.get(row.object)),
       ...(forOnePod.has(service) && (isReplicated || hasLostItsPod) && { onePodService: service }),
-      ...(row.kind === "entryFailover" && model.network.entryPoints && { hasEntryPoints: true }),
+      ...(row.kind === "entryFailover" && !usesEntryFailover(model.network) && { hasEntryPoints: true }),
       ...(isSlowPath(row.kind) &&
         (forPrimary.has(service) || isPlacedStore(row.object)) && { needsPrimary: true }),
       ...(row.facts?.outage && mirrored.has(row.object) && { hasCopies: true }),

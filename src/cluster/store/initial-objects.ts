@@ -146,6 +146,7 @@ class InitialObjects {
       isExternalName: type === "ExternalName" && externalStore === undefined,
       externalStore,
       invalidBackend,
+      unreachablePort: service.unreachablePort,
     });
   }
 
@@ -411,7 +412,7 @@ class InitialObjects {
         const isListed = this.#store.service(service).publishNotReadyAddresses
           ? pod.phase === "Running"
           : pod.ready && pod.deletingUs < 0;
-        if (!isListed) continue;
+        if (!isListed || this.#store.service(service).unreachablePort !== undefined) continue;
         const pods = ready.get(service);
         if (pods === undefined) ready.set(service, [pod.id]);
         else pods.push(pod.id);

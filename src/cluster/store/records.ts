@@ -125,6 +125,8 @@ export interface ServiceRecord {
   readonly externalStore?: string | undefined;
   /** Set on the stand-in for an invalid backend of a route. It says what is wrong with the backend. */
   readonly invalidBackend?: string | undefined;
+  /** See `Service.unreachablePort`. */
+  readonly unreachablePort?: string | undefined;
 }
 
 /**

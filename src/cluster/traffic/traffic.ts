@@ -130,7 +130,6 @@ export class Traffic {
       "mesh-view": () => {
         if (this.outcomes.mesh?.applyEjections()) this.#clientsMoved("balancer");
       },
-      "entry-failover": none,
       "entry-point-dns": none,
       "entry-point-check": none,
       ...this.#entries.handlers,

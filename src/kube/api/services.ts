@@ -49,6 +49,8 @@ export interface Service {
   readonly ports: readonly ServicePort[];
   /** Set on the stand-in for an invalid backend of a route. It says what is wrong with the backend. */
   readonly invalidBackend?: string;
+  /** Set if it has no endpoints, because no container declares the target port of this name. */
+  readonly unreachablePort?: string;
   /** `external/NAME`, if it leads to an entry of `spec.external`. */
   readonly externalStore?: string;
 }

@@ -119,6 +119,7 @@ export function fieldOfRoot(root: Root, workload: string): BlamedField | undefin
     case "cordoned":
     case "noLeader":
     case "noNewNode":
+    case "lostApiEndpoint":
     case "noFailover":
     case "needsRunbook":
     case "operatorLost":

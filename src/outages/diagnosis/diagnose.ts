@@ -154,6 +154,11 @@ function chainOf(
   const { placement, eviction, pending, replicas, autoscaler, maxReplicas, operator, onePodService } = facts;
   if (onePodService !== undefined && POD_LOSSES.includes(kind))
     return [{ kind: "onePodService", service: onePodService }];
+  if (
+    facts.lostApiEndpoint !== undefined &&
+    (POD_LOSSES.includes(kind) || WAITS_FOR_WRITES.includes(kind) || kind === "nodeNotReady")
+  )
+    return [{ kind: "lostApiEndpoint", node: facts.lostApiEndpoint }];
   // If requests failed before the eviction, a longer toleration would not have helped.
   if (facts.evictedUs !== undefined && facts.evictedUs < fromUs) return [{ kind: "evictedWhileCutOff" }];
   if (facts.outage === "noFailover") return [{ kind: "noFailover" }];

@@ -88,6 +88,8 @@ export function rootText(root: Root): string {
       return `its pods share the ReadWriteOnce claim ${nameText(root.claim)}, which attaches to one node at a time`;
     case "onePodService":
       return `the selector of ${subjectText(root.service)} names one pod, so no other pod takes over its requests`;
+    case "lostApiEndpoint":
+      return `the other nodes reach the API only through ${root.node}, so they learn of no change`;
     case "noFailover":
       return "it has replicas of its data, but nothing promotes one when the primary is lost";
     case "blockedMirror":

@@ -66,6 +66,7 @@ export type Root =
       readonly groupToSplit?: string;
     }
   | { readonly kind: "noLeader" }
+  | { readonly kind: "lostApiEndpoint"; readonly node: string }
   | { readonly kind: "noFailover" }
   | { readonly kind: "blockedMirror" }
   | { readonly kind: "notRerouted"; readonly isRouted: boolean }

@@ -186,9 +186,10 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
           (one.metric !== "rto" || (doubt.secondsAnyway ?? 0) <= (one.atMost ?? 0)),
       );
     case "atRisk":
-      return doubt.objective
-        ? objectives.some((one) => isDeepEqual(one, doubt.objective))
-        : recovery !== undefined;
+    case "doubt": {
+      const { objective } = doubt.kind === "doubt" ? doubt.miss : doubt;
+      return objective ? objectives.some((one) => isDeepEqual(one, objective)) : recovery !== undefined;
+    }
     case "simplification":
       if (
         needsRecovery &&
@@ -207,7 +208,7 @@ function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requi
   }
 }
 
-function isAbout(
+export function isAbout(
   { metric, of }: Objective,
   metrics: readonly string[],
   subjects?: readonly string[],

@@ -6,7 +6,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../data-losses.js";
 import { type RecoverySources, recoveryTable } from "../recovery-table.js";
-import { placementDoubts } from "../risks.js";
+import { challengedDoubts } from "../risks.js";
 import { type MeasuredFailure, worstCourse } from "../types.js";
 import { failureFactsByName, failuresIn } from "./coverage.js";
 import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS } from "./doubts.js";
@@ -36,9 +36,8 @@ export function outcomesOf(
     const [ofSteps] = failures;
     const doubts = ranked([
       ...(ofSteps?.rows.flatMap(rowDoubts) ?? []),
-      ...doubtsIn(all, undefined, sources),
+      ...challengedDoubts(doubtsIn(all, undefined, sources), sources.placements, policy, undefined, verdicts),
       ...lossesWithoutFailure(dataLosses(all), sources),
-      ...(sources.placements ? placementDoubts(sources.placements, policy, undefined, verdicts) : []),
     ]);
     const harms = harmsIn(all.map(withoutStepRows), undefined, sources);
     return withVerdicts(
@@ -56,17 +55,15 @@ export function outcomesOf(
       course: measured.course,
       capacityCourse: measured.capacity.course,
       // The row of a failure that missed its turn says so itself.
-      doubts: ranked([
-        ...doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
-        ...(sources.placements
-          ? placementDoubts(
-              sources.placements,
-              policy,
-              separateFailures.length > 1 ? measured.failure : undefined,
-              verdicts,
-            )
-          : []),
-      ]),
+      doubts: ranked(
+        challengedDoubts(
+          doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
+          sources.placements,
+          policy,
+          separateFailures.length > 1 ? measured.failure : undefined,
+          verdicts,
+        ),
+      ),
       harms: harmsIn(runs, measured, sources),
     };
   });

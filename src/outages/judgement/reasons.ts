@@ -5,6 +5,7 @@ import type { ConditionName } from "../../base/metrics/conditions.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { RiskPlacement } from "../risks.js";
 import type { Reliance } from "../simplifications/table.js";
+import type { ReportedDoubt } from "../tried-doubts.js";
 import type { Harm } from "./harms.js";
 
 /**
@@ -66,6 +67,7 @@ const TABLE = {
   unpriced: { result: "warn", ofPlan: true },
   differsFromDrill: { result: "warn", always: true },
   atRisk: { result: "warn" },
+  doubt: { result: "warn" },
   simplification: { result: "warn" },
   missedRuns: { result: "warn", always: true },
   untriedPlacement: { result: "warn" },
@@ -107,6 +109,7 @@ interface Details {
   openRequirement: Details["requirement"];
   lateHarm: Details["requirement"];
   earlyRepair: Details["requirement"];
+  doubt: Omit<ReportedDoubt, "policy" | "candidate">;
   simplification: Reliance;
   /** Without `objective`, `spec.requirements` is at risk. */
   atRisk: { readonly placement: RiskPlacement; readonly objective?: Objective };

@@ -76,6 +76,7 @@ export function judgeObjective(results: ScenarioResults, verdicts: readonly Meas
         doubts: doubts.filter(
           ({ kind, of }) =>
             kind === "simplification" ||
+            kind === "doubt" ||
             kind === "atRisk" ||
             (!hasValue && NO_TEST.includes(kind)) ||
             (kind === "wasDown" && hasRtoOf(of, own, results)),

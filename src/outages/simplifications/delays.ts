@@ -72,6 +72,12 @@ export const lossyCommits: Simplification = {
 /** A request can need several round trips and commits. */
 const WAITS_PER_REQUEST = 10;
 
+export const CONNECTS_IN_TIME = "the ingress controller connects to pods however slow the network is";
+
+export function respondsInTime(workload: string): string {
+  return `${nameText(workload)} responds within the timeout of its VirtualService`;
+}
+
 export const proxyTimeout: Simplification = {
   limit:
     "The timeouts of a VirtualService or an ingress controller end only the requests to pods that do not respond at all.",
@@ -81,18 +87,16 @@ export const proxyTimeout: Simplification = {
   find: (run, facts) => [
     ...slowLinks(run, facts)
       .filter(({ oneWayUs }) => 2 * oneWayUs >= (facts.ingressConnectUs ?? Infinity))
-      .map(() => ({
-        of: "cluster",
-        text: "the ingress controller connects to pods however slow the network is",
-      })),
+      .map(() => ({ of: "cluster", text: CONNECTS_IN_TIME })),
     ...(facts.meshTimeouts ?? []).flatMap(({ of, timeoutUs }) => {
       const waitsUs = [
         ...slowLinks(run, facts).map(({ oneWayUs }) => 2 * oneWayUs),
         ...(run.facts?.slowedCommits ?? []).map(({ meanUs }) => meanUs),
         ...facts.stores.map((store) => (metricOf(run, "writeLatency", store.of) ?? 0) * MILLISECOND),
       ];
-      const text = `${nameText(of)} responds within the timeout of its VirtualService`;
-      return waitsUs.some((us) => WAITS_PER_REQUEST * us >= timeoutUs) ? { of, text } : [];
+      return waitsUs.some((us) => WAITS_PER_REQUEST * us >= timeoutUs)
+        ? { of, text: respondsInTime(of) }
+        : [];
     }),
   ],
 };

@@ -87,7 +87,7 @@ interface Delay {
 }
 
 /** Without a `writeSize`: about the least that PostgreSQL logs for one row and its commit. */
-const WRITE_BYTES_MIN = 100;
+export const WRITE_BYTES_MIN = 100;
 const ETCD_IMAGE = /etcd(:|@|$)/;
 const AUTOSCALER_IMAGE = /cluster-autoscaler|karpenter/;
 

@@ -10,6 +10,7 @@ import type { ApplicationModel } from "../../cluster/applications/rules/model.js
 import { storeRulesOf } from "../../cluster/applications/rules/places.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import type { Model, ScenarioModel } from "../../cluster/model/model.js";
+import { usesEntryFailover } from "../../cluster/model/network.js";
 import { gracePeriodsOf } from "../../cluster/results/grace-periods.js";
 import { mean } from "../../engine/variates.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
@@ -234,10 +235,10 @@ function storeFailover(sources: InputSources): Input[] {
 }
 
 function entryDetection(sources: InputSources): Input[] {
-  const { entryPoints, entryFailoverUs } = sources.model.network;
+  const { entryPoints = [], entryFailoverUs } = sources.model.network;
   const movedUsers = (outage: Outage): boolean =>
     hasStage(outage, "clients", "name") || hasCause(outage, "entryFailover");
-  if (entryPoints === undefined) {
+  if (usesEntryFailover(sources.model.network)) {
     const input = time(
       "entryDetection",
       "network.entryFailover",

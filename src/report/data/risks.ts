@@ -1,5 +1,7 @@
 /** The risks of placements on a page, each with its fix and the command that repeats it. */
 
+import type { WitnessFile } from "../../outages/risks.js";
+import { doubtClause } from "../doubt-text.js";
 import { riskGroups, witnessCommand } from "../risk-text.js";
 import type { Answer } from "../summary/types.js";
 import type { Note } from "./report.js";
@@ -9,14 +11,20 @@ interface Challenged extends Partial<Pick<Answer, "rankings">> {
 }
 
 export function riskNotes({ placements, rankings = [] }: Challenged, hasTryFixes = false): Note[] {
-  return riskGroups(placements?.risks ?? [], rankings.length > 0, hasTryFixes).flatMap(
+  const risks = riskGroups(placements?.risks ?? [], rankings.length > 0, hasTryFixes).flatMap(
     ({ risks, sentence, fix }): Note[] => [
       { text: sentence, health: "degraded" },
       { text: [fix, ...new Set(risks.flatMap((one) => one.fix?.caveats ?? []))].join(" ") },
-      {
-        text: "See it fail, in the folder of this report:",
-        command: witnessCommand(risks[0].witness),
-      },
+      replayNote(risks[0].witness),
     ],
   );
+  const doubts = (placements?.doubts ?? []).flatMap((one): Note[] => [
+    { text: `${doubtClause(one)}.`, health: "degraded" },
+    replayNote(one.witness),
+  ]);
+  return [...risks, ...doubts];
+}
+
+function replayNote(witness: WitnessFile): Note {
+  return { text: "See it fail, in the folder of this report:", command: witnessCommand(witness) };
 }

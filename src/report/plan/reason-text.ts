@@ -69,7 +69,10 @@ function poolsSentence(
     }
     default: {
       // This also states the doubts that the trials have about such an outage.
-      const outage = kind === "simplification" ? undefined : outagesAsToday.find((one) => one.of === of);
+      const outage =
+        kind === "simplification" || kind === "doubt"
+          ? undefined
+          : outagesAsToday.find((one) => one.of === of);
       if (outage === undefined) return undefined;
       const same = outagesAsToday.filter(({ lost }) => lost === outage.lost);
       const when = outage.lost === undefined ? "" : ` when ${lossText(outage.lost, terms)} fails`;

@@ -44,11 +44,12 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
       return results?.runs.some((run) => wasStarting(run, reason.of))
         ? "Inject the failure later, after a longer warmUp."
         : `Make ${name} work without any failure first.`;
+    case "doubt":
     case "simplification": {
       const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
       return remedy?.field === reason.field
         ? `In spec.${remedy.field}, ${remedy.text}.`
-        : `If that holds for your system, add an entry with accepts: ${reason.name} to spec.assumptions.`;
+        : `If that ${reason.kind === "doubt" ? "is not true of" : "holds for"} your system, add an entry with accepts: ${reason.name} to spec.assumptions.`;
     }
     case "untriedPlacement":
       return `Require the spread of ${name}, with topologySpreadConstraints and DoNotSchedule.`;

@@ -3,6 +3,7 @@
  * failure, the same Service or store, and its worst run.
  */
 
+import { present } from "../../base/assert.js";
 import { outageStartUs } from "../../base/metrics/replication.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { secondsText } from "../../base/units/duration-text.js";
@@ -66,6 +67,12 @@ function explainTopic(sources: FactSources, judgement: Judgement, { reason, obje
     const risk = risksIn(sources).find((one) => one.of === reason.of);
     return risk ? riskSteps(risk, sources) : NONE;
   }
+  if (reason.kind === "doubt")
+    return {
+      cause: [],
+      decides: present(decidingStep(reason), "a doubt has a field"),
+      witness: reason.witness,
+    };
   const isAboutObjective = objective !== undefined && "metric" in reason;
   const deciding = isAboutObjective ? objectiveReason(reason, objective, judgement) : reason;
   const subject = subjectOf(deciding);

@@ -121,6 +121,7 @@ function resultOf(
   const isMet =
     judgement.result === "met" ||
     (judgement.result === "warn" && judgement.reasons.every(({ kind }) => kind === "simplification"));
+  const firstKind = judgement.reasons[0]?.kind;
   const hasSpare = isMet && definition?.onlyAfterFailure && unit === "s" && atMost > 0;
   return [
     {
@@ -134,7 +135,7 @@ function resultOf(
       ...(isOpen && { isUndecided: true }),
       ...(worst.untested && { untested: "all" }),
       ...(untested && !isFailed && worst.missedRuns === 0 && hasResult && { untested: "some" }),
-      ...(judgement.reasons[0]?.kind === "simplification" && { isSimplified: true }),
+      ...((firstKind === "simplification" || firstKind === "doubt") && { isSimplified: true }),
       ...(!isFailed && judgement.reasons.some(({ kind }) => kind === "atRisk") && { atRisk: true }),
       title,
       ...objectiveCells(words),

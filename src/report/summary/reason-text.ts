@@ -8,6 +8,7 @@ import { capitalised, nameText, subjectText } from "../../base/words.js";
 import { harmText } from "../../outages/judgement/harm-text.js";
 import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
 import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../outages/judgement/reasons.js";
+import { doubtClause } from "../doubt-text.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";
@@ -47,9 +48,15 @@ export function isOfAny({ candidate }: Reason, candidates: readonly string[]): b
 
 const STORE_SETTINGS_MAX = 3;
 
-/** Returns the first reason of each simplification. The settings of stores are unrelated, so several are named. */
+/**
+ * Returns the first reason of each simplification, unless a doubt that decides says more about it. The settings of stores
+ * are unrelated, so several are named.
+ */
 export function simplificationsAmong(reasons: readonly Reason[]): Reason[] {
-  const all = reasons.filter((one) => one.kind === "simplification");
+  const deciding = reasons.flatMap((one) => (one.kind === "doubt" ? one.name : []));
+  const all = reasons
+    .filter((one) => one.kind === "simplification")
+    .filter(({ name }) => !deciding.some((one) => one === name));
   return [...groupedBy(all, ({ name }) => name)].flatMap(([name, same]) =>
     [...groupedBy(same, ({ text }) => text).values()]
       .flatMap((alike) => alike.slice(0, 1))
@@ -114,6 +121,8 @@ function clauseOf(reason: Reason): string {
       return `The run ended before ${name} had recovered${when}`;
     case "simplification":
       return `The result${when} assumes that ${reason.text} (${reason.field})`;
+    case "doubt":
+      return doubtClause(reason);
     case "atRisk":
       return capitalised(riskClause(reason.placement));
     case "untriedPlacement":

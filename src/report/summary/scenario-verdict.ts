@@ -15,6 +15,7 @@ import {
   type RecoveryResult,
   type RecoveryTable,
 } from "../../outages/types.js";
+import { consequenceClause } from "../doubt-text.js";
 import { failureCount } from "../failure-groups.js";
 import { uncoveredSentence } from "../uncovered-text.js";
 import type { ComparisonAnswer } from "./comparison.js";
@@ -68,6 +69,8 @@ export function scenarioVerdict(
   );
   const explain = (one: Reason): Statement[] => {
     if (one.kind === "noSuchFailure") return untested;
+    if (one.kind === "doubt" && one === judgement.reasons[0] && only)
+      return [{ text: `Then ${consequenceClause(one)}.` }];
     const own =
       "metric" in one &&
       stated.find(
@@ -119,7 +122,8 @@ export function scenarioVerdict(
   );
   const noun = only.recovery?.failures.some(({ isUncovered }) => isUncovered) ? "covered failure" : "failure";
   // If nothing was tested, the objectives have no result that could come first.
-  if (only.facts[0]?.kind === "alreadyDown") return ordered(...outcome.slice(0, 2), ...why);
+  if (only.facts[0]?.kind === "alreadyDown" && !failsOnRequests(reason))
+    return ordered(...outcome.slice(0, 2), ...why);
   if (status === "fail") {
     const missed = stated.filter(({ objective }) => objective.status !== "pass" && !objective.untested);
     const first: Statement[] = failsRequirement(reason) ? [...why, ...missed] : missed;
@@ -234,6 +238,7 @@ function metSentence(
     const count = failureCount(failures);
     return count < 2 ? `${met}.` : `${met} under ${count === 2 ? "both" : `all ${count}`} ${noun}s.`;
   }
+  if (reason.kind === "doubt") return `${met}, unless ${reason.worse}.`;
   if (REASONS[reason.kind].result === "untested") {
     const passed = objectives.filter(({ status }) => status === "pass").length;
     const part = passed > 0 && passed < objectives.length;
@@ -309,12 +314,14 @@ function factStatements({ facts, underFailures }: PolicyFacts): Statement[] {
     });
 }
 
+function failsOnRequests(reason: Reason | undefined): boolean {
+  return reason?.kind === "objective" && ["availability", "requestsLost"].includes(reason.metric);
+}
+
 /** A bound on the requests can be missed only because the scenario has no warm-up, which is no fault of the design. */
 function coldStartStatements({ facts, causes }: PolicyFacts, reason: Reason | undefined): Statement[] {
-  const countsRequests =
-    reason?.kind === "objective" && ["availability", "requestsLost"].includes(reason.metric);
   const fact = facts.find(({ isColdStart }) => isColdStart);
-  return countsRequests && fact && mainCauses(causes)[0]?.kind === "starting"
+  return failsOnRequests(reason) && fact && mainCauses(causes)[0]?.kind === "starting"
     ? fact.sentences.map((text) => ({ text, fact }))
     : [];
 }

@@ -1,4 +1,4 @@
-/** What a met objective takes for granted: that the survivors carry the load, and that some pods may wait for a repair. */
+/** What a met objective takes for granted: that the survivors carry the load, that some pods may wait, and the settled doubts. */
 
 import type { Assumption } from "../../base/assumption.js";
 import { SECOND } from "../../base/units/time.js";
@@ -8,6 +8,8 @@ import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { outcomesIn, requirementsIn } from "../../outages/judgement/results.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { busyLimit, busyText, servingFractions } from "../../outages/simplifications/busy-limit.js";
+import { DOUBTS } from "../../outages/simplifications/readings.js";
+import { SIMPLIFICATIONS } from "../../outages/simplifications/table.js";
 import type { FactSources } from "./facts/fact.js";
 
 /** `covered` has the results of each policy under each covered failure. */
@@ -43,6 +45,13 @@ export function stateAssumptions(
     ...(waiting.size > 0
       ? [assumption(`some pods of ${listText([...waiting], 2)} may wait for the repair`, "requirements")]
       : []),
+    ...[...new Set(input.placements?.settled?.flatMap(({ name, isPartial }) => (isPartial ? [] : name)))].map(
+      (name) => ({
+        text: `${DOUBTS[name]?.assumed}, which does not decide the result`,
+        file,
+        field: SIMPLIFICATIONS[name].remedy?.field ?? `assumptions[].accepts: ${name}`,
+      }),
+    ),
   ];
 }
 

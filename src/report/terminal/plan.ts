@@ -14,7 +14,7 @@ import type { PlanOpening } from "../plan/opening.js";
 import { gapText } from "../plan/words.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import { riskGroups } from "../risk-text.js";
-import { riskLines } from "./risks.js";
+import { doubtLines, riskLines } from "./risks.js";
 import { fittedLines, growing, type Paragraph, SCREEN_LINES, type Section, whole } from "./screen.js";
 import { joinedSections, type Line } from "./styles.js";
 import { verdictLines } from "./summary.js";
@@ -84,7 +84,7 @@ function paragraphsOf(answer: PlanAnswer, plan: CapacityPlan, program: string | 
 
 /** The verdict and what qualifies it, for a plan of nodes or of layouts. */
 export function openingSections(
-  { verdict, remarks, notes }: PlanOpening,
+  { verdict, judgement, remarks, notes }: PlanOpening,
   plan: Pick<CapacityPlan, "placements" | "folder">,
   program: string | undefined,
 ): Section[] {
@@ -92,6 +92,7 @@ export function openingSections(
     whole(0, verdictLines(verdict, WIDTH)),
     noteSection(RANKS.remarks, remarks, program),
     noteSection(RANKS.notes, notes, program),
+    whole(0, doubtLines(judgement, { folder: plan.folder, program, width: WIDTH, showAll: false })),
     riskSection(plan, program),
   ];
 }

@@ -2,7 +2,8 @@
 
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
-import type { ReportedRisk } from "../../outages/risks.js";
+import type { Judgement } from "../../outages/judgement/judge.js";
+import type { ReportedRisk, WitnessFile } from "../../outages/risks.js";
 import { riskClause, riskGroups, witnessCommand } from "../risk-text.js";
 import type { Line } from "./styles.js";
 import { commandLines, wrapped } from "./wrap.js";
@@ -20,11 +21,8 @@ interface RiskLayout {
 }
 
 /** `stated` is the verdict, which can describe a risk already. */
-export function riskLines(
-  risks: readonly ReportedRisk[],
-  stated: string,
-  { folder, program, width, showAll, namesPolicy, hasTryFixes }: RiskLayout,
-): Line[] {
+export function riskLines(risks: readonly ReportedRisk[], stated: string, layout: RiskLayout): Line[] {
+  const { width, showAll, namesPolicy, hasTryFixes } = layout;
   const groups = riskGroups(risks, namesPolicy, hasTryFixes);
   const shown = showAll ? groups : groups.slice(0, GROUPS_MAX);
   const hidden = groups.slice(shown.length).flatMap((group) => group.risks).length;
@@ -35,12 +33,19 @@ export function riskLines(
       ...(stated.includes(riskClause(own[0]).slice(1)) && groups.length === 1 ? [] : prose(sentence)),
       ...prose(fix),
       ...(showAll ? [...new Set(own.flatMap((one) => one.fix?.caveats ?? []))].flatMap(prose) : []),
-      ...own.slice(0, showAll ? undefined : 1).flatMap(({ witness }) => {
-        const command = withProgram(witnessCommand(witness, folder), program);
-        const line = `See it fail: ${command}`;
-        return line.length <= width ? [line] : ["See it fail:", ...commandLines(command, width)];
-      }),
+      ...own.slice(0, showAll ? undefined : 1).flatMap(({ witness }) => replayLines(witness, layout)),
     ]),
     ...(hidden > 0 ? [`--details has ${counted(hidden, "more risk")}.`] : []),
   ];
+}
+
+/** Shows the witness of the doubt that decides a label, if one does. */
+export function doubtLines({ reasons: [first] }: Judgement, layout: RiskLayout): Line[] {
+  return first?.kind === "doubt" ? replayLines(first.witness, layout) : [];
+}
+
+function replayLines(witness: WitnessFile, { folder, program, width }: RiskLayout): Line[] {
+  const command = withProgram(witnessCommand(witness, folder), program);
+  const line = `See it fail: ${command}`;
+  return line.length <= width ? [line] : ["See it fail:", ...commandLines(command, width)];
 }

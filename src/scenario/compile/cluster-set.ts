@@ -16,6 +16,7 @@ import { storeRisks } from "../applications/store-risks.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
 import { checkScenario } from "../checks.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
+import { withIngressController } from "../evidence/ingress.js";
 import { compileExternal } from "../external/compile.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { placeBelow } from "../shape.js";
@@ -97,18 +98,23 @@ export function compileClusterSet(
 }
 
 function compileShared(
-  spec: ScenarioSpec,
+  stated: ScenarioSpec,
   compiled: readonly CompiledCluster[],
   context: ObjectContext,
 ): Model {
   const { place, problems } = context;
-  const written = {
+  const merged = {
     ...present(compiled[0], "a set has a cluster").written,
     objects: mergedObjects(compiled.map((one) => one.written.objects)),
     nodes: compiled.flatMap((one) => one.written.nodes),
     rawManifests: compiled.flatMap((one) => one.written.rawManifests),
     complete: compiled.every((one) => one.written.complete),
   };
+  // A cluster without the ingress controller may have one that its manifests do not show.
+  const given = { spec: stated, written: merged };
+  const { spec, written } = compiled.every((one) => one.written.areUnroutedDirect)
+    ? withIngressController(given, context)
+    : given;
   warnOfDifferences(spec, compiled, place, problems);
   const services = compileServices(spec, written, context);
   const { found, resolved, loaded } = services;

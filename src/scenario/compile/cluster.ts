@@ -12,7 +12,7 @@ import { declaredMetricsOf } from "../declared-metrics.js";
 import { CONTROLLER_MANAGER_DEFAULTS, SCENARIO_DEFAULTS } from "../defaults.js";
 import { controlPlaneOf } from "../detected-control-plane.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
-import { withKubeadmTimers } from "../evidence/kubeadm.js";
+import { withKubeadmEndpoint, withKubeadmTimers } from "../evidence/kubeadm.js";
 import { compileExternal } from "../external/compile.js";
 import { latencyBoundsOf, needsMeasurement } from "../objectives.js";
 import { durationUs } from "../scalars.js";
@@ -55,6 +55,7 @@ import {
   compilePaths,
   compileRequests,
   compileServices,
+  withRequestFacts,
   withWorkloadTimings,
 } from "./services.js";
 import { checkReads, withStandbyGaps } from "./stores.js";
@@ -90,7 +91,7 @@ export interface CompiledCluster {
 }
 
 export function compileCluster(
-  spec: ScenarioSpec,
+  stated: ScenarioSpec,
   { parsed: { scenario, document }, clusterScheduler, overrides, policyOf }: ModelInput,
   baseContext: ObjectContext,
   entry?: Entry,
@@ -99,22 +100,20 @@ export function compileCluster(
   const isOneOfSeveral = entry !== undefined && entry.names.length > 1;
   const context = {
     ...baseContext,
-    isPoolNode: poolNodeTest(spec.topology ?? {}),
+    isPoolNode: poolNodeTest(stated.topology ?? {}),
     ...(overrides.objects && { manifestObjects: overrides.objects }),
     ...(overrides.configuration && { configuration: overrides.configuration }),
     editManifests: overrides.editManifests,
-    nativeSidecars: spec.workload?.nativeSidecars,
-    defaultTolerationSeconds: defaultTolerations(spec.controlPlane?.apiServer ?? {}),
-    admissionPlugins: spec.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
-    scaleToZero: spec.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
+    nativeSidecars: stated.workload?.nativeSidecars,
+    defaultTolerationSeconds: defaultTolerations(stated.controlPlane?.apiServer ?? {}),
+    admissionPlugins: stated.controlPlane?.apiServer?.enableAdmissionPlugins ?? [],
+    scaleToZero: stated.controlPlane?.featureGates?.HPAScaleToZero ?? CONTROLLER_MANAGER_DEFAULTS.scaleToZero,
   };
   const { place, problems } = context;
-  const { workload = {} } = spec;
-  const givenHorizonUs = overrides.horizonUs ?? durationUs(spec.horizon);
-  const written = withFargate(
-    spec,
-    compileObjects(workload.manifests ?? [], workload.objects ?? [], context),
-  );
+  const { workload = {} } = stated;
+  const givenHorizonUs = overrides.horizonUs ?? durationUs(stated.horizon);
+  const read = withFargate(stated, compileObjects(workload.manifests ?? [], workload.objects ?? [], context));
+  const { spec, written } = withRequestFacts({ spec: stated, written: read }, context);
   const resized: Resized = entry?.resize(written) ?? { objects: written.objects, fullSizes: [] };
   const services = compileServices(spec, { ...written, objects: resized.objects }, context);
   const { found, resolved, loaded } = services;
@@ -171,7 +170,11 @@ export function compileCluster(
   const autoscaling = compileAutoscaling(spec, load, { ...loaded, objects: overridden }, nodeGroups, context);
   const { standby = [] } = network;
   const controlPlane = compileControlPlane(
-    withKubeadmTimers(controlPlaneOf(spec, nodes, place, problems), loaded, context),
+    withKubeadmTimers(
+      withKubeadmEndpoint(controlPlaneOf(spec, nodes, place, problems), loaded, context),
+      loaded,
+      context,
+    ),
     topology,
     clusterScheduler,
     place,

@@ -22,6 +22,7 @@ import { checkBusy } from "../busy/contradictions.js";
 import { declaredMetricsOf } from "../declared-metrics.js";
 import { SCENARIO_DEFAULTS } from "../defaults.js";
 import { Facts } from "../evidence/facts.js";
+import { isKubeadmConfig } from "../evidence/kubeadm.js";
 import { isEntryPointObject } from "../evidence/timers.js";
 import type { Objective } from "../objectives.js";
 import { parseScenario, type ScenarioFile } from "../scenario.js";
@@ -230,7 +231,8 @@ function compileOnce(
     settingLines,
     calibration,
     facts,
-    describes: (object, kind) => isEntryPointObject(object, kind, spec.network?.entryPoints ?? []),
+    describes: (object, kind) =>
+      isKubeadmConfig(object, kind) || isEntryPointObject(object, kind, spec.network?.entryPoints ?? []),
   };
   const input = { parsed, clusterScheduler, overrides, policyOf };
   const sized = withMachineTypes(spec, context);

@@ -33,7 +33,7 @@ import { type SchedulerConfiguration, schedulerSettings } from "../scheduler-con
 import type { ControlPlaneInput } from "../schema/control-plane.js";
 import { ETCD_QUOTA_DEFAULT } from "../schema/etcd-database.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
-import { addProblem, type Place, placeBelow } from "../shape.js";
+import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
 import { centreId, type Instance, placeControlPlane } from "./control-plane-placement.js";
 import { compileDatabase, SIZE_FIELDS, sizeOf } from "./etcd-database.js";
 
@@ -67,6 +67,7 @@ export function compileControlPlane(
     apiServers: compileApiServers(
       { ...(isStacked ? { etcdMembers: "ownCentre" } : {}), ...input.apiServer },
       servers,
+      clientsOf(input, servers, place, problems),
     ),
     controllerManager: compileControllerManager(
       input.controllerManager ?? {},
@@ -117,14 +118,29 @@ function databaseOf(
   return { database: { ...database, quotaBytes } };
 }
 
+function clientsOf(
+  { apiServer: { clients = API_SERVER_DEFAULTS.clients } = {}, nodes = [] }: ControlPlaneInput,
+  servers: readonly Instance[],
+  spec: Place,
+  problems: Problems,
+): ApiServerModel["clients"] {
+  if (typeof clients === "string") return clients;
+  if (!nodes.includes(clients.node)) {
+    const unknown = { what: "a node of controlPlane.nodes", value: clients.node, known: nodes };
+    addUnknown(spec, ["controlPlane", "apiServer", "clients", "node"], unknown, problems);
+  }
+  return servers.findIndex(({ name }) => name === `kube-apiserver-${clients.node}`);
+}
+
 function compileApiServers(
   input: NonNullable<ControlPlaneInput["apiServer"]>,
   instances: readonly Instance[],
+  clients: ApiServerModel["clients"],
 ): ApiServerModel {
   return {
     instances,
     etcdMembers: input.etcdMembers ?? API_SERVER_DEFAULTS.etcdMembers,
-    clients: input.clients ?? API_SERVER_DEFAULTS.clients,
+    clients,
     requestUs: variateUs(input.request ?? API_SERVER_DEFAULTS.request),
     maxRequestsInflight: input.maxRequestsInflight ?? API_SERVER_DEFAULTS.maxRequestsInflight,
     maxMutatingRequestsInflight:

@@ -219,7 +219,7 @@ function compileEntryPoint(
         isTopologyAware: one.topologyAware ?? false,
       };
       const passive = one.ejection === undefined ? {} : { passive: passiveHealthOf(one.ejection) };
-      const bypassedBy = directServices(objects.objects, kinds.has("cloudLoadBalancer"));
+      const bypassedBy = directServices(objects, kinds.has("cloudLoadBalancer"));
       const bypass = bypassedBy.length === 0 ? {} : { bypassedBy };
       return [{ ...base, kind, ...service, ...settings, ...passive, ...bypass }];
     }

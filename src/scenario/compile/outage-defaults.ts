@@ -1,4 +1,5 @@
 /** Lists the defaults that can decide how long an outage lasts or how much data it loses, and that the scenario leaves as they are. */
+
 import type { OutageDefault } from "../../base/assumption.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { termFor } from "../../base/topology-terms.js";
@@ -7,6 +8,7 @@ import { SECOND } from "../../base/units/time.js";
 import { listText } from "../../base/words.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
+import { usesEntryFailover } from "../../cluster/model/network.js";
 import { TAINT_UNREACHABLE } from "../../kube/api/well-known.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { hasRoute } from "../../topology/routing.js";
@@ -47,11 +49,12 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
       hasDefaultLag && serves === rule ? name : [],
     );
   const all: (Omit<OutageDefault, "file"> | false)[] = [
-    (network?.entryFailover ?? model.network.entryPoints) === undefined && {
-      decides: "entryFailover",
-      text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
-      field: "network.entryFailover",
-    },
+    network?.entryFailover === undefined &&
+      usesEntryFailover(model.network) && {
+        decides: "entryFailover",
+        text: `users move to another ${centre} after ${durationText(durationUs(NETWORK_DEFAULTS.entryFailover))}`,
+        field: "network.entryFailover",
+      },
     dns?.ttlUs === durationUs(ENTRY_POINT_DEFAULTS.ttl) &&
       network?.entryPoints?.find(({ name }) => name === dns.name)?.ttl === undefined && {
         decides: "dnsTtl",
@@ -64,7 +67,7 @@ export function outageDefaults({ file, scenario: { spec } }: ScenarioFile, model
         text: `the clients of Services that are not exposed run in every ${centre}, so some are isolated with it`,
         field: "workload.traffic",
       },
-    model.network.entryPoints === undefined &&
+    usesEntryFailover(model.network) &&
       canMoveUsers && {
         decides: "isolatedEntry",
         text: `users stay in an isolated ${centre}`,

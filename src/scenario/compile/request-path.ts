@@ -27,7 +27,7 @@ export function compileRequestPath(
   topology: Topology,
   loaded: WrittenObjects,
   context: ObjectContext,
-): Pick<NetworkModel, "entryPoints" | "container" | "podAddresses" | "standby"> {
+): Pick<NetworkModel, "entryPoints" | "keepsEntryFailover" | "container" | "podAddresses" | "standby"> {
   const { place, problems } = context;
   const { network = {} } = spec;
   const at = placeBelow(place, "network");
@@ -48,7 +48,9 @@ export function compileRequestPath(
       placeBelow(at, "entryPoints"),
       problems,
     ).map((one) => withLease(one, loaded));
-  if (entryPoints !== undefined && network.entryFailover !== undefined) {
+  const hasBoth = entryPoints !== undefined && network.entryFailover !== undefined;
+  const keepsEntryFailover = hasBoth && entryPoints.every(({ kind }) => kind === "ingress");
+  if (hasBoth && !keepsEntryFailover) {
     const message = "this has no effect, because network.entryPoints is set";
     const warning = { message, value: network.entryFailover, severity: "warning" } as const;
     addProblem(at, ["entryFailover"], warning, problems);
@@ -65,6 +67,7 @@ export function compileRequestPath(
     ...(standby === undefined ? {} : { standby }),
     ...(container === undefined ? {} : { container }),
     ...(entryPoints === undefined ? {} : { entryPoints }),
+    ...(keepsEntryFailover && { keepsEntryFailover }),
     ...(subnets === undefined ? {} : { podAddresses: subnets }),
     ...(plan === undefined || !hasPods
       ? {}

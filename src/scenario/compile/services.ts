@@ -10,6 +10,8 @@ import { findApplications } from "../applications/find.js";
 import { resolveServices } from "../applications/services.js";
 import { noteUnusedCalls, warnOfUnreachedCosts } from "../call-graph.js";
 import { compileDiscovery } from "../discovery.js";
+import type { Completed } from "../evidence/facts.js";
+import { withIngressController } from "../evidence/ingress.js";
 import { withExternalServices } from "../external/compile.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { withDeclaredStorage } from "../storage/compile.js";
@@ -26,7 +28,7 @@ import { compileRequestPath } from "./request-path.js";
 import { noteRequestPathLimits } from "./request-path-limits.js";
 import { withWellKnownZones } from "./storage-zones.js";
 import { compileTimings } from "./timings.js";
-import { warnOfUnreachablePorts } from "./unreachable-ports.js";
+import { warnOfUnreachablePorts, withUnreachablePorts } from "./unreachable-ports.js";
 import { compileTraffic } from "./workload.js";
 
 type Services = ReturnType<typeof compileServices>;
@@ -37,6 +39,11 @@ interface Scope extends Services {
   readonly topology: Topology;
   /** The runs of the CronJobs. */
   readonly jobs: readonly Job[];
+}
+
+/** Adds what the manifests show about the path of a request. */
+export function withRequestFacts(given: Completed, context: ObjectContext): Completed {
+  return withUnreachablePorts(withIngressController(given, context), context);
 }
 
 /** Finds the applications and the users, and completes the Services and volumes for them. */

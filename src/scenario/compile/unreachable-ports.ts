@@ -1,14 +1,59 @@
-/** Warns about Services whose `targetPort` leads to no container. The simulation has no ports, so they seem healthy. */
+/**
+ * Services whose `targetPort` leads to no container. One that has no other port gets no endpoints. The simulation does not
+ * know which port a request uses, so any other gets a warning.
+ */
+
 import { withNamespace } from "../../base/metrics/subject.js";
+import { nameText } from "../../base/words.js";
 import type { TrafficModel } from "../../cluster/model/network.js";
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { Service } from "../../kube/api/services.js";
 import type { Problems } from "../../kube/read/problems.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { PodIndex } from "../../kube/rules/pod-index.js";
+import { serviceClients } from "../../kube/rules/service-clients.js";
 import { missedPorts } from "../../kube/rules/unreachable-ports.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
+import { assumeFact, type Completed } from "../evidence/facts.js";
+import { nameOf } from "../evidence/service-graph.js";
 import type { WorkloadInput } from "../schema/workload.js";
 import { addProblem, type Place } from "../shape.js";
 import type { ServiceUsers } from "../traffic.js";
-import type { ScenarioObjects } from "./objects.js";
+import type { ObjectContext, ScenarioObjects } from "./objects.js";
+
+export function withUnreachablePorts(given: Completed, context: ObjectContext): Completed {
+  const { spec, written } = given;
+  const { facts } = context;
+  const hasRequests = (spec.workload?.traffic ?? spec.workload?.defaultTraffic) !== undefined;
+  const dead = hasRequests && facts ? servicesWithoutEndpoints(written.objects) : new Map<Service, string>();
+  if (dead.size === 0 || !facts?.use("wrongPort")) return given;
+  for (const [service, port] of dead) {
+    const text = `no sidecar gives ${nameText(subjectOf(service))} its targetPort "${port}"`;
+    assumeFact(context, text, "assumptions[].accepts: wrongPort");
+  }
+  const objects = written.objects.map((one) => {
+    const unreachablePort = one.kind === "Service" ? dead.get(one) : undefined;
+    return unreachablePort === undefined ? one : { ...one, unreachablePort };
+  });
+  return { spec, written: { ...written, objects } };
+}
+
+/** Returns the name of the target port of each Service that certainly has no endpoints. */
+export function servicesWithoutEndpoints(objects: readonly KubernetesObject[]): Map<Service, string> {
+  const named = objects
+    .filter((one) => one.kind === "Service")
+    .filter(({ ports }) => ports.some(({ targetPort }) => typeof targetPort === "string"));
+  if (named.length === 0) return new Map();
+  const pods = new PodIndex(objects);
+  const suspects = named.filter((one) => missedPorts(one, "outside", pods) !== undefined);
+  const clients = suspects.length === 0 ? undefined : serviceClients(objects);
+  return new Map(
+    suspects.flatMap((service) => {
+      const found = missedPorts(service, clients?.get(nameOf(service)), pods);
+      return found?.severity === "critical" ? [[service, String(found.main.targetPort)]] : [];
+    }),
+  );
+}
 
 /** Only the Services that get requests count. `place` is the location of `spec`. */
 export function warnOfUnreachablePorts(
@@ -30,7 +75,8 @@ export function warnOfUnreachablePorts(
   for (const service of objects.filter((object) => object.kind === "Service")) {
     const name = `${service.metadata.namespace}/${service.metadata.name}`;
     const path = requested.get(name);
-    if (path === undefined || pods.behind(service).length === 0) continue;
+    if (path === undefined || service.unreachablePort !== undefined || pods.behind(service).length === 0)
+      continue;
     const found = missedPorts(service, "inCluster", pods);
     if (found === undefined || found.severity === "info") continue;
     const message = `Service ${name} forwards to port ${JSON.stringify(found.main.targetPort)}, which none of its containers declares; in a real cluster that port gets no endpoints, but the simulation ignores ports and counts its requests as answered`;

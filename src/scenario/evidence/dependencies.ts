@@ -1,6 +1,6 @@
 /**
- * Lists the dependencies that the manifests show, but that the simulation leaves out. They change no run. The table of
- * simplifications reports one only if a run lost what it needs (outages/simplifications/dependencies.ts).
+ * Lists the dependencies that the manifests suggest, but that the scenario's own runs leave out. The challenge simulates
+ * those that it can (outages/simplifications/readings.ts). Any other is reported if a run lost what it needs.
  */
 
 import { YEAR } from "../../base/units/time.js";
@@ -8,16 +8,15 @@ import { nameText } from "../../base/words.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isMultiplexed, type Service } from "../../kube/api/services.js";
-import { PodIndex } from "../../kube/rules/pod-index.js";
-import { missedPorts } from "../../kube/rules/unreachable-ports.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { FoundApplications } from "../applications/find.js";
 import type { WrittenObjects } from "../compile/objects.js";
+import { servicesWithoutEndpoints } from "../compile/unreachable-ports.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { registries, secretStores, storageServers, targetRegistration } from "./add-ons.js";
 import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.js";
 import { type Evidence, hostResolver } from "./hosts.js";
-import { inferCalls, runs } from "./infer-calls.js";
+import { inferCalls, runs, withEntries } from "./infer-calls.js";
 import { cacheOf } from "./jvm-cache.js";
 import { clusterAddresses, entrances } from "./network.js";
 import { earlyProxies } from "./pod-proxies.js";
@@ -56,11 +55,16 @@ export function withHiddenDependencies(
 }
 
 function unlistedCalls({ graph }: Evidence): HiddenDependency[] {
-  return inferCalls(graph).calls.map(({ from, to, setting }) => ({
+  return withEntries(inferCalls(graph).calls).map(({ from, to, setting, entry: { from: _, ...call } }) => ({
     name: "unlistedCall",
     users: [subjectOf(from)],
     needs: { kind: "somePod", workloads: (graph.backends.get(to) ?? []).map(subjectOf) },
-    ...(setting.isForStart && { isForStart: true }),
+    ...(setting.isForStart
+      ? { isForStart: true }
+      : {
+          call,
+          worse: `${nameText(subjectOf(from))} needs ${nameText(subjectOf(to))}, which it names in ${setting.name}`,
+        }),
     text: `${nameText(subjectOf(from))} does not need ${nameText(subjectOf(to))}, which it names in ${setting.name} and which lost its pods`,
   }));
 }
@@ -75,7 +79,9 @@ function multiplexedCalls({ model, graph }: Evidence): HiddenDependency[] {
       .map(({ from }) => from);
     const text = `the gRPC or HTTP/2 clients of ${nameText(subjectOf(service))} drop their connections to a lost pod, which takes about 15m without keep-alive pings`;
     const needs = { kind: "everyPod", workloads: workloads.map(subjectOf) } as const;
-    return users.length === 0 ? [] : [{ name: "hungConnections", users, needs, text }];
+    const worse = `the gRPC or HTTP/2 clients of ${nameText(subjectOf(service))} keep their connections to a lost pod`;
+    const call = { to: nameOf(service) };
+    return users.length === 0 ? [] : [{ name: "hungConnections", users, needs, text, worse, call }];
   });
 }
 
@@ -107,11 +113,10 @@ function cachedAddresses({ model, graph, configuration }: Evidence): HiddenDepen
 }
 
 function wrongPorts({ objects, graph }: Evidence): HiddenDependency[] {
-  const pods = new PodIndex(objects);
-  return [...graph.backends].flatMap(([service, workloads]): HiddenDependency[] => {
-    const found = workloads.length === 0 ? undefined : missedPorts(service, graph.clientsOf(service), pods);
-    if (found?.severity !== "critical") return [];
-    const text = `Service ${nameOf(service)} has endpoints, although no container declares its targetPort ${JSON.stringify(found.main.targetPort)}`;
+  return [...servicesWithoutEndpoints(objects)].flatMap(([service, port]): HiddenDependency[] => {
+    const workloads = graph.backends.get(service) ?? [];
+    if (service.unreachablePort !== undefined || workloads.length === 0) return [];
+    const text = `Service ${nameOf(service)} has endpoints, although no container declares its targetPort "${port}"`;
     return [{ name: "wrongPort", users: workloads.map(subjectOf), needs: { kind: "absent" }, text }];
   });
 }

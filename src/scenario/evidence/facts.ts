@@ -3,6 +3,14 @@
  * of a Service. The compiler simulates it by default, and lists it as an assumption with the field that overrides it.
  */
 import type { SimplificationName } from "../../base/simplification-names.js";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
+import type { ScenarioSpec } from "../schema/scenario.js";
+
+/** The compiler's input, to which each fact adds what the user could have written. */
+export interface Completed {
+  readonly spec: ScenarioSpec;
+  readonly written: WrittenObjects;
+}
 
 /** The facts of one compilation. Each has the name of the simplification that applies without it. */
 export class Facts {
@@ -19,4 +27,9 @@ export class Facts {
     this.used.add(name);
     return true;
   }
+}
+
+/** The summary shows the field, because the scenario has no line for it. */
+export function assumeFact({ file, problems }: ObjectContext, text: string, field: string): void {
+  problems.assume({ text, file, field, isKey: true });
 }

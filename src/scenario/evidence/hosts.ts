@@ -27,19 +27,37 @@ export function hostResolver(
   written: WrittenObjects,
   graph: ServiceGraph,
 ): Evidence["resolve"] {
-  const nodes = new Map(model.topology.nodes.map(({ name }) => [name, name]));
-  for (const node of manifestsOf(written.rawManifests, "Node"))
-    for (const one of itemsOf(node.in("status", "addresses")))
-      nodes.set(textIn(one, "address"), nameIn(node));
+  const nodeAt = nodeResolver(
+    model.topology.nodes.map(({ name }) => name),
+    written,
+  );
   const served = workloadsByHost(written, graph);
   return (address) => {
-    const [, host = "", port] = /^(?:\w+:\/\/)?([\w.-]+)(:\d+)?/.exec(address) ?? [];
+    const { host, port } = hostIn(address);
     if (host === "") return [];
     const key = /^(?:localhost|127\.0\.0\.1)$/.test(host) ? `${port}` : host.replace(/\.svc(?:\..*)?$/, "");
     const hosts = (served.get(key) ?? []).flatMap(podsHost);
-    const name = nodes.get(host) ?? nodes.get(host.split(".")[0] ?? "");
+    const name = nodeAt(host);
     return name === undefined || hosts.length > 0 ? hosts : [nodeHost(name)];
   };
+}
+
+/** The port has its colon. */
+export function hostIn(address: string): { host: string; port: string | undefined } {
+  const [, host = "", port] = /^(?:\w+:\/\/)?([\w.-]+)(:\d+)?/.exec(address) ?? [];
+  return { host, port };
+}
+
+/** Finds a node by one of `names`, or by an address of its Node object. */
+export function nodeResolver(
+  names: readonly string[],
+  { rawManifests }: WrittenObjects,
+): (host: string) => string | undefined {
+  const nodes = new Map(names.map((name) => [name, name]));
+  for (const node of manifestsOf(rawManifests, "Node"))
+    for (const one of itemsOf(node.in("status", "addresses")))
+      nodes.set(textIn(one, "address"), nameIn(node));
+  return (host) => nodes.get(host) ?? nodes.get(host.split(".")[0] ?? "");
 }
 
 export function nodeHost(name: string): Host {
@@ -56,13 +74,18 @@ export function podsHost(workloads: readonly string[]): Host[] {
 /** The text reads "CLAIM without HOST, ROLE". */
 export function dependenciesOn(
   hosts: readonly Host[],
-  { claim, role, ...rest }: Pick<HiddenDependency, "users" | "isForStart"> & { claim: string; role: string },
+  {
+    claim,
+    role,
+    ...rest
+  }: Pick<HiddenDependency, "users" | "isForStart" | "isApi"> & { claim: string; role: string },
 ): HiddenDependency[] {
   if (rest.users.length === 0) return [];
   return hosts.map(({ label, ...host }) => ({
     ...host,
     ...rest,
     text: `${claim} without ${label}, ${role}`,
+    ...(!rest.isForStart && { worse: `${claim} only with ${label}, ${role}` }),
   }));
 }
 

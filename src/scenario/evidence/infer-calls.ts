@@ -1,12 +1,14 @@
 /** Infers the calls between workloads from the Services that their containers are configured with. */
+
 import { groupedBy } from "../../base/units/lists.js";
 import type { Service } from "../../kube/api/services.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import type { Setting } from "../../kube/read/pod-configuration.js";
+import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dataStoreKind, imageName } from "../applications/data-stores.js";
 import { keyOfAny } from "../applications/workloads.js";
 import { type Address, addressesIn } from "./addresses.js";
-import type { ServiceGraph } from "./service-graph.js";
+import { nameOf, type ServiceGraph } from "./service-graph.js";
 
 export interface InferredCall {
   readonly from: WorkloadObject;
@@ -33,6 +35,10 @@ const MONITOR_IMAGE =
 
 /** The clients of a cache and of a feature flag server fall back to the source or to a default. */
 const FALLBACK_SERVICE = /memcached|flagd|unleash/;
+
+/** A reverse proxy passes each request to one of its upstreams. */
+const PROXY_IMAGE = /(?:^|\/)(?:nginx[\w-]*|haproxy|envoy|traefik|caddy|openresty|kong|apisix)(?:[:@]|$)/;
+const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
 
 interface NamedAddress extends Address {
   readonly setting: Setting;
@@ -74,6 +80,18 @@ export function inferCalls(graph: ServiceGraph): InferredCalls {
     calls: hard.filter((call) => kept.has(call)),
     leftOut: [...soft, ...hard.filter((call) => !kept.has(call))],
   };
+}
+
+/** Returns each call with its entry of `workload.calls`. */
+export function withEntries(calls: readonly InferredCall[]) {
+  const byCaller = groupedBy(calls, ({ from }) => from);
+  return calls.map((call) => {
+    const { from, to } = call;
+    const isProxy = runs(from, PROXY_IMAGE) || PROXY_NAME.test(from.metadata.name);
+    const upstreams = isProxy ? (byCaller.get(from)?.length ?? 1) : 1;
+    const fraction = upstreams > 1 && { fraction: Math.ceil(100 / upstreams) / 100 };
+    return { ...call, entry: { from: subjectOf(from), to: nameOf(to), ...fraction } };
+  });
 }
 
 /** Whether the address may be there for another reason than to answer requests. `own` are the caller's own addresses. */

@@ -1,19 +1,55 @@
-/** Takes the timers that decide when pods leave a lost node from the `extraArgs` in the ConfigMap kubeadm-config. */
+/** Reads kubeadm's ClusterConfiguration: the address of the API, and the timers that decide when pods leave a lost node. */
+
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
+import type { Field } from "../../kube/read/field.js";
 import { defaultTolerations } from "../compile/control-plane.js";
-import type { WrittenObjects } from "../compile/objects.js";
+import type { ObjectContext, WrittenObjects } from "../compile/objects.js";
 import type { ControlPlaneInput } from "../schema/control-plane.js";
 import { placeBelow } from "../shape.js";
+import { assumeFact } from "./facts.js";
+import { hostIn, nodeResolver } from "./hosts.js";
 import { manifestsOf, nameIn, textIn, timerUs } from "./manifests.js";
 import { type Timer, type TimerContext, warnOfOptimism, withTimer } from "./timers.js";
+
+/** Without a load balancer in front of the API servers, kubeadm's endpoint is the address of the first node. */
+export function withKubeadmEndpoint(
+  input: ControlPlaneInput,
+  written: WrittenObjects,
+  context: ObjectContext,
+): ControlPlaneInput {
+  const { nodes = [], apiServer, mode } = input;
+  const [address] = kubeadmEndpoints(written);
+  if (address === undefined || apiServer?.clients !== undefined || mode === "ideal") return input;
+  const node = nodeResolver(nodes, written)(hostIn(address).host);
+  if (node === undefined || !nodes.includes(node) || !context.facts?.use("singleNode")) return input;
+  const text = `workers reach the API only through ${node}, which is kubeadm's controlPlaneEndpoint`;
+  assumeFact(context, text, "controlPlane.apiServer.clients");
+  return { ...input, apiServer: { ...apiServer, clients: { node } } };
+}
+
+export function kubeadmEndpoints({ rawManifests }: WrittenObjects): string[] {
+  const inMaps = manifestsOf(rawManifests, "ConfigMap")
+    .filter((one) => isKubeadmConfig(one, "ConfigMap"))
+    .map(
+      (one) => /^ *controlPlaneEndpoint: *["']?(\S+)/m.exec(textIn(one, "data", "ClusterConfiguration"))?.[1],
+    );
+  const inFiles = manifestsOf(rawManifests, "ClusterConfiguration").map((one) =>
+    textIn(one, "controlPlaneEndpoint"),
+  );
+  return [...inMaps, ...inFiles].flatMap((address) => address || []);
+}
+
+export function isKubeadmConfig(object: Field, kind: string): boolean {
+  return kind === "ConfigMap" && nameIn(object) === "kubeadm-config";
+}
 
 export function withKubeadmTimers(
   input: ControlPlaneInput,
   { rawManifests }: WrittenObjects,
   { place, problems }: TimerContext,
 ): ControlPlaneInput {
-  const manifest = manifestsOf(rawManifests, "ConfigMap").find((one) => nameIn(one) === "kubeadm-config");
+  const manifest = manifestsOf(rawManifests, "ConfigMap").find((one) => isKubeadmConfig(one, "ConfigMap"));
   if (manifest === undefined) return input;
   const text = textIn(manifest, "data", "ClusterConfiguration");
   const at = (component: string) => ({ place: placeBelow(place, "controlPlane", component), problems });

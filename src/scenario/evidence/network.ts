@@ -8,20 +8,13 @@ import { exposures } from "../../kube/rules/exposure.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { dependenciesOn, type Evidence, podsHost } from "./hosts.js";
 import { runs } from "./infer-calls.js";
+import { kubeadmEndpoints } from "./kubeadm.js";
 import { manifestsOf, nameIn, textIn } from "./manifests.js";
 import { nameOf } from "./service-graph.js";
 import { EXTERNAL_DNS } from "./timers.js";
 
-const KUBEADM = { claim: "kubelets reach the API", role: "which is kubeadm's controlPlaneEndpoint" };
-
 /** The addresses in well-known ConfigMaps. k3s and RKE2 have none, because their agents learn all servers. */
 const CONFIGURED = [
-  {
-    map: "kubeadm-config",
-    key: "ClusterConfiguration",
-    pattern: /^ *controlPlaneEndpoint: *["']?(\S+)/m,
-    ...KUBEADM,
-  },
   {
     map: "kube-proxy",
     key: "kubeconfig.conf",
@@ -52,27 +45,29 @@ const CONFIGURED = [
   },
 ];
 
+const IS_API = { isApi: true } as const;
 const NETWORK_AGENT = /cilium|calico|flannel|kube-router/;
 const INGRESS_CONTROLLER =
   /ingress-nginx\/controller|nginx-ingress|haproxy-ingress|kubernetes-ingress|(?:^|[/-])(?:traefik|kong)(?:[:@]|$)/;
 const SUBNETS = "service.beta.kubernetes.io/aws-load-balancer-subnets";
 
-export function clusterAddresses({
-  rawManifests,
-  graph,
-  configuration,
-  resolve,
-}: Evidence): HiddenDependency[] {
+export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
+  const { spec, model, rawManifests, graph, configuration, resolve } = evidence;
   const inMaps = manifestsOf(rawManifests, "ConfigMap").flatMap((manifest) =>
-    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ key, pattern, claim, role }) => ({
+    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ map, key, pattern, claim, role }) => ({
       address: pattern.exec(textIn(manifest, "data", key))?.[1] ?? "",
       claim,
       role,
+      ...(map !== "coredns" && IS_API),
     })),
   );
-  const inFiles = manifestsOf(rawManifests, "ClusterConfiguration").map((one) => ({
-    address: textIn(one, "controlPlaneEndpoint"),
-    ...KUBEADM,
+  const { clients, instances } = model.controlPlane.apiServers;
+  const isStated = typeof clients === "number" || spec.controlPlane?.apiServer?.clients !== undefined;
+  const ofKubeadm = (isStated ? [] : kubeadmEndpoints(evidence)).map((address) => ({
+    address,
+    claim: "kubelets reach the API",
+    role: "which is kubeadm's controlPlaneEndpoint",
+    ...IS_API,
   }));
   const inAgents = graph.running
     .filter((one) => one.kind === "DaemonSet" && runs(one, NETWORK_AGENT))
@@ -81,10 +76,16 @@ export function clusterAddresses({
         configuration.settingsOf(one).find(({ name }) => name === "KUBERNETES_SERVICE_HOST")?.text ?? "",
       claim: `${nameText(subjectOf(one))} reaches the API`,
       role: "its KUBERNETES_SERVICE_HOST",
+      ...IS_API,
     }));
-  return [...inMaps, ...inFiles, ...inAgents].flatMap(({ address, ...words }) =>
-    dependenciesOn(resolve(address), { users: ["cluster"], ...words }),
-  );
+  const isSimulated = ({ isApi, needs }: HiddenDependency): boolean =>
+    isApi === true &&
+    typeof clients === "number" &&
+    needs.kind === "node" &&
+    instances[clients]?.name === `kube-apiserver-${needs.name}`;
+  return [...ofKubeadm, ...inMaps, ...inAgents]
+    .flatMap(({ address, ...words }) => dependenciesOn(resolve(address), { users: ["cluster"], ...words }))
+    .filter((one) => !isSimulated(one));
 }
 
 export function entrances({ model, objects, graph, configuration, resolve }: Evidence): HiddenDependency[] {
@@ -121,8 +122,9 @@ export function entrances({ model, objects, graph, configuration, resolve }: Evi
     // Reduced copies of earlier versions have one placeholder for any number of subnets.
     if (hasOneZone || subnets?.length !== 1 || subnets[0] === PLACEHOLDER || service.type !== "LoadBalancer")
       return onHost;
-    const text = `the only subnet of the load balancer of ${nameText(subjectOf(service))} (aws-load-balancer-subnets) is not in the lost zone`;
-    return [...onHost, { name: "singleZone", users, needs: { kind: "centre" }, text }];
+    const subnet = `the only subnet of the load balancer of ${nameText(subjectOf(service))} (aws-load-balancer-subnets)`;
+    const [text, worse] = [`${subnet} is not in the lost zone`, `${subnet} is in the lost zone`];
+    return [...onHost, { name: "singleZone", users, needs: { kind: "centre" }, text, worse }];
   });
   const role = "the ingress controller, which network.entryPoints does not list";
   return [

@@ -129,8 +129,11 @@ const apiServer = z.strictObject({
     API_SERVER_DEFAULTS.etcdMembers,
   ),
   clients: optional(
-    oneOf(["all", "ownCentre"]),
-    "The API servers that the kubelets, controllers, schedulers and human operators use. `all`: every API server, starting with those in the client's centre. `ownCentre`: only the API servers in the client's centre.",
+    z.union([
+      oneOf(["all", "ownCentre"]),
+      z.strictObject({ node: z.string().min(1).describe("A node of `controlPlane.nodes`.") }),
+    ]),
+    "The API servers that the kubelets, controllers, schedulers and human operators use. `all`: every API server, starting with those in the client's centre. `ownCentre`: only the API servers in the client's centre. `{ node: NAME }`: only that node's, except on the other control plane nodes. That is the default if kubeadm's `controlPlaneEndpoint` in the manifests is the node's address.",
     API_SERVER_DEFAULTS.clients,
   ),
   failover: optional(

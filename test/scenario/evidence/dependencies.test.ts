@@ -1,24 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { app, company } from "../../outages/company.js";
-import { configMap, exposed, object, pod, sleeps, withProxy, withSubnets } from "./objects.js";
+import { configMap, exposed, ingress, object, pod, sleeps, withProxy, withSubnets } from "./objects.js";
 
 const web = (fields = {}) => app("web", 1, { pod: fields });
 const addOn = (image: string, env = {}) => app("add-on", 1, { pod: pod(image, env) });
 const found = (objects: object[], spec = {}, workload = {}) =>
   company(1, objects, spec, workload).model.hiddenDependencies ?? [];
-const ingress = (host: string, name: string) =>
-  object("networking.k8s.io/v1", "Ingress", name, {
-    spec: {
-      rules: [
-        {
-          host,
-          http: {
-            paths: [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }],
-          },
-        },
-      ],
-    },
-  });
 const CLAIM = { storageClassName: "files", accessModes: ["ReadWriteMany"] };
 const withClaim = (provisioner: string, parameters = {}) => [
   ...web({ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "v" } }] }),
@@ -82,9 +69,9 @@ describe("the dependencies that manifests show", () => {
       (host) => [...web(pod("hub.example/web")), ...addOn("registry"), ingress(host, "add-on")],
     ],
     [
-      "an ingress controller",
+      "an ingress controller that no Service selects",
       "traefik:3",
-      (image) => [...web(), ...addOn(image), ingress("shop.example", "web")],
+      (image) => [...web(), ...addOn(image).slice(0, 1), ingress("shop.example", "web")],
     ],
     ["a CSI controller", "ebs.csi.aws.com", (driver) => [...withClaim(driver), ...addOn("csi-attacher")]],
     [

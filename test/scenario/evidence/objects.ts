@@ -34,3 +34,18 @@ export const withProxy = (fields: object = {}) => ({
     { name: "proxy", image: "cloud-sql-proxy:2", ...fields },
   ],
 });
+
+export const ingress = (host: string, name: string, ingressClassName?: string) =>
+  object("networking.k8s.io/v1", "Ingress", name, {
+    spec: {
+      ingressClassName,
+      rules: [
+        {
+          host,
+          http: {
+            paths: [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }],
+          },
+        },
+      ],
+    },
+  });

@@ -5,6 +5,7 @@ import { formatDuration, type Micros, SECOND } from "../../../base/units/time.js
 import { listText } from "../../../base/words.js";
 import type { EntryPointModel, HealthCheck } from "../../../cluster/entry-points/rules/model.js";
 import { clustersOf } from "../../../cluster/model/clusters.js";
+import { usesEntryFailover } from "../../../cluster/model/network.js";
 import { mean } from "../../../engine/variates.js";
 import type { Edit } from "../../manifests/edits.js";
 import { TOLERATION_SECONDS } from "../../workloads/remedy.js";
@@ -62,7 +63,8 @@ export const SHORTER_DEFAULT_TOLERATIONS: Remedy = [
 export const FASTER_ENTRY: Remedy = [
   ({ files, model: { network } }) => {
     const caveat = "Faster checks also react to short glitches, and some clients ignore a short TTL.";
-    if (network.entryPoints === undefined) {
+    const { entryPoints = [] } = network;
+    if (usesEntryFailover(network)) {
       const oldUs = mean(network.entryFailoverUs);
       if (oldUs <= FAST.failoverUs) return undefined;
       return changeOf(
@@ -72,9 +74,9 @@ export const FASTER_ENTRY: Remedy = [
       );
     }
     // Each entry point waits for those behind it, so the one that loses the requests is not the only one to blame.
-    const edits = network.entryPoints.map((one, index) => fasterDetection(one, index, files));
-    const names = network.entryPoints.flatMap(({ name }, index) => (edits[index]?.length ? name : []));
-    const hasLongTtl = network.entryPoints.some((one) => one.kind === "dns" && one.ttlUs > FAST.ttlUs);
+    const edits = entryPoints.map((one, index) => fasterDetection(one, index, files));
+    const names = entryPoints.flatMap(({ name }, index) => (edits[index]?.length ? name : []));
+    const hasLongTtl = entryPoints.some((one) => one.kind === "dns" && one.ttlUs > FAST.ttlUs);
     const ttl = hasLongTtl ? `a TTL of ${durationText(FAST.ttlUs)} and ` : "";
     return changeOf(`${ttl}faster health checks for ${listText(names)}`, edits.flat(), caveat);
   },

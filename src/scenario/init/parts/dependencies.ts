@@ -1,10 +1,14 @@
 /** The calls between workloads. Only names and positions are written, because a value may hold a credential. */
 import { counted } from "../../../base/text-table.js";
-import { groupedBy } from "../../../base/units/lists.js";
 import type { PodConfiguration, Setting } from "../../../kube/read/pod-configuration.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { firstNames } from "../../applications/unrecognised.js";
-import { type InferredCall, type InferredCalls, inferCalls, runs } from "../../evidence/infer-calls.js";
+import {
+  type InferredCall,
+  type InferredCalls,
+  inferCalls,
+  withEntries,
+} from "../../evidence/infer-calls.js";
 import { nameOf, type ServiceGraph, serviceGraph } from "../../evidence/service-graph.js";
 import { findExternal } from "../dependencies/external.js";
 import {
@@ -17,10 +21,6 @@ import {
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined, type Guess } from "../part.js";
 import { externalEntries } from "./external.js";
-
-/** A reverse proxy passes each request to one of its upstreams. */
-const PROXY_IMAGE = /(?:^|\/)(?:nginx[\w-]*|haproxy|envoy|traefik|caddy|openresty|kong|apisix)(?:[:@]|$)/;
-const PROXY_NAME = /(?:^|-)(?:proxy|gateway)$/;
 
 const FIELD = "workload.calls";
 
@@ -53,16 +53,7 @@ function dependencies(facts: ClusterFacts, find: typeof findExternal): Contribut
   );
   const entries = externalEntries(external, facts.zones);
   if (calls.length === 0) return combined([entries, { assumptions: unknown }]);
-  const byCaller = groupedBy(inferred.calls, ({ from }) => from);
-  const items = inferred.calls.map(({ from, to }) => {
-    const isProxy = runs(from, PROXY_IMAGE) || PROXY_NAME.test(from.metadata.name);
-    const upstreams = isProxy ? (byCaller.get(from)?.length ?? 1) : 1;
-    return {
-      from: subjectOf(from),
-      to: nameOf(to),
-      ...(upstreams > 1 && { fraction: Math.ceil(100 / upstreams) / 100 }),
-    };
-  });
+  const items = withEntries(inferred.calls).map(({ entry }) => entry);
   items.push(...outward.map(({ from, to }) => ({ from: subjectOf(from), to })));
   const needed = `requests fail without the Services that their pods are configured with, in ${counted(calls.length, "inferred call")}`;
   const own: Contribution = {

@@ -2,13 +2,10 @@
 
 import { CLOUD_PROVIDERS, type CloudProvider } from "../../../kube/api/cloud-providers.js";
 import type { Node } from "../../../kube/api/nodes.js";
-import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { RouteObject } from "../../../kube/api/routes.js";
-import { compileMatchLabels } from "../../../kube/api/selectors.js";
 import type { ProviderName } from "../../../kube/providers/table.js";
 import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../../../kube/rules/exposure.js";
-import { topControllers } from "../../../kube/rules/snapshot/workloads.js";
-import { isWorkload, subjectOf, workloadSize } from "../../../kube/rules/workload-kinds.js";
+import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress.js";
 import type { EntryPointInput } from "../../schema/entry-points.js";
 import type { ClusterFacts } from "../facts.js";
 import type { Contribution, Guess } from "../part.js";
@@ -31,16 +28,6 @@ const CLOUD_OF: Readonly<Partial<Record<ProviderName, CloudProvider>>> = {
   aks: "azure",
 };
 
-/** The images of proxies that implement Ingresses or Gateways. Only nginx retries on another pod by default. */
-const NGINX_IMAGE = /ingress-nginx\/controller|nginx-ingress/;
-const OTHER_PROXY_IMAGE =
-  /(?:^|\/)(?:traefik|kong|kong-gateway|haproxy-ingress|haproxytech\/kubernetes-ingress)(?:[:@]|$)/;
-/** Envoy also runs as a sidecar, so gateways that use it are known by their labels. */
-const GATEWAY_LABELS = [
-  "gateway.networking.k8s.io/gateway-name",
-  "gateway.envoyproxy.io/owning-gateway-name",
-];
-
 const FIELD = "network.entryPoints";
 const NO_PROXY =
   "the ingress controller or gateway never fails (the manifests do not show which pods it runs in)";
@@ -48,7 +35,9 @@ const NO_PROXY =
 export function entryPointsPart({ objects, nodes, zones, provider: product }: ClusterFacts): Contribution {
   const all = [...exposures(objects).values()];
   const isRouted = all.some(({ proxyRoutes }) => proxyRoutes.length > 0);
-  const ingress = isRouted ? ingressController(objects, all) : undefined;
+  const [controller, ...others] = isRouted ? ingressControllers(objects, all) : [];
+  // With several, any choice is a guess.
+  const ingress = controller && others.length === 0 ? ingressEntryPoint(controller) : undefined;
   const cloud = product && CLOUD_OF[product];
   // GKE serves an Ingress that has no class.
   const isClassless = ({ kind, className }: RouteObject): boolean =>
@@ -106,29 +95,4 @@ function providerOf(all: readonly Exposure[], nodes: readonly Node[]): CloudProv
     all.flatMap((one) => cloudControllerFor(one)?.provider ?? (one.binding ? "aws" : []))[0] ??
     CLOUD_PROVIDERS.find((one) => annotations.some((key) => PROVIDER_MARKS[one].annotation.test(key)))
   );
-}
-
-/** Returns the entry point for the ingress controller, if there is exactly one. With several, any choice is a guess. */
-function ingressController(
-  objects: readonly KubernetesObject[],
-  all: readonly Exposure[],
-): EntryPointInput | undefined {
-  const controllerAbove = topControllers(objects);
-  const found = objects.filter(isWorkload).flatMap((workload): EntryPointInput[] => {
-    const { labels, spec } = workload.template;
-    const runs = (image: RegExp): boolean => spec.containers.some((container) => image.test(container.image));
-    const isProxy =
-      runs(NGINX_IMAGE) || runs(OTHER_PROXY_IMAGE) || GATEWAY_LABELS.some((key) => key in labels);
-    if (!isProxy || workloadSize(workload) === 0 || (controllerAbove(workload) ?? workload) !== workload)
-      return [];
-    const selectsIt = ({ service: { metadata, selector } }: Exposure): boolean =>
-      metadata.namespace === workload.metadata.namespace &&
-      selector !== undefined &&
-      compileMatchLabels(selector)(labels);
-    // If every route leads to the proxy, it is an application's own gateway, behind the real controller.
-    if (all.filter(({ proxyRoutes }) => proxyRoutes.length > 0).every(selectsIt)) return [];
-    const entryPoint = { name: "ingress", kind: "ingress", workload: subjectOf(workload) } as const;
-    return all.some(selectsIt) ? [runs(NGINX_IMAGE) ? entryPoint : { ...entryPoint, tries: 1 }] : [];
-  });
-  return found.length === 1 ? found[0] : undefined;
 }

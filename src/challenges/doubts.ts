@@ -1,0 +1,286 @@
+/**
+ * Challenges a scenario on other placements, and then under the worse readings of its doubts.
+ *
+ * A reading gets the scenario's first runs of each failure, and the same search for placements. If nothing new is missed,
+ * its doubts are settled. Otherwise they are narrowed down to those that the miss needs. Either way, the scenario's own
+ * results stay as they are, so a guess never fails it.
+ */
+
+import { present } from "../base/assert.js";
+import { groupedBy } from "../base/units/lists.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
+import type { FailureModel } from "../cluster/model/failures.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { concurrently } from "../experiments/runner/concurrency.js";
+import { type Challenge, type Miss, placementOf, type Risk } from "../outages/risks.js";
+import { DOUBTS, type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
+import { type Reliance, SIMPLIFICATIONS } from "../outages/simplifications/table.js";
+import type { DecidingDoubt, DoubtFindings, SettledDoubt } from "../outages/tried-doubts.js";
+import type { VersionResults } from "../remedies/improvements/effects.js";
+import { type ChallengeOptions, challengePlacements } from "./challenge.js";
+import { unlessStopped } from "./errors.js";
+import { turnsOf } from "./failure-runs.js";
+import { isOnEveryRun, missesIn } from "./trials.js";
+import { doubtFile } from "./witness.js";
+import { joinedFields, WorseReading } from "./worse-reading.js";
+
+/** The runs of a scenario whose only outages are those of steps. */
+const NO_FAILURE: FailureModel = {
+  name: "",
+  kind: "power",
+  targets: [],
+  occurrence: { kind: "at", timesUs: [] },
+};
+
+/** What the scenario as it is written has shown under one failure. */
+interface Turn {
+  readonly failure: FailureModel;
+  readonly misses: readonly Miss[];
+  readonly reliances: readonly Reliance[];
+  readonly wasDown: boolean;
+}
+
+/** A run that misses something under a reading. */
+interface Counterexample {
+  readonly turn: Turn;
+  /** Set if the run is on a chosen placement. */
+  readonly risk?: Risk;
+}
+
+/** Returns undefined if it was interrupted. */
+export async function challengeWithDoubts(
+  opened: OpenedScenario,
+  version: Version,
+  options: ChallengeOptions,
+): Promise<Challenge | undefined> {
+  const { model, policies } = version.compiled;
+  const doubts = doubtsAbout(opened.parsed.scenario.spec, model).filter(
+    ({ name }) =>
+      model.requirements !== undefined ||
+      version.objectives.some(({ metric }) => SIMPLIFICATIONS[name].metrics.includes(metric)),
+  );
+  if (doubts.length === 0 || options.skipsDoubts) return challengePlacements(opened, version, options);
+
+  const written = new WorseReading(opened, version, options);
+  const onPlacements: (readonly [string, Reliance])[] = [];
+  const challenge = await challengePlacements(opened, version, {
+    ...written.options,
+    onTrial(files, { name }, results) {
+      if (files === opened)
+        onPlacements.push(...written.reliancesIn(results).map((one) => [name, one] as const));
+    },
+  });
+  if (challenge === undefined) return undefined;
+  return unlessStopped(async () => {
+    const wanted = turnsOf(model).filter((one) => options.isWanted?.(one) ?? true);
+    const ofRisks = challenge.risks.flatMap(({ misses }) => misses);
+    let isLost = challenge.chosenRuns.length > 0 && challenge.risks.some(failsScenario);
+    const turns = await concurrently(
+      model.failures.length > 0 ? wanted : [NO_FAILURE],
+      options,
+      async (failure) => {
+        const own = await written.ownResults(failure);
+        const misses = own.flatMap((one) => missesIn(one, failure.name));
+        isLost ||= misses.some(({ objective }) => isOnEveryRun(objective));
+        const isOwn = (name: string): boolean => failure === NO_FAILURE || name === failure.name;
+        return {
+          failure,
+          misses: [...misses, ...ofRisks.filter((one) => isOwn(one.failure))],
+          reliances: [
+            ...own.flatMap((one) => written.reliancesIn(one)),
+            ...onPlacements.flatMap(([name, one]) => (isOwn(name) ? one : [])),
+          ],
+          wasDown: own.some(wasDown),
+        };
+      },
+    );
+    // No doubt can change a FAIL.
+    if (isLost) return challenge;
+    const search = new DoubtSearch(
+      written,
+      present(policies[0], "a version has a policy").name,
+      challenge.risks,
+    );
+    return { ...challenge, ...(await search.run(doubts, turns)) };
+  });
+}
+
+function failsScenario({ history, misses }: Risk): boolean {
+  return (
+    history === "new" &&
+    misses.some(({ objective, needsHistory }) => !needsHistory && isOnEveryRun(objective))
+  );
+}
+
+function wasDown({ table }: VersionResults): boolean {
+  return table.failures.some((one) => one.wasDown);
+}
+
+function settles({ name, use }: Doubt, reliance: Reliance): boolean {
+  return name === reliance.name && reliance.text === (use ?? reliance.text);
+}
+
+class DoubtSearch {
+  readonly #written: WorseReading;
+  readonly #policy: string;
+  readonly #files: Set<string>;
+  readonly #held = new Map<Doubt, Turn[]>();
+  readonly #deciding: DecidingDoubt[] = [];
+
+  constructor(written: WorseReading, policy: string, risks: readonly Risk[]) {
+    this.#written = written;
+    this.#policy = policy;
+    this.#files = new Set(risks.map(({ witness }) => witness.file));
+  }
+
+  async run(doubts: readonly Doubt[], turns: readonly Turn[]): Promise<DoubtFindings> {
+    const isOpen = (doubt: Doubt, { reliances }: Turn): boolean =>
+      doubt.isTriedAlways === true || reliances.some((one) => settles(doubt, one));
+    const alike = groupedBy(turns, (turn) => doubts.map((one) => Number(isOpen(one, turn))).join(""));
+    for (const same of alike.values()) {
+      const open = doubts.filter((one) => same.some((turn) => isOpen(one, turn)));
+      for (const batch of this.#batches(open)) await this.#try(batch, same);
+    }
+    const settled = doubts.flatMap((doubt): SettledDoubt | [] => {
+      const { name, use } = doubt;
+      const held = this.#held.get(doubt) ?? [];
+      if (held.length === 0 || this.#hasDecided(doubt)) return [];
+      const isPartial = turns.some((turn) => isOpen(doubt, turn) && !held.includes(turn));
+      const failures = held.map(({ failure }) => failure.name);
+      return { policy: this.#policy, name, ...(use && { use }), failures, ...(isPartial && { isPartial }) };
+    });
+    return { settled, deciding: this.#deciding };
+  }
+
+  /** With a load model, any reading that fails requests takes load off the pods behind it. */
+  #batches(doubts: readonly Doubt[]): Doubt[][] {
+    const hasLoad = (this.#written.version.compiled.model.load?.costs.size ?? 0) > 0;
+    return [...groupedBy(doubts, ({ name }) => (hasLoad || DOUBTS[name]?.canRelieve ? name : "")).values()];
+  }
+
+  /** The field that decides one doubt also decides the others of its row. */
+  #hasDecided({ name }: Doubt): boolean {
+    return this.#deciding.some((one) => one.name === name);
+  }
+
+  async #try(batch: readonly Doubt[], turns: readonly Turn[]): Promise<void> {
+    const { doubts, reading } = this.#readingOf(batch.filter((one) => !this.#hasDecided(one)));
+    if (reading === undefined) return;
+    const own = await concurrently(turns, reading.options, ({ failure }) => reading.ownResults(failure));
+    const resultsUnder = (turn: Turn) => present(own[turns.indexOf(turn)], "a failure has results");
+    const missed = turns.find((turn) => resultsUnder(turn).some((one) => newMiss(one, turn)));
+    const found = missed ? { turn: missed } : await onOtherPlacements(reading, turns);
+    if (found !== undefined) {
+      this.#deciding.push(await this.#narrowed(doubts, found));
+      // The row that has decided can be one that only the reading has.
+      if (batch.some((one) => doubts.includes(one) && this.#hasDecided(one))) await this.#try(batch, turns);
+      return;
+    }
+    for (const turn of turns.filter(({ failure }) => reading.standsForAll(failure))) {
+      const reliances = resultsUnder(turn).flatMap((one) => reading.reliancesIn(one));
+      const isKnown = (one: Reliance): boolean =>
+        doubts.some((doubt) => doubt.use !== undefined && settles(doubt, one)) ||
+        turn.reliances.some(({ name, text }) => name === one.name && text === one.text);
+      if (!reliances.every(isKnown) || resultsUnder(turn).some(wasDown) !== turn.wasDown) continue;
+      for (const doubt of doubts.filter(
+        ({ name, use }) => use || reliances.every((one) => one.name !== name),
+      ))
+        this.#held.set(doubt, [...(this.#held.get(doubt) ?? []), turn]);
+    }
+  }
+
+  /** Leaves out the doubts that the scenario contradicts, and adds those that the others raise, as a gRPC call does. */
+  #readingOf(batch: readonly Doubt[]): { doubts: readonly Doubt[]; reading?: WorseReading | undefined } {
+    const written = this.#written;
+    if (batch.length === 0) return { doubts: batch };
+    const reading = written.with(batch);
+    if (reading === undefined) {
+      const possible = batch.filter((one) => written.with([one]) !== undefined);
+      return possible.length < batch.length ? this.#readingOf(possible) : { doubts: [] };
+    }
+    const raisedIn = ({ files, version }: WorseReading): Doubt[] =>
+      doubtsAbout(files.parsed.scenario.spec, version.compiled.model).filter(
+        ({ isTriedAlways }) => isTriedAlways,
+      );
+    const known = new Set(raisedIn(written).map(({ use }) => use));
+    const raised = raisedIn(reading).filter((one) => !known.has(one.use) && !this.#hasDecided(one));
+    const whole = raised.length > 0 ? written.with([...batch, ...raised]) : undefined;
+    return whole ? { doubts: [...batch, ...raised], reading: whole } : { doubts: batch, reading };
+  }
+
+  /** Removes ever smaller parts of the doubts, as long as the miss remains. */
+  async #narrowed(all: readonly Doubt[], { turn, risk }: Counterexample): Promise<DecidingDoubt> {
+    const missWith = async (doubts: readonly Doubt[]) => {
+      const reading = doubts.length > 0 ? this.#written.with(doubts) : undefined;
+      if (reading === undefined) return undefined;
+      const runs = risk
+        ? [await reading.witnessed(risk, turn.failure)]
+        : await reading.ownResults(turn.failure);
+      const [miss] = runs.flatMap((one) => (one && newMiss(one, turn)) ?? []);
+      return miss && { doubts, reading, ...miss };
+    };
+    let best = present(await missWith(all), "a counterexample can be repeated");
+    for (let size = Math.floor(all.length / 2); size > 0; size = Math.floor(size / 2))
+      for (let end = best.doubts.length; end > 0; end -= size) {
+        const fewer = await missWith(best.doubts.toSpliced(Math.max(0, end - size), Math.min(size, end)));
+        best = fewer ?? best;
+      }
+    const { doubts, reading, miss, measured } = best;
+    const { name, of } = present(doubts[0], "a miss needs a doubt");
+    const witness = risk
+      ? { ...risk.witness, fields: joinedFields(reading.fields, risk.witness.fields) }
+      : reading.witnessOf(turn.failure, miss);
+    return {
+      policy: this.#policy,
+      name,
+      of,
+      worse: doubts.map(({ worse }) => worse).join(", and "),
+      field: SIMPLIFICATIONS[name].remedy?.field ?? `assumptions[].accepts: ${name}`,
+      miss: { ...miss, ...ownObjective(miss, reading) },
+      ...(measured && { measured }),
+      ...(risk && { placement: placementOf(risk) }),
+      witness: { ...witness, file: doubtFile(of, name, this.#files) },
+    };
+  }
+}
+
+async function onOtherPlacements(
+  reading: WorseReading,
+  turns: readonly Turn[],
+): Promise<Counterexample | undefined> {
+  for (const risk of await reading.risks(turns.map(({ failure }) => failure))) {
+    const [miss] = risk.misses;
+    const turn = turns.find(({ failure }) => failure === NO_FAILURE || failure.name === miss?.failure);
+    if (turn === undefined) continue;
+    const results = await reading.witnessed(risk, turn.failure);
+    if (results && newMiss(results, turn)) return { turn, risk };
+  }
+  return undefined;
+}
+
+/** Returns the first thing that the run misses, and the scenario as it is written does not. */
+function newMiss(results: VersionResults, turn: Turn): Pick<DecidingDoubt, "miss" | "measured"> | undefined {
+  const miss = missesIn(results, turn.failure.name).find(
+    (one) => !turn.misses.some(({ of, objective }) => of === one.of && isSameBound(objective, one.objective)),
+  );
+  if (miss === undefined) return undefined;
+  const verdict = results.verdicts.find(
+    ({ of, objective }) => of === miss.of && objective === miss.objective,
+  );
+  if (verdict === undefined) return { miss };
+  const { value, worst, unit } = verdict;
+  const needsRepair = results.table.failures.some(({ course }) => course === "untilRepair");
+  return { miss, measured: { value, worst, unit, needsRepair } };
+}
+
+/** The objectives of a witness have no `under`. */
+function isSameBound(a: Miss["objective"], b: Miss["objective"]): boolean {
+  return isDeepEqual(a && { ...a, under: [] }, b && { ...b, under: [] });
+}
+
+function ownObjective({ objective }: Miss, { version }: WorseReading): Pick<Miss, "objective"> {
+  const own = version.objectives.filter((one) => isSameBound(one, objective));
+  const found = own.find((one) => one === objective) ?? own[0];
+  return found ? { objective: found } : {};
+}

@@ -1,0 +1,80 @@
+/** What the worse readings of the doubts have shown (challenges/doubts.ts), as plain data. */
+
+import type { SimplificationName } from "../base/simplification-names.js";
+import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { Measurement } from "./judgement/judge.js";
+import type { Reason } from "./judgement/reasons.js";
+import type { Miss, RiskPlacement, WitnessFile } from "./risks.js";
+
+export interface DoubtFindings {
+  readonly settled?: readonly SettledDoubt[];
+  readonly deciding?: readonly DecidingDoubt[];
+}
+
+/** A doubt under whose worse reading nothing is missed. */
+export interface SettledDoubt {
+  readonly policy: string;
+  readonly name: SimplificationName;
+  /** See `Reading.use`. */
+  readonly use?: string;
+  /** The failures under which that holds, and whether it is still open under others. */
+  readonly failures: readonly string[];
+  readonly isPartial?: true;
+}
+
+/** A doubt under whose worse reading a run has missed an objective that the scenario meets. */
+export interface DecidingDoubt {
+  readonly policy: string;
+  /** The layout, variant or month, if there are several. */
+  readonly candidate?: string;
+  readonly name: SimplificationName;
+  readonly of: string;
+  /** Continues "unless", without a full stop. */
+  readonly worse: string;
+  /** The field below `spec` that decides it. */
+  readonly field: string;
+  readonly miss: Miss;
+  /** It is absent for `spec.requirements`. */
+  readonly measured?: Pick<Measurement, "value" | "worst" | "unit"> & { readonly needsRepair: boolean };
+  /** Set if it takes a placement that the scenario's own runs did not have. */
+  readonly placement?: RiskPlacement;
+  readonly witness: WitnessFile & { readonly fields: ScenarioFields };
+}
+
+export type ReportedDoubt = Omit<DecidingDoubt, "witness"> & { readonly witness: WitnessFile };
+
+export function reportedDoubt(doubt: DecidingDoubt): ReportedDoubt {
+  const { fields: _, ...witness } = doubt.witness;
+  return { ...doubt, witness };
+}
+
+/**
+ * Removes the simplifications that the findings of one policy have settled, and adds the doubts that decide. `failure` is
+ * undefined unless the failures take turns.
+ */
+export function withTriedDoubts(
+  reasons: readonly Reason[],
+  { settled = [], deciding = [] }: DoubtFindings,
+  policy: string | undefined,
+  failure: string | undefined,
+): Reason[] {
+  const isOwn = (one: { readonly policy: string }): boolean => one.policy === (policy ?? one.policy);
+  const isSettled = (reason: Reason): boolean => {
+    if (reason.kind !== "simplification") return false;
+    const own = settled.filter(
+      (one) => isOwn(one) && one.name === reason.name && reason.text === (one.use ?? reason.text),
+    );
+    return failure === undefined
+      ? own.length > 0 && own.every(({ isPartial }) => !isPartial)
+      : own.some(({ failures }) => failures.includes(failure));
+  };
+  return [
+    ...reasons.filter((one) => !isSettled(one)),
+    ...deciding
+      .filter((one) => isOwn(one) && one.miss.failure === (failure ?? one.miss.failure))
+      .map((one): Reason => {
+        const { policy: _, candidate: __, ...doubt } = reportedDoubt(one);
+        return { kind: "doubt", ...doubt };
+      }),
+  ];
+}
