@@ -81,7 +81,7 @@ export function describeCluster(input: CheckInput, changed: readonly string[]): 
   );
   const facts = clusterFacts(
     { ...read, objects: withoutChangedPods(read.objects, new Set(changed)), nodeGroups },
-    { ...settings, cluster },
+    { ...settings, cluster, omitsFacts: true },
     estimatedNodes,
   );
   const whole = compileWhole(input.name, facts, read.objects);

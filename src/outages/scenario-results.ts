@@ -99,6 +99,8 @@ export interface ScenarioResults {
   readonly asyncOnlyStores?: readonly string[];
   /** The applications whose writes are confirmed by a quorum of their members. */
   readonly quorumStores?: readonly string[];
+  /** Those with clients that wait for no replica. */
+  readonly storesWithAsyncClients?: readonly string[];
   /** The applications that wait for some replicas. */
   readonly syncStores?: readonly SyncStore[];
   readonly storage?: Model["storage"];
@@ -186,6 +188,7 @@ export function scenarioResultsOf(
       model.applications?.flatMap(({ name, serves, replication }) =>
         serves === "primary" && replication.confirmations !== "majority" ? [] : name,
       ) ?? [],
+    storesWithAsyncClients: model.applications?.flatMap((one) => (one.unreplicatedUs ? one.name : [])) ?? [],
     syncStores: syncStoresOf(model),
     ...(model.storage && { storage: model.storage }),
     ...((model.clusters ?? model.placedStores) && {

@@ -210,10 +210,11 @@ export const CASES: Record<Exclude<SimplificationName, "wrongPort">, Case> = {
     settled: PATRONI,
   },
   undetectedStore: {
-    fires: { ...running("cassandra:4"), ...lose("b") },
+    // No profile applies to a Kafka that names neither its roles nor ZooKeeper.
+    fires: { ...running("apache/kafka:3.8.0"), ...lose("b") },
     flatters: ["rto", WEB],
     nearMiss: { failures: [] },
-    settled: { applications: { detect: true } },
+    settled: rule("kafka"),
   },
   storeSetting: {
     fires: { ...risky("podLoss"), ...lose("b") },

@@ -150,7 +150,6 @@ describe("the table of simplifications", () => {
   it("sees the loss of a centre in that of its nodes or links", () => {
     expect(names({ ...CASES.launchedNodes.fires, ...loseNodes("a-w-0") })).toContain("launchedNodes");
     expect(names({ ...running("apache/kafka:3.8.0"), ...FAR_CUT_OFF })).toContain("undetectedStore");
-    // No profile applies to a Kafka that names neither its roles nor ZooKeeper.
     expect(
       names({ ...running("apache/kafka:3.8.0"), ...FAR_CUT_OFF, applications: { detect: true } }),
     ).toContain("undetectedStore");
@@ -230,7 +229,8 @@ describe("the table of simplifications", () => {
   it("does not ask to detect a single instance, or a store with a rule or copies", () => {
     const rules = [{ of: DB, serves: "any" }];
     for (const change of [
-      running("cassandra:4", 1),
+      running("apache/kafka:3.8.0", 1),
+      { applications: { detect: false } },
       { applications: { rules } },
       { data: copies("async").data },
     ])

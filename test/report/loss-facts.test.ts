@@ -35,6 +35,7 @@ describe("lost writes", () => {
     [/^Lower `standby.lag`/, [], { ...sync(), ...standby }],
     [/^Raise replication.replicas/, [row("dataLost")], { ...sync(), ...standby }],
     [/so that a quorum survives/, [], { quorumStores: [DB] }],
+    [/^Make every client wait/, [], { quorumStores: [DB], storesWithAsyncClients: [DB] }],
     [/^It has no synchronous replication/, [], { quorumStores: [DB], asyncOnlyStores: [DB] }],
     [/smartShutdownTimeout/, [{ ...row("twoWriters"), facts: { isSmartShutdown: true } }], {}],
     [/^Fence the old members/, [row("twoWriters"), row("intervention")], {}],

@@ -82,6 +82,7 @@ export function nightlySteps(seed) {
       "laws/one-store",
       "laws/overload",
       "laws/stated-facts.slow",
+      "laws/stated-facts-stores",
       "cluster/load/steady-load",
     ]),
     // A seed of these takes 4 to 8 s, so each law has two steps.

@@ -246,7 +246,18 @@ function storageOf({ opened, model }: Basis): ScenarioSpec["storage"] {
   const { storage = [] } = opened.parsed.scenario.spec;
   const added = [...new Set(model.storage?.map(({ className }) => className))]
     .filter((name) => storage.every((one) => one.class !== name))
-    .map((name) => ({ class: name }));
+    .map((name) => {
+      if (
+        model.objects.some((one) => one.kind === "StorageClass" && one.metadata.name === name && one.replicas)
+      )
+        return { class: name };
+      // A Ceph pool stays in today's centres, although its class names none.
+      const ids = model.placedStores?.find((one) => one.name === `storageclass/${name}`)?.centres;
+      return {
+        class: name,
+        centres: model.topology.centres.flatMap((one) => (ids?.includes(one.id) ? one.name : [])),
+      };
+    });
   return storage.length + added.length > 0 ? [...storage, ...added] : undefined;
 }
 

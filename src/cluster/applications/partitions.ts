@@ -18,6 +18,8 @@ interface Assignment extends Pick<Broker, "rack" | "home"> {
   member: Member;
   /** When it stopped serving, or Infinity while it serves. */
   leftUs: Micros;
+  /** Whether it leads partitions, which it has neither handed over nor lost to another broker. */
+  isLeader: boolean;
   /** The brokers that have writes which it lacks, and since when. */
   readonly behindUs: Map<Assignment, Micros>;
 }
@@ -80,6 +82,7 @@ export class Partitions implements PartitionedWrites {
     const origins = new Map([...live].map((one) => [members.homeOf(one), one]));
     this.#assign();
     const cuts = this.#followCuts(origins);
+    this.#followLeaders(live, registered);
     this.#followLogs(live, cuts);
     const blamed = this.#assigned.find(({ member }) => !live.has(member)) ?? this.#assigned[0];
     const state = {
@@ -132,6 +135,7 @@ export class Partitions implements PartitionedWrites {
       home,
       rack: label ?? (isZoneLabel(rackLabel) ? String(home) : ""),
       leftUs: Infinity,
+      isLeader: false,
       behindUs: new Map(),
     };
   }
@@ -144,6 +148,21 @@ export class Partitions implements PartitionedWrites {
       const isStale = lost.some((one) => (behindUs.get(one) ?? Infinity) < one.leftUs);
       return { rack, home, centre: this.#members.homeOf(member), state: isStale ? "stale" : "inSync" };
     });
+  }
+
+  /** A broker that is shut down moves its leaders first. Any other keeps them until it is fenced. */
+  #followLeaders(live: ReadonlySet<Member>, registered: ReadonlySet<number>): void {
+    const [successor] = live;
+    for (const one of this.#assigned) {
+      const { member, leftUs } = one;
+      if (live.has(member)) one.isLeader = true;
+      else if (leftUs === Infinity && member.pod.deletingUs >= 0) one.isLeader = false;
+      else if (one.isLeader && successor !== undefined && !registered.has(member.pod.id)) {
+        one.isLeader = false;
+        const atUs = Math.min(leftUs, this.#core.sim.now);
+        if (this.#factor > 1) this.#replication.replaceBroker(atUs, 1 / this.#assigned.length, successor);
+      }
+    }
   }
 
   /** A broker falls behind while it is out of the ISR, and catches up only from one that serves and that it reaches. */

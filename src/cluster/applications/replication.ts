@@ -306,7 +306,14 @@ export class Replication<One extends Replica = Member> {
    */
   promote(member: One, isHandover: boolean, rewinds = false): void {
     if (isHandover) member.positionUs = this.log.headUs;
-    this.#continueFrom(member, this.#lossAt(member), rewinds);
+    this.#continueFrom(member, isHandover ? this.#lossAt(member) : this.#failoverLossAt(member), rewinds);
+  }
+
+  /** Records that the partitions of a lost broker, which got this fraction of the writes, have new leaders. */
+  replaceBroker(atUs: Micros, fraction: number, successor: One): void {
+    const { unreplicatedUs: missingUs } = this.#model;
+    if (missingUs !== undefined)
+      this.#losses.push({ atUs, untilUs: null, missingUs, centre: this.#centreOf(successor), fraction });
   }
 
   /** Replaces the member's data by the backup, from which the log then continues. */
@@ -329,7 +336,7 @@ export class Replication<One extends Replica = Member> {
     const bestOf = (some: readonly One[]): One | undefined =>
       this.log.best(some.filter((one) => one.holdsData && (!isPartLost || members.isStandby(one))));
     const intact = members.all.filter((one) => members.keepsData?.(one));
-    const promoted = this.#lossAt(bestOf(members.running) ?? bestOf([...members.started, ...intact]));
+    const promoted = this.#failoverLossAt(bestOf(members.running) ?? bestOf([...members.started, ...intact]));
     const restored = this.backupLoss();
     return [
       ...this.#losses,
@@ -414,6 +421,14 @@ export class Replication<One extends Replica = Member> {
   /** A fenced member keeps its data, but is relied on only if no other is left. */
   #survivors(): One[] {
     return this.#members.running.filter(({ holdsData }) => holdsData);
+  }
+
+  /** The leader of Kafka's controllers has no records, so {@link replaceBroker} counts those. */
+  #failoverLossAt(member: One | undefined): DataLoss {
+    const loss = this.#lossAt(member);
+    const { unreplicatedUs = 0 } = this.#model;
+    if (this.partitions === undefined) loss.missingUs = Math.max(loss.missingUs, unreplicatedUs);
+    return loss;
   }
 
   #lossAt(member: One | undefined): DataLoss {

@@ -19,4 +19,9 @@ export interface StoreRisk {
   readonly tolerates?: number | undefined;
   readonly harms?: "requests" | "data" | undefined;
   readonly client?: string | undefined;
+  /**
+   * Set for a doubt: the settings that simulate its worse reading, if `{ of, ...worse }` is appended to
+   * `applications.rules`. That run says something only about the metrics that the risk `harms`.
+   */
+  readonly worse?: Readonly<Record<string, unknown>> | undefined;
 }

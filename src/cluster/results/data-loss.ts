@@ -18,6 +18,8 @@ export interface DataLoss {
   centre: number;
   /** Set if that copy is the backup. */
   readonly isBackup?: true;
+  /** Set if only this fraction of the writes went to that primary. */
+  readonly fraction?: number;
 }
 
 export interface LossTotals {
@@ -41,9 +43,11 @@ export function dataLossMetrics(
   // reports the writes since its own start as a lower bound.
   const total = losses.find(({ missingUs }) => missingUs === Number.POSITIVE_INFINITY);
   const isLowerBound = total !== undefined;
-  const partial = losses.map(({ missingUs }) => missingUs).filter(Number.isFinite);
-  const worstUs = Math.max(0, ...partial);
-  const allUs = isHypothetical ? worstUs : partial.reduce((sum, us) => sum + us, 0);
+  const partial = losses.filter(({ missingUs }) => Number.isFinite(missingUs));
+  const worstUs = Math.max(0, ...partial.map(({ missingUs }) => missingUs));
+  const allUs = isHypothetical
+    ? worstUs
+    : partial.reduce((sum, { missingUs, fraction = 1 }) => sum + missingUs * fraction, 0);
   const seconds = (us: Micros): number => (Math.max(total?.atUs ?? 0, us) + strandedUs) / SECOND;
   return [
     measurement("rpo", of, seconds(worstUs), isLowerBound),
@@ -60,11 +64,11 @@ export function dataLossRows(
   losses: readonly DataLoss[],
   { centres }: Topology,
 ): ConditionRow[] {
-  return losses.map(({ atUs, untilUs, missingUs, centre, isBackup }) => ({
+  return losses.map(({ atUs, untilUs, missingUs, centre, isBackup, fraction = 1 }) => ({
     of,
     condition: "dataLost",
     cause: missingUs === Number.POSITIVE_INFINITY ? "noCopy" : isBackup ? "sinceBackup" : null,
-    amount: missingUs === Number.POSITIVE_INFINITY ? 0 : (missingUs / SECOND) * writesPerSecond,
+    amount: missingUs === Number.POSITIVE_INFINITY ? 0 : (missingUs / SECOND) * writesPerSecond * fraction,
     unit: "writes",
     fromUs: atUs,
     untilUs,

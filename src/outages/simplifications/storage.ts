@@ -116,12 +116,10 @@ export const primaryWithoutPods: Simplification = {
 };
 
 export const undetectedStore: Simplification = {
-  limit: "Without a serving rule or `copies`, any pod of a replicated store serves.",
+  limit:
+    "Any pod of a replicated store serves if no profile recognises its setup, and it has no rule or `copies`.",
   when: "A failure took or cut off pods of a StatefulSet with several replicas that runs a product with a profile.",
-  remedy: {
-    field: "applications.detect",
-    text: "set it to `true`, and name the profile in `applications.rules` if none is detected",
-  },
+  remedy: { field: "applications.rules", text: "name its profile" },
   metrics: REQUESTS,
   find: (run, { undetected }) =>
     undetected.flatMap((of) => {

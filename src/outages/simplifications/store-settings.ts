@@ -10,7 +10,7 @@ import { memberLosses } from "./storage.js";
 
 export const storeSetting: Simplification = {
   limit:
-    "Some settings of a store or its clients are read but not simulated, such as `acks=1`, `fsync=off`, a classic queue or Ceph's `failureDomain`.",
+    "Some settings of a store or its clients are read but not simulated, such as `fsync=off`, an unclean leader election or Ceph's `failureDomain`.",
   when: "The manifests have one, and the run had the event after which it does harm.",
   metrics: [...SERVING, ...LOST_WRITES],
   find: (run, { storeRisks = [], stores }) =>

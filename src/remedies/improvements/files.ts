@@ -74,8 +74,13 @@ export class EditedFiles {
     const documents = applyEdits(this.#documents, this.#edits);
     const configuration = new PodConfiguration();
     const objects = readManifests(documents, new Problems(), { configuration });
-    const { applications = {}, workload: { nativeSidecars } = {} } = parsed.scenario.spec;
-    const cluster = { applications, ...(nativeSidecars !== undefined && { workload: { nativeSidecars } }) };
+    const { applications = {}, data, assumptions, workload: { nativeSidecars } = {} } = parsed.scenario.spec;
+    const cluster = {
+      applications,
+      data,
+      assumptions,
+      ...(nativeSidecars !== undefined && { workload: { nativeSidecars } }),
+    };
     const facts = clusterFacts({ objects, configuration }, { cluster, document: parsed.document, from });
     this.#manifests = new Manifests(documents, facts);
     return this.#manifests;

@@ -37,6 +37,7 @@ const RULES_USING: Partial<Record<keyof ApplicationSettings, readonly Applicatio
   minReplicasToWrite: ["primary"],
   failsafe: ["primary"],
   replication: ["primary"],
+  unreplicatedWrites: ["primary"],
   sharded: ["majority"],
   promotion: ["primary", "majority"],
   primaryLabel: ["primary", "majority"],
@@ -72,8 +73,12 @@ export function compileApplications(
       derived.detectionUs !== undefined &&
       Object.values(configuration).some((value) => ["duration", "number"].includes(kindOfValue(value)));
     const quorum = quorumOf(application, settings, problems);
+    const unreplicatedUs = durationUs(settings.unreplicatedWrites ?? "0s");
     const firstPrimary = labelledPod(application, settings, objects);
-    checkSettings(application, settings, problems);
+    checkSettings(application, settings, problems, [
+      ...(derived.partitions ? (["unreplicatedWrites"] as const) : []),
+      ...(derived.shards && (election === "none" || election === "members") ? (["election"] as const) : []),
+    ]);
     checkReplication(application, problems);
     checkConfiguration(application, problems);
     const model: ApplicationModel = {
@@ -112,6 +117,7 @@ export function compileApplications(
       primaryIn: centresOf(application, settings, topology, problems),
       ...(firstPrimary === undefined ? {} : { firstPrimary }),
       replication: replicationOf(shards ? { serves: "primary" } : settings, derived),
+      ...(unreplicatedUs > 0 && { unreplicatedUs }),
       reportsData: serves === "primary" || shards !== undefined,
       ...(profile?.asyncOnly === true && { isAsyncOnly: true }),
       ...((derived.rewinds ?? profile?.rewinds) === true && { rewindsAfterFailover: true }),
@@ -120,16 +126,15 @@ export function compileApplications(
       ...(settings.cache === true && { isCache: true }),
       services: services.get(application) ?? [],
     };
-    if (profile !== undefined || settings.detection === undefined)
-      addAssumption(place, [], describeRule(model, profile, derived.assumes), problems, KEY);
-    for (const { setting, effect } of simulated)
-      addAssumption(
-        place,
-        [],
-        `${nameText(model.name)} runs with ${setting}, so ${effect}`,
-        problems,
-        DECIDING,
-      );
+    const rule = describeRule(model, profile, derived.assumes);
+    const { file } = place.document;
+    if (application.isByDefault) problems.assume({ text: rule, file, field: "applications.detect", ...KEY });
+    else if (profile !== undefined || settings.detection === undefined)
+      addAssumption(place, [], rule, problems, KEY);
+    for (const { setting, effect, overriddenBy } of simulated) {
+      const text = `${nameText(model.name)} runs with ${setting}, so ${effect}`;
+      problems.assume({ text, file, field: `applications.rules[].${overriddenBy}`, ...DECIDING });
+    }
     return model;
   });
 }
@@ -197,10 +202,12 @@ function votersIn(members: FoundApplication["members"]): number {
   return members.reduce((sum, { workload, role }) => sum + (ROLES[role].votes ? workload.replicas : 0), 0);
 }
 
+/** The product accepts the settings in `extra`, although its serving rule does not. */
 function checkSettings(
   { own, stated = own, members, place }: FoundApplication,
   { serves, election = "members", replication }: ApplicationSettings,
   problems: Problems,
+  extra: readonly (keyof ApplicationSettings)[],
 ): void {
   const electionsUsing: Partial<Record<keyof ApplicationSettings, string>> = {
     failsafe: "lease",
@@ -214,7 +221,7 @@ function checkSettings(
     const rules = RULES_USING[key];
     // A setting of the store can switch off the election for which its operator has settings.
     const needed = (key in stated ? electionsUsing[key] : undefined) ?? election;
-    if (rules?.includes(serves) === false)
+    if (rules?.includes(serves) === false && !extra.includes(key))
       addProblem(
         place,
         [key],

@@ -71,6 +71,7 @@ export function describeRule(
       operators.length === 0 &&
       "its operator is always running",
     ...model.services.map((one) => one.endpoints === "primaryLabel" && `${one.name} follows the leader`),
+    model.unreplicatedUs && `a lost leader loses ${durationText(model.unreplicatedUs)} of writes`,
     model.partitions && partitionsText(model.partitions),
     assumes,
   ].filter((fact) => typeof fact === "string");

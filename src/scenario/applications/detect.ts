@@ -2,6 +2,7 @@
 
 import { ROLES, type Role } from "../../cluster/applications/rules/model.js";
 import type { Service } from "../../kube/api/services.js";
+import type { Facts } from "../evidence/facts.js";
 import { withDefaults } from "../fields.js";
 import type { ApplicationProfile, ApplicationSettings } from "../schema/applications.js";
 import type { Place } from "../shape.js";
@@ -19,6 +20,10 @@ export interface FoundApplication {
   readonly stated?: ApplicationSettings;
   /** Where the application is declared, or where detection is switched on. */
   readonly place: Place;
+  /** Set if nothing asks for its detection. */
+  readonly isByDefault?: true;
+  /** Without it, the `fact` of a store setting is not simulated. */
+  readonly facts?: Facts | undefined;
 }
 
 /** One sign is not enough: a client has the server's settings, and a proxy has its port. */
@@ -88,7 +93,7 @@ export function entryFor(
  * Returns the settings that apply, and the factor by which the application's configuration stretches the
  * profile's detection time.
  */
-export function settingsOf({ profile, members, own, stated = own }: Detected): AppliedSettings & {
+export function settingsOf({ profile, members, own, stated = own, facts }: Detected): AppliedSettings & {
   detectionFactor: number;
 } {
   if (profile === undefined) return { ...withRisks(members, own), detectionFactor: 1 };
@@ -102,7 +107,7 @@ export function settingsOf({ profile, members, own, stated = own }: Detected): A
     ({ setting, default: usual }) => (Number(captured(setting, text)) || usual) / usual,
   );
   return {
-    ...withStoreSettings(profile.name, members, settings, stated),
+    ...withStoreSettings(profile.name, members, settings, stated, facts),
     detectionFactor: factors.reduce((product, factor) => product * factor, 1),
   };
 }

@@ -18,6 +18,7 @@ import {
   type ApplicationsInput,
   applicationAnnotation,
 } from "../schema/applications.js";
+import type { ScenarioFields } from "../schema/scenario.js";
 import { addProblem, addUnknown, checkShape, type Place, placeBelow } from "../shape.js";
 import {
   detectApplications,
@@ -27,7 +28,7 @@ import {
   roleIn,
   settingsOf,
 } from "./detect.js";
-import { BUILT_IN_PROFILES, loadProfiles } from "./registry.js";
+import { loadProfiles } from "./registry.js";
 import { describeUnrecognised } from "./unrecognised.js";
 import { type Workload, workloadsOf } from "./workloads.js";
 
@@ -47,27 +48,20 @@ export interface FoundApplications {
   readonly all: readonly FoundApplication[];
   /** What the profiles recognise, before annotations and rules override it. */
   readonly detected: readonly FoundApplication[];
-  /** The replicated stores that serve from any pod only because detection is off, or does not recognise their setup. */
+  /** The replicated stores that serve from any pod although the scenario does not say so: no profile recognises their setup. */
   readonly undetected: readonly string[];
   readonly profiles: readonly ApplicationProfile[];
   readonly workloads: readonly Workload[];
 }
 
 export function findApplications(
-  input: ApplicationsInput | undefined,
+  { applications: input, data = [] }: Pick<ScenarioFields, "applications" | "data">,
   { objects, complete, configuration }: ScenarioObjects & { readonly configuration: PodConfiguration },
   context: ObjectContext,
 ): FoundApplications {
-  if (input === undefined && !objects.some(isAnnotated)) {
-    const sets = objects.filter(
-      (one) => one.kind === "Service" || (one.kind === "StatefulSet" && one.replicas > 1),
-    );
-    const undetected = replicatedStores(workloadsOf(sets, configuration), BUILT_IN_PROFILES);
-    return { found: [], all: [], detected: [], undetected, profiles: [], workloads: [] };
-  }
-  const { problems } = context;
+  const { problems, facts } = context;
   const place = placeBelow(context.place, "applications");
-  const { detect = false, without = [], rules = [], profiles: files = [] } = input ?? {};
+  const { detect, without = [], rules = [], profiles: files = [] } = input ?? {};
   const profiles = loadProfiles(files, context);
   for (const [index, name] of without.entries())
     profileNamed(name, profiles, placeBelow(place, "without", index), problems);
@@ -77,7 +71,18 @@ export function findApplications(
   const detected = detectApplications(workloads, services, enabled).map((one) => ({
     ...one,
     place: placeBelow(place, "detect"),
+    facts,
   }));
+  const isWanted = (one: FoundApplication): boolean =>
+    detect ?? (!hasCopies(one, data) && facts?.use("undetectedStore") === true);
+  let found: FoundApplication[] = detected
+    .filter(isWanted)
+    .map((one) => (detect ? one : { ...one, isByDefault: true }));
+  const isDetecting = detect ?? found.length > 0;
+  if (input === undefined && !isDetecting && !objects.some(isAnnotated)) {
+    const undetected = replicatedStores(workloads, profiles);
+    return { found, all: [], detected: [], undetected, profiles: [], workloads: [] };
+  }
   const inManifests = annotated(workloads, configuration, problems).filter(
     ({ profile = "" }) => !without.includes(profile),
   );
@@ -86,7 +91,6 @@ export function findApplications(
   );
   for (const rule of inScenario) checkProfile(rule, inManifests, problems);
   const declarations = [...inManifests, ...inScenario];
-  let found = detect ? detected : [];
   for (const [index, declaration] of declarations.entries()) {
     // In a reduced copy, a later rule stands in for the detection that this declaration adjusts.
     const isReplaced = (later: Declaration): boolean => isComplete(later) && overlaps(later, declaration);
@@ -98,13 +102,21 @@ export function findApplications(
       mayFail ? new Problems() : problems,
     );
     if (application === undefined) continue;
-    found = [...found.filter((other) => !overlaps(other, application)), application];
+    found = [...found.filter((other) => !overlaps(other, application)), { ...application, facts }];
   }
-  const unrecognised = detect ? describeUnrecognised(workloads, found) : undefined;
+  const unrecognised = isDetecting ? describeUnrecognised(workloads, found) : undefined;
   if (unrecognised !== undefined) addAssumption(place, ["detect"], unrecognised, problems, KEY);
   const ruled = new Set(found.flatMap(({ members }) => members.map(({ workload }) => workload.subject)));
-  const undetected = replicatedStores(workloads, enabled).filter((one) => !ruled.has(one));
+  const undetected =
+    detect === false ? [] : replicatedStores(workloads, enabled).filter((one) => !ruled.has(one));
   return { found: found.filter(needsRule), all: found, detected, undetected, profiles, workloads };
+}
+
+/** The scenario describes such a store itself. */
+function hasCopies({ members }: FoundApplication, data: NonNullable<ScenarioFields["data"]>): boolean {
+  return data.some(
+    ({ of, copies }) => copies && members.some(({ workload }) => workload.subject === fullReference(of)),
+  );
 }
 
 export function needsRule(application: FoundApplication): boolean {

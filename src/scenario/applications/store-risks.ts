@@ -4,8 +4,11 @@ import type { Model } from "../../cluster/model/model.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import type { Topology } from "../../topology/topology.js";
+import { durationUs } from "../scalars.js";
+import type { ApplicationSettings } from "../schema/applications.js";
 import { type FoundApplication, settingsOf } from "./detect.js";
 import { cephRisks } from "./settings/ceph.js";
+import { type Doubt, loses } from "./settings/row.js";
 import { risksOfInstance, risksOfVolumes } from "./settings/table.js";
 import { workloadsOf } from "./workloads.js";
 
@@ -23,9 +26,9 @@ export function storeRisks(
   const risks = [
     ...applications.flatMap((application) => {
       const of = application.members.find(({ role }) => ROLES[role].canLead)?.workload.subject ?? "";
-      const { settings } = settingsOf(application);
+      const { settings, risks } = settingsOf(application);
       const ofVolumes = risksOfVolumes(application.members, settings, application.profile?.name);
-      return [...(settings.risks ?? []), ...ofVolumes].map((risk) => ({ of, ...risk }));
+      return [...risks, ...ofVolumes, ...cutOffLeader(settings)].map((risk) => ({ of, ...risk }));
     }),
     ...workloadsOf(objects, configuration)
       .filter(({ subject }) => !ruled.has(subject))
@@ -33,4 +36,13 @@ export function storeRisks(
     ...cephRisks(objects, configuration, topology),
   ];
   return risks.length === 0 ? {} : { storeRisks: risks };
+}
+
+/** `unreplicatedWrites` is what a leader loses when it fails. One that is cut off goes on acknowledging such writes. */
+function cutOffLeader({ serves, replication, unreplicatedWrites = "0s" }: ApplicationSettings): Doubt[] {
+  const { mode = "async", lag } = replication ?? {};
+  if (durationUs(unreplicatedWrites) === 0 || (serves === "primary" && mode === "async")) return [];
+  const effect = "a leader that is cut off acknowledges more of them";
+  const worse = { replication: { mode: "async", ...(lag && { lag }) } } as const;
+  return [{ ...loses("unreplicated writes", effect, "partition"), ...(serves === "primary" && { worse }) }];
 }

@@ -29,14 +29,14 @@ export interface Resized {
 /** `place` is that of the cluster. The replicas in `spec.workload.overrides` count as those of the manifests. */
 export function withClusterReplicas(
   input: ClusterInput,
-  { applications, workload }: ScenarioSpec,
+  spec: ScenarioSpec,
   written: WrittenObjects,
   place: Place,
   context: ObjectContext,
 ): Resized {
   const { replicas } = input;
   if (replicas === undefined) return { objects: written.objects, fullSizes: [] };
-  const inherited = hasOwnObjects(input) ? [] : (workload?.overrides ?? []);
+  const inherited = hasOwnObjects(input) ? [] : (spec.workload?.overrides ?? []);
   const fullOf = (one: KubernetesObject & { readonly replicas: number }): number =>
     inherited.findLast(({ of, replicas }) => replicas !== undefined && fullReference(of) === subjectOf(one))
       ?.replicas ?? one.replicas;
@@ -57,7 +57,7 @@ export function withClusterReplicas(
       for (const name of matching) resizes.set(name, resizeTo(size));
     }
   } else {
-    const kept = applicationWorkloads(applications, written, context);
+    const kept = applicationWorkloads(spec, written, context);
     const resize = resizeTo(replicas);
     for (const one of scalable) {
       if (one.kind === "Deployment" && one.metadata.namespace !== "kube-system" && !kept.has(subjectOf(one)))
@@ -115,12 +115,12 @@ function resizeTo(size: number | string): Resize {
 
 /** Without these, the cluster's data would not be live. Their errors are reported when the applications are compiled. */
 function applicationWorkloads(
-  input: ScenarioSpec["applications"],
+  spec: ScenarioSpec,
   written: WrittenObjects,
   context: ObjectContext,
 ): Set<string> {
   const problems = new Problems();
-  const { found, workloads } = findApplications(input, written, { ...context, problems });
+  const { found, workloads } = findApplications(spec, written, { ...context, problems });
   return new Set(
     found.flatMap((one) => [
       ...one.members.map(({ workload }) => workload.subject),

@@ -160,7 +160,7 @@ function compileShared(
   const { storage, stores } = compileStorage(
     spec,
     clusters.map((one) => one.model),
-    { ...context, topology },
+    { ...context, topology, configuration: loaded.configuration },
   );
   const placedStores = [...managed, ...stores];
   const model: Model = {

@@ -209,6 +209,7 @@ export function compileCluster(
   const { storage, stores } = compileStorage(spec, [{ cluster: entry?.index, objects }], {
     ...context,
     topology,
+    configuration: loaded.configuration,
   });
   const placedStores = [...managed, ...stores];
   const model: Model = {

@@ -69,7 +69,7 @@ export function compileData(
     } else if (owner !== undefined && (owner.serves !== "quorum" || (owner.instances?.length ?? 0) > 1)) {
       if (writes !== undefined) rates.set(owner, ratePerSecond(writes));
     } else if (loaded.complete && acrossClusters === undefined) {
-      const detect = spec.applications?.detect ? "" : "set spec.applications.detect: true, or ";
+      const detect = spec.applications?.detect === false ? "set spec.applications.detect: true, or " : "";
       const remedy =
         owner === undefined ? `; for a database, ${detect}give it a profile in spec.applications.rules` : "";
       const message = `expected copies for a workload, unless it is an application with a primary or a leader${remedy}`;

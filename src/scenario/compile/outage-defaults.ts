@@ -144,8 +144,8 @@ const LAYOUTS: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 function layoutDefaults({ applications = [], storeRisks = [] }: Model): Omit<OutageDefault, "file">[] {
-  return applications.flatMap(({ name, profile, members }) => {
-    const layout = LAYOUTS.get(profile);
+  return applications.flatMap(({ name, profile, members, quorum }) => {
+    const layout = quorum === undefined ? LAYOUTS.get(profile) : undefined;
     if (layout === undefined || storeRisks.some(({ of, after }) => of === name && after === "podLoss"))
       return [];
     const workloads = members.map(({ workload }) => workload);

@@ -18,6 +18,7 @@ import {
   workloadSize,
 } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
+import type { FoundApplication } from "../applications/detect.js";
 import type { FoundApplications } from "../applications/find.js";
 import { fullReference } from "../scalars.js";
 import type { OverrideInput } from "../schema/workload.js";
@@ -65,15 +66,15 @@ export function withOverriddenSizes(
       replicas === undefined ? [] : [[fullReference(of), replicas] as const],
     ),
   );
-  const found = applications.found.map((application) => {
+  const resized = (application: FoundApplication): FoundApplication => {
     if (!application.members.some(({ workload }) => sizes.has(workload.subject))) return application;
     const members = application.members.map(({ workload, role }) => ({
       role,
       workload: { ...workload, replicas: sizes.get(workload.subject) ?? workload.replicas },
     }));
     return { ...application, members };
-  });
-  return { ...applications, found };
+  };
+  return { ...applications, found: applications.found.map(resized), all: applications.all.map(resized) };
 }
 
 export function withOverriddenRates(users: TrafficModel, input: readonly OverrideInput[]): TrafficModel {

@@ -49,7 +49,7 @@ export function withRequestFacts(given: Completed, context: ObjectContext): Comp
 /** Finds the applications and the users, and completes the Services and volumes for them. */
 export function compileServices(spec: ScenarioSpec, written: WrittenObjects, context: ObjectContext) {
   const overrides = spec.workload?.overrides ?? [];
-  const found = withOverriddenSizes(findApplications(spec.applications, written, context), overrides);
+  const found = withOverriddenSizes(findApplications(spec, written, context), overrides);
   const resolved = resolveServices(found.found, written.objects);
   const zoned = withDeclaredStorage(withWellKnownZones(resolved.objects, spec.topology, written.nodes), spec);
   const applied = {

@@ -18,7 +18,7 @@ export function rulesForReducedCopy(facts: ClusterFacts, input = facts.own.clust
   const { objects, configuration, own, applications } = facts;
   const inCopy = applicationsIn(objects, configuration?.reduced(), {
     ...own,
-    cluster: { applications: input },
+    cluster: { ...own.cluster, applications: input },
   });
   const wanted = applications.found.map(ruleFor);
   const found = inCopy.found.map(ruleFor);

@@ -16,6 +16,7 @@ import { generatedDocument, type YamlDocument } from "../../kube/read/yaml-docum
 import { completeSnapshot } from "../../kube/rules/snapshot/complete.js";
 import { topLevelObjects } from "../../kube/rules/snapshot/workloads.js";
 import { type FoundApplications, findApplications } from "../applications/find.js";
+import { Facts } from "../evidence/facts.js";
 import type { ScenarioFields } from "../schema/scenario.js";
 import { type ClusterLayout, estimateLayout } from "./nodes.js";
 import { zonesOfGroups } from "./parts/node-groups.js";
@@ -42,6 +43,8 @@ export interface OwnSettings {
   /** The file that has `cluster` below its `spec`. Errors point into it, and paths are relative to it. */
   readonly document?: YamlDocument;
   readonly from?: FileSource;
+  /** As in `CompileOverrides`. */
+  readonly omitsFacts?: true;
 }
 
 export interface ClusterFacts extends ClusterInput {
@@ -135,10 +138,12 @@ export function isSnapshot(objects: readonly KubernetesObject[]): boolean {
 export function applicationsIn(
   objects: readonly KubernetesObject[],
   configuration = new PodConfiguration(),
-  { cluster, document = generatedDocument(""), from = NO_FILES }: OwnSettings,
+  { cluster, document = generatedDocument(""), from = NO_FILES, omitsFacts }: OwnSettings,
 ): FoundApplications {
   const context = { file: document.file, from, place: { document, at: ["spec"] }, problems: new Problems() };
-  return findApplications(cluster.applications, { objects, configuration, complete: true }, context);
+  const accepted = (cluster.assumptions ?? []).flatMap(({ accepts }) => accepts ?? []);
+  const facts = omitsFacts ? undefined : new Facts(accepted);
+  return findApplications(cluster, { objects, configuration, complete: true }, { ...context, facts });
 }
 
 /**

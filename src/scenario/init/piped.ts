@@ -7,6 +7,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { Problems } from "../../kube/read/problems.js";
 import { isReadByOperator, reducedManifest, reducedYaml, stubOf } from "../../kube/read/reduce/reduce.js";
 import type { YamlDocument } from "../../kube/read/yaml-document.js";
+import { reducedPoolSpec } from "../applications/settings/ceph.js";
 import { policyIn } from "../compile/descheduler-policy.js";
 
 export function reducedCopy(documents: readonly YamlDocument[]): string {
@@ -39,7 +40,8 @@ function reducedObjects(object: Field): Mapping[] {
   }
   if (isModelled(kind, object.at("apiVersion")) || batchKindOf(object, kind) || isReadByOperator(value))
     return [reducedManifest(value)];
-  return [stubOf(value)];
+  const spec = reducedPoolSpec(object);
+  return [{ ...stubOf(value), ...(spec && { spec }) }];
 }
 
 /** The items of a typed list such as `PodList` may omit their kind. */

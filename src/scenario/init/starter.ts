@@ -143,8 +143,12 @@ export function compileStarter(
 }
 
 /** The overrides that give a scenario the objects of these facts in place of its manifests. */
-export function objectsOf({ given: objects, configuration }: ClusterFacts): CompileOverrides {
-  return { objects, ...(configuration && { configuration }) };
+export function objectsOf({
+  given: objects,
+  configuration,
+  own: { omitsFacts },
+}: ClusterFacts): CompileOverrides {
+  return { objects, ...(configuration && { configuration }), ...(omitsFacts && { omitsFacts }) };
 }
 
 /** Whether every workload that wants pods has some, so that nothing has to start. */

@@ -42,7 +42,7 @@ const replication = z.strictObject({
 });
 
 const risk = z.strictObject({
-  setting: z.string().min(1).describe("The setting, such as `acks=1`."),
+  setting: z.string().min(1).describe("The setting, such as `fsync=off`."),
   effect: z.string().min(1).describe("Its consequence, as a clause."),
   after: oneOf(RISK_EVENTS).describe(
     "When it does harm. `restart` counts pods over the whole run, `podLoss`, `jointRestart` and `deletion` at one time.",
@@ -73,7 +73,7 @@ const settings = z.strictObject({
   ),
   election: optional(
     oneOf(["members", "operator", "lease", "none"]),
-    "For `primary`: what replaces a lost primary. `members`: a quorum of the members. `operator`: an operator, once the primary's pod is not Ready in the API. `lease`: the member that gets a lock in the Kubernetes API. `none`: nothing.",
+    "For `primary`: what replaces a lost primary. `members`: a quorum of the members. `operator`: an operator, once the primary's pod is not Ready in the API. `lease`: the member that gets a lock in the Kubernetes API. `none`: nothing. Redis Cluster takes `members` or `none`.",
     "members",
   ),
   operator: optional(
@@ -128,6 +128,10 @@ const settings = z.strictObject({
     "The centres in which the leader is preferred, best first. The leader moves there during the warm-up. Default: a random member leads.",
   ),
   replication: optional(replication, "For `primary`: how writes reach the replicas. Default: `async`."),
+  unreplicatedWrites: optional(
+    duration,
+    "For `primary` and Kafka: how much of its last writes a failed leader loses, because some clients wait for no replica, as with `acks=1` or `w=1`. Default: the replicas' `lag` if the manifests have such a client, otherwise `0s`.",
+  ),
   cache,
   risks: optional(
     z.array(risk),
@@ -167,8 +171,8 @@ const rule = z.strictObject({
 export const applications = z.strictObject({
   detect: optional(
     flag,
-    "Whether to recognise applications by their images and configuration, and apply their profiles.",
-    false,
+    "Whether to recognise applications by their images and configuration, and apply their profiles. Unless it is set, a workload with `copies` in `spec.data` is left out.",
+    true,
   ),
   without: optional(
     z.array(name),

@@ -1,16 +1,18 @@
 /** Compiles the StorageClasses whose replicas have places: those in `spec.storage`, and those that name their zones. */
 import { listText } from "../../base/words.js";
-import type { PlacedStoreModel } from "../../cluster/applications/rules/places.js";
+import { type PlacedStoreModel, storageWorkersIn } from "../../cluster/applications/rules/places.js";
 import type { StorageModel } from "../../cluster/model/storage.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { isNetworkStorage } from "../../kube/api/provisioners.js";
 import type { StorageClass } from "../../kube/api/storage.js";
 import { LABEL_ZONE } from "../../kube/api/well-known.js";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { classedClaimsOf } from "../../policies/framework/claim-classes.js";
 import { VolumeTable } from "../../policies/framework/volumes.js";
 import { type Centre, clusterOfCentre, type Topology } from "../../topology/topology.js";
-import { addAssumption, KEY } from "../assumptions.js";
+import { poolNeedingEveryZone } from "../applications/settings/ceph.js";
+import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import type { ObjectContext } from "../compile/objects.js";
 import { compilePlacedStore, type PlacedStoreSettings } from "../compile/placed-store.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
@@ -21,8 +23,9 @@ import { declaredStore, otherStorageNodes, possibleStores, runsOnWorkers } from 
 /** The number of possible sets grows exponentially with the zones, and each set is simulated. */
 const ZONES_MAX = 6;
 
-interface Context extends Pick<ObjectContext, "place" | "problems"> {
+interface Context extends Pick<ObjectContext, "place" | "problems" | "facts"> {
   readonly topology: Topology;
+  readonly configuration: PodConfiguration;
 }
 
 interface ClusterObjects {
@@ -41,17 +44,18 @@ export function compileStorage(
   for (const { cluster = 0, objects } of clusters)
     for (const object of objects.filter((one) => one.kind === "StorageClass")) {
       const className = object.metadata.name;
-      const input = inputs.find((one) => one.class === className);
+      const declared = inputs.find((one) => one.class === className);
+      const input = withCephPool(object, declared, { cluster, objects }, context) ?? declared;
       if (input === undefined && !object.replicas?.namesPlaces) continue;
       const workloads = workloadsOn(className, objects);
       if (input === undefined && workloads.length === 0) continue;
       const of = `storageclass/${className}`;
-      const place = placeBelow(context.place, "storage", ...(input ? [inputs.indexOf(input)] : []));
+      const place = placeBelow(context.place, "storage", ...(declared ? [inputs.indexOf(declared)] : []));
       const own = storesOf(of, object, input, cluster, { ...context, place });
       if (own.length === 0) continue;
       const access = accessOf(object, input);
       if (access !== "anywhere" && workloads.length > 0) checkStandby(own, cluster, { ...context, place });
-      const isShared = input?.centres !== undefined;
+      const isShared = declared?.centres !== undefined;
       if (!isShared || storage.every((one) => one.of !== of)) stores.push(...own);
       storage.push({ of, className, cluster, isShared, access, workloads });
     }
@@ -79,6 +83,30 @@ export function withDeclaredStorage(
       allowedTopologies: terms.map((term) => [...term, first]),
     };
   });
+}
+
+/** Returns the entry that the class's Ceph pool implies, if its `min_size` needs a copy in every centre. */
+function withCephPool(
+  object: StorageClass,
+  declared: StorageInput | undefined,
+  { cluster, objects }: ClusterObjects,
+  { topology, configuration, facts, place, problems }: Context,
+): StorageInput | undefined {
+  if (declared?.replication !== undefined) return undefined;
+  const { name } = object.metadata;
+  const centres =
+    declared?.centres ??
+    topology.centres
+      .filter(
+        ({ id }) => clusterOfCentre(topology, id) === cluster && storageWorkersIn(id, topology).length > 0,
+      )
+      .map((one) => one.name);
+  const pool = poolNeedingEveryZone(object, configuration, centres.length, declared?.centres !== undefined);
+  if (pool === undefined || workloadsOn(name, objects).length === 0 || !facts?.use("storeSetting"))
+    return undefined;
+  const text = `StorageClass ${name} is in ${pool}, so its volumes need ${listText([...new Set(centres)])}`;
+  problems.assume({ text, file: place.document.file, field: "storage[].replication", ...DECIDING });
+  return { ...declared, class: name, centres, replication: { mode: "sync" } };
 }
 
 function accessOf({ provisioner }: StorageClass, input: StorageInput | undefined): StorageModel["access"] {

@@ -52,7 +52,6 @@ describe("A setting that is not simulated", () => {
     ["mongodb", "writeConcernMajorityJournalDefault: <false|true>", "Journal"],
     ["redis-sentinel", 'save ""\nappendonly <no|yes>', "no persistence"],
     ["redis-replication", "min-replicas-to-write <2|0>", "to-write=2"],
-    ["redis-cluster", "cluster-replica-no-failover <yes|no>", "no-failover"],
     ["kafka", "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=<1|3>", "offsets.topic"],
     ["kafka", "transaction.state.log.min.isr=<3|2>\nmin.insync.replicas=2", "min.isr=3"],
     ["kafka", "unclean.leader.election.enable=<true|false>", "unclean"],
@@ -81,15 +80,14 @@ describe("A setting that is not simulated", () => {
   });
 
   it.each([
-    ["kafka", "servers=db:80\nacks=<1|all>", "acks=1 in its client"],
-    ["kafka", "servers=<db|other>:80\nacks=1", "acks=1"],
+    ["kafka", "servers=db:80\nacks=<1|all>", "unreplicated writes"],
+    ["kafka", "servers=<db|other>:80\nacks=1", "unreplicated writes"],
     ["kafka", "kafka-topics db:80 --replication-factor <1|3>", "factor 1"],
     ["nats", "nats -s nats://db stream add --replicas <1|3>", "replicas=1"],
     ["mongodb", "mongodb://db/?directConnection=<true|false>", "directConnection"],
     ["redis-sentinel", "redis://db:<6379|26379>", "without Sentinel"],
     ["etcd", "http://db-0.db:80<|,http://db-1.db:80>", "address of db-0"],
     ["elasticsearch", 'curl http://db {"number_of_replicas": <0|1>}', "replicas=0"],
-    ["cassandra", "host=db\nCONSISTENCY_LEVEL=<ALL|QUORUM>", "consistency=ALL"],
     ["cassandra", "host=db\n<WRITE|READ>_CONSISTENCY=ONE", "consistency=ONE"],
     ["cassandra", "host=db\n{'class': 'NetworkTopologyStrategy', 'dc1': <2|3>}", "factor 2"],
   ])("is found in a client of %s: %j", (profile, text, name) => {
@@ -192,6 +190,7 @@ describe("A setting for which the model has a mechanism", () => {
     ],
     ["minio", "http://db-{0...2}/data{1...4}\nMINIO_STORAGE_CLASS_STANDARD=EC:<2|4>", { quorum: 3 }],
     ["repmgr", "REPMGR_FAILOVER=<manual|automatic>", { election: "none" }],
+    ["redis-cluster", "cluster-replica-no-failover <yes|no>", { election: "none" }],
     ["redis-sentinel", "replica-priority <0|100>", { election: "none" }],
     ["redis-sentinel", "min-replicas-to-write <2|1>", { quorum: 3 }],
     ["redis-sentinel", "sentinel monitor main db-0.db 6379 <3|2>", { quorum: 3 }],
@@ -252,13 +251,12 @@ describe("A setting for which the model has a mechanism", () => {
     expect([2, 1].map(refuses)).toEqual([true, false]);
   });
 
-  it("follows the clients only if they agree", () => {
+  it("follows the clients if they agree, and otherwise loses the writes of the weakest", () => {
     const weak = client("mongodb://db/?w=1");
     expect(ruleOf(store("mongodb", "", weak))).toMatchObject(confirmedBy(0));
     for (const other of ["majority", "3"]) {
       const mixed = store("mongodb", "", [...weak, ...client(`mongodb://db/?w=${other}`, "api")]);
-      expect(ruleOf(mixed)).toMatchObject(confirmedBy("majority"));
-      expect(risksOf(mixed)).toContain("w=1");
+      expect(ruleOf(mixed)).toMatchObject({ ...confirmedBy("majority"), unreplicatedUs: 1_000_000 });
     }
   });
 

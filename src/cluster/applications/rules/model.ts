@@ -94,6 +94,8 @@ export interface ApplicationModel {
   readonly primaryOn?: readonly string[];
   readonly synchronousOn?: readonly string[];
   readonly replication: ReplicationModel;
+  /** Set if some clients wait for no replica: how much of its last writes a leader loses, unless it hands over. */
+  readonly unreplicatedUs?: Micros;
   /** Whether the results include the data that failovers lose. */
   readonly reportsData: boolean;
   /** Set if its data may be lost. The simulation does not read it. */
@@ -132,6 +134,7 @@ export interface StoreModel
     | "acrossClusters"
     | "writesPerSecond"
     | "sharedVolume"
+    | "unreplicatedUs"
   > {
   /** A write must satisfy each of several rules. */
   readonly replication: ReplicationModel | readonly ReplicationModel[];

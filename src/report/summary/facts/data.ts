@@ -78,7 +78,7 @@ function lossReason(
   of: string,
   isTotal: boolean,
   { conditions = [], causes = [] }: DiagnosedRun,
-  { asyncOnlyStores, quorumStores, syncStores, standbyStores }: FactSources["input"],
+  { asyncOnlyStores, quorumStores, syncStores, standbyStores, storesWithAsyncClients }: FactSources["input"],
 ): [sentence: string, remedy: string] {
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
@@ -130,6 +130,11 @@ function lossReason(
   if (standby?.centres.includes(row?.detail ?? "")) return [sentence, STANDBY_REMEDIES[standby.sync]];
   // Without a rate of writes, no row names the copy. Replicas that confirm writes do not lag as a standby does.
   if (row === undefined && sync && standby?.sync === "placed") return [sentence, STANDBY_REMEDIES.placed];
+  if (storesWithAsyncClients?.includes(of))
+    return [
+      `A leader of ${name} acknowledged writes that no replica had yet.`,
+      "Make every client wait for a replica, as with acks=all, w=majority or synchronous_commit=on.",
+    ];
   if (quorumStores?.includes(of) && !asyncOnlyStores?.includes(of))
     return [`${sentence} Only a quorum confirms each write.`, keepQuorum];
   if (sync !== undefined) return [sentence, syncRemedy(sync)];

@@ -13,7 +13,7 @@ export const CASSANDRA: ApplicationProfile = {
   name: "cassandra",
   title: "Cassandra",
   sources: ["https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html"],
-  assumes: "requests use QUORUM, and a failure takes at most one of a row's three replicas",
+  assumes: "requests use at least QUORUM, and a failure takes at most one of a row's three replicas",
   procedures: CASSANDRA_PROCEDURES,
   workloads: [{ image: "(^|/)(cassandra|cass-management-api|scylla(db)?)$", signs: SIGNS }],
   groupBy: [

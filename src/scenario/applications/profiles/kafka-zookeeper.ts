@@ -18,7 +18,7 @@ export const KAFKA_ZOOKEEPER: Profile = {
   name: "kafka-zookeeper",
   title: "Kafka on ZooKeeper",
   sources: ["https://github.com/apache/kafka: ZK_SESSION_TIMEOUT_MS, before version 4"],
-  assumes: "writes use acks=all, evenly over many partitions",
+  assumes: "writes wait for all in-sync replicas, in many even partitions",
   procedures: KAFKA_PROCEDURES,
   workloads: [
     {

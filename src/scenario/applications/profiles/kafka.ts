@@ -22,7 +22,7 @@ export const KAFKA: Profile = {
     "https://github.com/strimzi/strimzi-kafka-operator: Labels.java",
   ],
   assumes:
-    "writes use acks=all, evenly over many partitions; every request needs the controllers, although only a change of leader does",
+    "writes wait for all in-sync replicas, in many even partitions; every request needs the controllers, although only a change of leader does",
   procedures: KAFKA_PROCEDURES,
   workloads: [
     {

@@ -9,11 +9,13 @@ import {
   ifSet,
   inClients,
   loses,
+  mayStop,
   minorityOf,
   nameOf,
   type SettingRow,
   type Store,
   stops,
+  unreplicated,
 } from "./row.js";
 
 const KAFKA = ["kafka", "kafka-zookeeper"];
@@ -54,9 +56,10 @@ export const KAFKA_ROWS: readonly SettingRow[] = [
     source: "https://kafka.apache.org/documentation/#producerconfigs_acks",
     find: (store) =>
       inClients(store, ({ text }) =>
-        ifSet(text, ["acks"], ["0", "1"], (setting) =>
-          loses(setting, "acknowledged records are lost with their leader", "podLoss"),
-        ),
+        ifSet(text, ["acks"], ["0", "1"], (setting) => ({
+          ...loses(setting, "acknowledged records are lost with their leader", "podLoss"),
+          fact: store.holders > 1 ? unreplicated(store) : undefined,
+        })),
       ),
   },
   {
@@ -91,7 +94,7 @@ export const RABBITMQ_ROWS: readonly SettingRow[] = [
       );
       if (hasPolicy && canMirror) return undefined;
       const effect = `the queue is down with its only node${hasPolicy ? ", and RabbitMQ 4 ignores ha-mode" : ""}`;
-      const classic = (setting: string): Finding => ({ setting, effect, after: "podLoss" });
+      const classic = (setting: string): Finding => mayStop(store, { setting, effect, after: "podLoss" });
       const queues = partsOf(store, "Queue");
       if (queues.length > 0)
         return queues.flatMap((one) =>
@@ -190,19 +193,21 @@ function weakerTopic(
     Number(store.rule.configuration?.["default.replication.factor"]) || 3,
   );
   const spare = Math.max(0, factor - inSync);
+  const configuration = { "default.replication.factor": Math.max(1, factor), "min.insync.replicas": inSync };
   return (
-    spare < simulated - minInSync(store) &&
-    stops(setting, `the loss of ${spare + 1} of its brokers can stop ${victims}`, spare)
+    spare < simulated - minInSync(store) && {
+      ...stops(setting, `the loss of ${spare + 1} of its brokers can stop ${victims}`, spare),
+      worse: { configuration },
+    }
   );
 }
 
 /** Returns a finding if a Raft group tolerates fewer lost pods than the cluster. */
-function smallerGroup({ voters }: Store, setting: string, size: number): Finding[] {
-  if (size < 1 || minorityOf(size) >= minorityOf(voters)) return [];
+function smallerGroup(store: Store, setting: string, size: number): Finding[] {
+  if (size < 1 || minorityOf(size) >= minorityOf(store.voters)) return [];
   const tolerates = minorityOf(size);
-  return [
-    { setting, effect: `the loss of ${tolerates + 1} of the pods can stop it`, after: "podLoss", tolerates },
-  ];
+  const effect = `the loss of ${tolerates + 1} of the pods can stop it`;
+  return [mayStop(store, { setting, effect, after: "podLoss", tolerates })];
 }
 
 /** Returns the topology operator's resources for a cluster. One that is reached through a Secret can be any. */

@@ -3,7 +3,19 @@ import { majorityOf } from "../../../cluster/applications/rules/quorum.js";
 import { toleratedServers } from "../../../kube/read/operators/minio.js";
 import { podSpecOf } from "../../../kube/rules/workload-kinds.js";
 import { OFF } from "./reader.js";
-import { ifSet, inClients, loses, minorityOf, type SettingRow, type Store, stops, unflushed } from "./row.js";
+import {
+  type Finding,
+  ifSet,
+  inClients,
+  loses,
+  mayStop,
+  minorityOf,
+  type SettingRow,
+  type Store,
+  stops,
+  tolerating,
+  unflushed,
+} from "./row.js";
 
 const DYNAMO = "https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html";
 const CONSISTENCY = ["consistency", "(?<!(?:read|serial).?)(?:write_)?consistency(?:_level)?"] as const;
@@ -13,12 +25,13 @@ export const SHARDED_ROWS: readonly SettingRow[] = [
   {
     profiles: ["elasticsearch"],
     source: "https://www.elastic.co/docs/reference/elasticsearch/index-settings/index-modules",
-    find: ({ all }) =>
+    find: doubting(({ all }) =>
       all.counts("number_of_replicas").includes(0) && !all.has(/auto_expand_replicas\W+\d/)
         ? { setting: "number_of_replicas=0", effect: "a shard is lost with its node", after: "podLoss" }
         : ifSet(all, ["wait_for_active_shards"], ["all"], (setting) =>
             stops(setting, "writes wait until every copy is back"),
           ),
+    ),
   },
   {
     profiles: ["elasticsearch"],
@@ -31,21 +44,23 @@ export const SHARDED_ROWS: readonly SettingRow[] = [
   {
     profiles: ["elasticsearch"],
     source: "https://www.elastic.co/docs: Shard allocation awareness",
-    find: ({ own, all, holders }) =>
-      holders > 3 &&
-      own.has(/seed_hosts|spec\.node(Sets|Pools)/) &&
-      // This attribute of ECK only keeps the copies on different nodes.
-      !all.has(/awareness(?!\W+attributes\W+k8s_node_name["' ]*$(?!\n.*zone))/im) &&
-      stops(
-        "no shard allocation awareness",
-        "all copies of a shard can be in one zone",
-        all.count("number_of_replicas") ?? 1,
-      ),
+    find: doubting(
+      ({ own, all, holders }) =>
+        holders > 3 &&
+        own.has(/seed_hosts|spec\.node(Sets|Pools)/) &&
+        // This attribute of ECK only keeps the copies on different nodes.
+        !all.has(/awareness(?!\W+attributes\W+k8s_node_name["' ]*$(?!\n.*zone))/im) &&
+        stops(
+          "no shard allocation awareness",
+          "all copies of a shard can be in one zone",
+          all.count("number_of_replicas") ?? 1,
+        ),
+    ),
   },
   {
     profiles: ["cassandra"],
     source: DYNAMO,
-    find(store) {
+    find: doubting((store) => {
       const factor = keyspaceFactor(store);
       const needed = store.all.word(CONSISTENCY[1], WEAK_LEVELS) ? 1 : majorityOf(factor);
       if (factor < 3)
@@ -61,7 +76,7 @@ export const SHARDED_ROWS: readonly SettingRow[] = [
         (hasDefaultSnitch || store.all.has(/SimpleS(trategy|nitch)/)) &&
         stops("SimpleStrategy or SimpleSnitch", "the replicas of a row can share a zone", factor - needed)
       );
-    },
+    }),
   },
   {
     profiles: ["cassandra"],
@@ -74,10 +89,14 @@ export const SHARDED_ROWS: readonly SettingRow[] = [
             text,
             ["consistency", "consistency(?:_level)?"],
             keyspaceFactor(store) > 3 ? ["ALL"] : ["ALL", "THREE"],
-            (setting) => stops(setting, "a request needs every replica"),
+            (setting) => ({
+              ...mayStop(store, stops(setting, "a request needs every replica")),
+              // In a larger ring, a lost node fails only the requests for its own rows.
+              fact: store.holders <= keyspaceFactor(store) ? tolerating(store, 0) : undefined,
+            }),
           ) ??
           ifSet(text, CONSISTENCY, ["EACH_QUORUM"], (setting) =>
-            stops(setting, "a write needs a quorum in every datacenter", 1),
+            mayStop(store, stops(setting, "a write needs a quorum in every datacenter", 1)),
           ) ??
           ifSet(text, CONSISTENCY, WEAK_LEVELS, (setting) =>
             loses(setting, "an acknowledged write can be lost with one node", "podLoss"),
@@ -87,24 +106,28 @@ export const SHARDED_ROWS: readonly SettingRow[] = [
   {
     profiles: ["cockroachdb"],
     source: "https://www.cockroachlabs.com/docs/stable/configure-replication-zones",
-    find: ({ all, own, holders }) =>
-      ifSet(all, ["num_replicas"], ["1"], (setting) => stops(setting, "a range stops with its node")) ??
-      (holders > 3 &&
-        own.has(/--join/) &&
-        !own.has(/--locality/) &&
-        stops(
-          "no --locality",
-          "the replicas of a range can share a zone",
-          minorityOf(all.count("num_replicas") ?? 3),
-        )),
+    find: doubting(
+      ({ all, own, holders }) =>
+        ifSet(all, ["num_replicas"], ["1"], (setting) => stops(setting, "a range stops with its node")) ??
+        (holders > 3 &&
+          own.has(/--join/) &&
+          !own.has(/--locality/) &&
+          stops(
+            "no --locality",
+            "the replicas of a range can share a zone",
+            minorityOf(all.count("num_replicas") ?? 3),
+          )),
+    ),
   },
   {
     profiles: ["ingesters"],
     source: "https://grafana.com/docs/loki/latest/get-started/components/#replication-factor",
-    find: ({ own }) =>
+    // An ingester that shuts down can leave the ring first, and then no write fails.
+    find: doubting(({ own }) =>
       ifSet(own, ["replication_factor"], ["2"], (setting) =>
         stops(setting, "a write needs both of its ingesters"),
       ),
+    ),
   },
   {
     profiles: ["minio"],
@@ -134,7 +157,7 @@ export const COORDINATION_ROWS: readonly SettingRow[] = [
   {
     profiles: ["zookeeper"],
     source: "https://zookeeper.apache.org/doc/current/zookeeperObservers.html",
-    find({ members, voters }) {
+    find: doubting(({ members, voters }) => {
       const servers = members[0]?.text.occurrences(/(?<![\w.-])[\w.-]+:\d+:\d+(?!\d|:observer)/g) ?? 0;
       return (
         members[0]?.text.has(/:\d+:observer/) &&
@@ -142,7 +165,7 @@ export const COORDINATION_ROWS: readonly SettingRow[] = [
         minorityOf(servers) < minorityOf(voters) &&
         stops("observers", `only ${servers} of its pods can vote`, minorityOf(servers))
       );
-    },
+    }),
   },
   {
     profiles: ["etcd"],
@@ -177,14 +200,21 @@ export const COMMON_ROWS: readonly SettingRow[] = [
         const isMember = store.members.some(
           ({ workload }) => pod?.replace(/-\d{1,3}$/, "") === workload.object.metadata.name,
         );
-        return (
-          isMember &&
-          others.length === 0 &&
-          stops(`only the address of ${pod}`, "that client cannot connect without this pod")
-        );
+        if (!isMember || others.length > 0) return undefined;
+        const finding = stops(`only the address of ${pod}`, "that client cannot connect without this pod");
+        // A former primary returns as a replica, so its client would still fail.
+        return store.rule.serves === "primary" ? finding : mayStop(store, finding);
       }),
   },
 ];
+
+/** For a setting that stops only some shards, or only if certain pods are lost. */
+function doubting(find: (store: Store) => Finding | false | undefined): SettingRow["find"] {
+  return (store) => {
+    const finding = find(store);
+    return finding && mayStop(store, finding);
+  };
+}
 
 function keyspaceFactor({ all }: Store): number {
   const factors = all.counts("replication_factor").filter((one) => one > 0);

@@ -11,11 +11,13 @@ import {
   ifSet,
   inClients,
   loses,
+  mayStop,
   minorityOf,
   type SettingRow,
   type Store,
   stops,
   unflushed,
+  waitingFor,
   withoutFailover,
 } from "./row.js";
 
@@ -56,7 +58,11 @@ export const POSTGRESQL_ROWS: readonly SettingRow[] = [
       // A list that the user wrote may name only some standbys. Bitnami's variable names them all.
       const rule =
         isNamed || replicas >= holders ? undefined : ({ replication: { mode: "sync", replicas } } as const);
-      return { ...stops("synchronous_standby_names", effect, holders - 1 - replicas), rule };
+      return {
+        ...stops("synchronous_standby_names", effect, holders - 1 - replicas),
+        rule,
+        worse: waitingFor(store, replicas),
+      };
     },
   },
   {
@@ -160,7 +166,8 @@ export const MYSQL_ROWS: readonly SettingRow[] = [
   {
     profiles: ["galera"],
     source: GALERA_OPTIONS,
-    find({ members, voters }) {
+    find(store) {
+      const { members, voters } = store;
       const weights = members
         .filter(({ role }) => ROLES[role].votes)
         .flatMap(({ workload, text }) => Array<number>(workload.replicas).fill(text.count("pc_weight") ?? 1))
@@ -168,7 +175,10 @@ export const MYSQL_ROWS: readonly SettingRow[] = [
       const tolerates = cumsum(weights).filter((lost) => 2 * lost < sum(weights)).length;
       return (
         tolerates < minorityOf(voters) &&
-        stops("unequal pc.weight", `the quorum can be lost with ${tolerates + 1} of its pods`, tolerates)
+        mayStop(
+          store,
+          stops("unequal pc.weight", `the quorum can be lost with ${tolerates + 1} of its pods`, tolerates),
+        )
       );
     },
   },
@@ -206,10 +216,15 @@ export const MONGODB_ROWS: readonly SettingRow[] = [
         passive - (list?.occurrences(/\{(?=[^{}]*arbiterOnly\W+true)[^{}]*priority\W+0[^{}]*/g) ?? 0);
       const finding = hasOneCandidate(store)
         ? withoutFailover("priority=0 for all secondaries")
-        : fewCandidates("priority=0 for a member", holders - barred);
+        : mayStop(store, fewCandidates("priority=0 for a member", holders - barred));
       return [
         ...(voting < voters
-          ? [stops("votes=0 for a member", `only ${voting} of its pods can vote`, minorityOf(voting))]
+          ? [
+              mayStop(
+                store,
+                stops("votes=0 for a member", `only ${voting} of its pods can vote`, minorityOf(voting)),
+              ),
+            ]
           : []),
         ...(barred > 0 ? [finding] : []),
       ];
@@ -251,13 +266,15 @@ export const REDIS_ROWS: readonly SettingRow[] = [
         ...stops(setting, `a failover needs ${quorum} of ${voters} Sentinels`, voters - quorum),
         // A master that steps down would do so without this quorum, which a real one ignores.
         rule: rule.stepDown === "never" ? { quorum } : undefined,
+        worse: { quorum },
       };
     },
   },
   {
     profiles: REDIS,
     source: REDIS_CONF,
-    find({ own, holders, voters, members, rule }) {
+    find(store) {
+      const { own, holders, voters, members, rule } = store;
       const needed = own.count("min_(?:replicas|slaves)_to_write") ?? 0;
       const lagSeconds = own.count("min_(?:replicas|slaves)_max_lag") ?? 10;
       // With a Sentinel in each pod, the master and the replicas that it needs are a quorum.
@@ -277,6 +294,7 @@ export const REDIS_ROWS: readonly SettingRow[] = [
           replicas - needed,
         ),
         rule: isSimulated && (isQuorum || needed >= holders / 2) ? { ...quorum, stepDown } : undefined,
+        worse: waitingFor(store, needed),
       };
     },
   },
@@ -310,10 +328,13 @@ export const REDIS_ROWS: readonly SettingRow[] = [
   {
     profiles: ["redis-cluster"],
     source: REDIS_CONF,
-    find: ({ own }) =>
-      ifSet(own, ["cluster-replica-no-failover", "cluster_(?:replica|slave)_no_failover"], ON, (setting) =>
-        stops(setting, "no replica is promoted"),
-      ),
+    find({ own, members }) {
+      const pattern = "cluster_(?:replica|slave)_no_failover";
+      return ifSet(own, ["cluster-replica-no-failover", pattern], ON, (setting) => ({
+        ...stops(setting, "no replica is promoted"),
+        [members.every(({ text }) => text.word(pattern, ON)) ? "fact" : "worse"]: { election: "none" },
+      }));
+    },
   },
   {
     profiles: REDIS,

@@ -3,8 +3,9 @@
 import { sum } from "d3-array";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { nameText } from "../../../base/words.js";
-import type { Role } from "../../../cluster/applications/rules/model.js";
+import { ROLES, type Role } from "../../../cluster/applications/rules/model.js";
 import type { Field } from "../../../kube/read/field.js";
+import { APPLICATION_DEFAULTS } from "../../defaults.js";
 import type { ApplicationSettings, Risk } from "../../schema/applications.js";
 import type { Workload } from "../workloads.js";
 import type { Connection, SettingsText } from "./reader.js";
@@ -18,9 +19,17 @@ export interface SettingRow {
   find(store: Store): Finding | readonly Finding[] | false | undefined;
 }
 
-/** A finding with a `rule` is simulated. Without one, or if the user's rule contradicts it, it is a risk. */
-export interface Finding extends Risk {
+/** A finding that is not simulated is a risk. */
+export interface Finding extends Doubt {
+  /** It is simulated, unless the user's rule contradicts it. */
   readonly rule?: ApplicationSettings | undefined;
+  /** It is simulated too, but not by `check`, and not if the scenario states `risks` or accepts `storeSetting`. */
+  readonly fact?: ApplicationSettings | undefined;
+}
+
+export interface Doubt extends Risk {
+  /** Set if the effect is not certain, and a rule with these settings does at least as much harm. */
+  readonly worse?: (ApplicationSettings & { readonly roles?: Readonly<Record<string, Role>> }) | undefined;
 }
 
 export interface Store {
@@ -35,6 +44,8 @@ export interface Store {
   readonly voters: number;
   /** The rule as the earlier rows have left it. */
   readonly rule: ApplicationSettings;
+  /** The part of it that the user wrote. */
+  readonly stated: ApplicationSettings;
   /** The settings of its members and of its operator's resource. */
   readonly own: SettingsText;
   /** Also those of its clients and of the Jobs that create its topics, indices or keyspaces. */
@@ -53,6 +64,33 @@ export interface Client {
 /** Requests fail while more than `tolerates` pods are lost. */
 export function stops(setting: string, effect: string, tolerates = 0): Finding {
   return { setting, effect, harms: "requests", after: "podLoss", tolerates: Math.max(0, tolerates) };
+}
+
+/** Adds the worse reading in which all requests fail while more pods are lost than the finding tolerates. */
+export function mayStop(store: Store, finding: Finding): Finding {
+  return { ...finding, worse: tolerating(store, finding.tolerates ?? 0) };
+}
+
+/** Returns undefined unless a quorum decides whether the store serves, and every pod with data counts in it. */
+export function tolerating({ profile, rule, stated, members }: Store, tolerates: number) {
+  const hasQuorum = rule.serves !== "primary" || (rule.election ?? "members") === "members";
+  const isCounted = members.every(({ role }) => ROLES[role].votes || !ROLES[role].holdsData);
+  // A quorum of all pods would take the place of Redis Cluster's shards.
+  const isFree = profile !== "redis-cluster" && stated.quorum === undefined;
+  return hasQuorum && isCounted && isFree ? { tolerates } : undefined;
+}
+
+/** Returns the settings with which writes need this many replicas, if the store has them. */
+export function waitingFor({ rule, holders }: Store, replicas: number): ApplicationSettings | undefined {
+  if (rule.serves !== "primary" || replicas >= holders) return undefined;
+  return { replication: { mode: "sync", replicas, promoteAsync: true } };
+}
+
+/** One client that waits for no replica is enough to lose writes. The others still wait. */
+export function unreplicated({ rule, stated }: Store): ApplicationSettings | undefined {
+  if (rule.serves !== "primary" && !rule.sharded) return undefined;
+  if (stated.replication !== undefined && stated.unreplicatedWrites === undefined) return undefined;
+  return { unreplicatedWrites: rule.replication?.lag ?? APPLICATION_DEFAULTS.lag };
 }
 
 export function loses(setting: string, effect: string, after: Risk["after"], tolerates = 0): Finding {
@@ -93,33 +131,38 @@ export function barredMembers(
   { members, holders }: Store,
   isBarred: (text: SettingsText) => boolean,
 ): Finding | undefined {
-  const barred = sum(members, ({ workload, role, text }) =>
-    (role === "member" || role === "nonVoting") && isBarred(text) ? workload.replicas : 0,
+  const own = members.filter(
+    ({ role, text }) => (role === "member" || role === "nonVoting") && isBarred(text),
   );
+  const barred = sum(own, ({ workload }) => workload.replicas);
   if (barred === 0) return undefined;
-  return barred >= holders - 1 && members.length === 1
-    ? withoutFailover(setting)
-    : fewCandidates(setting, holders - barred);
+  if (barred >= holders - 1 && members.length === 1) return withoutFailover(setting);
+  const others = members.filter((one) => !own.includes(one)).map(({ role }) => ROLES[role]);
+  // The role `replica` also takes the vote from these pods, which they keep in the real store.
+  const roles = Object.fromEntries(own.map(({ workload }) => [workload.subject, "replica" as const]));
+  const isValid = others.some(({ canLead }) => canLead) && others.some(({ votes }) => votes);
+  return { ...fewCandidates(setting, holders - barred), worse: isValid ? { roles } : undefined };
 }
 
 export function fewCandidates(setting: string, count: number): Finding {
   return stops(setting, `only ${Math.max(0, count)} of its pods can be the primary`, count - 1);
 }
 
-/** A finding about a client changes the store's rule only if every client has it. */
-export function inClients(
-  { clients }: Store,
-  find: (client: Client) => Finding | false | undefined,
-): Finding[] {
+/** A finding about a client changes the store's rule if every client has it, or if it loses data. Otherwise it is a doubt. */
+export function inClients(store: Store, find: (client: Client) => Finding | false | undefined): Finding[] {
+  const { clients } = store;
   const found = clients.flatMap((client) => {
     const one = find(client);
     if (!one) return [];
     const setting = `${one.setting} in its client ${nameText(client.subject)}`;
     return { ...one, setting, ...(one.harms === "requests" && { client: client.subject }) };
   });
-  const isShared =
-    found.length === clients.length && found.every(({ rule }) => isDeepEqual(rule, found[0]?.rule));
-  return isShared ? found : found.map(({ rule: _, ...risk }) => risk);
+  const changes = found.map(({ rule, fact }) => rule ?? fact);
+  if (found.length === clients.length && changes.every((one) => isDeepEqual(one, changes[0]))) return found;
+  return found.map(({ rule, fact, ...risk }) => {
+    if (risk.harms !== "data") return { worse: rule, ...risk };
+    return { ...risk, worse: rule, fact: rule ? unreplicated(store) : fact };
+  });
 }
 
 /** Returns a finding if the setting has one of these values. `pattern` also matches its other names. */

@@ -1,6 +1,7 @@
 /**
  * The settings with which a store is less available or less durable than its profile assumes. A row changes the serving
- * rule where the model has the mechanism. Otherwise it gives a risk, which qualifies the runs that it could change.
+ * rule if the effect is certain and the model has the mechanism. Otherwise it gives a risk, which qualifies the runs that
+ * it could change, with its worse reading if a rule can express that.
  */
 import { sum } from "d3-array";
 import { groupedBy } from "../../../base/units/lists.js";
@@ -8,13 +9,14 @@ import { isDeepEqual } from "../../../base/units/plain-data.js";
 import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { Service } from "../../../kube/api/services.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
+import type { Facts } from "../../evidence/facts.js";
 import type { ApplicationSettings, Risk } from "../../schema/applications.js";
 import type { Workload } from "../workloads.js";
 import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.js";
 import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.js";
 import { MONGODB_ROWS, MYSQL_ROWS, POSTGRESQL_ROWS, REDIS_ROWS } from "./databases.js";
 import { SettingsText } from "./reader.js";
-import type { SettingRow, Store } from "./row.js";
+import type { Doubt, Finding, SettingRow, Store } from "./row.js";
 import { VOLUME_ROWS } from "./volumes.js";
 
 const ROWS = [
@@ -34,8 +36,10 @@ type Members = readonly Pick<Store["members"][number], "workload" | "role">[];
 
 export interface AppliedSettings {
   readonly settings: ApplicationSettings;
-  /** The findings that have changed the rule. */
-  readonly simulated: readonly Risk[];
+  /** The findings that have changed the rule, each with the setting of a rule that overrides it. */
+  readonly simulated: readonly (Risk & { readonly overriddenBy: string })[];
+  /** The `risks` of these settings, with their worse readings. */
+  readonly risks: readonly Doubt[];
 }
 
 /** `stated` is the part of `rule` that the user wrote. No row changes it. */
@@ -44,9 +48,10 @@ export function withStoreSettings(
   members: Members,
   rule: ApplicationSettings,
   stated: ApplicationSettings,
+  facts: Facts | undefined,
 ): AppliedSettings {
   const rows = ROWS.filter(({ profiles = [profile] }) => profiles.includes(profile));
-  return applied(rows, members, rule, stated, profile);
+  return applied(rows, members, rule, stated, profile, facts);
 }
 
 /** For an application whose whole rule the user wrote. */
@@ -61,13 +66,13 @@ export function risksOfVolumes(
   profile?: string,
 ): readonly Risk[] {
   if (rule.serves === "any") return [];
-  return applied(VOLUME_ROWS, members, { ...rule, risks: [] }, {}, profile).settings.risks ?? [];
+  return applied(VOLUME_ROWS, members, { ...rule, risks: [] }, {}, profile).risks;
 }
 
 /** For a workload that belongs to no application. */
 export function risksOfInstance(workload: Workload): readonly Risk[] {
   const members = [{ workload, role: "member" }] as const;
-  return applied(rowsForImages(members), members, {}, {}).settings.risks ?? [];
+  return applied(rowsForImages(members), members, {}, {}).risks;
 }
 
 function rowsForImages(members: Members): SettingRow[] {
@@ -80,38 +85,61 @@ function applied(
   base: ApplicationSettings,
   stated: ApplicationSettings,
   profile?: string,
+  facts?: Facts,
 ): AppliedSettings {
   let settings = base;
   const store = rows.length === 0 ? undefined : storeOf(members, base);
-  if (store === undefined) return { settings, simulated: [] };
-  const simulated: Risk[] = [];
-  const risks = [...(base.risks ?? [])];
+  const given = base.risks ?? [];
+  if (store === undefined) return { settings, simulated: [], risks: given };
+  const simulated: AppliedSettings["simulated"][number][] = [];
+  const risks: Doubt[] = [...given];
   for (const row of rows) {
-    for (const { rule, ...risk } of [row.find({ ...store, profile, rule: settings }) || []].flat()) {
-      if (rule === undefined || contradicts(stated, rule)) risks.push(risk);
+    for (const finding of [row.find({ ...store, profile, stated, rule: settings }) || []].flat()) {
+      const { rule, fact, worse: _, ...risk } = finding;
+      if (facts && fact && keysOf(fact).every((key) => stated[key] !== undefined)) continue;
+      const isFact = fact !== undefined && stated.risks === undefined && facts?.use("storeSetting");
+      const change = isFact ? fact : rule && !contradicts(stated, rule) ? rule : undefined;
+      if (change === undefined) risks.push(...(facts ? doubtsOf(finding, settings) : [risk]));
       else {
-        settings = { ...settings, ...rule };
-        simulated.push(risk);
+        settings = { ...settings, ...change };
+        simulated.push({ ...risk, overriddenBy: String(keysOf(change)[0]) });
       }
     }
   }
-  return { settings: risks.length === 0 || stated.risks ? settings : { ...settings, risks }, simulated };
+  if (risks.length === 0 || stated.risks) return { settings, simulated, risks: given };
+  return { settings: { ...settings, risks: risks.map(({ worse: _, ...risk }) => risk) }, simulated, risks };
+}
+
+/** A worse reading of both requests and data would need a second mechanism, so the data keeps its warning. */
+function doubtsOf({ rule, fact: _, worse: given, ...risk }: Finding, settings: ApplicationSettings): Doubt[] {
+  const reading = given ?? (rule?.replication && rule);
+  if (!reading || (reading.replication && settings.serves !== "primary")) return [risk];
+  const { lag } = settings.replication ?? {};
+  const worse = reading.replication && lag ? { replication: { ...reading.replication, lag } } : reading;
+  const isSimulated = keysOf(worse).every((key) => isDeepEqual(settings[key], worse[key]));
+  return [
+    ...(isSimulated ? [] : [{ harms: "requests", ...risk, worse } as const]),
+    ...(risk.harms === undefined ? [{ ...risk, harms: "data" } as const] : []),
+  ];
+}
+
+function keysOf(settings: ApplicationSettings): (keyof ApplicationSettings)[] {
+  return Object.keys(settings) as (keyof ApplicationSettings)[];
 }
 
 /** The settings that are valid only with a certain election. */
 const OF_ELECTION = ["operator", "operatorImage", "quorum", "tolerates"] as const;
 
 function contradicts(stated: ApplicationSettings, rule: ApplicationSettings): boolean {
-  const keys = Object.keys(rule) as (keyof ApplicationSettings)[];
   return (
     (stated.serves ?? "primary") !== "primary" ||
-    [...keys, ...(rule.election ? OF_ELECTION : [])].some(
+    [...keysOf(rule), ...(rule.election ? OF_ELECTION : [])].some(
       (key) => stated[key] !== undefined && !isDeepEqual(stated[key], rule[key]),
     )
   );
 }
 
-function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule"> | undefined {
+function storeOf(all: Members, rule: ApplicationSettings): Omit<Store, "rule" | "stated"> | undefined {
   if (all[0] === undefined) return undefined;
   const { reader, object } = all[0].workload;
   const members = all.map((one) => ({ ...one, text: reader.textOf(one.workload.object) }));
