@@ -16,7 +16,12 @@ import { concurrently } from "../experiments/runner/concurrency.js";
 import { type Challenge, type Miss, placementOf, type Risk } from "../outages/risks.js";
 import { DOUBTS, type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
 import { type Reliance, SIMPLIFICATIONS } from "../outages/simplifications/table.js";
-import type { DecidingDoubt, DoubtFindings, SettledDoubt } from "../outages/tried-doubts.js";
+import {
+  type DecidingDoubt,
+  type DoubtFindings,
+  type SettledDoubt,
+  settles,
+} from "../outages/tried-doubts.js";
 import type { VersionResults } from "../remedies/improvements/effects.js";
 import { type ChallengeOptions, challengePlacements } from "./challenge.js";
 import { unlessStopped } from "./errors.js";
@@ -117,10 +122,6 @@ function wasDown({ table }: VersionResults): boolean {
   return table.failures.some((one) => one.wasDown);
 }
 
-function settles({ name, use }: Doubt, reliance: Reliance): boolean {
-  return name === reliance.name && reliance.text === (use ?? reliance.text);
-}
-
 class DoubtSearch {
   readonly #written: WorseReading;
   readonly #policy: string;
@@ -143,12 +144,19 @@ class DoubtSearch {
       for (const batch of this.#batches(open)) await this.#try(batch, same);
     }
     const settled = doubts.flatMap((doubt): SettledDoubt | [] => {
-      const { name, use } = doubt;
+      const { name, use, metrics } = doubt;
       const held = this.#held.get(doubt) ?? [];
       if (held.length === 0 || this.#hasDecided(doubt)) return [];
       const isPartial = turns.some((turn) => isOpen(doubt, turn) && !held.includes(turn));
       const failures = held.map(({ failure }) => failure.name);
-      return { policy: this.#policy, name, ...(use && { use }), failures, ...(isPartial && { isPartial }) };
+      return {
+        policy: this.#policy,
+        name,
+        ...(use && { use }),
+        ...(metrics && { metrics }),
+        failures,
+        ...(isPartial && { isPartial }),
+      };
     });
     return { settled, deciding: this.#deciding };
   }
@@ -156,7 +164,9 @@ class DoubtSearch {
   /** With a load model, any reading that fails requests takes load off the pods behind it. */
   #batches(doubts: readonly Doubt[]): Doubt[][] {
     const hasLoad = (this.#written.version.compiled.model.load?.costs.size ?? 0) > 0;
-    return [...groupedBy(doubts, ({ name }) => (hasLoad || DOUBTS[name]?.canRelieve ? name : "")).values()];
+    const keyOf = ({ name }: Doubt, index: number): string | number =>
+      DOUBTS[name]?.isEachAlone ? index : hasLoad || DOUBTS[name]?.canRelieve ? name : "";
+    return [...groupedBy(doubts, (one) => keyOf(one, doubts.indexOf(one))).values()];
   }
 
   /** The field that decides one doubt also decides the others of its row. */
@@ -169,8 +179,11 @@ class DoubtSearch {
     if (reading === undefined) return;
     const own = await concurrently(turns, reading.options, ({ failure }) => reading.ownResults(failure));
     const resultsUnder = (turn: Turn) => present(own[turns.indexOf(turn)], "a failure has results");
-    const missed = turns.find((turn) => resultsUnder(turn).some((one) => newMiss(one, turn)));
-    const found = missed ? { turn: missed } : await onOtherPlacements(reading, turns);
+    // Such a reading has kept the Service from starting, as one without new nodes can, and shows nothing about the failure.
+    const isSpoilt = (turn: Turn): boolean => !turn.wasDown && resultsUnder(turn).some(wasDown);
+    if (turns.some(isSpoilt) && doubts.every(({ isTriedAlways }) => !isTriedAlways)) return;
+    const missed = turns.find((turn) => resultsUnder(turn).some((one) => newMiss(one, turn, doubts)));
+    const found = missed ? { turn: missed } : await onOtherPlacements(reading, turns, doubts);
     if (found !== undefined) {
       this.#deciding.push(await this.#narrowed(doubts, found));
       // The row that has decided can be one that only the reading has.
@@ -182,7 +195,7 @@ class DoubtSearch {
       const isKnown = (one: Reliance): boolean =>
         doubts.some((doubt) => doubt.use !== undefined && settles(doubt, one)) ||
         turn.reliances.some(({ name, text }) => name === one.name && text === one.text);
-      if (!reliances.every(isKnown) || resultsUnder(turn).some(wasDown) !== turn.wasDown) continue;
+      if (!reliances.every(isKnown) || isSpoilt(turn)) continue;
       for (const doubt of doubts.filter(
         ({ name, use }) => use || reliances.every((one) => one.name !== name),
       ))
@@ -217,7 +230,7 @@ class DoubtSearch {
       const runs = risk
         ? [await reading.witnessed(risk, turn.failure)]
         : await reading.ownResults(turn.failure);
-      const [miss] = runs.flatMap((one) => (one && newMiss(one, turn)) ?? []);
+      const [miss] = runs.flatMap((one) => (one && newMiss(one, turn, doubts)) ?? []);
       return miss && { doubts, reading, ...miss };
     };
     let best = present(await missWith(all), "a counterexample can be repeated");
@@ -248,22 +261,32 @@ class DoubtSearch {
 async function onOtherPlacements(
   reading: WorseReading,
   turns: readonly Turn[],
+  doubts: readonly Doubt[],
 ): Promise<Counterexample | undefined> {
   for (const risk of await reading.risks(turns.map(({ failure }) => failure))) {
     const [miss] = risk.misses;
     const turn = turns.find(({ failure }) => failure === NO_FAILURE || failure.name === miss?.failure);
     if (turn === undefined) continue;
     const results = await reading.witnessed(risk, turn.failure);
-    if (results && newMiss(results, turn)) return { turn, risk };
+    if (results && newMiss(results, turn, doubts)) return { turn, risk };
   }
   return undefined;
 }
 
 /** Returns the first thing that the run misses, and the scenario as it is written does not. */
-function newMiss(results: VersionResults, turn: Turn): Pick<DecidingDoubt, "miss" | "measured"> | undefined {
-  const miss = missesIn(results, turn.failure.name).find(
-    (one) => !turn.misses.some(({ of, objective }) => of === one.of && isSameBound(objective, one.objective)),
-  );
+function newMiss(
+  results: VersionResults,
+  turn: Turn,
+  doubts: readonly Doubt[],
+): Pick<DecidingDoubt, "miss" | "measured"> | undefined {
+  const isAbout = ({ objective }: Miss): boolean =>
+    objective === undefined || doubts.some(({ metrics }) => metrics?.includes(objective.metric) ?? true);
+  const miss = missesIn(results, turn.failure.name)
+    .filter(isAbout)
+    .find(
+      (one) =>
+        !turn.misses.some(({ of, objective }) => of === one.of && isSameBound(objective, one.objective)),
+    );
   if (miss === undefined) return undefined;
   const verdict = results.verdicts.find(
     ({ of, objective }) => of === miss.of && objective === miss.objective,

@@ -5,6 +5,7 @@ import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import type { Measurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
 import type { Miss, RiskPlacement, WitnessFile } from "./risks.js";
+import type { Reliance } from "./simplifications/table.js";
 
 export interface DoubtFindings {
   readonly settled?: readonly SettledDoubt[];
@@ -15,8 +16,9 @@ export interface DoubtFindings {
 export interface SettledDoubt {
   readonly policy: string;
   readonly name: SimplificationName;
-  /** See `Reading.use`. */
+  /** See `Reading`. */
   readonly use?: string;
+  readonly metrics?: readonly string[];
   /** The failures under which that holds, and whether it is still open under others. */
   readonly failures: readonly string[];
   readonly isPartial?: true;
@@ -48,6 +50,17 @@ export function reportedDoubt(doubt: DecidingDoubt): ReportedDoubt {
   return { ...doubt, witness };
 }
 
+/** Whether the doubt is about this use of a simplification. */
+export function settles(
+  { name, use, metrics }: Pick<SettledDoubt, "name" | "use" | "metrics">,
+  reliance: Reliance,
+): boolean {
+  const isCovered = (metric: string): boolean => metrics?.includes(metric) ?? true;
+  return (
+    name === reliance.name && reliance.text === (use ?? reliance.text) && reliance.metrics.every(isCovered)
+  );
+}
+
 /**
  * Removes the simplifications that the findings of one policy have settled, and adds the doubts that decide. `failure` is
  * undefined unless the failures take turns.
@@ -61,9 +74,7 @@ export function withTriedDoubts(
   const isOwn = (one: { readonly policy: string }): boolean => one.policy === (policy ?? one.policy);
   const isSettled = (reason: Reason): boolean => {
     if (reason.kind !== "simplification") return false;
-    const own = settled.filter(
-      (one) => isOwn(one) && one.name === reason.name && reason.text === (one.use ?? reason.text),
-    );
+    const own = settled.filter((one) => isOwn(one) && settles(one, reason));
     return failure === undefined
       ? own.length > 0 && own.every(({ isPartial }) => !isPartial)
       : own.some(({ failures }) => failures.includes(failure));

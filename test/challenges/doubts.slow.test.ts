@@ -61,6 +61,17 @@ const DOUBTFUL: Partial<Record<SimplificationName, { setup: Setup; tight: Setup;
   },
   singleZone: { setup: { ...CASES.singleZone.fires, ...briefly("b") }, tight: rto("3m"), loose: rto("7m") },
   lostAddOn: { setup: { ...BEHIND_PROXY, ...lose("a") }, tight: rto("3m"), loose: rto("7m") },
+  storeSetting: {
+    setup: {
+      db: db(3, {
+        ...spread("db", ZONE, "DoNotSchedule"),
+        ...pod("cassandra:4", { KEYSPACE: "replication_factor: 2" }),
+      }),
+      ...briefly("b"),
+    },
+    tight: rto("3m"),
+    loose: rto("8m"),
+  },
   launchedNodes: {
     setup: { ...CASES.launchedNodes.fires, actors: [], ...fail("power", { centre: "a" }, { for: "12m" }) },
     tight: bound("fullCapacity", WEB, { atMost: "10m" }),

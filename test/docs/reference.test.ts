@@ -22,7 +22,7 @@ import { withGenerated } from "../../tools/docs/markdown.js";
 import { boundReference, metricReference } from "../../tools/docs/metric-reference.js";
 import { outputReference } from "../../tools/docs/output-reference.js";
 import { proceduresReference } from "../../tools/docs/procedures.js";
-import { simplificationsReference } from "../../tools/docs/simplifications.js";
+import { doubtsReference, simplificationsReference } from "../../tools/docs/simplifications.js";
 
 type Sections = Record<string, string>;
 
@@ -41,7 +41,7 @@ const PAGES: Record<string, () => Sections | Promise<Sections>> = {
   "former-names.md": formerNamesReference,
   "built-in-models.md": builtInModelsReference,
   "procedures.md": () => ({ procedures: proceduresReference() }),
-  "simplifications.md": () => ({ simplifications: simplificationsReference() }),
+  "simplifications.md": () => ({ doubts: doubtsReference(), simplifications: simplificationsReference() }),
 };
 
 const readPage = (page: string): string => readFileSync(`docs/reference/${page}`, "utf8");

@@ -1,17 +1,31 @@
-/** Generates the table of simplifications in docs/reference/simplifications.md. */
+/** Generates the tables of simplifications in docs/reference/simplifications.md. */
+import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../src/base/simplification-names.js";
+import { DOUBTS } from "../../src/outages/simplifications/readings.js";
 import { SIMPLIFICATIONS } from "../../src/outages/simplifications/table.js";
 import { code, markdownTable } from "./markdown.js";
+
+export function doubtsReference(): string {
+  return markdownTable(
+    ["Name", "Simplification", "Worse reading", "What decides it"],
+    SIMPLIFICATION_NAMES.flatMap((name) => {
+      const doubt = DOUBTS[name];
+      return doubt ? [[code(name), SIMPLIFICATIONS[name].limit, doubt.reading, remedyText(name)]] : [];
+    }),
+  );
+}
 
 export function simplificationsReference(): string {
   return markdownTable(
     ["Name", "Simplification", "A run relied on it if", "What settles it"],
-    Object.entries(SIMPLIFICATIONS).map(([name, { limit, when, remedy }]) => [
-      code(name),
-      limit,
-      when,
-      remedy === undefined
-        ? ""
-        : `${code(remedy.field)}: ${remedy.page ? `[${remedy.text}](${remedy.page})` : remedy.text}.`,
-    ]),
+    SIMPLIFICATION_NAMES.filter((name) => DOUBTS[name] === undefined && name !== "wrongPort").map((name) => {
+      const { limit, when } = SIMPLIFICATIONS[name];
+      return [code(name), limit, when, remedyText(name)];
+    }),
   );
+}
+
+function remedyText(name: SimplificationName): string {
+  const { remedy } = SIMPLIFICATIONS[name];
+  if (remedy === undefined) return "";
+  return `${code(remedy.field)}: ${remedy.page ? `[${remedy.text}](${remedy.page})` : remedy.text}.`;
 }

@@ -10,7 +10,7 @@ import { hasTerminatedPods, lostPodsAt, REQUESTS, type Simplification, type Use 
 
 export const singleNode: Simplification = {
   limit:
-    "An address keeps working without the node that it names: the API endpoint of kubeadm, kube-proxy or Cilium, an NFS server, a registry, an egress gateway, CoreDNS's upstream, or a Service's external address.",
+    "An address keeps working without the node that it names: the API endpoint of kube-proxy or Cilium, an NFS server, a registry, an egress gateway, CoreDNS's upstream, or a Service's external address.",
   when: "That node was lost.",
   ...reporting("singleNode"),
 };
@@ -23,7 +23,7 @@ export const singleZone: Simplification = {
 
 export const lostAddOn: Simplification = {
   limit:
-    "Pods need no registry, Vault, egress proxy, CSI controller, AWS Load Balancer Controller or NFS server that runs in the cluster, and no ingress controller that is not an entry point.",
+    "Pods need no registry, Vault, egress proxy, CSI controller, AWS Load Balancer Controller or NFS server that runs in the cluster, and none of several possible ingress controllers.",
   when: "It lost its pods while requests or a recovery needed it.",
   ...reporting("lostAddOn"),
 };

@@ -15,11 +15,14 @@ import type { ScenarioFields, ScenarioSpec } from "../../scenario/schema/scenari
 import { CONNECTS_IN_TIME, respondsInTime } from "./delays.js";
 import { dependencyReading } from "./dependency-readings.js";
 import { type SimplificationFacts, simplificationFactsOf, WRITE_BYTES_MIN } from "./facts.js";
+import { useOf } from "./store-settings.js";
 
 export interface Reading {
   readonly of: string;
   /** The text of the one use that it settles. Without it, it settles every use that its own runs no longer make. */
   readonly use?: string;
+  /** Set if it says something only about these metrics. */
+  readonly metrics?: readonly string[];
   /** Continues "unless", without a full stop. */
   readonly worse: string;
   /** Set if the search for placements does not know what it needs, so that it is tried even if no run relied on it. */
@@ -45,6 +48,8 @@ interface DoubtRow {
   readonly assumed: string;
   /** Set if it can lessen the harm of another reading, as a timeout or a refused promotion can. It is then tried alone. */
   readonly canRelieve?: true;
+  /** Set if its readings can also lessen the harm of each other. */
+  readonly isEachAlone?: true;
   find(sources: Sources): Reading[];
 }
 
@@ -78,6 +83,26 @@ export const DOUBTS: Readonly<Partial<Record<SimplificationName, DoubtRow>>> = {
     reading: "Requests need its Service.",
     assumed: "requests need no add-on",
     find: ofDependencies("lostAddOn"),
+  },
+  storeSetting: {
+    reading: "Every request or write depends on the setting, if a serving rule can express it.",
+    assumed: "the settings of stores that are not simulated do no harm",
+    canRelieve: true,
+    isEachAlone: true,
+    find: ({ model }) =>
+      (model.storeRisks ?? []).flatMap((risk) => {
+        if (risk.worse === undefined) return [];
+        const { of, text: use, metrics } = useOf(risk);
+        const users = risk.harms === "data" ? "writes to" : "requests to";
+        const worse = `${users} ${nameText(risk.of)} depend on ${risk.setting}, with which ${risk.effect}`;
+        return {
+          of,
+          use,
+          ...(metrics && { metrics }),
+          worse,
+          fields: withRule({ ...risk.worse, of: risk.of }),
+        };
+      }),
   },
   launchedNodes: {
     reading: "The provider is down until the run ends.",

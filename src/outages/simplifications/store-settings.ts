@@ -5,7 +5,15 @@ import type { DataPod, InjectedFailure } from "../../base/metrics/replication.js
 import { nameText } from "../../base/words.js";
 import type { StoreRisk } from "../../cluster/model/store-risks.js";
 import type { OutageRun } from "../recovery-time.js";
-import { failuresOf, LOST_WRITES, lostPodsAt, podsDuring, SERVING, type Simplification } from "./row.js";
+import {
+  failuresOf,
+  LOST_WRITES,
+  lostPodsAt,
+  podsDuring,
+  SERVING,
+  type Simplification,
+  type Use,
+} from "./row.js";
 import { memberLosses } from "./storage.js";
 
 export const storeSetting: Simplification = {
@@ -15,16 +23,20 @@ export const storeSetting: Simplification = {
   metrics: [...SERVING, ...LOST_WRITES],
   find: (run, { storeRisks = [], stores }) =>
     storeRisks.flatMap((risk) => {
-      const { of, setting, effect, harms, client } = risk;
+      const { of, harms } = risk;
       const store = stores.find(({ workloads }) => workloads.includes(of));
       if ((harms === "data" && store?.isCache) || !occurred(risk, store?.holders ?? [of], run)) return [];
-      return {
-        of: client ?? of,
-        text: `${nameText(of)} is safe with ${setting}, although ${effect}`,
-        ...(harms && { metrics: harms === "data" ? LOST_WRITES : SERVING }),
-      };
+      return useOf(risk);
     }),
 };
+
+export function useOf({ of, setting, effect, harms, client }: StoreRisk): Use {
+  return {
+    of: client ?? of,
+    text: `${nameText(of)} is safe with ${setting}, although ${effect}`,
+    ...(harms && { metrics: harms === "data" ? LOST_WRITES : SERVING }),
+  };
+}
 
 function occurred({ after, tolerates = 0 }: StoreRisk, holders: readonly string[], run: OutageRun): boolean {
   const stops = run.failures.filter(

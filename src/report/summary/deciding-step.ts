@@ -47,9 +47,12 @@ export function decidingStep(reason: Reason, sources?: FactSources): string | un
     case "doubt":
     case "simplification": {
       const { remedy } = SIMPLIFICATIONS[reason.name as SimplificationName] ?? {};
-      return remedy?.field === reason.field
-        ? `In spec.${remedy.field}, ${remedy.text}.`
-        : `If that ${reason.kind === "doubt" ? "is not true of" : "holds for"} your system, add an entry with accepts: ${reason.name} to spec.assumptions.`;
+      const accept = `add an entry with accepts: ${reason.name} to spec.assumptions`;
+      const stated = remedy?.field === reason.field && `In spec.${remedy.field}, ${remedy.text}.`;
+      if (reason.kind === "simplification") return stated || `If that holds for your system, ${accept}.`;
+      return stated
+        ? `${stated} To rule it out, ${accept}.`
+        : `If that is not true of your system, ${accept}.`;
     }
     case "untriedPlacement":
       return `Require the spread of ${name}, with topologySpreadConstraints and DoNotSchedule.`;
