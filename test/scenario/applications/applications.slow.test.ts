@@ -242,8 +242,9 @@ describe("detection", () => {
     expect(profilesOf(sets, DETECT)).toEqual(["mongodb", "mongodb"]);
   });
 
-  it("is off unless the scenario asks for it, and can be switched off for a profile or a workload", () => {
-    expect(profilesOf([zookeeper()])).toEqual([]);
+  it("is on by default, and can be switched off for the scenario, a profile or a workload", () => {
+    expect(profilesOf([zookeeper()])).toEqual(["zookeeper"]);
+    expect(profilesOf([zookeeper()], { detect: false })).toEqual([]);
     expect(profilesOf([zookeeper()], { ...DETECT, without: ["zookeeper"] })).toEqual([]);
     expect(profilesOf([zookeeper()], { ...DETECT, rules: [{ of: DB, serves: "any" }] })).toEqual([]);
   });
