@@ -21,6 +21,7 @@ export function joinedFindings(all: readonly PlacementFindings[]): PlacementFind
     simulations: sumOf(all, ({ simulations }) => simulations),
     risks: all.flatMap(({ risks }) => risks).map(distinct),
     settled: all.flatMap(({ settled = [] }) => settled),
+    open: all.flatMap(({ open = [] }) => open),
     deciding: all.flatMap(({ deciding = [] }) => deciding).map(distinct),
     untried: all.flatMap(({ untried }) => untried),
     searches: all.flatMap(({ searches = [] }) => searches),

@@ -17,6 +17,8 @@ export interface Assumption {
   readonly isKey?: true;
   /** Set if the result of a failure rests on it. The summary states it beside the verdict. */
   readonly decidesResult?: true;
+  /** For a fact: the workloads whose outage makes it decide the result. */
+  readonly decidesWith?: readonly string[];
   /** Set for a value that the user has yet to replace. The summary counts those beside the verdict. */
   readonly isPlaceholder?: true;
 }

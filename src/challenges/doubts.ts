@@ -15,10 +15,11 @@ import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { concurrently } from "../experiments/runner/concurrency.js";
 import { type Challenge, type Miss, placementOf, type Risk } from "../outages/risks.js";
 import { DOUBTS, type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
-import { type Reliance, SIMPLIFICATIONS } from "../outages/simplifications/table.js";
+import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../outages/simplifications/table.js";
 import {
   type DecidingDoubt,
   type DoubtFindings,
+  type OpenDoubt,
   type SettledDoubt,
   settles,
 } from "../outages/tried-doubts.js";
@@ -122,12 +123,25 @@ function wasDown({ table }: VersionResults): boolean {
   return table.failures.some((one) => one.wasDown);
 }
 
+function isAmong(doubt: Doubt, others: readonly Doubt[]): boolean {
+  return others.some(({ name, of, use }) => name === doubt.name && of === doubt.of && use === doubt.use);
+}
+
+/** Whether the reading simulates what its run has relied on, or the scenario's own runs rely on it too. */
+function isKnown(reliance: Reliance, turn: Turn, doubts: readonly Doubt[]): boolean {
+  return (
+    doubts.some((doubt) => doubt.use !== undefined && settles(doubt, reliance)) ||
+    turn.reliances.some(({ name, text }) => name === reliance.name && text === reliance.text)
+  );
+}
+
 class DoubtSearch {
   readonly #written: WorseReading;
   readonly #policy: string;
   readonly #files: Set<string>;
   readonly #held = new Map<Doubt, Turn[]>();
   readonly #deciding: DecidingDoubt[] = [];
+  readonly #open: OpenDoubt[] = [];
 
   constructor(written: WorseReading, policy: string, risks: readonly Risk[]) {
     this.#written = written;
@@ -158,7 +172,7 @@ class DoubtSearch {
         ...(isPartial && { isPartial }),
       };
     });
-    return { settled, deciding: this.#deciding };
+    return { settled, deciding: this.#deciding, open: this.#open };
   }
 
   /** With a load model, any reading that fails requests takes load off the pods behind it. */
@@ -190,17 +204,38 @@ class DoubtSearch {
       if (batch.some((one) => doubts.includes(one) && this.#hasDecided(one))) await this.#try(batch, turns);
       return;
     }
-    for (const turn of turns.filter(({ failure }) => reading.standsForAll(failure))) {
-      const reliances = resultsUnder(turn).flatMap((one) => reading.reliancesIn(one));
-      const isKnown = (one: Reliance): boolean =>
-        doubts.some((doubt) => doubt.use !== undefined && settles(doubt, one)) ||
-        turn.reliances.some(({ name, text }) => name === one.name && text === one.text);
-      if (!reliances.every(isKnown) || isSpoilt(turn)) continue;
-      for (const doubt of doubts.filter(
-        ({ name, use }) => use || reliances.every((one) => one.name !== name),
-      ))
-        this.#held.set(doubt, [...(this.#held.get(doubt) ?? []), turn]);
+    const reliances = new Map(
+      turns.map((turn) => [turn, resultsUnder(turn).flatMap((one) => reading.reliancesIn(one))]),
+    );
+    const further = [...reliances].flatMap(([turn, own]) => own.filter((one) => !isKnown(one, turn, doubts)));
+    const raised = reading
+      .doubts()
+      .find((doubt) => !isAmong(doubt, doubts) && further.some((one) => settles(doubt, one)));
+    if (raised && !this.#hasDecided(raised) && this.#written.with([...doubts, raised]))
+      return this.#try([...doubts, raised], turns);
+    for (const [turn, own] of reliances) {
+      const other = own.find((one) => !isKnown(one, turn, doubts));
+      if (other !== undefined || isSpoilt(turn)) this.#leaveOpen(doubts, turn, other);
+      else if (reading.standsForAll(turn.failure))
+        for (const doubt of doubts.filter(({ name, use }) => use || own.every((one) => one.name !== name)))
+          this.#held.set(doubt, [...(this.#held.get(doubt) ?? []), turn]);
     }
+  }
+
+  /** The reading misses nothing, but is no PASS either. A doubt on which the scenario's runs relied has its warning already. */
+  #leaveOpen(doubts: readonly Doubt[], { failure }: Turn, other: Reliance | undefined): void {
+    const doubt = doubts.find(({ isTriedAlways }) => isTriedAlways);
+    if (doubt === undefined) return;
+    const { name, of } = doubt;
+    const { assumed } = present(DOUBTS[name], "a doubt has a row");
+    const text = other ? `${assumed}, or that ${other.text}` : assumed;
+    const reliance = {
+      ...(other ?? { of, metrics: SIMPLIFICATIONS[name].metrics }),
+      name,
+      text,
+      field: fieldOf(name),
+    };
+    this.#open.push({ policy: this.#policy, failure: failure.name, reliance });
   }
 
   /** Leaves out the doubts that the scenario contradicts, and adds those that the others raise, as a gRPC call does. */
@@ -212,12 +247,10 @@ class DoubtSearch {
       const possible = batch.filter((one) => written.with([one]) !== undefined);
       return possible.length < batch.length ? this.#readingOf(possible) : { doubts: [] };
     }
-    const raisedIn = ({ files, version }: WorseReading): Doubt[] =>
-      doubtsAbout(files.parsed.scenario.spec, version.compiled.model).filter(
-        ({ isTriedAlways }) => isTriedAlways,
-      );
-    const known = new Set(raisedIn(written).map(({ use }) => use));
-    const raised = raisedIn(reading).filter((one) => !known.has(one.use) && !this.#hasDecided(one));
+    const known = [...written.doubts(), ...batch];
+    const raised = reading
+      .doubts()
+      .filter((one) => one.isTriedAlways && !isAmong(one, known) && !this.#hasDecided(one));
     const whole = raised.length > 0 ? written.with([...batch, ...raised]) : undefined;
     return whole ? { doubts: [...batch, ...raised], reading: whole } : { doubts: batch, reading };
   }
@@ -249,7 +282,7 @@ class DoubtSearch {
       name,
       of,
       worse: doubts.map(({ worse }) => worse).join(", and "),
-      field: SIMPLIFICATIONS[name].remedy?.field ?? `assumptions[].accepts: ${name}`,
+      field: fieldOf(name),
       miss: { ...miss, ...ownObjective(miss, reading) },
       ...(measured && { measured }),
       ...(risk && { placement: placementOf(risk) }),

@@ -10,7 +10,7 @@ import { compileWith, type Version, withFields } from "../experiments/input/deri
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { isAbout } from "../outages/judgement/judge.js";
 import type { Miss, Risk } from "../outages/risks.js";
-import type { Doubt } from "../outages/simplifications/readings.js";
+import { type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
 import { type Reliance, reliancesIn } from "../outages/simplifications/table.js";
 import { type TrialFacts, trialFactsOf } from "../outages/trial-facts.js";
 import type { VersionResults } from "../remedies/improvements/effects.js";
@@ -75,6 +75,10 @@ export class WorseReading {
     return new WorseReading(files, version, options, fields);
   }
 
+  doubts(): Doubt[] {
+    return doubtsAbout(this.files.parsed.scenario.spec, this.version.compiled.model);
+  }
+
   /** Returns the results of the first runs of a failure. */
   async ownResults(turn: FailureModel): Promise<readonly VersionResults[]> {
     return (await this.#trialsOf(turn).baseline(turn)).results;
@@ -104,7 +108,8 @@ export class WorseReading {
 
   /** Searches the placements for misses under these failures. */
   async risks(turns: readonly FailureModel[]): Promise<readonly Risk[]> {
-    const isWanted = (one: FailureModel): boolean => turns.some(({ name }) => name === one.name);
+    const isWanted = (one: FailureModel): boolean =>
+      this.version.compiled.model.failures.length === 0 || turns.some(({ name }) => name === one.name);
     const options = { ...this.options, skipsFixes: true, skipsChosenRuns: true, triesFixes: false, isWanted };
     const challenge = await challengePlacements(this.files, this.version, options);
     if (challenge === undefined) throw new ChallengeStopped();

@@ -162,6 +162,7 @@ export function findingsUnder(findings: PlacementFindings, failure: string): Pla
     settled: (findings.settled ?? []).flatMap(({ isPartial: _, ...one }) =>
       one.failures.includes(failure) ? one : [],
     ),
+    open: (findings.open ?? []).filter(isOwn),
     deciding: (findings.deciding ?? []).filter(({ miss }) => isOwn(miss)),
   };
 }

@@ -10,6 +10,14 @@ import type { Reliance } from "./simplifications/table.js";
 export interface DoubtFindings {
   readonly settled?: readonly SettledDoubt[];
   readonly deciding?: readonly DecidingDoubt[];
+  readonly open?: readonly OpenDoubt[];
+}
+
+/** A doubt whose worse reading misses nothing, but itself rests on something that is not simulated. */
+export interface OpenDoubt {
+  readonly policy: string;
+  readonly failure: string;
+  readonly reliance: Reliance;
 }
 
 /** A doubt under whose worse reading nothing is missed. */
@@ -62,12 +70,12 @@ export function settles(
 }
 
 /**
- * Removes the simplifications that the findings of one policy have settled, and adds the doubts that decide. `failure` is
+ * Removes the simplifications that the findings of one policy have settled, and adds the doubts that they have not. `failure` is
  * undefined unless the failures take turns.
  */
 export function withTriedDoubts(
   reasons: readonly Reason[],
-  { settled = [], deciding = [] }: DoubtFindings,
+  { settled = [], deciding = [], open = [] }: DoubtFindings,
   policy: string | undefined,
   failure: string | undefined,
 ): Reason[] {
@@ -81,6 +89,9 @@ export function withTriedDoubts(
   };
   return [
     ...reasons.filter((one) => !isSettled(one)),
+    ...open
+      .filter((one) => isOwn(one) && one.failure === (failure ?? one.failure))
+      .map(({ reliance }): Reason => ({ kind: "simplification", ...reliance })),
     ...deciding
       .filter((one) => isOwn(one) && one.miss.failure === (failure ?? one.miss.failure))
       .map((one): Reason => {

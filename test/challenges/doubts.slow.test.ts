@@ -205,6 +205,25 @@ describe("calls that the manifests suggest", () => {
     ]);
   });
 
+  const storeWith = (image: string, env = {}) =>
+    app("rates", 3, {
+      kind: "StatefulSet",
+      pod: { ...spread("rates", ZONE, "DoNotSchedule"), ...pod(image, env) },
+    });
+
+  it("are tried with the doubts about the callee", async () => {
+    const { deciding } = await judged(shop(storeWith("cassandra:4", { KEYSPACE: "replication_factor: 2" })));
+    expect(deciding[0]?.worse).toMatch(/^web needs rates, .*, and requests to rates depend on a keyspace/);
+  });
+
+  it("stay a warning if the callee rests on a simplification", async () => {
+    const { answer } = await judged(shop(storeWith("apache/kafka:3.8.0")));
+    expect(answer.judgement.reasons[0]).toMatchObject({
+      name: "unlistedCall",
+      text: "requests need no call that is not listed, or that any pod of rates serves without the others",
+    });
+  });
+
   it("have a witness with the failure of --each-failure", async () => {
     const spec = shop(SINGLE, {
       objectives: [{ metric: "rto", of: WEB, atMost: "3m", over: "worst", under: ["anyNode"] }],

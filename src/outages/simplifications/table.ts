@@ -127,7 +127,7 @@ export function reliancesIn(
   { simplifications: facts = NO_FACTS }: TrialFacts,
 ): Reliance[] {
   return SIMPLIFICATION_NAMES.filter((name) => !facts.accepted.includes(name)).flatMap((name) => {
-    const { find, metrics, remedy } = SIMPLIFICATIONS[name];
+    const { find, metrics } = SIMPLIFICATIONS[name];
     const uses = runs.flatMap((run) => find(run, facts, measured).map((use) => ({ metrics, ...use, run })));
     uses.sort((a, b) => Math.min(1, a.limit ?? 1) - Math.min(1, b.limit ?? 1));
     return Array.from(
@@ -137,7 +137,7 @@ export function reliancesIn(
           alike[0],
           "a group is not empty",
         );
-        const field = remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
+        const field = fieldOf(name, lacksRemedy);
         const roots = alike.flatMap((use) => (use.subjects ? [] : use.of));
         const subjects = new Set([
           ...alike.flatMap((use) => use.subjects ?? []),
@@ -157,4 +157,10 @@ export function reliancesIn(
       },
     );
   });
+}
+
+/** Returns the field below `spec` that settles a row. */
+export function fieldOf(name: SimplificationName, lacksRemedy = false): string {
+  const { remedy } = SIMPLIFICATIONS[name];
+  return remedy && !lacksRemedy ? remedy.field : `assumptions[].accepts: ${name}`;
 }

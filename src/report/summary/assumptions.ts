@@ -48,10 +48,17 @@ export function assumptionsOf(
     return { text, file, field, isKey: true, ...(decisive.has(one) && { decidesResult: true }) };
   });
   const hadFailure = outages.some(({ recovery }) => recovery !== null);
+  const blamed = new Set(
+    outages.slice(0, 1).flatMap(({ causes }) => causes.slice(0, 1).flatMap(({ objects }) => objects)),
+  );
+  const own = assumptions.map(
+    ({ decidesWith, ...one }): Assumption =>
+      decidesWith?.some((of) => blamed.has(of)) ? { ...one, decidesResult: true } : one,
+  );
   return [
     ...lagAssumptions(outages, outageDefaults),
     ...used,
-    ...(hadFailure ? assumptions : assumptions.map(({ decidesResult: _, ...one }) => one)),
+    ...(hadFailure ? own : own.map(({ decidesResult: _, ...one }) => one)),
     ...layoutAssumptions(runs, outageDefaults),
   ];
 }

@@ -9,7 +9,7 @@ import { outcomesIn, requirementsIn } from "../../outages/judgement/results.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { busyLimit, busyText, servingFractions } from "../../outages/simplifications/busy-limit.js";
 import { DOUBTS } from "../../outages/simplifications/readings.js";
-import { SIMPLIFICATIONS } from "../../outages/simplifications/table.js";
+import { fieldOf } from "../../outages/simplifications/table.js";
 import type { FactSources } from "./facts/fact.js";
 
 /** `covered` has the results of each policy under each covered failure. */
@@ -49,7 +49,7 @@ export function stateAssumptions(
       (name) => ({
         text: `${DOUBTS[name]?.assumed}, which does not decide the result`,
         file,
-        field: SIMPLIFICATIONS[name].remedy?.field ?? `assumptions[].accepts: ${name}`,
+        field: fieldOf(name),
       }),
     ),
   ];

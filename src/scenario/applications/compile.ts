@@ -1,4 +1,5 @@
 /** Compiles the applications that were found into the simulator's input, and records what they assume. */
+
 import { nameText } from "../../base/words.js";
 import {
   type ApplicationModel,
@@ -14,6 +15,7 @@ import { podSpecOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { addAssumption, DECIDING, KEY } from "../assumptions.js";
 import { APPLICATION_DEFAULTS } from "../defaults.js";
+import { assumeFact } from "../evidence/facts.js";
 import { keysGiven } from "../fields.js";
 import { durationUs, variateUs } from "../scalars.js";
 import type { ApplicationSettings } from "../schema/applications.js";
@@ -128,7 +130,13 @@ export function compileApplications(
     };
     const rule = describeRule(model, profile, derived.assumes);
     const { file } = place.document;
-    if (application.isByDefault) problems.assume({ text: rule, file, field: "applications.detect", ...KEY });
+    if (application.isByDefault)
+      assumeFact(
+        { file, problems },
+        rule,
+        "applications.detect",
+        model.members.map(({ workload }) => workload),
+      );
     else if (profile !== undefined || settings.detection === undefined)
       addAssumption(place, [], rule, problems, KEY);
     for (const { setting, effect, overriddenBy } of simulated) {

@@ -29,7 +29,18 @@ export class Facts {
   }
 }
 
-/** The summary shows the field, because the scenario has no line for it. */
-export function assumeFact({ file, problems }: ObjectContext, text: string, field: string): void {
-  problems.assume({ text, file, field, isKey: true });
+/** The summary shows the field, because the scenario has no line for it. Without `decidesWith`, it always comes first. */
+export function assumeFact(
+  { file, problems }: Pick<ObjectContext, "file" | "problems">,
+  text: string,
+  field: string,
+  decidesWith?: readonly string[],
+): void {
+  problems.assume({
+    text,
+    file,
+    field,
+    isKey: true,
+    ...(decidesWith ? { decidesWith } : { decidesResult: true }),
+  });
 }

@@ -69,7 +69,7 @@ export function withIngressController(given: Completed, context: ObjectContext):
   ).filter((one) => routes.every((route) => mayServe(one, route, written)));
   if (controller === undefined || others.length > 0 || !context.facts?.use("lostAddOn")) return given;
   const text = `users pass the ingress controller ${nameText(subjectOf(controller))}`;
-  assumeFact(context, text, "network.entryPoints");
+  assumeFact(context, text, "network.entryPoints", [subjectOf(controller)]);
   const isTaken = entryPoints.some(({ name }) => name === "ingress");
   const network = {
     ...spec.network,
