@@ -1,5 +1,7 @@
 /** Reduces simulated runs to the stages of a drill. */
+
 import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
+import { isWithoutQuorum } from "../base/metrics/outage-ends.js";
 import type { EventRow, Replication } from "../base/metrics/replication.js";
 import type { RunbookRun } from "../base/metrics/runbooks.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -8,7 +10,6 @@ import { budgetText, listText } from "../base/words.js";
 import type { Model } from "../cluster/model/model.js";
 import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { type Exercise, faultText } from "../outages/exercises.js";
-import { isWithoutQuorum } from "../outages/recovery-time.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
 import { failoverStages } from "./failovers.js";
 import { harmStages } from "./harm-stages.js";

@@ -1,5 +1,7 @@
 /** Takes the outages and the lost data of a run from the results that `seatrial run` reports. */
+
 import { isQuorumOutage } from "../base/metrics/conditions.js";
+import { quorumEnd, recoveryIn } from "../base/metrics/outage-ends.js";
 import { USER_STAGES, type UserSpan } from "../base/metrics/recovery-breakdown.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
@@ -7,7 +9,7 @@ import { durationText } from "../base/units/duration-text.js";
 import { SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
 import type { Exercise } from "../outages/exercises.js";
-import { quorumEnd, recoveryIn, recoveryTimeOf, rowsOf, wasDownBefore } from "../outages/recovery-time.js";
+import { recoveryTimeOf, rowsOf, wasDownBefore } from "../outages/recovery-time.js";
 import type { TrialFacts } from "../outages/trial-facts.js";
 import { BEGIN, type Stage, stageId } from "./stages.js";
 

@@ -1,16 +1,10 @@
 /** Finds what a failure did besides failing requests: the quorums that it broke, and the pods that stay missing. */
 
 import { type ConditionRow, isQuorumOutage } from "../base/metrics/conditions.js";
+import { quorumEnd } from "../base/metrics/outage-ends.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
-import {
-  courseAtEnd,
-  firstFailureUs,
-  isLasting,
-  type OutageRun,
-  quorumEnd,
-  slowerFirst,
-} from "./recovery-time.js";
+import { courseAtEnd, firstFailureUs, isLasting, type OutageRun, slowerFirst } from "./recovery-time.js";
 import type { TrialFacts } from "./trial-facts.js";
 import {
   type CapacityLeft,

@@ -1,6 +1,7 @@
 /** Builds the {@link RecoveryTable} of one policy from its runs and the verdicts on its objectives. */
 
 import { assert, present } from "../base/assert.js";
+import { isWithoutQuorum } from "../base/metrics/outage-ends.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { type Micros, SECOND } from "../base/units/time.js";
@@ -18,7 +19,6 @@ import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement
 import { lateFailures } from "./judgement/untested-failures.js";
 import {
   failingFractionOf,
-  isWithoutQuorum,
   manualActionFor,
   needsHelpForQuorum,
   OUTAGE_ENDS,

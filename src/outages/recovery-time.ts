@@ -1,31 +1,23 @@
 /** Finds how one Service came through the failures of one run: for how long it suffered, and what ended that. */
 
-import { present } from "../base/assert.js";
 import type { CauseKindName } from "../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../base/metrics/causes.js";
-import { type CauseName, type ConditionRow, isPlacedFailover } from "../base/metrics/conditions.js";
+import type { CauseName, ConditionRow } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
 import {
-  type FailureRow,
-  isOfStep,
-  outageStartUs,
-  type Replication,
-  type ServiceRecovery,
-  withoutStepRows,
-} from "../base/metrics/replication.js";
-import type { EndedOutage } from "../base/metrics/runbooks.js";
+  endOf,
+  isWithoutQuorum,
+  NETWORK_CAUSES,
+  type OutageEnd,
+  quorumEnd,
+  recoveryIn,
+} from "../base/metrics/outage-ends.js";
+import { type FailureRow, isOfStep, type Replication, withoutStepRows } from "../base/metrics/replication.js";
 import { isPlacedStore } from "../base/metrics/subject.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { disturbancesIn, prospectOf } from "./prospects.js";
 import type { TrialFacts } from "./trial-facts.js";
-import {
-  COURSES,
-  type Course,
-  courseOfEnd,
-  type ManualAction,
-  type OutageEnd,
-  type RecoveryTime,
-} from "./types.js";
+import { COURSES, type Course, courseOfEnd, type ManualAction, type RecoveryTime } from "./types.js";
 
 export type OutageRun = Pick<
   Replication,
@@ -50,23 +42,6 @@ export type OutageRun = Pick<
 
 /** From the best to the worst. */
 export const OUTAGE_ENDS: readonly OutageEnd[] = ["automatic", "operator", "repair", "none"];
-
-/** Returns the recovery of one of the workload's Services, which can differ from that of the workload. */
-export function recoveryIn(row: FailureRow, of: string): ServiceRecovery {
-  const { censored, preShare, minShare, outageAfterUs, isUnattributed } = row;
-  const rtoUs = censored ? present(row.rtoAtLeastUs, "a censored RTO has a lower bound") : (row.rtoUs ?? 0);
-  return (
-    row.services?.find((service) => service.of === of) ?? {
-      of,
-      rtoUs,
-      censored,
-      preShare,
-      minShare,
-      ...(outageAfterUs !== undefined && { outageAfterUs }),
-      ...(isUnattributed && { isUnattributed }),
-    }
-  );
-}
 
 /** Returns the time of the run's first failure, or Infinity if it had none. */
 export function firstFailureUs({ failures, unfelt = [] }: Pick<OutageRun, "failures" | "unfelt">): Micros {
@@ -239,8 +214,6 @@ const LASTING_CONDITIONS: readonly (CauseName | null)[] = [
   "noCopy",
 ];
 
-/** Kubernetes works around these only by marking nodes NotReady. If it has not done so in time, it never will. */
-const NETWORK_CAUSES: readonly CauseKindName[] = ["partition", "packetLoss", "slowNetwork", "slowCommit"];
 /** This long after the grace period, a node will not be marked NotReady any more, even if leaders had to be elected. */
 const NOT_READY_OVERDUE_US = 2 * MINUTE;
 
@@ -289,11 +262,6 @@ export function endsWithoutQuorum({ conditions = [] }: OutageRun): boolean {
   return conditions.some((row) => isWithoutQuorum(row) && row.untilUs === null);
 }
 
-/** A cluster that is down as a whole needs no quorum while another remains. */
-export function isWithoutQuorum({ of, condition, facts }: ConditionRow): boolean {
-  return of === "etcd" && condition === "noLeader" && facts?.isClusterLost !== true;
-}
-
 export function rowsOf({ failures, backends }: OutageRun, service: string): FailureRow[] {
   const workloads = backends?.[service] ?? (isPlacedStore(service) ? [service] : []);
   return failures.filter(({ workload }) => workloads.includes(workload));
@@ -302,101 +270,4 @@ export function rowsOf({ failures, backends }: OutageRun, service: string): Fail
 /** The outage that lasted until the end of the run. */
 function lastOutage({ conditions = [] }: OutageRun, service: string): ConditionRow | undefined {
   return conditions.find(({ of, condition }) => of === service && condition === "unanswered");
-}
-
-function endOf(run: OutageRun, row: FailureRow, service: string, rtoUs: Micros): OutageEnd {
-  const { endedUs } = row;
-  const { users = row.users ?? [] } = recoveryIn(row, service);
-  const atUs = outageStartUs({ atUs: row.atUs, ...recoveryIn(row, service) });
-  const untilUs = atUs + rtoUs;
-  const stages = users.filter(({ toUs }) => row.atUs + toUs <= untilUs).map(({ stage }) => stage);
-  // A promoted replica becomes Ready by itself.
-  const neededPods = stages.includes("podsReady") && !stages.includes("failover");
-  const neededLeaders = stages.includes("controlPlane");
-  const isByRunbook = isEndedByRunbook(run, { of: service, untilUs });
-  if (stages.includes("repaired") && !wasRecoveringAt(run, service, endedUs ?? 0)) {
-    if (!isProviderRepair(run, endedUs)) return "repair";
-    return isByRunbook ? "operator" : "automatic";
-  }
-  // A bypassed link can be repaired while TCP still waits to retransmit on the detour.
-  const isBypassed =
-    stages.includes("rerouted") &&
-    users.some(({ stage, toUs }) => stage === "retransmitted" && row.atUs + toUs >= (endedUs ?? 0));
-  // The stages miss the repair of a link if some other change of the endpoints followed it.
-  if (
-    !isBypassed &&
-    endedUs !== null &&
-    endedUs > atUs &&
-    endedUs <= untilUs &&
-    isCutOff(run, service, endedUs)
-  )
-    return "repair";
-  // The control plane can have waited for the repair of another failure, or for an operator.
-  const waits = (neededLeaders ? (run.conditions ?? []) : [])
-    .filter(
-      (one) => isWithoutQuorum(one) && one.untilUs !== null && one.untilUs > atUs && one.untilUs <= untilUs,
-    )
-    .map((one) => quorumEnd(run, one));
-  if (waits.includes("repair")) return "repair";
-  if (isByRunbook !== undefined) return isByRunbook ? "operator" : "automatic";
-  // A run that an older version stored has only the order of events. Any other recovery than these ends with a timer.
-  const isOpenToHelp = run.runbooks === undefined && (neededPods || stages.includes("load"));
-  const wasHelped =
-    waits.includes("operator") ||
-    stages.includes("step") ||
-    ((isOpenToHelp || stages.includes("shifted")) && hasIntervention(run, atUs, untilUs));
-  return wasHelped ? "operator" : "automatic";
-}
-
-/** Whether the Service only waited for the failover of a store outside the cluster, which a repair does not shorten. */
-function wasRecoveringAt({ causes = [] }: OutageRun, service: string, atUs: Micros): boolean {
-  const own = causes.filter(({ of, fromUs, untilUs }) => of === service && fromUs < atUs && untilUs >= atUs);
-  return (
-    own.length > 0 &&
-    own.every(({ kind, object, facts }) => kind === "staleAddress" || isPlacedFailover(object, facts?.outage))
-  );
-}
-
-function isCutOff({ causes = [] }: OutageRun, service: string, atUs: Micros): boolean {
-  return causes.some(
-    ({ of, kind, fromUs, untilUs }) =>
-      of === service && NETWORK_CAUSES.includes(kind) && fromUs < atUs && untilUs >= atUs,
-  );
-}
-
-/** A provider's repair of a node needs no person. */
-function isProviderRepair({ conditions = [] }: OutageRun, atUs: Micros | null): boolean {
-  return conditions.some(({ condition, fromUs }) => condition === "nodeRepair" && fromUs === atUs);
-}
-
-export function quorumEnd(run: OutageRun, row: ConditionRow): OutageEnd {
-  const { fromUs, untilUs, cluster } = row;
-  if (untilUs === null) return "none";
-  if (isEndedByRunbook(run, row) ?? hasIntervention(run, fromUs, untilUs, cluster)) return "operator";
-  const isRepaired = [...run.failures, ...(run.unfelt ?? [])].some(
-    ({ endedUs }) =>
-      endedUs !== null && endedUs > fromUs && endedUs <= untilUs && !isProviderRepair(run, endedUs),
-  );
-  return isRepaired && !isPlacedFailover(row.of, row.cause) ? "repair" : "automatic";
-}
-
-/** Returns undefined if the run does not say. */
-function isEndedByRunbook({ facts }: OutageRun, { of, cluster, untilUs }: EndedOutage): boolean | undefined {
-  return facts?.endedByRunbooks?.some(
-    (one) => one.of === of && one.cluster === cluster && one.untilUs === untilUs,
-  );
-}
-
-function hasIntervention(
-  { facts, runbooks = [] }: OutageRun,
-  fromUs: Micros,
-  untilUs: Micros,
-  cluster?: string,
-): boolean {
-  const isInCluster = (atUs: Micros): boolean =>
-    cluster === undefined ||
-    runbooks.some(({ steps }) => steps.some((step) => step.actedUs === atUs && step.cluster === cluster));
-  return (
-    facts?.interventionsUs?.some((atUs) => atUs >= fromUs && atUs <= untilUs && isInCluster(atUs)) ?? false
-  );
 }

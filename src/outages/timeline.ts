@@ -1,4 +1,5 @@
 /** Builds the {@link RecoveryTimeline} of a failure from its worst run. */
+import { recoveryIn } from "../base/metrics/outage-ends.js";
 import { fittingFraction } from "../base/metrics/remaining-capacity.js";
 import {
   type FailureRow,
@@ -11,7 +12,7 @@ import { qualifiedName } from "../base/metrics/subject.js";
 import { isStep } from "../base/step-kinds.js";
 import { type Micros, SECOND } from "../base/units/time.js";
 import { stagesOf } from "./diagnosis/stages.js";
-import { type OutageRun, recoveryIn, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.js";
+import { type OutageRun, recoveryTimeOf, rowsOf, withFailuresFirst } from "./recovery-time.js";
 import type {
   CarriedLoad,
   RecoveryTimeline,

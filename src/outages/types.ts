@@ -1,7 +1,9 @@
 /** The recovery table: what each failure does to each Service and data store. It is plain data, with times in seconds. */
+
 import type { FailureKindName } from "../base/failures/failure-kinds.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import type { CauseName } from "../base/metrics/conditions.js";
+import type { OutageEnd } from "../base/metrics/outage-ends.js";
 import type { BusyWorkload, Certainty } from "../base/metrics/replication.js";
 import type { CarriedLoad, RecoveryTimeline } from "./timeline-types.js";
 
@@ -16,15 +18,6 @@ export interface Measured {
   /** For a value of etcd, if there are several clusters: those that it is about. */
   readonly clusters?: readonly string[];
 }
-
-/**
- * What ended an outage:
- * - `automatic`: the cluster recovered by itself, or there was no outage
- * - `operator`: a manual action of the scenario
- * - `repair`: the end of the failure itself, so the cluster did not work around it
- * - `none`: it lasted until the end of the run
- */
-export type OutageEnd = "automatic" | "operator" | "repair" | "none";
 
 /**
  * How something comes through a failure, from the best to the worst:

@@ -6,12 +6,14 @@
  * the law decides only those Services whose outages stay as they were. Like a time, the blame is compared within
  * its spread between seeds: a race can decide whether a second failure matters. The bystander itself is never to blame.
  */
+
 import { present } from "../../src/base/assert.js";
+import { recoveryIn } from "../../src/base/metrics/outage-ends.js";
 import type { OutageRow } from "../../src/base/metrics/outages.js";
 import { everyPair } from "../../src/base/units/lists.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { recoveryIn, recoveryTimeOf, rowsOf } from "../../src/outages/recovery-time.js";
+import { recoveryTimeOf, rowsOf } from "../../src/outages/recovery-time.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import type { Mapping } from "../cluster/fuzz/combinations/draft.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";

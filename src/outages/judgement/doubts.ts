@@ -1,10 +1,11 @@
 /** Finds what the runs of one failure did wrong or left untested, whatever the objectives are. */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../data-losses.js";
-import { endsWithoutQuorum, type OutageRun, recoveryIn, rowsOf } from "../recovery-time.js";
+import { endsWithoutQuorum, type OutageRun, rowsOf } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../types.js";

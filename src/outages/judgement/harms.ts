@@ -1,8 +1,10 @@
 /** Finds the harms that count only if a recovery is required. Those of several runs can be concatenated. */
+
 import { assert, present } from "../../base/assert.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseName, ConditionRow } from "../../base/metrics/conditions.js";
 import { isDown } from "../../base/metrics/down.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { fittingFraction } from "../../base/metrics/remaining-capacity.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { SECOND } from "../../base/units/time.js";
@@ -10,7 +12,7 @@ import { OUTAGE_KINDS } from "../../cluster/model/requirements.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { capacityLeft, quorumOutcomes } from "../aftermath.js";
-import { type OutageRun, recoveryIn, recoveryTimeOf, settledAtUs } from "../recovery-time.js";
+import { type OutageRun, recoveryTimeOf, settledAtUs } from "../recovery-time.js";
 import { failuresOf } from "../simplifications/row.js";
 import type { Outage } from "../survivals.js";
 import type { TrialFacts } from "../trial-facts.js";

@@ -1,7 +1,9 @@
 /** The result of `--try-fixes`, as plain data. Times are in seconds. */
+
 import type { Fix } from "../../base/check/result.js";
+import type { OutageEnd } from "../../base/metrics/outage-ends.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
-import type { OutageEnd, RecoveryTable } from "../../outages/types.js";
+import type { RecoveryTable } from "../../outages/types.js";
 
 /** One field to change by hand. */
 export interface FieldEdit {

@@ -1,4 +1,5 @@
 /** Divides the runs that an objective covers into the smallest groups that can miss it, and judges a group. */
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { Model } from "../../cluster/model/model.js";
 import {
@@ -12,7 +13,7 @@ import { summarise } from "../../experiments/statistics/summary.js";
 import { overloadsIn } from "../../outages/judgement/doubts.js";
 import { fails, judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
-import { recoveryIn, rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
+import { rowsOf, wasDownBefore } from "../../outages/recovery-time.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { Reading } from "./limit.js";

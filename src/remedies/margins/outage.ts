@@ -1,10 +1,12 @@
 /** What one run shows about an objective: which waits took part in its harm, and how much longer they could be. */
+
 import type { CauseRow } from "../../base/metrics/causes.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { type CompactRun, outageStartUs } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { stagesOf } from "../../outages/diagnosis/stages.js";
-import { recoveryIn, rowsOf } from "../../outages/recovery-time.js";
+import { rowsOf } from "../../outages/recovery-time.js";
 
 export interface Outage {
   readonly run: CompactRun;

@@ -7,13 +7,14 @@
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { isDown } from "../../base/metrics/down.js";
 import { amountText, requestsText } from "../../base/metrics/metric-text.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
-import { recoveryIn, rowsOf } from "../../outages/recovery-time.js";
+import { rowsOf } from "../../outages/recovery-time.js";
 import { failingTimeText } from "../causes.js";
 import {
   type Incident,

@@ -1,13 +1,13 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
+import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
-import { recoveryIn } from "../../outages/recovery-time.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
 import type { PolicyResults } from "./spread.js";

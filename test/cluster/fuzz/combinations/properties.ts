@@ -6,6 +6,7 @@
 
 import { isDown } from "../../../../src/base/metrics/down.js";
 import { amountText } from "../../../../src/base/metrics/metric-text.js";
+import { recoveryIn } from "../../../../src/base/metrics/outage-ends.js";
 import { outageStartUs, type Replication } from "../../../../src/base/metrics/replication.js";
 import { durationText } from "../../../../src/base/units/duration-text.js";
 import { MINUTE, type Micros, SECOND } from "../../../../src/base/units/time.js";
@@ -15,7 +16,7 @@ import { summarise } from "../../../../src/experiments/statistics/summary.js";
 import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
 import { shownStages } from "../../../../src/outages/diagnosis/stage-text.js";
 import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
-import { firstFailureUs, recoveryIn, rowsOf } from "../../../../src/outages/recovery-time.js";
+import { firstFailureUs, rowsOf } from "../../../../src/outages/recovery-time.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";
