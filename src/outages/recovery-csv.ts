@@ -1,5 +1,6 @@
 /** Builds recovery.csv, which has a row for each policy, failure and Service. */
 
+import type { Replication } from "../base/metrics/replication.js";
 import { derived, type Table, type TableCell } from "../experiments/results/columns.js";
 import type { Measured, RecoveryTable } from "./types.js";
 
@@ -28,10 +29,18 @@ export const RECOVERY_COLUMNS = [
   "step",
 ] as const;
 
-/** Returns no table if nothing failed. */
-export function recoveryCsv(tables: readonly RecoveryTable[]): Table[] {
+/** Returns no table if nothing failed. The last column joins a Service with the metrics of its workloads. */
+export function recoveryCsv(
+  tables: readonly RecoveryTable[],
+  runs: readonly Pick<Replication, "backends">[] = [],
+): Table[] {
   if (tables.length === 0) return [];
-  return [{ file: RECOVERY_FILE, header: RECOVERY_COLUMNS, rows: tables.flatMap(recoveryCsvRows) }];
+  const workloadsOf = (row: readonly TableCell[]): string => {
+    const service = String(row[RECOVERY_COLUMNS.indexOf("of")]);
+    return [...new Set(runs.flatMap(({ backends }) => backends?.[service] ?? []))].join(" ");
+  };
+  const rows = tables.flatMap(recoveryCsvRows).map((row) => [...row, workloadsOf(row)]);
+  return [{ file: RECOVERY_FILE, header: [...RECOVERY_COLUMNS, "workloads"], rows }];
 }
 
 export function recoveryCsvRows({ policy, failures }: RecoveryTable): TableCell[][] {

@@ -32,6 +32,7 @@ export type MetricSummary = Pick<
   | "unit"
   | "n"
   | "censored"
+  | "untilRepair"
   | "mean"
   | "ci95Low"
   | "ci95High"

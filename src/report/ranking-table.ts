@@ -1,19 +1,21 @@
-/** The table of a comparison, for the terminal and the page: a row for each policy or variant. */
+/** Puts the table of a comparison into words, for the terminal and the page: a row for each policy or variant. */
 
 import { wholeRunMetric } from "../base/metrics/before-failure.js";
 import { isJobMetric } from "../base/metrics/job-metrics.js";
 import type { RankedRow, Ranking } from "../base/metrics/ranking.js";
+import { untilRepairText } from "../base/metrics/run-values.js";
 import { counted } from "../base/text-table.js";
 import { listText } from "../base/words.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
-import type { Fault, PolicyChoice, PolicyFigures } from "../outages/choices/policy-choice.js";
-import { gainOf } from "../outages/choices/policy-doubts.js";
+import { POLICIES_FILE } from "../outages/choices/policies-csv.js";
+import type { Fault, PolicyChoice } from "../outages/choices/policy-choice.js";
+import { type PolicyRow, STANDARD_METRICS } from "../outages/choices/policy-table.js";
 import { lossesText } from "./plan/words.js";
 import { rtoCell } from "./recovery-text.js";
 import { EXACT_SENTENCES, showsDifference, tieSentences } from "./summary/ranking-text.js";
 import { closeAmountText, metricTitle, runValueText, waitText } from "./summary/spread.js";
 import type { Summary } from "./summary/types.js";
-import { differenceText, NONE, SIGNIFICANT, significanceNote } from "./terminal/estimates.js";
+import { differenceText, NONE, SIGNIFICANT } from "./terminal/estimates.js";
 
 export interface RankingTable {
   /** The best comes first. */
@@ -21,6 +23,8 @@ export interface RankingTable {
   /** Those that matter least come last. */
   readonly columns: readonly RankingColumn[];
   readonly notes: readonly string[];
+  /** The CSV file that has all rows. */
+  readonly file: string;
 }
 
 export interface RankingColumn {
@@ -29,31 +33,36 @@ export interface RankingColumn {
   readonly cells: readonly string[];
   /** The fault that this figure shows. */
   readonly fault?: Fault | undefined;
-  /** The one of the table's notes that explains these cells, and is left out with them. */
-  readonly note?: string | undefined;
+  /** Those of the table's notes that explain these cells. A note is left out with the last of its columns. */
+  readonly notes?: readonly string[];
 }
 
 const TIES_MAX = 2;
 const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
+const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
+const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
+const RISK_NOTE = '"at risk" is met in these runs, but may be missed with another placement or load.';
+/** A comparison of job logs shows the metrics that papers publish. */
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
   jobSlowdown: "Bounded slowdown",
   fairness: "Fairness",
 };
 
-/** It starts with the metric that decided the `choice`, or else with the first. */
+/** A comparison of policies shows its `policyTable` instead of the `rankings`. */
 export function rankingTable(
   rankings: readonly Ranking[],
   {
     choice,
-    rankedUnder,
+    policyTable,
     runs: replications,
     terms,
-  }: Partial<Pick<Summary, "choice" | "rankedUnder" | "runs" | "terms">> = {},
+  }: Partial<Pick<Summary, "choice" | "policyTable" | "runs" | "terms">> = {},
 ): RankingTable | undefined {
-  const first = (choice && gainOf(choice, rankings)?.ranking) ?? rankings[0];
+  const { rows: policies = [], metrics = rankings, failure, hasObjectives } = policyTable ?? {};
+  const [first, ...others] = metrics;
   if (first === undefined) return undefined;
-  const names = choice?.ranked ?? first.rows.map(({ name }) => name);
+  const names = policyTable ? policies.map(({ policy }) => policy) : first.rows.map(({ name }) => name);
   const column = (
     kind: RankingColumn["kind"],
     title: string,
@@ -63,83 +72,127 @@ export function rankingTable(
     const byName = new Map(rows.filter(({ runs }) => runs > 0).map((row) => [row.name, cell(row)]));
     return { kind, title, cells: names.map((name) => byName.get(name) ?? NONE) };
   };
-  const isLog = isJobLog(first, choice);
+  const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
+  const starNotes = ({ rows, isExact }: Ranking): string[] =>
+    !isExact && rows.some(({ difference }) => difference?.significant)
+      ? [`A star (${SIGNIFICANT}) marks a clear difference from ${baseline}.`]
+      : [];
+  const isLog = isJobMetric(first.metric) && policies.some(({ worstUser }) => first.isExact || worstUser);
   const isMain = ({ metric, of }: Ranking): boolean => isLog && of === "cluster" && metric in LOG_TITLES;
   const meanColumn = (kind: RankingColumn["kind"], ranking: Ranking): RankingColumn => {
-    const title = (isMain(ranking) && LOG_TITLES[ranking.metric]) || metricTitle(ranking.label, ranking.of);
-    const isMarked = kind !== "deciding" && !first.isExact;
+    const { metric, label, of } = ranking;
+    const isPending = policyTable !== undefined && metric === PENDING_METRIC && of === "cluster";
+    const title = (isMain(ranking) && LOG_TITLES[metric]) || metricTitle(label, of);
+    const stars = kind === "deciding" ? [] : starNotes(ranking);
     const cell = (row: RankedRow): string =>
-      isMarked ? withMark(meanCell(row, ranking), row) : meanCell(row, ranking);
+      stars.length > 0 ? withMark(meanCell(row, ranking), row) : meanCell(row, ranking);
     return {
       ...column(kind, title, ranking, cell),
-      ...(wholeRunMetric(ranking.metric) === "cost" && { note: COST_NOTE }),
+      notes: [...stars, ...meanNotes(ranking)],
+      ...(isPending && { fault: "placement" }),
     };
   };
-  const figures = figureColumns(choice?.figures ?? [], first, isLog);
-  const hasRto = figures.some(({ kind }) => kind === "rto");
-  // Beside the figures of a failure, a metric without a clear difference would only distract.
-  const others = rankings
-    .filter((one) => one !== first && !figures.some(({ metric }) => metric === one.metric))
-    .filter((one) => !hasRto || showsDifference(one));
-  const baseline = first.rows.find(({ isBaseline }) => isBaseline)?.name;
+  const hasRto = policies.some(({ slowest }) => slowest);
+  const isStandard = ({ metric, of }: Ranking): boolean =>
+    policyTable !== undefined && of === "cluster" && STANDARD_METRICS.includes(metric);
+  const standard = others
+    .filter(isStandard)
+    .filter(
+      ({ metric, rows }) => metric !== PENDING_METRIC || !(isLog || hasRto) || rows.some(({ mean }) => mean),
+    )
+    .sort((a, b) => STANDARD_METRICS.indexOf(a.metric) - STANDARD_METRICS.indexOf(b.metric));
+  // Beside the figures of a failure, a metric without a clear difference would only distract. The worst recovery
+  // stands for the mean RTO, but does not count the waits for the repair.
+  const further = others
+    .filter((one) => !isStandard(one) && (!hasRto || showsDifference(one)))
+    .filter(
+      ({ metric, rows }) => !(hasRto && metric === "rto") || rows.some(({ untilRepair }) => untilRepair),
+    );
   // For jobs, the p95 of the wait and the makespan say more.
-  const hasWorst = !hasRto && !(isJobMetric(first.metric) && others.length > 0);
+  const hasWorst = !hasRto && !(isJobMetric(first.metric) && further.length > 0);
   const runs = Math.max(...first.rows.map((row) => row.runs));
+  const hasDifference = !first.isExact && first.rows.some(({ difference }) => difference);
+  const columns: RankingColumn[] = [
+    ...needColumns(policies),
+    meanColumn("deciding", first),
+    ...(hasDifference
+      ? [
+          {
+            ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
+            notes: [
+              ...(first.unit === "share" ? ["pp is percentage points."] : []),
+              ...(runs > 1 ? ["± is the 95 % confidence interval."] : []),
+              ...starNotes(first),
+            ],
+          },
+        ]
+      : []),
+    ...(hasWorst && runs > 1 ? [column("optional", "Worst run", first, (row) => worstCell(row, first))] : []),
+    ...further.filter(isMain).map((ranking) => meanColumn("figure", ranking)),
+    ...rowColumn(policies, ({ slowest }) => slowest && rtoCell(slowest), {
+      kind: "rto",
+      title: "Worst recovery",
+      fault: "recovery",
+      notes: [
+        recoveryNote(choice, terms),
+        ...(policies.some(({ slowest }) => slowest?.rto?.course === "untilRepair") ? [REPAIR_NOTE] : []),
+      ],
+    }),
+    ...standard.map((ranking) => meanColumn("figure", ranking)),
+    ...rowColumn(policies, ({ worstUser: one }) => isLog && one && `${waitText(one)} (user ${one.user})`, {
+      kind: "user",
+      title: "Mean wait of the worst-served user",
+    }),
+    ...rowColumn(policies, ({ brokenRules }) => brokenRules && String(brokenRules.length), {
+      kind: "figure",
+      title: "Isolation rules broken",
+      fault: "isolation",
+    }),
+    ...further.filter((ranking) => !isMain(ranking)).map((ranking) => meanColumn("optional", ranking)),
+    ...rowColumn(policies, (row) => hasObjectives && resultCell(row), {
+      kind: "objectives",
+      title: "Objectives",
+      fault: "objectives",
+      notes: policies.some(({ isAtRisk }) => isAtRisk) ? [RISK_NOTE] : [],
+    }),
+  ];
   // More runs are of no use against a policy that is ruled out for another reason.
   const contenders = first.rows.filter(({ name, tie }) =>
     [name, tie?.with ?? name].every((one) => choice?.chosen.includes(one) ?? true),
   );
-  const marks = significanceNote(first.comparisons);
-  const columns = [
-    ...needColumns(choice?.figures ?? []),
-    meanColumn("deciding", first),
-    ...(first.isExact
-      ? []
-      : [
-          {
-            ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
-            note: marks,
-          },
-        ]),
-    ...(hasWorst && runs > 1 ? [column("optional", "Worst run", first, (row) => worstCell(row, first))] : []),
-    ...others.filter(isMain).map((ranking) => meanColumn("figure", ranking)),
-    ...figures,
-    ...others.filter((ranking) => !isMain(ranking)).map((ranking) => meanColumn("optional", ranking)),
-  ];
-  const pending = figures.some(({ fault }) => fault === "placement")
-    ? "; Pending pods are counted at the end"
-    : "";
   const turns =
-    rankedUnder === undefined ? "" : ` (the ${replications} replications are divided among the failures)`;
-  const basis =
-    runs > 1
-      ? [`Means of ${counted(runs, "paired run")}${turns}${pending}.`, marks]
-      : [`One run each${turns}.`];
-  const runsNoun = rankedUnder === undefined ? "runs" : "runs of each failure";
+    failure === undefined ? "" : ` (the ${replications} replications are divided among the failures)`;
+  const basis = runs > 1 ? `Means of ${counted(runs, "run")}${turns}.` : `One run each${turns}.`;
+  const runsNoun = failure === undefined ? "runs" : "runs of each failure";
   return {
     names,
     columns,
+    file: policyTable ? POLICIES_FILE : "summary.csv",
     notes: [
-      ...(first.isExact ? EXACT_SENTENCES : basis),
-      ...(hasRto ? challengeNotes(choice, terms) : []),
-      ...(columns.some(({ note }) => note === COST_NOTE) ? [COST_NOTE] : []),
-      ...([first, ...others].some(({ rows }) => rows.some(({ censored }) => censored > 0))
-        ? ["> is a lower bound: the runs in parentheses ended too early."]
-        : []),
+      ...(first.isExact ? EXACT_SENTENCES : [basis]),
+      ...new Set(columns.flatMap(({ notes = [] }) => notes)),
       ...tieSentences({ ...first, rows: contenders }, runsNoun).slice(0, TIES_MAX),
     ],
   };
 }
 
-function challengeNotes(choice: PolicyChoice | undefined, terms: Summary["terms"]): string[] {
-  const { survivals = [], policies = [] } = choice?.challenge ?? {};
-  const owners = policies.length === choice?.ranked.length ? "" : ` of ${listText(policies, 4)}`;
-  return policies.length === 0
-    ? []
-    : [`The worst RTO${owners} covers the loss of ${lossesText(survivals, terms)}.`];
+function meanNotes({ metric, rows }: Ranking): string[] {
+  return [
+    ...(wholeRunMetric(metric) === "cost" ? [COST_NOTE] : []),
+    ...(rows.some(({ meanAtLeast }) => meanAtLeast !== undefined) ? [CENSORED_NOTE] : []),
+    ...(rows.some(({ untilRepair }) => untilRepair) ? [REPAIR_NOTE] : []),
+  ];
 }
 
-function needColumns(figures: readonly PolicyFigures[]): RankingColumn[] {
+function recoveryNote(choice: PolicyChoice | undefined, terms: Summary["terms"]): string {
+  const { survivals = [], policies = [] } = choice?.challenge ?? {};
+  const owners = policies.length === choice?.ranked.length ? "It" : `For ${listText(policies, 4)}, it`;
+  const losses =
+    policies.length === 0 ? "" : ` ${owners} covers the loss of ${lossesText(survivals, terms)}.`;
+  return `The worst recovery is the longest that requests to a Service failed in any run.${losses}`;
+}
+
+function needColumns(figures: readonly PolicyRow[]): RankingColumn[] {
   const needs = figures.flatMap(({ need }) => need ?? []);
   const price = needs.find((one) => one.price)?.price;
   const nodes = needs.map((one) =>
@@ -156,81 +209,39 @@ function needColumns(figures: readonly PolicyFigures[]): RankingColumn[] {
   return needs.length === 0 ? [] : columns.slice(0, price ? 2 : 1);
 }
 
-/** Such a comparison shows the metrics that papers publish. */
-function isJobLog({ metric, isExact }: Ranking, choice: PolicyChoice | undefined): boolean {
-  return isJobMetric(metric) && choice?.figures.some(({ worstUser }) => isExact || worstUser) === true;
+/** Returns no column if no policy has a value. */
+function rowColumn(
+  policies: readonly PolicyRow[],
+  cellOf: (row: PolicyRow) => string | false | null | undefined,
+  column: Omit<RankingColumn, "cells">,
+): RankingColumn[] {
+  const cells = policies.map((row) => cellOf(row) || NONE);
+  return cells.some((text) => text !== NONE) ? [{ ...column, cells }] : [];
 }
 
-/** The figures that every comparison of policies shows, as far as they were measured. */
-function figureColumns(
-  figures: readonly PolicyFigures[],
-  first: Ranking,
-  isLog: boolean,
-): (RankingColumn & { metric: string })[] {
-  const hasMisses = figures.some(({ missedObjectives }) => missedObjectives > 0);
-  const hasPending =
-    !(isLog || figures.some(({ slowest }) => slowest)) || figures.some(({ pendingPods }) => pendingPods);
-  const cellsOf = (text: (one: PolicyFigures) => string | null): string[] =>
-    figures.map((one) => text(one) ?? NONE);
-  const columns: (RankingColumn & { metric: string })[] = [
-    {
-      kind: "rto",
-      title: "Worst RTO",
-      metric: "rto",
-      fault: "recovery",
-      cells: cellsOf(({ slowest }) => slowest && rtoCell(slowest)),
-    },
-    {
-      kind: "figure",
-      title: "Success rate",
-      metric: "availability",
-      cells: cellsOf(({ successRate }) => textOf(successRate, "share")),
-    },
-    {
-      kind: "user",
-      title: "Mean wait of the worst-served user",
-      metric: "",
-      cells: cellsOf(({ worstUser }) =>
-        isLog && worstUser ? `${waitText(worstUser)} (user ${worstUser.user})` : null,
-      ),
-    },
-    {
-      kind: "figure",
-      title: "Pending pods",
-      metric: PENDING_METRIC,
-      fault: "placement",
-      cells: cellsOf(({ pendingPods }) => (hasPending ? textOf(pendingPods, "pods") : null)),
-    },
-    {
-      kind: "objectives",
-      title: "Objectives missed",
-      metric: "",
-      fault: "objectives",
-      cells: cellsOf(({ missedObjectives, isUndecided }) =>
-        isUndecided ? "unknown" : hasMisses ? String(missedObjectives) : null,
-      ),
-    },
-  ];
-  return columns
-    .filter(({ kind, metric }) => kind === "rto" || metric !== first.metric || first.of !== "cluster")
-    .filter(({ cells }) => cells.some((text) => text !== NONE));
-}
-
-function textOf(value: number | null, unit: string): string | null {
-  return value === null ? null : closeAmountText(value, unit);
+function resultCell({ result, isAtRisk, missedObjectives }: PolicyRow): string {
+  if (result === "missed") return missedObjectives > 1 ? `${missedObjectives} missed` : "missed";
+  if (result === "undecided") return "not decided";
+  if (result === "untested") return "not tested";
+  return isAtRisk ? "at risk" : "met";
 }
 
 function withMark(text: string, { difference }: RankedRow): string {
   return `${text} ${difference?.significant === true ? SIGNIFICANT : " "}`;
 }
 
-function meanCell({ mean, meanAtLeast = 0, censored, runs }: RankedRow, { unit }: Ranking): string {
+function meanCell(
+  { mean, meanAtLeast = 0, censored, untilRepair, runs }: RankedRow,
+  { unit }: Ranking,
+): string {
+  if (untilRepair) return untilRepairText(untilRepair, runs);
   const text = closeAmountText(mean ?? meanAtLeast, unit);
   return mean === null ? `> ${text} (${censored} of ${runs})` : text;
 }
 
 function worstCell({ worst }: RankedRow, { unit }: Ranking): string {
   if (worst === null) return NONE;
+  if (worst.untilRepair) return "until repair";
   return worst.censored ? runValueText(worst, unit) : closeAmountText(worst.value, unit);
 }
 

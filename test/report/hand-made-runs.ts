@@ -9,6 +9,7 @@ import { summarise } from "../../src/experiments/statistics/summary.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
 import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import type { Summary } from "../../src/report/summary/types.js";
+import { comparisonScreenLines } from "../../src/report/terminal/comparison-screen.js";
 import { firstScreenLines } from "../../src/report/terminal/first-screen.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import type { Objective } from "../../src/scenario/objectives.js";
@@ -88,8 +89,9 @@ export function inputOf(
 
 /** The first screen in a terminal of 80 columns, without the files. */
 export function screenOf(summary: Summary): string[] {
-  const frame = { incomplete: [], isolation: [], files: [] };
-  return firstScreenLines(summary, { width: 80, folder: "results" }, frame).map(plainText);
+  const frame = { incomplete: [], isolation: [], files: [], cluster: "6 nodes" };
+  const linesOf = summary.choice ? comparisonScreenLines : firstScreenLines;
+  return linesOf(summary, { width: 80, folder: "results" }, frame).map(plainText);
 }
 
 /** The failover of shop/db lost 2s of writes. */

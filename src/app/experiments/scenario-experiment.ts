@@ -8,6 +8,7 @@ import type { Evidence } from "../../assessment/candidates.js";
 import { assessPolicies, tryContenders } from "../../assessment/policies.js";
 import { isWitness } from "../../assessment/witnesses.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
+import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
 import { measuringBeforeFailure } from "../../cluster/under-policy.js";
@@ -95,7 +96,8 @@ export async function openScenarioExperiment(
     const plan = scenarioPlan(withReportOptions(scenario, options, more), runs, (run, { policyIndex }) => {
       if (primary !== undefined && policyIndex === 0 && run.replication === 0)
         checkMeasured(primary, run.metrics);
-      return renderRun(run, replication);
+      // The stored runs of earlier releases lack the marks.
+      return renderRun(withRepairWaits(run), replication);
     });
     return until === undefined ? plan : untilSettled(plan, scenario, until);
   };

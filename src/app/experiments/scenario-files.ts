@@ -12,7 +12,9 @@ import type { ResultFile } from "../../experiments/results/results-folder.js";
 import type { WritableRun } from "../../experiments/results/run-table.js";
 import type { ExperimentResult } from "../../experiments/runner/experiment.js";
 import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
+import { POLICIES_FILE, policiesCsv } from "../../outages/choices/policies-csv.js";
 import { NEEDS_FILE, needsCsv } from "../../outages/choices/policy-needs.js";
+import type { PolicyTable } from "../../outages/choices/policy-table.js";
 import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryTable } from "../../outages/types.js";
@@ -23,11 +25,12 @@ import type { Margins } from "../../remedies/margins/types.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
 import { explainStates } from "../../report/states.js";
 
-export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
+export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked"> {
   readonly improvements?: Improvements | undefined;
   readonly margins?: Margins | undefined;
   /** Set if policies were compared. */
-  readonly compared?: Pick<ScenarioResults, "rankings" | "comparison" | "tried" | "needs"> | undefined;
+  readonly compared?: Pick<ScenarioResults, "comparison" | "tried" | "needs"> | undefined;
+  readonly policyTable?: PolicyTable | undefined;
   /** The content of recovery.csv. */
   readonly recovery?: readonly RecoveryTable[] | undefined;
   /** Gives diagnoses.csv the lines of the settings. */
@@ -38,23 +41,26 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses"> {
 export function writeResult(
   destination: Destination,
   result: ExperimentResult<WritableRun>,
-  { recovery = [], improvements, margins, compared, settingLines, ...options }: WriteOptions,
+  { recovery = [], improvements, margins, compared, policyTable, settingLines, ...options }: WriteOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
   const diagnosed = result.replications.map((run) => ({
     run: [run.policy, run.replication],
     states: explainStates(run, run.endUs ?? result.header.horizonUs, settingLines).values(),
   }));
+  const metrics = policyTable?.metrics ?? [];
   const analyses = {
+    [POLICIES_FILE]: policiesCsv(policyTable),
     [DIAGNOSES_FILE]: [diagnosesCsv(["policy", "replication"], diagnosed)],
-    [RECOVERY_FILE]: recoveryCsv(recovery),
+    [RECOVERY_FILE]: recoveryCsv(recovery, result.replications),
     [IMPROVEMENTS_FILE]: improvementsCsv(improvements),
     [DIFFERENCES_FILE]: compared
-      ? [differencesCsv(rankedDifferences(compared.rankings ?? []), detailedDifferences(compared.comparison))]
+      ? [differencesCsv(rankedDifferences(metrics), detailedDifferences(compared.comparison))]
       : [],
     [LOSSES_FILE]: lossesCsv(compared?.tried),
     [NEEDS_FILE]: needsCsv(compared?.needs),
     [MARGINS_FILE]: marginsCsv(margins),
   };
-  return writeRunFiles(destination, result, { ...options, analyses }, extra);
+  const ranked = policyTable?.failure === undefined ? metrics : [];
+  return writeRunFiles(destination, result, { ...options, analyses, ranked }, extra);
 }

@@ -27,6 +27,7 @@ import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
 import { challengedResults } from "../../outages/challenged-results.js";
 import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials.js";
+import { POLICIES_FILE } from "../../outages/choices/policies-csv.js";
 import { gainOf } from "../../outages/choices/policy-doubts.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
@@ -140,6 +141,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             inputs,
             recovery: report.recovery,
             compared: report.policies.length > 1 ? report : undefined,
+            policyTable: summary.policyTable,
             settingLines,
             improvements,
             margins,
@@ -155,7 +157,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
     ...scenarioTableNames(scenario),
     DIAGNOSES_FILE,
     ...(scenario.model.failures.length > 0 ? [RECOVERY_FILE] : []),
-    ...(scenario.policies.length > 1 ? [DIFFERENCES_FILE] : []),
+    ...(scenario.policies.length > 1 ? [POLICIES_FILE, DIFFERENCES_FILE] : []),
     ...(tried ? [LOSSES_FILE] : []),
     REPORT_FILE,
   ],

@@ -27,8 +27,12 @@ export interface RankedRow {
   readonly runs: number;
   /** The number of runs that ended before the value could be measured. */
   readonly censored: number;
-  /** Null if a value is censored or there is none. */
+  /** The number of runs in which a recovery time ended only with the repair, if there are any. */
+  readonly untilRepair?: number;
+  /** Null if a value is censored or a wait for the repair, or if there is none. */
   readonly mean: number | null;
+  /** Half the width of the mean's 95 % confidence interval, if two or more runs have a mean. */
+  readonly halfWidth?: number;
   /** Set if a value is censored: the mean of the values that the runs had reached. The true mean is higher. */
   readonly meanAtLeast?: number;
   readonly worst: RunValue | null;

@@ -59,6 +59,8 @@ export interface MetricValue {
   readonly censored?: boolean;
   /** True if the run did not test the subject, for example because its failure found no target. Statistics leave it out. */
   readonly untouched?: boolean;
+  /** Set if a recovery time ended only with the repair of the failure. Reports show no mean of such values. */
+  readonly untilRepair?: true;
 }
 
 /** One run's value of a metric whose name and subject are known from the context. */
@@ -67,6 +69,7 @@ export interface RunValue {
   readonly value: number;
   /** True if the run ended before the measured event, so that `value` is a lower bound. */
   readonly censored: boolean;
+  readonly untilRepair?: true;
   /** Set if every seed gives this value. */
   readonly isExact?: true;
   /** For an RTO that includes the outage of a runbook's step: that of the failures alone. */

@@ -23,6 +23,9 @@ export function metricCells(one: MetricValue): TableCell[] {
   return [one.metric, one.of, value, one.unit, one.censored === true];
 }
 
+/** The last column of the tables whose values can be waits for the repair. */
+export const UNTIL_REPAIR = "untilRepair";
+
 export const SUMMARY_COLUMNS = [
   "metric",
   "of",

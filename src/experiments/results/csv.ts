@@ -1,9 +1,11 @@
 /** Writes manifest.json and CSV tables. Each file is written atomically. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { assert } from "../../base/assert.js";
 import { asTextCell } from "../../base/csv-text.js";
+import type { Ranking } from "../../base/metrics/ranking.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../input/bad-input.js";
@@ -31,6 +33,8 @@ export interface RunFilesOptions {
   readonly events?: boolean;
   /** How to repeat the experiment. It becomes `inputs` in the manifest. */
   readonly inputs?: ExperimentInputs;
+  /** The metrics of the table of policies, if it covers all runs. comparison.csv repeats their tests. */
+  readonly ranked?: readonly Ranking[];
   /** Tables from the analysis of the runs, by file name. An earlier result's file is removed if it has no table. */
   readonly analyses?: Readonly<Record<string, readonly Table[]>>;
 }
@@ -90,8 +94,8 @@ export function writeRunFiles(
   options: RunFilesOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
-  const { events = false, analyses = {} } = options;
-  const tables = [...tablesOf(result, events), ...Object.values(analyses).flat()];
+  const { events = false, analyses = {}, ranked } = options;
+  const tables = [...tablesOf(result, events, ranked), ...Object.values(analyses).flat()];
   const optional = [EVENTS_FILE, ...Object.keys(analyses), JOBS_FILE, QUEUES_FILE, ...ISOLATION_FILES];
   return writeTables(destination, tables, (files) => manifestOf(result, options, files), extra, optional);
 }

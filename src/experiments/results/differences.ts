@@ -5,7 +5,7 @@ import type { StudyPlan } from "../execution/study-plan.js";
 import { comparisonsAmong, testedDifference } from "../statistics/clearly-better.js";
 import type { StudySummary, VariantComparison } from "../statistics/study-summary.js";
 import type { ComparisonRow } from "../statistics/summary.js";
-import { derived, type Table, type TableCell } from "./columns.js";
+import { derived, type Table, type TableCell, UNTIL_REPAIR } from "./columns.js";
 import { variantNamer } from "./rankings.js";
 
 export const DIFFERENCES_FILE = "differences.csv";
@@ -21,6 +21,7 @@ export const DIFFERENCE_COLUMNS = [
   "margin",
   "comparisons",
   "clear",
+  UNTIL_REPAIR,
 ] as const;
 
 export function differencesCsv(...parts: readonly (readonly TableCell[][])[]): Table {
@@ -29,13 +30,13 @@ export function differencesCsv(...parts: readonly (readonly TableCell[][])[]): T
 
 export function rankedDifferences(rankings: readonly Ranking[], table = "ranking"): TableCell[][] {
   return rankings.flatMap(({ metric, of, unit, comparisons, rows }) => {
-    const baseline = rows.find(({ isBaseline }) => isBaseline)?.name ?? "";
-    return rows.flatMap(({ name, difference }) => {
-      if (difference === null) return [];
-      const { mean, margin, significant } = difference;
-      return [
-        [table, metric, of, unit, baseline, name, derived(mean), derived(margin), comparisons, significant],
-      ];
+    const baseline = rows.find(({ isBaseline }) => isBaseline);
+    return rows.flatMap(({ name, isBaseline, difference, untilRepair }) => {
+      const hasWaits = !isBaseline && (untilRepair ?? baseline?.untilRepair) !== undefined;
+      if (difference === null && !hasWaits) return [];
+      const { mean = null, margin = null, significant = false } = difference ?? {};
+      const names = [table, metric, of, unit, baseline?.name ?? "", name];
+      return [[...names, derived(mean), derived(margin), comparisons, significant, hasWaits]];
     });
   });
 }
@@ -69,9 +70,10 @@ function testedCells(table: string, row: ComparisonRow, comparisons: number): Ta
     unit,
     baseline,
     policy,
-    derived(difference.mean),
+    difference.untilRepair ? null : derived(difference.mean),
     derived(margin),
     comparisons,
     significant,
+    difference.untilRepair !== undefined,
   ];
 }

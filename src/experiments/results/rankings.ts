@@ -153,7 +153,8 @@ function waitMetrics(
 function suitableMetrics(summary: readonly SummaryRow[], waits: readonly MetricRef[]): MetricRef[] {
   const rowsOf = (metric: string): SummaryRow[] =>
     summary.filter((row) => row.metric === metric && !isOneCluster(row.of));
-  const length = ({ mean }: SummaryRow): number => mean ?? Number.MAX_VALUE;
+  const length = ({ mean, untilRepair }: SummaryRow): number =>
+    mean === null || untilRepair ? Number.MAX_VALUE : mean;
   const [slowest] = rowsOf("rto")
     .filter(isNonZero)
     .sort((a, b) => length(b) - length(a));
@@ -184,10 +185,13 @@ function capacityMetric(summary: readonly SummaryRow[]): MetricRef | undefined {
       ([of, rows]) =>
         sumOf(rows, ({ n }) => n) === sumOf(served.get(of) ?? [], (row) => row.n + row.censored),
     )
-    .map(([of, rows]) => ({ of, means: rows.map(({ mean }) => mean ?? 0) }))
+    .map(([of, rows]) => ({
+      of,
+      means: rows.map(({ mean, untilRepair }) => (untilRepair ? Infinity : (mean ?? 0))),
+    }))
     .map(({ of, means }) => ({ of, low: Math.min(...means), high: Math.max(...means) }))
     .filter(({ low, high }) => isClearlyLower(low, high, WORST_RTO_RESOLUTION_SECONDS))
-    .sort((a, b) => b.high - b.low - (a.high - a.low));
+    .sort((a, b) => b.high - b.low - (a.high - a.low) || 0);
   return first && { metric: "fullCapacity", of: first.of };
 }
 

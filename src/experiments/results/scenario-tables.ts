@@ -1,4 +1,6 @@
 /** The result tables of a scenario. docs/reference/output-files.md explains every column. */
+
+import type { Ranking } from "../../base/metrics/ranking.js";
 import type { StageSpan, UserSpan } from "../../base/metrics/recovery-breakdown.js";
 import { STAGES } from "../../base/metrics/replication.js";
 import { isAudited } from "../../cluster/isolation/is-audited.js";
@@ -7,6 +9,7 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import { mayHaveJobs } from "../../cluster/results/jobs.js";
 import { hasKueue } from "../../kube/api/kueue.js";
 import type { CompactResult, ExperimentResult } from "../runner/experiment.js";
+import { isOf } from "../statistics/study-summary.js";
 import {
   comparisonCells,
   comparisonColumns,
@@ -18,6 +21,7 @@ import {
   summaryCells,
   type Table,
   type TableCell,
+  UNTIL_REPAIR,
 } from "./columns.js";
 import { ISOLATION_FILES, isolationTables } from "./isolation-tables.js";
 import { JOBS_FILE, jobTables } from "./job-table.js";
@@ -45,10 +49,14 @@ export function scenarioTableNames({ model, policies, eventsOf }: ScenarioModel)
   ];
 }
 
-/** Every CSV file of a result; `events.csv` only on request. */
-export function tablesOf(result: ExperimentResult<WritableRun>, events: boolean): Table[] {
+/** Every CSV file of a result; `events.csv` only on request. `ranked` has the tests of the table of policies. */
+export function tablesOf(
+  result: ExperimentResult<WritableRun>,
+  events: boolean,
+  ranked: readonly Ranking[] = [],
+): Table[] {
   const [first, ...others] = runTablesOf(result.replications, events);
-  return [first, summaryTable(result), comparisonTable(result), ...others];
+  return [first, summaryTable(result), comparisonTable(result, ranked), ...others];
 }
 
 /**
@@ -77,24 +85,29 @@ export function runTablesOf(replications: readonly WritableRun[], events: boolea
 function replicationsTable(replications: readonly WritableRun[]): Table {
   return byRuns(replications, {
     file: "replications.csv",
-    header: ["policy", "replication", ...METRIC_COLUMNS],
-    rowsOf: (run) => run.metrics.map(metricCells),
+    header: ["policy", "replication", ...METRIC_COLUMNS, UNTIL_REPAIR],
+    rowsOf: (run) => run.metrics.map((one) => [...metricCells(one), one.untilRepair === true]),
   });
 }
 
 function summaryTable({ summary }: CompactResult): Table {
   return {
     file: "summary.csv",
-    header: ["policy", ...SUMMARY_COLUMNS],
-    rows: summary.map((row) => [row.policy, ...summaryCells(row)]),
+    header: ["policy", ...SUMMARY_COLUMNS, UNTIL_REPAIR],
+    rows: summary.map((row) => [row.policy, ...summaryCells(row), row.untilRepair ?? 0]),
   };
 }
 
-function comparisonTable({ comparison }: CompactResult): Table {
+function comparisonTable({ comparison }: CompactResult, ranked: readonly Ranking[]): Table {
   return {
     file: "comparison.csv",
-    header: comparisonColumns("policy"),
-    rows: comparison.map(comparisonCells),
+    header: [...comparisonColumns("policy"), UNTIL_REPAIR, "margin", "clear"],
+    rows: comparison.map((row) => {
+      const { rows } = ranked.find((one) => isOf(one, row)) ?? {};
+      const { margin = null, significant = null } =
+        rows?.find(({ name }) => name === row.policy)?.difference ?? {};
+      return [...comparisonCells(row), row.difference.untilRepair ?? 0, derived(margin), significant];
+    }),
   };
 }
 

@@ -11,7 +11,7 @@ import type { MetricValue, Randomness, Replication } from "../../base/metrics/re
 import { SECOND } from "../../base/units/time.js";
 import { CsvLines } from "../../kube/read/csv-lines.js";
 import { type EndedRun, type FailedRun, type RunId, storedRun } from "../runner/runs.js";
-import { METRIC_COLUMNS, metricCells, type Table, type TableCell } from "./columns.js";
+import { METRIC_COLUMNS, metricCells, type Table, type TableCell, UNTIL_REPAIR } from "./columns.js";
 
 const RUNS_TABLE = "cells.csv";
 const METRICS_TABLE = "replications.csv";
@@ -95,7 +95,9 @@ export function runTables(
   function* metricRows(): Iterable<readonly TableCell[]> {
     for (const run of ended) {
       if (run.status === "done")
-        yield* run.read().metrics.map((metric) => [...namesOf(run), ...metricCells(metric)]);
+        yield* run
+          .read()
+          .metrics.map((metric) => [...namesOf(run), ...metricCells(metric), metric.untilRepair === true]);
     }
   }
   const outcomeOf = (run: EndedRun<StudyRun> | undefined): string =>
@@ -117,7 +119,7 @@ export function runTables(
   return [
     {
       file: METRICS_TABLE,
-      header: [...axes, "policy", "replication", ...METRIC_COLUMNS],
+      header: [...axes, "policy", "replication", ...METRIC_COLUMNS, UNTIL_REPAIR],
       rows: metricRows(),
     },
     {
@@ -154,7 +156,10 @@ export function readStudyRuns(folder: string, names: StudyNames): EndedRun<Study
         if (next.done === true) return runs;
         offset = next.value.end;
       }
-      runs.push(runOf(row, metricsPath, start, offset - start, readOutcome));
+      const bytes = offset - start;
+      const readMetrics = () =>
+        fieldsOf(csvRecords(metricsPath, start, bytes)).map((fields) => parseMetric(fields, names));
+      runs.push(runOf(row, readMetrics, readOutcome));
     }
     return runs;
   } finally {
@@ -180,9 +185,7 @@ function parseRunRow(fields: readonly string[], { axes, policies }: StudyNames):
 
 function runOf(
   row: RunRow,
-  metricsPath: string,
-  offset: number,
-  length: number,
+  readMetrics: () => MetricValue[],
   readOutcome: () => string | undefined,
 ): EndedRun<StudyRun> {
   const { variant, policyIndex, replication, status, steps, digest, message } = row;
@@ -191,7 +194,7 @@ function runOf(
   return storedRun(row, () => {
     const outcomeJson = readOutcome();
     return {
-      metrics: fieldsOf(csvRecords(metricsPath, offset, length)).map(parseMetric),
+      metrics: readMetrics(),
       steps: steps ?? 0,
       digest: digest ?? "",
       warnings: message === "" ? [] : [message],
@@ -201,8 +204,10 @@ function runOf(
   });
 }
 
-function parseMetric(fields: readonly string[]): MetricValue {
-  const [metric = "", of = "", value = "", unit = "", censored = ""] = fields.slice(-METRIC_COLUMNS.length);
+/** The files of earlier releases end with `censored`. */
+function parseMetric(fields: readonly string[], { axes }: StudyNames): MetricValue {
+  const [_policy, _replication, metric = "", of = "", value = "", unit = "", censored, untilRepair] =
+    fields.slice(axes.length);
   return {
     metric,
     of,
@@ -210,6 +215,7 @@ function parseMetric(fields: readonly string[]): MetricValue {
     value: Number(value),
     ...(censored === "true" ? { censored: true } : {}),
     ...(value === "" ? { untouched: true } : {}),
+    ...(untilRepair === "true" ? { untilRepair: true } : {}),
   };
 }
 

@@ -17,6 +17,7 @@ import {
   SUMMARY_COLUMNS,
   summaryCells,
   type Table,
+  UNTIL_REPAIR,
 } from "./columns.js";
 import { type Destination, writeTables } from "./csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "./objective-table.js";
@@ -129,18 +130,24 @@ function summaryTables({ axes, labels }: StudyNames, summary: StudySummary): Tab
   const hasTurns = summary.rows.some(({ worstFailure }) => worstFailure !== undefined);
   const comparisonTable = (file: string, rows: readonly VariantComparison[]): Table => ({
     file,
-    header: [...axes, ...comparisonColumns("policy"), "baselineVariant"],
-    rows: rows.map((row) => [...labelsFor(row.variant), ...comparisonCells(row), row.baselineVariant]),
+    header: [...axes, ...comparisonColumns("policy"), "baselineVariant", UNTIL_REPAIR],
+    rows: rows.map((row) => [
+      ...labelsFor(row.variant),
+      ...comparisonCells(row),
+      row.baselineVariant,
+      row.difference.untilRepair ?? 0,
+    ]),
   });
   return [
     {
       file: "summary.csv",
-      header: [...axes, "policy", ...SUMMARY_COLUMNS, ...(hasTurns ? ["worstFailure"] : [])],
+      header: [...axes, "policy", ...SUMMARY_COLUMNS, ...(hasTurns ? ["worstFailure"] : []), UNTIL_REPAIR],
       rows: summary.rows.map((row) => [
         ...labelsFor(row.variant),
         row.policy,
         ...summaryCells(row),
         ...(hasTurns ? [row.worstFailure ?? null] : []),
+        row.untilRepair ?? 0,
       ]),
     },
     comparisonTable("primary.csv", summary.primary),

@@ -1,4 +1,5 @@
 import { present } from "../../base/assert.js";
+import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import type { FailureCost, Replication } from "../../base/metrics/replication.js";
 import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { pairedRunsOf, runModel, tablesOf } from "../../cluster/simulate.js";
@@ -27,7 +28,7 @@ export async function simulateCluster(
     const cluster = runModel(model, policy, replication, options, registry, onProgress, warmUp);
     const own = pairedRunsOf(model, policy, replication, options, registry, warmUp);
     const paired = sharingControlRuns(own, model, policy, replication);
-    const run = tablesOf(cluster, model, replication, paired);
+    const run = withRepairWaits(tablesOf(cluster, model, replication, paired));
     const ended = { model, policy, registry, cluster, options, warmUp, paired };
     return withFailureCost(withControlRun(withMetricsBeforeFailure(run, ended), ended), ended);
   }).finally(() => {

@@ -37,8 +37,8 @@ export function comparisonsAmong(rows: readonly { readonly difference: Differenc
  * a reader could check the result against.
  */
 export function testedDifference(difference: Difference, comparisons: number): TestedDifference {
-  const { n, mean, ci95High, pValue, constant } = difference;
-  if (mean === null || ci95High === null) return { margin: null, significant: false };
+  const { n, mean, ci95High, pValue, constant, untilRepair } = difference;
+  if (mean === null || ci95High === null || untilRepair) return { margin: null, significant: false };
   if (pValue === null) return { margin: 0, significant: constant };
   const quantile = (count: number): number => studentQuantile(n - 1, 1 - (1 - CONFIDENCE) / (2 * count));
   const margin = ((ci95High - mean) * quantile(Math.max(1, comparisons))) / quantile(1);

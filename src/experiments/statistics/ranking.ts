@@ -7,10 +7,10 @@
 import type { Metric } from "../../base/metrics/metric-table.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
+import { repairWaitsIn, unrecoveredFirst } from "../../base/metrics/run-values.js";
 import type { Criterion } from "./choice.js";
 import { comparisonsAmong, isClearlyLower, testedDifference } from "./clearly-better.js";
-import { type Difference, pairedDifference, pairsNeeded, ROUNDING } from "./statistics.js";
+import { type Difference, meanInterval, pairedDifference, pairsNeeded, ROUNDING } from "./statistics.js";
 
 export interface Candidate {
   readonly name: string;
@@ -37,7 +37,9 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
       const { candidate, isBaseline, mean, toBaseline: pair } = entry;
       // Between the baseline and the best, the test against the baseline decides, so that both answers agree.
       const deciding = isBaseline ? best?.toBaseline : best?.isBaseline === true ? pair : entry.toBest;
+      const untilRepair = repairWaitsIn(candidate.runs);
       const meanAtLeast = reachedMeanOf(candidate);
+      const interval = meanInterval(candidate.runs.map(({ value }) => value));
       const open = [deciding, pair].find((one) => one !== undefined && !isSignificant(one));
       const tie = open && entry !== best && tieOf(metric, candidate, open, comparisons);
       return {
@@ -45,9 +47,11 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
         isBaseline,
         runs: candidate.runs.length,
         censored: candidate.runs.filter(({ censored }) => censored).length,
+        ...(untilRepair > 0 && { untilRepair }),
         mean,
+        ...(mean !== null && interval && { halfWidth: interval.high - mean }),
         ...(mean === null && meanAtLeast !== null && { meanAtLeast }),
-        worst: candidate.runs.toSorted(worseFirst(better))[0] ?? null,
+        worst: candidate.runs.toSorted(unrecoveredFirst(better))[0] ?? null,
         difference:
           pair === undefined ? null : { ...sizeOf(pair), ...testedDifference(pair.difference, comparisons) },
         isBehindBest: entry !== best && isSignificant(deciding),
@@ -64,6 +68,7 @@ export function rankAll(contests: readonly Contest[]): Ranking[] {
 /**
  * The criterion that prefers the best mean, for candidates that are given by name. It applies the tests of
  * {@link rankAll} to the best that remains. A censored candidate is behind any other, and one without values is not.
+ * One that waits for the repair is behind any that always recovers, and behind one that clearly waits less often.
  */
 export function bestMean<Merit>(
   merit: Merit,
@@ -75,11 +80,18 @@ export function bestMean<Merit>(
   const sign = directionOf(contest.metric) === "lower" ? 1 : -1;
   return {
     merit,
-    cost: (name) => sign * (meanOf(named(name)) ?? sign * Number.POSITIVE_INFINITY),
+    cost(name) {
+      const candidate = named(name);
+      if (repairWaitsIn(candidate.runs) > 0) return Number.MAX_VALUE * unrecoveredFraction(candidate);
+      return sign * (meanOf(candidate) ?? sign * Number.POSITIVE_INFINITY);
+    },
     isBehind(name, bestName) {
       const [candidate, best] = [named(name), named(bestName)];
-      const pair = pairOf(best, candidate);
-      if (pair === undefined) return candidate.runs.some(({ censored }) => censored);
+      const pair =
+        repairWaitsIn(best.runs) > 0
+          ? pairOf(unrecoveredRuns(best), unrecoveredRuns(candidate))
+          : pairOf(best, candidate);
+      if (pair === undefined) return candidate.runs.some(isUnrecovered);
       const { significant } = testedDifference(pair.difference, comparisons);
       return significant || isAlwaysBehind(contest.metric, candidate, best);
     },
@@ -129,12 +141,13 @@ interface Entry {
 function fieldOf(contest: Contest) {
   const better = directionOf(contest.metric);
   const [baseline] = contest.candidates;
+  const hasWaits = contest.candidates.some(({ runs }) => repairWaitsIn(runs) > 0);
+  const standIn = hasWaits ? unrecoveredFraction : reachedMeanOf;
   const sorted = contest.candidates
     .map((candidate) => ({ candidate, mean: meanOf(candidate) }))
     .sort(
       (a, b) =>
-        bestFirst(better, a.mean, b.mean) ||
-        bestFirst(better, reachedMeanOf(a.candidate), reachedMeanOf(b.candidate)),
+        bestFirst(better, a.mean, b.mean) || bestFirst(better, standIn(a.candidate), standIn(b.candidate)),
     );
   const best = sorted[0]?.candidate;
   const entries = sorted.map(({ candidate, mean }): Entry => {
@@ -178,12 +191,33 @@ function bestFirst(better: Ranking["better"], a: number | null, b: number | null
 }
 
 function meanOf(candidate: Candidate): number | null {
-  return candidate.runs.some(({ censored }) => censored) ? null : reachedMeanOf(candidate);
+  return candidate.runs.some(isUnrecovered) ? null : reachedMeanOf(candidate);
 }
 
-/** Counts a censored value with its lower bound. */
+/** Counts a censored value with its lower bound. A wait for the repair has none. */
 function reachedMeanOf({ runs }: Candidate): number | null {
-  return runs.length === 0 ? null : runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
+  if (runs.length === 0 || repairWaitsIn(runs) > 0) return null;
+  return runs.reduce((sum, { value }) => sum + value, 0) / runs.length;
+}
+
+function isUnrecovered({ censored, untilRepair }: RunValue): boolean {
+  return censored || untilRepair === true;
+}
+
+/** Has the value 1 for each run without a recovery, and 0 for the others. */
+function unrecoveredRuns({ name, runs }: Candidate): Candidate {
+  return {
+    name,
+    runs: runs.map((run) => ({
+      replication: run.replication,
+      value: Number(isUnrecovered(run)),
+      censored: false,
+    })),
+  };
+}
+
+function unrecoveredFraction({ runs }: Candidate): number {
+  return runs.length === 0 ? 1 : runs.filter(isUnrecovered).length / runs.length;
 }
 
 /** A difference below this fraction does not matter, even if it is certain. */
@@ -209,7 +243,7 @@ function pairOf(base: Candidate | undefined, other: Candidate): Pair | undefined
   const byReplication = ({ runs }: Candidate) => new Map(runs.map((run) => [run.replication, run]));
   const difference = pairedDifference(byReplication(base), byReplication(other));
   const { mean } = difference;
-  if (mean === null) return undefined;
+  if (mean === null || repairWaitsIn([...base.runs, ...other.runs]) > 0) return undefined;
   if (!hasExactValue(base) || !hasExactValue(other)) return { candidates: [base, other], difference };
   const constant = Math.abs(mean) > ROUNDING * Math.abs(meanOf(base) ?? 0);
   return {

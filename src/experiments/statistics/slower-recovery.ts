@@ -88,6 +88,6 @@ function slowerFirst(a: MetricValue, b: MetricValue): number {
   return secondsOf(b) - secondsOf(a) || b.value - a.value;
 }
 
-function secondsOf({ value, censored }: MetricValue): number {
-  return censored ? Number.POSITIVE_INFINITY : value;
+function secondsOf({ value, censored, untilRepair }: MetricValue): number {
+  return censored || untilRepair ? Number.POSITIVE_INFINITY : value;
 }

@@ -3,9 +3,11 @@
  * a lower bound. If any value is censored there is no mean, and quantiles treat it as larger than every
  * observed value.
  */
+
 import { deviation, max, mean, min } from "d3-array";
 import { assert } from "../../base/assert.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
+import { repairWaitsIn } from "../../base/metrics/run-values.js";
 import { incompleteBeta, normalQuantile } from "../../engine/special-functions.js";
 
 /** The confidence level of all intervals. */
@@ -15,6 +17,7 @@ export const CONFIDENCE = 0.95;
 export interface Observation {
   readonly value: number;
   readonly censored: boolean;
+  readonly untilRepair?: true;
   readonly isExact?: true;
   readonly ofFailures?: Pick<Observation, "value" | "censored">;
 }
@@ -25,6 +28,8 @@ export interface SampleStatistics {
   readonly n: number;
   /** The number of censored values, which `n` does not include. */
   readonly censored: number;
+  /** The number of values that are waits for the repair, if there are any. The statistics include them. */
+  readonly untilRepair?: number;
   readonly mean: number | null;
   /** The sample standard deviation, with n − 1 in the denominator. */
   readonly sd: number | null;
@@ -57,9 +62,11 @@ export function statisticsOf(observations: readonly Observation[]): SampleStatis
   ).sort();
   const whole = censored === 0 ? observed : [];
   const interval = meanInterval(whole);
+  const untilRepair = repairWaitsIn(observations);
   return {
     n: observed.length,
     censored,
+    ...(untilRepair > 0 && { untilRepair }),
     mean: mean(whole) ?? null,
     sd: deviation(whole) ?? null,
     ci95Low: interval?.low ?? null,
@@ -133,6 +140,8 @@ export interface Difference {
    * of the two policies.
    */
   readonly censored: number;
+  /** The number of replications with a wait for the repair under either policy, if there are any. The mean includes them. */
+  readonly untilRepair?: number;
   /**
    * The mean difference: the other policy's value minus the baseline's. It is null if there are no pairs, or
    * if a value could not be measured before its run ended.
@@ -176,10 +185,11 @@ export function pairedDifference(
 ): Difference {
   const differences: number[] = [];
   const [before, after]: [number[], number[]] = [[], []];
-  let censored = 0;
+  let [censored, untilRepair] = [0, 0];
   for (const [replication, value] of other) {
     const base = baseline.get(replication);
     if (base === undefined) continue;
+    if (base.untilRepair || value.untilRepair) untilRepair++;
     if (base.censored || value.censored) censored++;
     else {
       before.push(base.value);
@@ -196,6 +206,7 @@ export function pairedDifference(
   return {
     n: differences.length,
     censored,
+    ...(untilRepair > 0 && { untilRepair }),
     mean: mean(whole) ?? null,
     ci95Low: interval?.low ?? null,
     ci95High: interval?.high ?? null,

@@ -182,6 +182,7 @@ export function collect(replications: readonly MeasuredRun[]): Column[] {
         values.set(replication, {
           value: value.value,
           censored: value.censored === true,
+          ...(value.untilRepair && { untilRepair: true }),
           ...(isExact && { isExact }),
           ...(own && { ofFailures: { value: own.value, censored: own.censored === true } }),
         });

@@ -10,18 +10,20 @@ export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults)
   const { steps, passes, risk, clairvoyant, isFairByDelay, challenge, figures } = choice;
   if (challenge?.weakness || challenge?.untried || (figures[0]?.need?.result ?? "confirmed") !== "confirmed")
     return true;
-  const idle = steps.flatMap(({ merit, removed }) =>
-    merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
-  );
-  const leadsByIdling = rankings[0]?.rows.some(
-    ({ name, isBehindBest }) => !isBehindBest && idle.includes(name),
-  );
-  if (lenientPolicies.length > 0 || isFairByDelay || leadsByIdling) return true;
+  if (lenientPolicies.length > 0 || isFairByDelay || idleLeader(choice, rankings) !== undefined) return true;
   const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
   if (passes && gain === undefined && lastFault(choice) === undefined) return false;
   // An RTO objective says which recovery is acceptable.
   if (!objectives.some(({ objective }) => objective.metric === "rto") && slowerThanRival(choice)) return true;
   return passes && ((risk ?? clairvoyant) !== undefined || (gain !== undefined && !isConfirmed(gain)));
+}
+
+/** Returns a policy that leads by the first metric, but is ruled out for doing less. The ranking is then misleading. */
+export function idleLeader({ steps }: PolicyChoice, rankings: readonly Ranking[]): string | undefined {
+  const idle = steps.flatMap(({ merit, removed }) =>
+    merit === "placement" || merit === "jobs" || merit === "work" ? removed : [],
+  );
+  return rankings[0]?.rows.find(({ name, isBehindBest }) => !isBehindBest && idle.includes(name))?.name;
 }
 
 /** The last fault that ruled out a policy which has results. */

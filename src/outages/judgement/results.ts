@@ -18,12 +18,19 @@ import { judgeOutcomes, outcomesOf } from "./outcomes.js";
 import type { Reason } from "./reasons.js";
 import { type Requirements, requirementsOf } from "./requirements.js";
 
-export function judgeResults(results: ScenarioResults, isChoiceDoubtful = false): Judgement {
+/** A miss of any policy counts, but only the doubts about the `chosen` ones do. */
+export function judgeResults(
+  results: ScenarioResults,
+  isChoiceDoubtful = false,
+  chosen = results.policies,
+): Judgement {
   const { policies, failedRuns = [], unmodelled, omission, placements } = results;
   const parts = policies.map((policy) =>
     policies.length === 1 ? judgePolicy(results, policy) : ofCandidate(judgePolicy(results, policy), policy),
   );
-  const whole = combined(parts);
+  const whole = combined(
+    parts.filter((part, index) => chosen.includes(policies[index] ?? "") || isDecisive(part)),
+  );
   const isWhole = results.failure === undefined && failedRuns.length === 0;
   assert(
     fails(whole) || !isWhole || !placements?.searches?.some(({ missed }) => missed),
@@ -34,6 +41,11 @@ export function judgeResults(results: ScenarioResults, isChoiceDoubtful = false)
     ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
     ...inputReasons(unmodelled),
   ]);
+}
+
+/** A policy without a finished run may be the best one. */
+function isDecisive(judgement: Judgement): boolean {
+  return fails(judgement) || judgement.reasons.some(({ kind }) => kind === "noRun");
 }
 
 export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
@@ -65,7 +77,11 @@ export function judgePolicy(results: ScenarioResults, policy: string): Judgement
 export const NO_TEST: readonly Reason["kind"][] = ["lateFailure", "didNotOccur", "wasDown"];
 
 /** Judges the verdicts of one objective alone. Of the doubts, only those about its own result count. */
-export function judgeObjective(results: ScenarioResults, verdicts: readonly Measurement[]): Judgement {
+export function judgeObjective(
+  results: ScenarioResults,
+  verdicts: readonly Measurement[],
+  chosen = results.policies,
+): Judgement {
   const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
   const hasValue = verdicts.some(({ runs }) => runs > 0);
   const parts = Array.from(
@@ -82,10 +98,11 @@ export function judgeObjective(results: ScenarioResults, verdicts: readonly Meas
             (kind === "wasDown" && hasRtoOf(of, own, results)),
         ),
       }));
-      return judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
+      const part = judgeOutcomes(outcomes, own, { objectives, areAssumed: areObjectivesAssumed(results) });
+      return chosen.includes(policy) || isDecisive(part) ? [part] : [];
     },
   );
-  return combined(parts);
+  return combined(parts.flat());
 }
 
 /** A failure that prolongs a Service's start has an RTO, although that Service was down before. */
@@ -125,6 +142,6 @@ function findOutcomes(results: ScenarioResults, policy: string): Outcome[] {
   return outcomesOf({ ...factsOf(results), separateFailures, runs, verdicts, placements }, policy, own);
 }
 
-function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
+export function factsOf({ trialFacts, horizonUs, placeholders = [] }: ScenarioResults): TrialFacts {
   return trialFacts ?? { horizonUs, placeholders, hasEtcd: false };
 }

@@ -28,12 +28,14 @@ export function meanText(estimate: Estimate, quantity: Quantity): string {
 
 function worstText({ runs: [worst], censored }: Estimate, quantity: Quantity): string {
   if (worst === undefined) return censored > 0 ? "not reached" : NO_VALUE;
+  if (worst.untilRepair) return "until repair";
   return `${worst.censored ? "> " : ""}${quantityText(worst.value, quantity)}`;
 }
 
 /** Says what {@link meanText} stands for, or returns "" if that needs no explanation. */
 export function spreadNote(estimate: Estimate, quantity: Quantity): string {
-  const { runCount, censored } = estimate;
+  const { runCount, censored, untilRepair } = estimate;
+  if (untilRepair && censored === 0) return runCount === 1 ? "" : `in ${untilRepair} of ${runCount} runs`;
   if (censored > 0) return runCount === 1 ? "not reached" : `not reached in ${censored} of ${runCount} runs`;
   const worst = worstText(estimate, quantity);
   return estimate.runs.length > 1 && worst !== meanText(estimate, quantity) ? `worst run ${worst}` : "";
@@ -69,12 +71,14 @@ export function significanceText({ mean, margin, significant }: RankedDifference
 
 /** The lines of a tooltip. */
 export function estimateLines(estimate: Estimate, quantity: Quantity): string[] {
-  const { mean, interval, runCount, censored, runs } = estimate;
+  const { mean, interval, runCount, censored, untilRepair, runs } = estimate;
   if (mean === null && runCount === 0) return ["No run has a value."];
   if (runCount <= 1) return [meanText(estimate, quantity)];
   return [
     mean === null
-      ? `${censored} of ${runCount} runs ended before the value was reached`
+      ? censored > 0
+        ? `${censored} of ${runCount} runs ended before the value was reached`
+        : `${untilRepair} of ${runCount} runs waited for the repair`
       : `Mean of ${countText(runCount, "run")}: ${quantityText(mean, quantity)}`,
     ...(interval
       ? [`95 % interval: ${interval.map((end) => quantityText(end, quantity)).join(" to ")}`]

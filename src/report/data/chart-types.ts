@@ -18,7 +18,7 @@ export interface Quantity {
 
 /** One metric over several runs. */
 export interface Estimate {
-  /** Null if there is no run, or if a run ended before the value could be measured. */
+  /** Null if there is no run, or if a run ended before the value could be measured or waited for the repair. */
   readonly mean: number | null;
   /** The 95 % confidence interval of the mean, limited to the values that the metric can have. */
   readonly interval: readonly [low: number, high: number] | null;
@@ -27,6 +27,7 @@ export interface Estimate {
   /** Set if the worst run had a sampled placement, and is therefore not part of the mean. */
   readonly isWorstChosen?: true;
   readonly censored: number;
+  readonly untilRepair?: number;
   /** The worst run comes first. Of many runs, only evenly spaced ranks remain, including the worst and the best. */
   readonly runs: readonly RunValue[];
 }

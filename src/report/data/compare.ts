@@ -3,9 +3,9 @@
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
+import { untilRepairText } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
-import { gainOf } from "../../outages/choices/policy-doubts.js";
 import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { measuredText } from "../recovery-text.js";
@@ -87,7 +87,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
   }));
   const outcome = withPolicy(summary.policy, summary.baseline);
   const table = rankingTable(rankings, summary);
-  const deciding = (summary.choice && gainOf(summary.choice, rankings)?.ranking) ?? rankings[0];
+  const deciding = summary.policyTable?.metrics[0];
   const [first, ...others] = rankings
     .toSorted((a, b) => Number(b === deciding) - Number(a === deciding))
     .map((ranking) => named(rankingChart(sourceOf(ranked, ranking), "policy")));
@@ -140,14 +140,16 @@ function compareVerdict(summary: Summary, table: RankingTable | undefined): Verd
     .filter(({ kind }) => kind === "deciding" || kind === "rto" || kind === "figure")
     .map(({ kind, title, cells: [value = ""] }) => ({
       label: title,
-      value,
+      value: value.trimEnd(),
       notes: kind === "rto" ? notes.slice(0, 1) : notes,
     }));
   return verdictOf({ ...summary, verdict: openingOf(summary).verdict }, numbers, summary.assumptions);
 }
 
 function policyMatrix(table: RankingTable, { choice }: Summary): AnyChart {
-  const columns = table.columns.slice(0, COLUMNS_MAX);
+  const optional = table.columns.filter(({ kind }) => kind === "optional");
+  const spare = optional.slice(Math.max(0, optional.length + COLUMNS_MAX - table.columns.length));
+  const columns = table.columns.filter((one) => !spare.includes(one));
   const faultOf = (name: string) => choice?.steps.find(({ removed }) => removed.includes(name))?.merit;
   return {
     type: "heatMap",
@@ -207,7 +209,8 @@ function sourceOf(input: ScenarioResults, ranking: Ranking): RankingSource {
 
 function rankingText({ label, of, unit, rows }: Ranking): string {
   const values = rows.map(
-    ({ name, mean }) => `${name} ${mean === null ? "has no mean" : closeAmountText(mean, unit)}`,
+    ({ name, mean, untilRepair, runs }) =>
+      `${name} ${mean !== null ? closeAmountText(mean, unit) : untilRepair ? untilRepairText(untilRepair, runs) : "has no mean"}`,
   );
   return `${metricTitle(label, of)}, mean of the runs: ${values.join("; ")}.`;
 }

@@ -92,8 +92,8 @@ function outcomeFor(
     if (before.runCount === 0 || after.runCount === 0)
       return { outcome: "unclear", outcomeText: "measured on one side only" };
     const [always, never] = [
-      (side: Estimate) => side.censored === side.runCount,
-      (side: Estimate) => side.censored === 0,
+      (side: Estimate) => side.censored + (side.untilRepair ?? 0) === side.runCount,
+      (side: Estimate) => side.mean !== null,
     ];
     if (always(before) && never(after)) return { outcome: "better", outcomeText: "now reached" };
     if (never(before) && always(after)) return { outcome: "worse", outcomeText: "no longer reached" };

@@ -2,7 +2,7 @@
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
-import { worseFirst } from "../../base/metrics/run-values.js";
+import { unrecoveredFirst } from "../../base/metrics/run-values.js";
 import type { EvaluatedObjective, MetricSummary } from "../../outages/scenario-results.js";
 import type { Estimate, Limit, Outcome } from "./chart-types.js";
 
@@ -11,17 +11,18 @@ const RUNS_MAX = 40;
 
 export function estimateOf(row: MetricSummary | undefined): Estimate {
   if (row === undefined) return exactEstimate(null);
-  const { metric, unit, mean, ci95Low, ci95High, n, censored, runs = [], chosenRuns = [] } = row;
+  const { metric, unit, mean, ci95Low, ci95High, n, censored, untilRepair, runs = [], chosenRuns = [] } = row;
   const sorted = [...runs, ...chosenRuns].toSorted(worseRunFirst(metric));
   const kept = Math.min(RUNS_MAX, sorted.length);
   return {
-    mean,
+    mean: untilRepair ? null : mean,
     interval:
-      ci95Low === null || ci95High === null
+      untilRepair || ci95Low === null || ci95High === null
         ? null
         : [Math.max(0, ci95Low), unit === "share" ? Math.min(Math.max(1, mean ?? 1), ci95High) : ci95High],
     runCount: n + censored,
     censored,
+    ...(untilRepair && { untilRepair }),
     ...(chosenRuns.some((run) => run === sorted[0]) && { isWorstChosen: true }),
     runs: Array.from({ length: kept }, (_, rank) =>
       Math.round((rank * (sorted.length - 1)) / (kept - 1 || 1)),
@@ -40,7 +41,7 @@ export function betterOf(metric: string): "higher" | "lower" | "neither" {
 
 /** As in a ranking, higher counts as better for a metric that only describes a run. */
 export function worseRunFirst(metric: string): (a: RunValue, b: RunValue) => number {
-  return worseFirst(betterOf(metric) === "lower" ? "lower" : "higher");
+  return unrecoveredFirst(betterOf(metric) === "lower" ? "lower" : "higher");
 }
 
 export function outcomeOf(metric: string, difference: RankedDifference | null): Outcome {

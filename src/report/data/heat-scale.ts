@@ -14,15 +14,15 @@ export interface HeatScale {
 
 /** The colours span the means of `rows`. The worst mean is the darkest, or the highest if neither direction is better. */
 export function heatScale({ metric }: MetricRef, rows: readonly (MetricSummary | undefined)[]): HeatScale {
-  const [low, high] = extent(rows.flatMap((row) => row?.mean ?? []));
+  const [low, high] = extent(rows.flatMap((row) => (row?.untilRepair ? [] : (row?.mean ?? []))));
   const isHighDark = betterOf(metric) !== "higher";
   return {
     note: `Darker is ${isHighDark ? "higher" : "lower"}.`,
     cellOf(row) {
       const estimate = estimateOf(row);
-      const cell = { text: meanText(estimate, row), note: spreadNote(estimate, row), value: row.mean };
-      if (row.mean === null) return row.censored > 0 ? { ...cell, health: "down" } : cell;
-      const level = (isHighDark ? row.mean - low : high - row.mean) / (high - low || 1);
+      const cell = { text: meanText(estimate, row), note: spreadNote(estimate, row), value: estimate.mean };
+      if (estimate.mean === null) return estimate.runCount > 0 ? { ...cell, health: "down" } : cell;
+      const level = (isHighDark ? estimate.mean - low : high - estimate.mean) / (high - low || 1);
       return { ...cell, level, details: estimate.runCount > 1 ? estimateLines(estimate, row) : [] };
     },
   };

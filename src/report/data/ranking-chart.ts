@@ -2,7 +2,7 @@
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { capitalised, listText } from "../../base/words.js";
 import type { MetricSummary } from "../../outages/scenario-results.js";
-import { showsDifference, tieSentences } from "../summary/ranking-text.js";
+import { lacksMean, showsDifference, tieSentences } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
 import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";
 import type { AnyChart, Estimate, Limit, Quantity } from "./chart-types.js";
@@ -81,7 +81,7 @@ function bestNumbers(sources: readonly RankingSource[]): LargeNumber[] {
 /** Whether the candidates' values do not all read the same. */
 export function varies({ rows, unit }: Ranking): boolean {
   const texts = rows.map(({ mean }) => (mean === null ? "" : quantityText(mean, { unit })));
-  return new Set(texts).size > 1 || rows.some(({ censored }) => censored > 0);
+  return new Set(texts).size > 1 || rows.some(lacksMean);
 }
 
 /** A line far from all values would squeeze them into a corner of the chart. */
@@ -129,7 +129,7 @@ function contrastNumber({ ranking, rowOf, failing = [] }: RankingSource): LargeN
   if (baseline === undefined || rows.length < 2 || rows[0]?.mean == null) return [];
   const other = rows[0] === baseline ? rows.at(-1) : rows[0];
   if (other?.difference == null) {
-    const unfinished = [baseline, other].find((row) => (row?.censored ?? 0) > 0);
+    const unfinished = [baseline, other].find((row) => row && lacksMean(row));
     if (unfinished === undefined) return [];
     const estimate = estimateOf(rowOf(unfinished.name));
     return [

@@ -130,7 +130,7 @@ function differenceOf(
   comparisons: number,
 ): RankedDifference | null {
   const { mean, ci95High } = difference;
-  if (mean === null) return null;
+  if (mean === null || difference.untilRepair) return null;
   const halfWidth = ci95High === null ? null : ci95High - mean;
   return { mean, halfWidth, ...testedDifference(difference, comparisons) };
 }

@@ -1,4 +1,5 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
+
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
@@ -9,6 +10,7 @@ import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
+import type { FaultRuns } from "../../outages/choices/fault-runs.js";
 import {
   type Fault,
   MEAN_WAIT,
@@ -25,12 +27,14 @@ import {
   rowsOf,
   slowerThanRival,
 } from "../../outages/choices/policy-doubts.js";
+import type { PolicyTable } from "../../outages/choices/policy-table.js";
+import { fails } from "../../outages/judgement/judge.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import { lossesText } from "../plan/words.js";
 import { challengeDoubts, needClause } from "./challenge-text.js";
 import { whenText } from "./objective-text.js";
 import { verdictOf } from "./prose.js";
-import { phraseOf, unconfirmedSentence } from "./ranking-text.js";
+import { phraseOf, unconfirmedSentence, waitedText } from "./ranking-text.js";
 import { COUNT_UNITS, closeAmountText, lowerCased, metricTitle } from "./spread.js";
 import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
@@ -53,15 +57,22 @@ export interface Advice {
   readonly recommended: readonly string[];
   /** Set if the answer is followed by a reason not to rely on it. */
   readonly isDoubted?: boolean;
+  /** Names the policies that miss an objective, unless all do. */
+  readonly miss?: string | undefined;
 }
 
 export const NO_ADVICE: Advice = { sentences: [], recommended: [] };
 
-export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[], terms?: TopologyTerms): Advice {
+export function adviceOf(
+  choice: PolicyChoice,
+  rankings: readonly Ranking[],
+  table: PolicyTable,
+  terms?: TopologyTerms,
+): Advice {
   const { chosen, passes, steps, risk, clairvoyant } = choice;
   const avoided = steps.flatMap(({ merit, removed }) =>
-    typeof merit === "string" && merit !== "servers" && (passes || merit !== "objectives")
-      ? avoidSentence(merit, removed, choice)
+    typeof merit === "string" && merit !== "servers" && merit !== "objectives"
+      ? avoidSentence(merit, removed, choice, table)
       : [],
   );
   if (!passes) {
@@ -83,10 +94,12 @@ export function adviceOf(choice: PolicyChoice, rankings: readonly Ranking[], ter
     ? adviceByGain(choice, rankings, gain, doubts, terms)
     : adviceByMerit(choice, rankings, doubts, terms);
   if (sentences.length === 0) return NO_ADVICE;
+  const failing = table.rows.flatMap((row) => (fails(row) ? row.policy : []));
   return {
     sentences: [...sentences, ...avoided],
     recommended: isDoubted ? [] : recommended,
     isDoubted,
+    miss: failing.length === 0 ? undefined : avoidSentence("objectives", failing, choice, table),
   };
 }
 
@@ -172,7 +185,12 @@ export function clairvoyantSentence(policy: string): string {
 
 export function slowerSentence({ own, baseline, isLesserFailure }: SlowerRecovery): string {
   const time = amountText(own.rto.value, "s");
-  const course = own.rto.censored ? `had not recovered after ${time}` : `took ${time} to recover`;
+  const { censored, untilRepair } = own.rto;
+  const course = censored
+    ? `had not recovered after ${time}`
+    : untilRepair
+      ? "did not recover before the repair"
+      : `took ${time} to recover`;
   return `With ${own.name}, ${nameText(own.rto.of)} ${course}; ${isLesserFailure ? "apart from worse failures, " : ""}its worst RTO with ${baseline.name} is ${amountText(baseline.rto.value, "s")}.`;
 }
 
@@ -238,7 +256,9 @@ function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
   return `has ${isCount ? "" : article}${size} ${change < 0 ? less : more} ${noun} than ${rival.name}`;
 }
 
-export function meanText({ mean, meanAtLeast = 0 }: RankedRow, { unit }: Ranking): string {
+export function meanText(row: RankedRow, { unit }: Ranking): string {
+  const { mean, meanAtLeast = 0, untilRepair } = row;
+  if (untilRepair) return `a wait ${waitedText(row)}`;
   const text = closeAmountText(mean ?? meanAtLeast, unit);
   return `${mean === null ? "over " : ""}${text}`;
 }
@@ -303,7 +323,7 @@ export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]
   return (
     own &&
     fastest &&
-    `${outageText(own)}; the worst RTO with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
+    `${outageText(own)}; the worst recovery with ${fastest.policy} is ${amountText(fastest.seconds, "s")}`
   );
 }
 
@@ -312,11 +332,19 @@ function avoidSentence(
   fault: Exclude<Fault, "servers">,
   names: readonly string[],
   choice: PolicyChoice,
+  { rows }: PolicyTable,
 ): string {
   const [worst, best] = [names.at(-1), choice.chosen[0]].map((name) => figuresOf(name, choice));
   const avoid = `Avoid ${listText(names)}`;
   const verb = (singular: string, plural: string): string => (names.length === 1 ? singular : plural);
   const count = (value: number | null | undefined): string => amountText(value ?? 0, "times");
+  const runsOf = (name: string | undefined) => rows.find(({ policy }) => policy === name)?.faultRuns;
+  const withRuns = (some: readonly string[], clause: string): string => {
+    const counts = some.map((name) => inRunsText(runsOf(name)));
+    if (new Set(counts).size === 1)
+      return `Avoid ${listText(some)}, ${clause}${counts[0] && ` ${counts[0]}`}.`;
+    return `Avoid ${listText(some.map((name, index) => (counts[index] ? `${name} (${counts[index]})` : name)))}, ${clause}.`;
+  };
   switch (fault) {
     case "finished":
       return `No run finished with ${listText(names)}.`;
@@ -341,36 +369,42 @@ function avoidSentence(
       const missing = names.filter((name) => !figuresOf(name, choice)?.isUndecided);
       return missing.length === 0
         ? `The runs are too short to decide the objectives of ${listText(names)}.`
-        : `Avoid ${listText(missing)}, which ${missing.length === 1 ? "misses" : "miss"} an objective.`;
+        : withRuns(missing, `which ${missing.length === 1 ? "misses" : "miss"} an objective`);
     }
     case "survival":
       return `${avoid}, for which no number of nodes was confirmed to survive.`;
     case "isolation":
-      return `${avoid}, which ${verb("breaks", "break")} more isolation rules.`;
+      return withRuns(names, `which ${verb("breaks", "break")} more isolation rules`);
     case "failedJobs":
-      return `${avoid}, under which more Jobs failed.`;
+      return withRuns(names, "under which more Jobs failed");
     case "podProblems":
       return `${avoid}, under which pods were killed, were evicted or kept failing in more runs.`;
     case "recovery": {
-      const outage = worst?.slowest ? outageText(worst.slowest) : "";
-      return names.length === 1
-        ? `${avoid}, under which ${outage}.`
-        : `${avoid}: with ${worst?.policy}, ${outage}.`;
+      const runs = runsOf(worst?.policy);
+      const outage = worst?.slowest ? outageText(worst.slowest, (runs?.count ?? 0) > 1) : "";
+      const basis = [names.length === 1 ? "" : `with ${worst?.policy}`, inRunsText(runs)]
+        .filter(Boolean)
+        .join(" ");
+      return `${avoid}: ${basis && `${basis}, `}${outage}.`;
     }
   }
 }
 
-function outageText({
-  of,
-  rto,
-  wasDown,
-  failure,
-  isOtherLoss,
-}: NonNullable<PolicyFigures["slowest"]>): string {
+function inRunsText(faultRuns: FaultRuns | undefined): string {
+  if (faultRuns === undefined) return "";
+  const { count, runs } = faultRuns;
+  if (count === 0) return "on a sampled placement";
+  return runs === 1 ? "in its only run" : `in ${count ?? "the worst"} of ${runs} runs`;
+}
+
+function outageText(
+  { of, rto, wasDown, failure, isOtherLoss }: NonNullable<PolicyFigures["slowest"]>,
+  isOfSeveral = false,
+): string {
   if (rto === null || wasDown) return `${nameText(of)} was down before the failure`;
   const time = amountText(rto.value, "s");
   const courses = {
-    recovers: `took ${time} to recover`,
+    recovers: `took ${isOfSeveral ? "up to " : ""}${time} to recover`,
     unknown: `had not recovered after ${time}`,
     untilRepair: "did not recover before the repair",
   };
@@ -380,14 +414,11 @@ function outageText({
 const VERDICT_SENTENCES = 2;
 
 /** Divides the sentences of a comparison between its verdict and the notes below its table. */
-export function openingOf({
-  verdict,
-  choice,
-  unmodelled = [],
-}: Pick<Summary, "verdict" | "choice" | "unmodelled">): { verdict: Headline; rest: string[] } {
-  const { status, label, sentences } = verdict;
-  const { figures = [] } = choice ?? {};
-  const missing = figures.filter(({ missedObjectives }) => missedObjectives > 0).length;
+export function openingOf({ verdict, unmodelled = [] }: Pick<Summary, "verdict" | "unmodelled">): {
+  verdict: Headline;
+  rest: string[];
+} {
+  const { status, sentences } = verdict;
   // That something was not simulated qualifies the answer itself.
   const opening = new Set([
     ...sentences.slice(0, VERDICT_SENTENCES),
@@ -397,13 +428,7 @@ export function openingOf({
     verdict: {
       ...verdict,
       ...verdictOf(status, [...opening]),
-      ...(label === undefined ? failLabel(missing, figures.length) : { label }),
     },
     rest: sentences.filter((text) => !opening.has(text)),
   };
-}
-
-/** A bare FAIL would seem to be about the candidate that the headline recommends. */
-export function failLabel(missing: number, total: number): { readonly label?: string } {
-  return missing > 0 && missing < total ? { label: `${missing} OF ${total} FAIL` } : {};
 }

@@ -1,10 +1,12 @@
 /** Puts a comparison of scheduling policies into sentences. */
+
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
 import { challengedChoice } from "../../outages/choices/policy-challenge.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
-import { rowsOf } from "../../outages/choices/policy-doubts.js";
+import { idleLeader, rowsOf } from "../../outages/choices/policy-doubts.js";
+import { type PolicyTable, policyTableOf } from "../../outages/choices/policy-table.js";
 import { isJobFailure } from "../../outages/judgement/states.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { describedConditions } from "../condition-sentences.js";
@@ -24,7 +26,7 @@ import { jobCounts, requeueSentences } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
 import { statedSentences, withPolicy } from "./prose.js";
-import { rankingSentences, unfinishedText } from "./ranking-text.js";
+import { phraseOf, rankingSentences, unfinishedText } from "./ranking-text.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
 import type { ServiceRow } from "./types.js";
 import type { PolicyHarm } from "./worst-run.js";
@@ -37,6 +39,11 @@ export interface ComparisonAnswer {
   /** The facts of the baseline. A comparison leaves out those that its `sentences` repeat. */
   readonly facts: readonly RankedFact[];
   readonly choice?: PolicyChoice;
+  readonly policyTable?: PolicyTable;
+  /** Names the policies that miss an objective, if another is recommended. */
+  readonly miss?: string | undefined;
+  /** Those of the `sentences` that only repeat the first screen's tables. */
+  readonly inTable?: readonly string[];
 }
 
 /** A comparison leads with the choice, or else says that the policies tie. */
@@ -48,18 +55,28 @@ export function comparisonAnswer(
   const { rankings = [], declaredMetrics = [], lenientPolicies = [], rankedUnder } = input;
   const areDeclared = declaredMetrics.length > 0;
   const choice = challengedChoice(input);
+  const policyTable = policyTableOf(input, choice);
   const isLenientChosen = lenientPolicies.some(({ policy }) => choice.chosen.includes(policy));
   const {
     sentences: chosen,
     recommended,
     isDoubted,
-  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings, input.terms);
+    miss,
+  } = isLenientChosen ? NO_ADVICE : adviceOf(choice, rankings, policyTable, input.terms);
   const otherClairvoyant = input.clairvoyantPolicies?.filter(
     (one) => !isDoubted || one !== choice.clairvoyant,
   );
-  const unfinished = rankings.slice(0, 1).map(unfinishedText).filter(Boolean);
+  const unfinished = rankings
+    .slice(0, 1)
+    .filter(({ rows }) => rows.some(({ censored }) => censored > 0))
+    .map(unfinishedText);
   const isOutageNamed = choice.steps.some(({ merit }) => merit === "recovery");
   const need = chosenNeedClause(choice, rankings, input.terms);
+  const isolation = isolationSentences(policies);
+  const worse = isOutageNamed ? undefined : worsePolicy(baseline, policies, choice.chosen);
+  const basis =
+    rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`];
+  const idle = idleLeader(choice, rankings);
   const sentences = [
     ...lenientPolicies.map(unfairSentence),
     ...(chosen.length > 0
@@ -67,19 +84,22 @@ export function comparisonAnswer(
       : policies.every(({ results }) => results === baseline.results || results.runs.length === 0)
         ? [`Only ${baseline.results.policy} has results, so there is nothing to compare.`]
         : rankingSentences(rankings, "policies", areDeclared)),
+    ...(idle && rankings[0]
+      ? [`The ranking by ${phraseOf(rankings[0])} flatters ${idle}, which does less of the work.`]
+      : []),
     ...(need === undefined || chosen[0]?.includes(need) ? [] : [`${choice.ranked[0]} ${need}.`]),
     ...needCaveats(choice.figures[0]?.need),
     ...capacitySentences(rankings, recommended),
     ...(otherClairvoyant ?? []).map(clairvoyantSentence),
     ...unstartedSentences(rankings[0], policies),
-    ...isolationSentences(policies),
+    ...isolation,
     ...requeueSentences(baseline),
     ...failedJobSentences(policies),
-    ...(isOutageNamed ? [] : worsePolicySentences(baseline, policies, choice.chosen)),
+    ...(worse ? [worse.text] : []),
     ...jobSentences(policies),
     ...[horizonText(input.recovery?.flatMap(({ failures }) => failures) ?? [])].filter(Boolean),
     ...(areDeclared || baseline.services.length > 0 ? [] : noWaitSentences(policies)),
-    ...(rankedUnder === undefined ? [] : [`Policies are compared under ${rankedUnder}, the worst failure.`]),
+    ...basis,
   ];
   const facts = baseline.facts.filter(
     ({ sentences: [first = ""] }) => !sentences.includes(withPolicy(baseline.results.policy, first)),
@@ -89,6 +109,9 @@ export function comparisonAnswer(
     baseline: statedSentences(facts).join(" "),
     facts,
     choice: { ...choice, recommended },
+    policyTable,
+    miss,
+    inTable: [...isolation, ...basis, ...(worse?.isChosen === false ? [worse.text] : [])],
   };
 }
 
@@ -97,7 +120,8 @@ function capacitySentences(rankings: readonly Ranking[], recommended: readonly s
   return rankings.slice(1).flatMap((ranking) => {
     const [own] = ranking.metric === "fullCapacity" ? rowsOf(ranking, recommended) : [];
     const baseline = ranking.rows.find(({ isBaseline }) => isBaseline);
-    if (!own?.difference?.significant || own.difference.mean > 0 || baseline === undefined) return [];
+    if (own?.mean == null || baseline === undefined) return [];
+    if (!baseline.untilRepair && !(own.difference?.significant && own.difference.mean < 0)) return [];
     return `With ${own.name}, ${nameText(ranking.of)} is back at full capacity after ${meanText(own, ranking)} on average, against ${meanText(baseline, ranking)} with ${baseline.name}.`;
   });
 }
@@ -127,11 +151,11 @@ function noWaitSentences(policies: readonly PolicyHarm[]): string[] {
 }
 
 /** A ranking compares means, which hide an outage that occurs in only a few runs of one policy. That of a chosen policy matters most. */
-function worsePolicySentences(
+function worsePolicy(
   baseline: FactSources,
   policies: readonly FactSources[],
   chosen: readonly string[],
-): string[] {
+): { readonly text: string; readonly isChosen: boolean } | undefined {
   const servicesOf = (policy: FactSources) =>
     (policy.underFailures ?? [policy]).flatMap(({ input, results, services }) =>
       services.map((service) => ({ results, service, key: `${input.failure} ${service.of}` })),
@@ -142,8 +166,12 @@ function worsePolicySentences(
     .filter(({ key, service }) => isMuchWorse(service, usual.get(key)))
     .sort((a, b) => moreHarmedFirst(a.service, b.service));
   const worst = worse.find(({ results }) => chosen.includes(results.policy)) ?? worse[0];
-  if (worst === undefined) return [];
-  return [withPolicy(worst.results.policy, harmHeadline(worst.results, worst.service).text)];
+  if (worst === undefined) return undefined;
+  const { results, service } = worst;
+  return {
+    text: withPolicy(results.policy, harmHeadline(results, service).text),
+    isChosen: chosen.includes(results.policy),
+  };
 }
 
 /** A recovery is much slower if it takes this many times as long, and at least this many seconds more. */

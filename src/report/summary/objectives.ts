@@ -13,16 +13,17 @@ import type { ObjectiveResult } from "./types.js";
 
 /**
  * Returns one result for each objective, the missed ones first. Meeting objectives that the user did not choose
- * is no pass.
+ * is no pass. In a comparison, only the doubts about the `chosen` policies count.
  */
 export function objectiveResults(
   verdicts: readonly EvaluatedObjective[],
   input: ScenarioResults,
+  chosen?: readonly string[],
 ): ObjectiveResult[] {
   const hasPolicies = new Set(verdicts.map(({ policy }) => policy)).size > 1;
   const groups = groupedBy(verdicts, ({ objective }) => JSON.stringify(objective));
   return [...groups.values()]
-    .flatMap((group) => resultOf(group, hasPolicies, input))
+    .flatMap((group) => resultOf(group, hasPolicies, input, chosen))
     .sort((a, b) => worseStatusFirst(a.status, b.status));
 }
 
@@ -60,6 +61,7 @@ function resultOf(
   group: readonly EvaluatedObjective[],
   hasPolicies: boolean,
   input: ScenarioResults,
+  chosen: readonly string[] | undefined,
 ): ObjectiveResult[] {
   const { separateFailures = [], terms, recovery = [] } = input;
   const worst = worstVerdict(group);
@@ -78,7 +80,7 @@ function resultOf(
     recovery
       .find(({ policy }) => policy === verdict.policy)
       ?.failures.find(({ failure }) => failure === (verdict.failure ?? failure));
-  const judgement = judgeObjective(input, group);
+  const judgement = judgeObjective(input, group, chosen);
   const [isFailed, isOpen] = [fails(judgement), judgement.result === "undecided"];
   const isUnharmed = worst.unharmed === true && !judgement.reasons.some(({ kind }) => NO_TEST.includes(kind));
   const hasResult = worst.runs > 0 || isUnharmed;

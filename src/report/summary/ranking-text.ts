@@ -10,10 +10,15 @@ import { COUNT_UNITS, closeAmountText, lowerCased, metricPhrase, metricTitle } f
 
 /** Whether the runs separate any candidate from the best, or some candidates have a value and others never do. */
 export function showsDifference({ rows }: Ranking): boolean {
-  const unfinished = rows.filter(({ censored }) => censored > 0).length;
+  const unfinished = rows.filter(lacksMean).length;
   return (
     rows.some((row) => row.isBehindBest || row.isAlwaysBehind) || (unfinished > 0 && unfinished < rows.length)
   );
+}
+
+/** Whether a run ended too soon or waited for the repair. */
+export function lacksMean({ mean, runs }: RankedRow): boolean {
+  return mean === null && runs > 0;
 }
 
 /** `noun` is what is ranked, in the plural. The first sentence stands alone, and any other qualifies it. */
@@ -29,6 +34,8 @@ function sentencesOf(ranking: Ranking, noun: string, isFirst: boolean): string[]
       `The ${noun} cannot be ranked, because only lower bounds of the ${phrase} are known.`,
       `${capitalised(unfinished)}.`,
     ];
+  if (best === undefined && rows.some(({ untilRepair }) => untilRepair))
+    return [`The ${phrase} has no mean: ${unfinished}.`];
   if (best === undefined) return [`${title}: not measured${unfinished === "" ? "" : `; ${unfinished}`}.`];
   if (rows.length === 1) {
     const [mean, worst] = [meansText([best], unit), closeAmountText(best.worst?.value ?? 0, unit)];
@@ -201,7 +208,19 @@ function meansText(rows: readonly RankedRow[], unit: string): string {
   );
 }
 
-export function unfinishedText({ rows, metric }: Ranking): string {
+export function unfinishedText(ranking: Ranking): string {
+  const waiting = ranking.rows.filter(({ untilRepair }) => untilRepair);
+  const clauses = [...groupedBy(waiting, waitedText)].map(
+    ([text, same]) => `with ${namesText(same)}, it lasted ${text}`,
+  );
+  return [...clauses, censoredText(ranking)].filter((text) => text !== "").join("; ");
+}
+
+export function waitedText({ untilRepair, runs }: RankedRow): string {
+  return `until repair${runs > 1 ? ` in ${untilRepair} of ${runs} runs` : ""}`;
+}
+
+function censoredText({ rows, metric }: Ranking): string {
   const unfinished = rows.filter(({ censored }) => censored > 0);
   if (unfinished.length === 0) return "";
   const sum = (count: (row: RankedRow) => number): number =>

@@ -39,7 +39,7 @@ interface Statement {
   readonly isAboutUntested?: boolean;
   /** Set if it is no part of the answer, and so opens a verdict only if nothing else does. */
   readonly isAside?: boolean;
-  /** Set if the recovery table says the same. */
+  /** Set if the recovery table or the table of policies says the same. */
   readonly isInTable?: boolean;
 }
 
@@ -55,13 +55,15 @@ const OPENING_SENTENCES = 2;
 
 export function scenarioVerdict(
   judgement: Judgement,
-  { sentences, choice }: ComparisonAnswer,
+  { sentences, choice, miss, inTable = [] }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
 ): ScenarioVerdict {
   const status = statusOf(judgement);
   const only = policies.length === 1 && policies[0]?.facts.length ? policies[0] : undefined;
-  const outcome: Statement[] = only ? factStatements(only) : sentences.map((text) => ({ text }));
+  const outcome: Statement[] = only
+    ? factStatements(only)
+    : sentences.map((text) => ({ text, isInTable: inTable.includes(text) }));
   const stated = statedObjectives(objectives).map((objective) => ({ text: objective.sentence, objective }));
   const { objectives: verdicts = [], terms } = policies[0]?.input ?? {};
   const untested = [untestedSentence(verdicts, terms)].flatMap((text) =>
@@ -90,11 +92,19 @@ export function scenarioVerdict(
   const observed = reasons
     .filter((one) => one.kind !== "simplification" && !isRepetition(one, reasons))
     .slice(0, 1);
-  const warnings = status === "warn" && only ? [...assumed, ...observed.flatMap(explain)] : [];
+  const doubts = only ? observed : firstDoubt(judgement, choice?.chosen ?? []);
+  const warnings = status === "warn" ? [...assumed, ...doubts.flatMap(explain)] : [];
   const uncovered = uncoveredStatements(judgement, policies[0], choice?.chosen);
   const ordered = (...first: readonly Statement[]): ScenarioVerdict => {
     const all = [...first, ...assumed, ...warnings, ...outcome, ...untested, ...stated];
-    const verdict = verdictFrom(status, all.toSpliced(1, 0, ...uncovered), objectives, warnings);
+    // Directly after FAIL, a recommendation would seem to be what fails.
+    const lead = miss === undefined ? [] : [{ text: miss }];
+    const verdict = verdictFrom(
+      status,
+      [...lead, ...all.toSpliced(1, 0, ...uncovered)],
+      objectives,
+      warnings,
+    );
     const deciding = reason ?? judgement.reasons[0];
     // A WARN must say what it is about, even if the verdict has no room for that.
     const texts = [
@@ -115,7 +125,7 @@ export function scenarioVerdict(
       ...assumed,
       ...outcome.slice(1, 2),
       ...(failsRequirement(reason) ? why : []),
-      ...firstDoubt(judgement, choice?.chosen ?? []).flatMap(explain),
+      ...doubts.flatMap(explain),
     );
   const failures = (only.recovery?.failures ?? []).filter(
     ({ failure, isUncovered }) => !isUncovered && failure === (only.input.failure ?? failure),

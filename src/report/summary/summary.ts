@@ -60,12 +60,14 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const { baseline, facts } = answer;
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
-  const judgement = judgeResults(input, answer.choice && isChoiceDoubtful(answer.choice, input));
+  const { choice, policyTable } = answer;
+  const judgement = judgeResults(input, choice && isChoiceDoubtful(choice, input), choice?.chosen);
+  const chosen = policies.filter(({ results: { policy } }) => choice?.chosen.includes(policy) ?? true);
   const { quoted, topic, ...verdict } = scenarioVerdict(
     judgement,
     answer,
     policies,
-    objectiveResults(verdicts, input),
+    objectiveResults(verdicts, input, choice?.chosen),
   );
   const summary = {
     ...verdict,
@@ -77,7 +79,8 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     ...(input.placements && { placements: reportedFindings(input.placements) }),
     question,
     rankings,
-    ...(answer.choice && { choice: answer.choice }),
+    ...(choice && { choice }),
+    ...(policyTable && { policyTable }),
     policy: results.policy,
     runs: results.runs.length,
     baseline,
@@ -98,7 +101,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
     ...(input.terms && { terms: input.terms }),
     assumptions: [
       ...assumptionsOf(input, policies.flatMap(coveredParts)),
-      ...(fails(judgement) ? [] : stateAssumptions(input, policies.flatMap(coveredParts), judgement)),
+      ...(fails(judgement) ? [] : stateAssumptions(input, chosen.flatMap(coveredParts), judgement)),
     ],
   };
   const { unmodelled } = input;

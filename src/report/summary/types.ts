@@ -9,6 +9,7 @@ import type { RunValue } from "../../base/metrics/replication.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
+import type { PolicyTable } from "../../outages/choices/policy-table.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
 import type { Judgement, Status } from "../../outages/judgement/judge.js";
 import type { ReportedFindings, WitnessFile } from "../../outages/risks.js";
@@ -58,6 +59,7 @@ export interface Answer {
 export interface Summary extends Answer {
   /** In a comparison: the policies to choose, and why the others are ruled out. */
   readonly choice?: PolicyChoice;
+  readonly policyTable?: PolicyTable;
   /** What the first screen takes from the verdict. */
   readonly opening: Opening;
   /** What follows the verdict. A PASS and a comparison have neither a cause nor a step. */

@@ -15,7 +15,6 @@ import {
   adviceVerb,
   alternativesText,
   clairvoyantSentence,
-  failLabel,
   meanText,
   nearestSentence,
   riskSentence,
@@ -197,4 +196,9 @@ export function layoutsAnswer(
   const missing = view.layouts.filter(({ cells }) => cells.some(isMissedIn)).length;
   const label = fails(judgement) && failLabel(missing, view.layouts.length);
   return { verdict: { ...verdict, ...label }, judgement, question: "", rankings: [], choice };
+}
+
+/** A bare FAIL would seem to be about the candidate that the headline recommends. */
+function failLabel(missing: number, total: number): { readonly label?: string } {
+  return missing > 0 && missing < total ? { label: `${missing} OF ${total} FAIL` } : {};
 }

@@ -4,6 +4,7 @@
  */
 
 import { timeUnitUs } from "../../base/metrics/metric-text.js";
+import { untilRepairText } from "../../base/metrics/run-values.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import { boundsText } from "../../base/words.js";
@@ -35,7 +36,8 @@ const NEVER = "†";
  */
 export function estimateText(row: SummaryRow | undefined): string {
   if (row === undefined) return NONE;
-  const { mean, unit, censored, n, runs = [] } = row;
+  const { mean, unit, censored, untilRepair, n, runs = [] } = row;
+  if (untilRepair) return untilRepairText(untilRepair, n + censored);
   if (mean === null) {
     if (censored === 0) return NONE;
     const bounds = runs.flatMap((run) => (run.censored ? run.value : []));
@@ -65,8 +67,8 @@ const INTERVAL_RUNS_MIN = 5;
  * Formats the lowest and the highest run, such as `1.2s to 2.1s`, if the runs are so few that the confidence
  * interval says little or reaches below 0. Otherwise it returns undefined.
  */
-export function rangeText({ mean, ci95Low, unit, runs = [] }: SummaryRow): string | undefined {
-  if (mean === null || runs.length === 0) return undefined;
+export function rangeText({ mean, ci95Low, unit, untilRepair, runs = [] }: SummaryRow): string | undefined {
+  if (mean === null || untilRepair || runs.length === 0) return undefined;
   if (runs.length >= INTERVAL_RUNS_MIN && (ci95Low ?? 0) >= 0) return undefined;
   return boundsText(
     runs.map(({ value }) => value),
@@ -84,10 +86,12 @@ export function differenceText(
     ci95High,
     significant,
     censored,
+    untilRepair,
     n,
-  }: Pick<Difference, "mean" | "ci95High" | "significant" | "censored" | "n">,
+  }: Pick<Difference, "mean" | "ci95High" | "significant" | "censored" | "untilRepair" | "n">,
   unit: string,
 ): string {
+  if (untilRepair) return untilRepairText(untilRepair, n + censored);
   if (mean === null) return censored > 0 ? `(${censored} of ${n + censored} unknown)` : NONE;
   const half = ci95High === null ? null : scaled(ci95High - mean, unit);
   const value = scaled(mean, unit);
@@ -131,7 +135,8 @@ function meanText(mean: number, half: number | null, unit: string): MeanText {
   const unitUs = timeUnitUs(unit);
   if (unitUs !== undefined) return meanDurationText(mean * unitUs, half === null ? null : half * unitUs);
   if (half === null || half === 0) {
-    return { text: `${withUnit(shortest(mean), unit)}${half === null ? "" : " ± 0"}`, isZero: mean === 0 };
+    const digits = shortest(unit === "points" ? Number(mean.toPrecision(3)) : mean);
+    return { text: `${withUnit(digits, unit)}${half === null ? "" : " ± 0"}`, isZero: mean === 0 };
   }
   // Choose the number of decimals so that the half-width has two significant digits. Further digits of the
   // mean would only be noise.

@@ -1,5 +1,5 @@
 /**
- * The first screen of `run` and `compare`. It has fixed parts, in this order: the verdict, at most two tables, one cause, one
+ * The first screen of `run`. It has fixed parts, in this order: the verdict, at most two tables, one cause, one
  * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
  */
 
@@ -8,10 +8,7 @@ import { nameText } from "../../base/words.js";
 import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
-import { rankingTable } from "../ranking-table.js";
 import { witnessCommand } from "../risk-text.js";
-import { SERVERS_HINT } from "../summary/challenge-text.js";
-import { openingOf } from "../summary/choice-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
 import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
@@ -21,9 +18,7 @@ import { courseSection } from "./course.js";
 import { improvementLines } from "./improvements.js";
 import { marginSection } from "./margins.js";
 import { objectiveSection } from "./objectives.js";
-import { rankingLines } from "./ranking.js";
 import { recoverySection } from "./recovery.js";
-import { riskLines } from "./risks.js";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
@@ -45,27 +40,25 @@ export interface ScreenFrame {
   readonly incomplete: readonly Line[];
   readonly isolation: readonly Line[];
   readonly files: readonly Line[];
+  /** Such as `9 nodes in 3 zones`. */
+  readonly cluster: string;
 }
 
 const NO_MARGINS = "No objective is met, so there are no margins.";
 const TABLES_MAX = 2;
-const POLICY_RANKS = [0, 0, 1, 1, 1, 1, 3, 3, 3, 3, 7, 7];
 const CAUSE_RANKS = [0, 0.5, 0.5, 2.5];
-const NOTE_RANKS = [0.5, 0.5, 2, 2, 4];
 const ASSUMPTION_RANKS = [0, 2.5, 2.5, 7];
 const ASSUMPTION_LINES_MAX = 3;
 
 export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: ScreenFrame): Line[] {
   const width = proseWidth(layout.width);
-  const { verdict, opening, choice, unchallenged, recovery, terms } = summary;
-  const shown = choice
-    ? openingOf(summary).verdict
-    : { ...verdict, ...verdictOf(verdict.status, opening.sentences) };
+  const { verdict, opening, unchallenged, recovery, terms } = summary;
+  const shown = { ...verdict, ...verdictOf(verdict.status, opening.sentences) };
   const tables = tableSections(summary, layout.width, frame.isolation);
   const notes = [
-    whole(0, wrapped(uncoveredText(summary.worseRecovery ?? recovery, terms), width, "  ")),
+    whole(0, wrapped(uncoveredText(recovery, terms), width, "  ")),
     whole(0, wrapped(summary.margins && marginRows(summary).length === 0 ? NO_MARGINS : "", width)),
-    whole(1, proseLines(choice ? [] : loadSentences(summary), width)),
+    whole(1, proseLines(loadSentences(summary), width)),
   ];
   return fittedLines(
     [
@@ -78,7 +71,7 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
       ],
       ...tables.slice(0, -1).map((table) => [table]),
       [tables.at(-1) ?? [], ...notes],
-      choice ? comparisonNotes(summary, layout) : explanationSections(summary, layout),
+      explanationSections(summary, layout),
       [assumptionSection(summary, width), whole(0, frame.files)],
     ],
     FIRST_SCREEN_LINES,
@@ -86,21 +79,15 @@ export function firstScreenLines(summary: Summary, layout: ScreenLayout, frame: 
 }
 
 function tableSections(summary: Summary, width: number, isolation: readonly Line[]): Section[] {
-  const { rankings, rankedUnder, objectives, keyNumbers, services, choice } = summary;
+  const { objectives, keyNumbers, services } = summary;
   const line = proseWidth(width);
-  const title = rankedUnder === undefined ? "POLICY" : `UNDER ${rankedUnder}`;
-  const ranked = rankingTable(rankings, summary);
-  const ranking = growing(POLICY_RANKS, rankings[0]?.rows.length ?? 0, false, (count) =>
-    rankingLines(ranked, width, title, count),
-  );
   const margins = marginRows(summary);
   const bounds =
     margins.length > 0
       ? marginSection(margins, line, false)
-      : objectiveSection(objectives, rankings.length > 0 ? "comparison" : "study", line, false);
+      : objectiveSection(objectives, "study", line, false);
   const rules = isolation.length === 0 ? [] : whole(1, isolation);
-  if (choice) return [ranking, rules, bounds].filter(isShown).slice(0, TABLES_MAX);
-  const table = summary.worseRecovery ?? summary.recovery;
+  const table = summary.recovery;
   const recovery = recoverySection(table, summary, width, false);
   const course = courseSection(table?.failures ?? [], line);
   // With one failure, the objectives have its figures. Only its own table shows harm that they do not bound.
@@ -112,11 +99,8 @@ function tableSections(summary: Summary, width: number, isolation: readonly Line
         summary.runs,
       );
   const incident = styledLines(wrapped(unstated(summary).incident, line), "dim");
-  const others =
-    isShown(recovery) || isShown(ranking) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
-  return [ranking, bounds, isRepeated ? [] : recovery, course, rules, others]
-    .filter(isShown)
-    .slice(0, TABLES_MAX);
+  const others = isShown(recovery) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
+  return [bounds, isRepeated ? [] : recovery, course, rules, others].filter(isShown).slice(0, TABLES_MAX);
 }
 
 function isShown(section: Section): boolean {
@@ -153,35 +137,7 @@ function explanationSections(
   ];
 }
 
-/** A comparison has no single outage. Its cause is why the other policies are ruled out. */
-function comparisonNotes(summary: Summary, { width, program, folder, hasTryFixes }: ScreenLayout): Paragraph {
-  const { opening, placements, verdict, planHint } = summary;
-  const line = proseWidth(width);
-  const layout = {
-    folder,
-    program,
-    width: line,
-    namesPolicy: true,
-    showAll: false,
-    hasTryFixes: hasTryFixes === true,
-  };
-  const notes = [...opening.reasons, ...opening.notes];
-  return [
-    growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),
-    whole(0, riskLines(placements?.risks ?? [], verdict.headline + verdict.detail, layout)),
-    whole(
-      1,
-      planHint
-        ? [
-            ...wrapped(SERVERS_HINT, line, "  "),
-            ...commandLines(withProgram(planHint.command, program), width),
-          ]
-        : [],
-    ),
-  ];
-}
-
-function assumptionSection(summary: Summary, width: number): Section {
+export function assumptionSection(summary: Summary, width: number): Section {
   const forms = growing(ASSUMPTION_RANKS, Math.max(1, summary.assumptions.length), false, (count) =>
     wrapped(assumedSentences(summary, count).join(" "), width, "  "),
   );

@@ -23,9 +23,10 @@ export function rankingLines(
       columns = columns.filter((one) => one !== spare);
   const lines = linesOf(columns);
   const more = table.names.length - names.length;
-  const leftOut = table.columns.filter((one) => !columns.includes(one)).map(({ note }) => note);
+  const notesOf = (some: readonly RankingColumn[]): string[] => some.flatMap(({ notes = [] }) => notes);
+  const leftOut = notesOf(table.columns).filter((note) => !notesOf(columns).includes(note));
   const notes = [
-    ...(more > 0 ? [`… and ${more} more in summary.csv`] : []),
+    ...(more > 0 ? [`… and ${more} more in ${table.file}`] : []),
     ...wrapped(table.notes.filter((note) => !leftOut.includes(note)).join(" "), width),
   ];
   return [

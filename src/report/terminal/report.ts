@@ -1,15 +1,18 @@
 /** Everything that `run` and `compare` print about a result. */
 
 import { counted } from "../../base/text-table.js";
+import { termFor } from "../../base/topology-terms.js";
 import { durationText } from "../../base/units/duration-text.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { CompactResult } from "../../experiments/runner/experiment.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
+import { POLICIES_FILE } from "../../outages/choices/policies-csv.js";
 import { measuredText } from "../recovery-text.js";
 import { REPORT_FILE } from "../report-file-name.js";
 import type { Summary } from "../summary/types.js";
+import { comparisonScreenLines } from "./comparison-screen.js";
 import { firstScreenLines } from "./first-screen.js";
 import { isolationLines } from "./isolation.js";
 import { differenceLines, metricTableLines } from "./metric-tables.js";
@@ -59,10 +62,11 @@ export function reportLines({
   const titled = (lines: readonly Line[]): Line[] => (lines.length === 0 ? [] : [...dim(title), ...lines]);
   const isolation = hasRuns ? isolationLines(view, width, details) : [];
   if (!details)
-    return firstScreenLines(answer, layout, {
+    return (answer.choice ? comparisonScreenLines : firstScreenLines)(answer, layout, {
       incomplete,
       isolation: titled(isolation),
       files: fileLines(folder, files),
+      cluster: clusterText(model),
     });
   const [verdict = [], ...summary] = detailSections(answer, layout);
   const tables = hasRuns
@@ -126,5 +130,16 @@ function objectiveLines(verdicts: readonly Verdict[], policies: readonly string[
 
 function fileLines(folder: string, files: readonly string[]): string[] {
   if (files.length === 0) return [];
-  return [files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`];
+  return [
+    ...(files.includes(POLICIES_FILE) ? [`Table:  ${folder}/${POLICIES_FILE}`] : []),
+    files.includes(REPORT_FILE) ? `Report: ${folder}/${REPORT_FILE}` : `CSV files: ${folder}`,
+  ];
+}
+
+/** Counts the nodes that exist from the start. */
+function clusterText({ topology, terms }: Model): string {
+  const nodes = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
+  const centres = new Set(nodes.map(({ centre }) => centre)).size;
+  const places = centres > 1 ? ` in ${counted(centres, termFor("centre", terms))}` : "";
+  return `${counted(nodes.length, "node")}${places}${nodes.length < topology.nodes.length ? " at the start" : ""}`;
 }

@@ -71,7 +71,8 @@ function variantTable({ answer, worstRtos = [] }: StudyDetails): RankingTable | 
 function rtoText(name: string, worstRtos: StudyDetails["worstRtos"] = []): string {
   const { rto, isLessSafe } = worstRtos.find((one) => one.name === name) ?? {};
   if (rto === undefined) return NONE;
-  return `${runValueText({ value: rto.value, censored: rto.censored === true }, "s")}${isLessSafe ? " (less safe)" : ""}`;
+  const time = runValueText({ value: rto.value, censored: rto.censored === true }, "s");
+  return `${rto.untilRepair ? "until repair" : time}${isLessSafe ? " (less safe)" : ""}`;
 }
 
 function setupText({ head: plan, runs }: StudyDetails): string {

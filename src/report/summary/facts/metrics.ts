@@ -222,7 +222,8 @@ function spreadFor(
 function courseOf(sources: FactSources, { metric, of, worst, failure }: KeyNumber): Course | undefined {
   const outcome = outcomeIn(sources, failure);
   if (outcome === undefined) return undefined;
-  if (metric === "fullCapacity") return worst.censored ? outcome.capacity.course : undefined;
+  if (metric === "fullCapacity")
+    return worst.censored ? outcome.capacity.course : worst.untilRepair && "untilRepair";
   if (worst.censored)
     return outcome.rows.some(({ rto }) => rto?.course === "unknown") ? "unknown" : "untilRepair";
   const backends = sources.results.run(worst.replication)?.backends ?? {};

@@ -1,0 +1,80 @@
+/** Builds policies.csv, which is the table of a comparison with a row for each policy. */
+import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
+import { REPAIR_METRICS } from "../../base/metrics/repair-waits.js";
+import { capitalised } from "../../base/words.js";
+import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
+import type { PolicyRow, PolicyTable } from "./policy-table.js";
+
+export const POLICIES_FILE = "policies.csv";
+
+type Column<Row> = readonly [name: string, cellOf: (row: Row) => TableCell | undefined];
+
+export function policiesCsv(table: PolicyTable | undefined): Table[] {
+  if (table === undefined) return [];
+  const { rows, metrics, failure } = table;
+  const baseline = metrics[0]?.rows.find(({ isBaseline }) => isBaseline)?.name;
+  const columns: Column<PolicyRow>[] = [
+    ["policy", ({ policy }) => policy],
+    ["chosen", ({ isChosen }) => isChosen],
+    ["result", ({ result }) => result],
+    ["missedObjectives", ({ missedObjectives }) => missedObjectives],
+    ["brokenIsolationRules", ({ brokenRules }) => brokenRules?.join(" ")],
+    ["baseline", () => baseline],
+    ["failure", () => failure],
+    [
+      "worstRecoverySeconds",
+      ({ slowest }) => (slowest?.rto?.course === "recovers" ? slowest.rto.value : null),
+    ],
+    ["worstRecoveryCourse", ({ slowest }) => (slowest?.wasDown ? "wasDown" : slowest?.rto?.course)],
+    ["worstRecoveryOf", ({ slowest }) => slowest?.of],
+    ["worstRecoveryFailure", ({ slowest }) => slowest?.failure],
+    ...(rows.some(({ need }) => need) ? NEED_COLUMNS : []),
+    ...(rows.some(({ worstUser }) => worstUser) ? USER_COLUMNS : []),
+    ...metrics.flatMap(metricColumns),
+  ];
+  const cellsOf = (row: PolicyRow): TableCell[] =>
+    columns
+      .map(([, cellOf]) => cellOf(row) ?? null)
+      .map((cell) => (typeof cell === "number" ? derived(cell) : cell));
+  return [{ file: POLICIES_FILE, header: columns.map(([name]) => name), rows: rows.map(cellsOf) }];
+}
+
+const NEED_COLUMNS: readonly Column<PolicyRow>[] = [
+  ["neededNodes", ({ need }) => need?.nodes],
+  ["neededNodesConfirmed", ({ need }) => need && !need.isUnconfirmed],
+  ["price", ({ need }) => need?.price?.sum],
+  ["pricePerMonth", ({ need }) => need?.price?.perMonth],
+];
+
+const USER_COLUMNS: readonly Column<PolicyRow>[] = [
+  ["worstUser", ({ worstUser }) => worstUser?.user],
+  ["worstUserWaitSeconds", ({ worstUser }) => worstUser?.seconds],
+  ["worstUserCensored", ({ worstUser }) => worstUser && worstUser.censored === true],
+];
+
+/** A column is named like `rto:deployment/shop/web.meanSeconds`. The part before the dot is what `--primary` takes. */
+function metricColumns({ metric, of, unit, rows }: Ranking): Column<PolicyRow>[] {
+  const suffix = unit === "s" ? "Seconds" : capitalised(unit);
+  const end = ({ mean, halfWidth }: RankedRow, sign: number): TableCell =>
+    mean === null || halfWidth === undefined ? null : mean + sign * halfWidth;
+  const waits: Column<RankedRow> = ["untilRepair", ({ untilRepair = 0 }) => untilRepair];
+  const columns: Column<RankedRow>[] = [
+    [`mean${suffix}`, ({ mean }) => mean],
+    [`ci95Low${suffix}`, (row) => end(row, -1)],
+    [`ci95High${suffix}`, (row) => end(row, 1)],
+    [`worst${suffix}`, ({ worst }) => (worst?.censored || worst?.untilRepair ? null : worst?.value)],
+    [`difference${suffix}`, ({ difference }) => difference?.mean],
+    [`margin${suffix}`, ({ difference }) => difference?.margin],
+    ["clear", ({ difference }) => difference?.significant],
+    ["runs", ({ runs }) => runs],
+    ["censored", ({ censored }) => censored],
+    ...(REPAIR_METRICS.includes(metric) ? [waits] : []),
+  ];
+  return columns.map(([name, cellOf]) => [
+    `${metric}${of === "cluster" ? "" : `:${of}`}.${name}`,
+    ({ policy }) => {
+      const row = rows.find((one) => one.name === policy);
+      return row && cellOf(row);
+    },
+  ]);
+}
