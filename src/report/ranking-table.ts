@@ -41,7 +41,7 @@ const TIES_MAX = 2;
 const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
 const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
 const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
-const RISK_NOTE = '"at risk" is met in these runs, but may be missed with another placement or load.';
+const RISK_NOTE = '"at risk" means met here, but another run, placement or load may miss it.';
 /** A comparison of job logs shows the metrics that papers publish. */
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
@@ -138,7 +138,9 @@ export function rankingTable(
         ...(policies.some(({ slowest }) => slowest?.rto?.course === "untilRepair") ? [REPAIR_NOTE] : []),
       ],
     }),
-    ...standard.map((ranking) => meanColumn("figure", ranking)),
+    ...standard.map((ranking) =>
+      meanColumn(ranking.rows.some(({ mean }) => mean) ? "figure" : "optional", ranking),
+    ),
     ...rowColumn(policies, ({ worstUser: one }) => isLog && one && `${waitText(one)} (user ${one.user})`, {
       kind: "user",
       title: "Mean wait of the worst-served user",

@@ -25,7 +25,9 @@ describe("the challenge of a winner", () => {
   ])("overturns a lucky choice among %s", async (policy) => {
     const { choice, verdict } = await answerOf(WEB, lossOf({ centre: "c" }), { policy });
     expect(choice?.recommended).toEqual(["default"]);
-    expect(verdict.text).toMatch(/Avoid FirstFit, under which web took \dm.* when centre a is lost/);
+    expect(verdict.text).toMatch(
+      /Avoid FirstFit: in the worst of 2 runs, web took \dm.* when centre a is lost/,
+    );
   });
 
   it.each([

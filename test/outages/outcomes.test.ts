@@ -504,7 +504,7 @@ describe("the recovery table", () => {
       noQuorum: { value: 30, censored: false, replication: 0 },
       manualAction: "no",
     });
-    expect(recoveryCsv([tableOf(runs)])[0]?.rows).toEqual([
+    expect(recoveryCsv([tableOf(runs)], runs)[0]?.rows).toEqual([
       [
         "default",
         "outage",
@@ -526,6 +526,7 @@ describe("the recovery table", () => {
         null,
         null,
         null,
+        WEB,
       ],
     ]);
     expect([recoveryCsv([]), outcomeOf(runs, [], { hasEtcd: false }).noQuorum]).toEqual([[], null]);

@@ -46,7 +46,7 @@ describe("a comparison in which requests failed", () => {
 
   it("names an outage in one run of one policy, which no mean shows", () => {
     const verdict = verdictWith({ default: USUAL, packed: [60, 64, 58, 395, 61, 59] });
-    expect(verdict.detail).toBe("Avoid packed, under which shop/cart took 6m 35s to recover.");
+    expect(verdict.detail).toBe("Avoid packed: in 1 of 6 runs, shop/cart took 6m 35s to recover.");
     expect(verdictWith({ default: USUAL, packed: [60, 64, 58, 80, 61, 59] }).text).not.toContain("Avoid");
   });
 });
@@ -79,8 +79,8 @@ describe("a comparison in which a policy has no finished run", () => {
     const input = inputOf([...runsOf("a", 40), ...runsOf("b", 0)], [objective], {
       policies: ["a", "b", "lost"],
     });
-    expect(summaryOf(input).verdict.headline).toBe(
-      "Choose a: it meets every objective, but shop/cart took 1m 44s to recover; the worst RTO with b is 1m 04s.",
+    expect(summaryOf(input).verdict.sentences[1]).toBe(
+      "Choose a: it meets every objective, but shop/cart took 1m 44s to recover; the worst recovery with b is 1m 04s.",
     );
   });
 
@@ -89,7 +89,10 @@ describe("a comparison in which a policy has no finished run", () => {
     const series = { intervalUs: MINUTE, columns: [], rows: [] };
     const runs = input.runs.map((run) => ({ ...run, series, seed: "1", digest: "", steps: 0 }));
     const parts = { input, summary: summaryOf(input), runs, warnings: [], files: [], command: () => "" };
-    expect(compareReportOf(parts).verdict.label).toBe("1 OF 3 FAIL");
+    expect(compareReportOf(parts).verdict).toMatchObject({
+      status: "fail",
+      headline: "Avoid b, which misses an objective in 6 of 6 runs.",
+    });
   });
 });
 
@@ -228,9 +231,10 @@ describe("a comparison without a primary metric", () => {
   ];
 
   it("does not choose a policy that shortens the wait by starving a job", () => {
-    expect(verdictOf({ default: jobs(42), eager: jobs(32, 1) }).sentences.slice(0, 3)).toEqual([
+    expect(verdictOf({ default: jobs(42), eager: jobs(32, 1) }).sentences.slice(0, 4)).toEqual([
       "Choose default: it places the most of the workload.",
       "Avoid eager, which places less of the workload: 1 Pending at the end, against 0 with default.",
+      "The ranking by mean Job waiting time flatters eager, which does less of the work.",
       "With eager, some jobs still waited at the end, and count only with their wait so far (spec.finishJobs).",
     ]);
   });
@@ -243,7 +247,8 @@ describe("a comparison without a primary metric", () => {
     expect(verdictOf({ default: done(42, 60), eager: done(32, 45) })).toMatchObject({
       status: "warn",
       headline: "Choose default: it completes the most jobs.",
-      detail: "Avoid eager, which completes fewer jobs: 45, against 60 with default.",
+      detail:
+        "Avoid eager, which completes fewer jobs: 45, against 60 with default. The ranking by mean Job waiting time flatters eager, which does less of the work.",
     });
     expect(verdictOf({ default: done(42, 45), eager: done(32, 60) }).headline).toMatch(/^Choose eager/);
   });

@@ -1,5 +1,7 @@
 /** Tests what a comparison recommends, and how its table describes the runs behind that. */
+
 import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import { type MetricName, measurement } from "../../src/base/metrics/metric-table.js";
 import { recoveriesOf, slowerRecovery } from "../../src/experiments/statistics/slower-recovery.js";
 import { rankingTable } from "../../src/report/ranking-table.js";
@@ -38,12 +40,13 @@ describe("a comparison", () => {
 
   it("relates its runs to the replications if the failures take turns, and explains the cost", () => {
     const summary = compared({ default: [10, 12, 11], other: [9, 13, 9] }, "cost");
-    const table = rankingTable(summary.rankings, { ...summary, rankedUnder: "north-lost", runs: 6 });
+    const policyTable = { ...present(summary.policyTable, "policies are compared"), failure: "north-lost" };
+    const table = rankingTable(summary.rankings, { ...summary, policyTable, runs: 6 });
     expect(table?.columns[0]?.title).toBe("Node cost per run");
     expect(table?.notes).toEqual([
-      "Means of 3 paired runs (the 6 replications are divided among the failures).",
-      expect.stringContaining("* is clear"),
+      "Means of 3 runs (the 6 replications are divided among the failures).",
       "The cost is price × node-hours, in the currency of the prices.",
+      "± is the 95 % confidence interval.",
       expect.stringMatching(
         /^About \d+ runs of each failure might separate .*, if the difference is real\.$/,
       ),
@@ -99,7 +102,7 @@ describe("the price of a policy in a failure", () => {
     "violation",
     "isolation/a",
   );
-  const price = "shop/cart took 6m 18s to recover; the worst RTO with default is 1m.";
+  const price = "shop/cart took 6m 18s to recover; the worst recovery with default is 1m.";
 
   it("is named with a warning if isolation decides, and the chosen policy's outage is described", () => {
     const { status, headline, text } = summaryOf(inputOf(isolating)).verdict;

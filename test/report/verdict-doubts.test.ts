@@ -43,6 +43,8 @@ describe("a policy does less work than another", () => {
 });
 
 describe("a comparison of policies", () => {
+  const NO_TABLE = { rows: [], metrics: [], hasObjectives: false };
+
   it("doubts a winner that sometimes leaves pods Pending, if another never does", () => {
     const pending = (values: number[]) => (run: number) => [
       measurement("podsPendingAtEnd", "cluster", values[run] ?? 0),
@@ -68,9 +70,11 @@ describe("a comparison of policies", () => {
       steps: [{ merit, removed: ["worst"] }],
       figures: [],
     };
-    const text = adviceOf(choice, policyRankings(["base", "best", "worst"], rows, [merit])).sentences.join(
-      " ",
-    );
+    const text = adviceOf(
+      choice,
+      policyRankings(["base", "best", "worst"], rows, [merit]),
+      NO_TABLE,
+    ).sentences.join(" ");
     expect(text).toMatch(
       /^best and the baseline, base, show no clear difference in nodes in use: 9.8 against 10/,
     );
@@ -84,8 +88,8 @@ describe("a comparison of policies", () => {
     const steps = [{ merit, removed: ["base"] }];
     const choice = { chosen: ["own"], passes: true, ranked: ["own", "base"], steps, figures: [] };
     const risk = { name: "own", rival: "base", runsWithPending: 3, runs: 5 };
-    expect(adviceOf(choice, rankings).sentences[0]).toMatch(/^Choose own/);
-    expect(adviceOf({ ...choice, risk }, rankings).sentences[0]).toMatch(/^Consider own/);
+    expect(adviceOf(choice, rankings, NO_TABLE).sentences[0]).toMatch(/^Choose own/);
+    expect(adviceOf({ ...choice, risk }, rankings, NO_TABLE).sentences[0]).toMatch(/^Consider own/);
   });
 
   it("tells files of the same name apart by their folder", () => {

@@ -10,7 +10,8 @@ import { lossesText } from "../plan/words.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { whenText } from "./objective-text.js";
 
-export const SERVERS_HINT = "Fewer nodes in use need not free a server. To plan the nodes for each policy:";
+export const SERVERS_CAVEAT = "Fewer nodes in use need not free a server.";
+export const SERVERS_HINT = `${SERVERS_CAVEAT} To plan the nodes for each policy:`;
 
 export function challengeDoubts({ challenge }: PolicyChoice): string[] {
   const { weakness, untried } = challenge ?? {};

@@ -26,7 +26,7 @@ import { jobCounts, requeueSentences } from "./facts/jobs.js";
 import type { RankedFact } from "./facts/table.js";
 import { harmHeadline } from "./headline.js";
 import { statedSentences, withPolicy } from "./prose.js";
-import { phraseOf, rankingSentences, unfinishedText } from "./ranking-text.js";
+import { phraseOf, rankingSentences, unfinishedText, waitedText } from "./ranking-text.js";
 import { isHarmed, isUnrecovered, moreHarmedFirst } from "./services.js";
 import type { ServiceRow } from "./types.js";
 import type { PolicyHarm } from "./worst-run.js";
@@ -121,7 +121,9 @@ function capacitySentences(rankings: readonly Ranking[], recommended: readonly s
     const [own] = ranking.metric === "fullCapacity" ? rowsOf(ranking, recommended) : [];
     const baseline = ranking.rows.find(({ isBaseline }) => isBaseline);
     if (own?.mean == null || baseline === undefined) return [];
-    if (!baseline.untilRepair && !(own.difference?.significant && own.difference.mean < 0)) return [];
+    if (baseline.untilRepair)
+      return `With ${baseline.name}, ${nameText(ranking.of)} lacks pods ${waitedText(baseline)}. With ${own.name}, all are back after ${meanText(own, ranking)} on average.`;
+    if (!own.difference?.significant || own.difference.mean > 0) return [];
     return `With ${own.name}, ${nameText(ranking.of)} is back at full capacity after ${meanText(own, ranking)} on average, against ${meanText(baseline, ranking)} with ${baseline.name}.`;
   });
 }

@@ -9,7 +9,7 @@ import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { rankingTable } from "../ranking-table.js";
-import { SERVERS_HINT } from "../summary/challenge-text.js";
+import { SERVERS_CAVEAT, SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
 import { lowerCased, metricTitle } from "../summary/spread.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
@@ -18,7 +18,7 @@ import { assumptionSection, type ScreenFrame, type ScreenLayout } from "./first-
 import { objectiveSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
 import { riskLines } from "./risks.js";
-import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, whole } from "./screen.js";
+import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import type { Line } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.js";
@@ -91,12 +91,21 @@ function reasonSections(
   const notes = [...opening.reasons, ...opening.notes].filter((text) => !stated.includes(text));
   const risks = placements?.risks.filter(({ policy }) => choice?.chosen.includes(policy)) ?? [];
   const layout = { folder, program, width: line, namesPolicy: true, showAll: false, hasTryFixes };
-  const hint = planHint
-    ? [...wrapped(SERVERS_HINT, line, "  "), ...commandLines(withProgram(planHint.command, program), width)]
-    : [];
   return [
     growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),
     whole(0, riskLines(risks, verdict.text, layout)),
-    whole(3, hint),
+    planHint ? hintSection(planHint, width, program) : [],
+  ];
+}
+
+function hintSection(
+  { flag, command }: NonNullable<Summary["planHint"]>,
+  width: number,
+  program: string | undefined,
+): Section {
+  const prose = (text: string): Line[] => wrapped(text, proseWidth(width), "  ");
+  return [
+    { rank: 1, lines: prose(`${SERVERS_CAVEAT} To find out, add ${flag}.`) },
+    { rank: 8, lines: [...prose(SERVERS_HINT), ...commandLines(withProgram(command, program), width)] },
   ];
 }

@@ -97,7 +97,7 @@ describe("compare", () => {
     );
     expect(code).toBe(0);
     expect(stdout).toMatch(/^paired difference from WorstFit +BestFit$/m);
-    expect(workspace.list("compared")).toEqual([...RESULT_FILES, "differences.csv"].sort());
+    expect(workspace.list("compared")).toEqual([...RESULT_FILES, "differences.csv", "policies.csv"].sort());
     // Five pods of 1 CPU are spread over all three nodes of 4 CPUs, or packed onto two.
     const rows = workspace.read("compared/pods.csv").split("\n");
     const nodesUsedBy = (policy: string): number =>

@@ -89,7 +89,9 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     expect(files.includes("jobs.csv")).toBe(inline?.["replications.csv"]?.includes(",jobsCompleted,"));
     expect(files.includes("recovery.csv")).toBe(inline?.["failures.csv"]?.trim().includes("\n"));
     expect(files.includes("differences.csv")).toBe(policies.length > 1);
+    expect(files.includes("policies.csv")).toBe(policies.length > 1);
     const optional: readonly string[] = [
+      "policies.csv",
       ...ISOLATION_FILES,
       "jobs.csv",
       "queues.csv",

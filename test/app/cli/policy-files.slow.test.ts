@@ -105,7 +105,7 @@ profiles:
     expect(stderr).toMatch(
       /^error in the policy file .*it's broken\.ts, policy Breaking, replication 0: .*the injected error$/m,
     );
-    expect(workspace.list("failed")).toEqual([...RESULT_FILES, "differences.csv"].sort());
+    expect(workspace.list("failed")).toEqual([...RESULT_FILES, "differences.csv", "policies.csv"].sort());
     expect(JSON.parse(workspace.read("failed/manifest.json")).cells).toMatchObject([
       { policy: "default", status: "done" },
       { policy: "Breaking", status: "failed" },

@@ -44,13 +44,17 @@ it("gives the same challenge from shards, and has each asterisk in differences.c
   const { stdout: out } = await seatrial(`${command} --out whole`);
   for (const shard of ["1/2", "2/2"]) await seatrial(`${command} --shard ${shard} --out shards`);
   await seatrial("merge shards --out merged");
-  for (const file of ["losses.csv", "differences.csv", "report.html"])
+  for (const file of ["policies.csv", "losses.csv", "differences.csv", "report.html"])
     expect(workspace.read(`merged/${file}`) === workspace.read(`whole/${file}`), file).toBe(true);
   const clear = rowsOf("whole/differences.csv").filter(
     (row) => row.table === "ranking" && row.clear === "true",
   );
-  expect(clear.map(({ candidate }) => candidate)).toEqual(["FirstFit"]);
-  expect(out.match(/^\w+(?= .*\d \* )/gm)).toEqual(["FirstFit"]);
+  expect(clear.map(({ candidate, metric }) => `${candidate} ${metric}`)).toEqual([
+    "FirstFit nodesUsedBeforeFailure",
+    "FirstFit availability",
+  ]);
+  expect(out.match(/ \*(?= |$)/gm)).toHaveLength(2);
+  expect(out).toMatch(/^FirstFit .*\d \* .* % \*/m);
 });
 
 it("exports the best variant that is as safe as the baseline, and names a better one", async () => {

@@ -62,7 +62,7 @@ describe("a study whose failures take turns", () => {
       ["horizon=150s", "true", "fatal"],
     ]);
     expect(workspace.read("whole/summary.csv")).toMatch(
-      /^3m,default,availability,service\/default\/web,share,1,.*,fatal$/m,
+      /^3m,default,availability,service\/default\/web,share,1,.*,fatal,0$/m,
     );
   });
 

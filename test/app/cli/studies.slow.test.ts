@@ -57,7 +57,7 @@ describe("a study", () => {
     // variants (3 rows), and for each policy two variants are compared with the first variant (4 rows).
     expect(rows).toHaveLength(1 + 7);
     expect(rows[0]).toMatch(
-      /^count,metric,of,unit,baseline,policy,n,.*,detectableDifference,baselineVariant$/,
+      /^count,metric,of,unit,baseline,policy,n,.*,detectableDifference,baselineVariant,untilRepair$/,
     );
   });
 

@@ -298,39 +298,39 @@ describe("the result files", () => {
       "events.csv",
       "diagnoses.csv",
     ]);
-    expect(files["replications.csv"]).toBe(`policy,replication,metric,of,value,unit,censored
-default,0,availability,service/shop/frontend,0.5,share,false
-default,0,rto,deployment/shop/web,60,s,false
-default,0,lost,cluster,0,count,false
-default,1,availability,service/shop/frontend,0.75,share,false
-default,1,rto,deployment/shop/web,62,s,false
-default,1,lost,cluster,0,count,false
-spread,0,availability,service/shop/frontend,0.75,share,false
-spread,0,rto,deployment/shop/web,50,s,false
-spread,0,lost,cluster,0,count,false
-spread,1,availability,service/shop/frontend,1,share,false
-spread,1,rto,deployment/shop/web,3540,s,true
-spread,1,lost,cluster,0,count,false
+    expect(files["replications.csv"]).toBe(`policy,replication,metric,of,value,unit,censored,untilRepair
+default,0,availability,service/shop/frontend,0.5,share,false,false
+default,0,rto,deployment/shop/web,60,s,false,false
+default,0,lost,cluster,0,count,false,false
+default,1,availability,service/shop/frontend,0.75,share,false,false
+default,1,rto,deployment/shop/web,62,s,false,false
+default,1,lost,cluster,0,count,false,false
+spread,0,availability,service/shop/frontend,0.75,share,false,false
+spread,0,rto,deployment/shop/web,50,s,false,false
+spread,0,lost,cluster,0,count,false,false
+spread,1,availability,service/shop/frontend,1,share,false,false
+spread,1,rto,deployment/shop/web,3540,s,true,false
+spread,1,lost,cluster,0,count,false,false
 `);
     // The 95 % interval is the mean ± t × the standard error. With two values, t is 12.7062 and the standard
     // error is half their distance: 0.125 for availability and 1 for the RTO. Quantiles are interpolated
     // linearly.
     expect(
       files["summary.csv"],
-    ).toBe(`policy,metric,of,unit,n,censored,mean,sd,ci95Low,ci95High,min,p50,p95,max,zeroFailureUpper95,p50Low,p50High,p95Low,p95High
-default,availability,service/shop/frontend,share,2,0,0.625,0.176776695,-0.963275592,2.21327559,0.5,0.625,0.7375,0.75,,,,0.5,
-default,rto,deployment/shop/web,s,2,0,61,1.41421356,48.2937953,73.7062047,60,61,61.9,62,,,,60,
-default,lost,cluster,count,2,0,0,0,0,0,0,0,0,0,0.776393202,,,0,
-spread,availability,service/shop/frontend,share,2,0,0.875,0.176776695,-0.713275592,2.46327559,0.75,0.875,0.9875,1,,,,0.75,
-spread,rto,deployment/shop/web,s,1,1,,,,,50,,,,,,,50,
-spread,lost,cluster,count,2,0,0,0,0,0,0,0,0,0,0.776393202,,,0,
+    ).toBe(`policy,metric,of,unit,n,censored,mean,sd,ci95Low,ci95High,min,p50,p95,max,zeroFailureUpper95,p50Low,p50High,p95Low,p95High,untilRepair
+default,availability,service/shop/frontend,share,2,0,0.625,0.176776695,-0.963275592,2.21327559,0.5,0.625,0.7375,0.75,,,,0.5,,0
+default,rto,deployment/shop/web,s,2,0,61,1.41421356,48.2937953,73.7062047,60,61,61.9,62,,,,60,,0
+default,lost,cluster,count,2,0,0,0,0,0,0,0,0,0,0.776393202,,,0,,0
+spread,availability,service/shop/frontend,share,2,0,0.875,0.176776695,-0.713275592,2.46327559,0.75,0.875,0.9875,1,,,,0.75,,0
+spread,rto,deployment/shop/web,s,1,1,,,,,50,,,,,,,50,,0
+spread,lost,cluster,count,2,0,0,0,0,0,0,0,0,0,0.776393202,,,0,,0
 `);
     expect(
       files["comparison.csv"],
-    ).toBe(`metric,of,unit,baseline,policy,n,censored,meanDifference,ci95Low,ci95High,significant,effectSize,pValue,pCorrected,significantCorrected,note,detectableDifference
-availability,service/shop/frontend,share,default,spread,2,0,0.25,0.25,0.25,,1.41421356,,,,the same difference in every replication: no evidence beyond these inputs,
-rto,deployment/shop/web,s,default,spread,1,1,,,,,,,,,,
-lost,cluster,count,default,spread,2,0,0,0,0,false,,,,false,,
+    ).toBe(`metric,of,unit,baseline,policy,n,censored,meanDifference,ci95Low,ci95High,significant,effectSize,pValue,pCorrected,significantCorrected,note,detectableDifference,untilRepair,margin,clear
+availability,service/shop/frontend,share,default,spread,2,0,0.25,0.25,0.25,,1.41421356,,,,the same difference in every replication: no evidence beyond these inputs,,0,,
+rto,deployment/shop/web,s,default,spread,1,1,,,,,,,,,,,0,,
+lost,cluster,count,default,spread,2,0,0,0,0,false,,,,false,,,0,,
 `);
     expect(files["failures.csv"]).toBe(
       `policy,replication,failure,kind,scope,atSeconds,endedSeconds,workload,etcdLeaderSeconds,kcmLeaderSeconds,schedulerLeaderSeconds,nodeUnknownSeconds,endpointsOutSeconds,noExecuteSeconds,evictedSeconds,replacementCreatedSeconds,scheduledSeconds,startedSeconds,endpointsInSeconds,recoveredSeconds,rtoSeconds,censored,lostRequests,preShare,minShare,lostPods,missingPods,fullCapacitySeconds,repairDueSeconds
