@@ -10,9 +10,11 @@ import { locationsOf } from "../../cluster/failures/failure-targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
+import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import type { History } from "../../outages/risks.js";
 import { podKey } from "../cluster.js";
 import { Displacement, fateOnFailedNode } from "../displacement.js";
+import { isDaemonPod } from "../nodes.js";
 import type { Rehearsal } from "./rehearsal.js";
 import type { MovableWorkload } from "./started-cluster.js";
 
@@ -40,7 +42,8 @@ const YEAR_OF_EVENTS: readonly History[] = ["upgrade", "rollout", "nodeLoss", "n
 
 /**
  * The workloads are applied in any order. Their pods are either created one workload after the other, or all at once, in
- * which case the controllers interleave them, and the later pods of a StatefulSet come last.
+ * which case the controllers interleave them, and the later pods of a StatefulSet come last. The pods of Jobs and
+ * DaemonSets can be there before them, or race with them.
  */
 function build(rehearsal: Rehearsal): void {
   const { started, random } = rehearsal;
@@ -55,10 +58,44 @@ function build(rehearsal: Rehearsal): void {
         return { replica, isPinned, time: position + overlap * delay };
       }),
   );
-  for (const { replica, isPinned } of creations.sort((a, b) => a.time - b.time))
+  // Pinned pods need their nodes' capacity before the scheduler gives it away.
+  const isRace = overlap > 0 && !started.workloads.some(({ isPinned }) => isPinned);
+  const late = isRace ? withdrawLatePods(rehearsal, creations.length) : [];
+  let admitted = 0;
+  for (const [step, { replica, isPinned }] of creations.sort((a, b) => a.time - b.time).entries()) {
+    for (let next = late[admitted]; next && next.step <= step; next = late[++admitted])
+      rehearsal.admit(next.pod);
     rehearsal.create(replica, undefined, isPinned ? replica.node : undefined);
+    // A scheduler that keeps up takes the pods as they come, whatever their priority. Once one waits, a queue forms.
+    if (isRace && rehearsal.pending.length === 1) rehearsal.schedule();
+  }
   rehearsal.schedule();
+  for (const { pod } of late.slice(admitted)) rehearsal.admit(pod);
   rehearsal.elect();
+}
+
+/** How many replicas are created while the DaemonSets reach one more node. With 0, all other pods are there first. */
+const REPLICAS_PER_NODE = [0, 0.5, 1, 2];
+
+/**
+ * Removes the pods that a new cluster does not have at once, and says at which replica each comes. A DaemonSet reaches the
+ * nodes in their order, and a policy that packs pods follows it into the first zone. The pods of Jobs come last.
+ */
+function withdrawLatePods(rehearsal: Rehearsal, replicaCount: number): { pod: Pod; step: number }[] {
+  const { cluster, random } = rehearsal;
+  const pods = cluster.nodes.flatMap(({ metadata }, position) =>
+    cluster.podsOn(metadata.name).flatMap(({ object: pod }) => (isLate(pod) ? { pod, position } : [])),
+  );
+  const pace = pods.length === 0 ? 0 : shuffled(REPLICAS_PER_NODE, random)[0];
+  if (!pace) return [];
+  for (const { pod } of pods) cluster.removePod(podKey(pod));
+  return pods
+    .map(({ pod, position }) => ({ pod, step: isDaemonPod(pod) ? position * pace : replicaCount }))
+    .sort((a, b) => a.step - b.step);
+}
+
+function isLate(pod: Pod): boolean {
+  return isDaemonPod(pod) || controllerOf(pod.metadata)?.kind === "Job";
 }
 
 /** Drains one node after the other. In a surge upgrade, the node stands for its own empty successor. */

@@ -6,6 +6,7 @@ import { mean } from "../../engine/variates.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { linkBetween } from "../../topology/topology.js";
 import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
+import { slotsOn } from "../pools/node-losses.js";
 import { Placer } from "./placer.js";
 import { firstRoles, type Roles, rolesAfterAbsence, type Surroundings } from "./roles.js";
 import type { Replica, StartedCluster } from "./started-cluster.js";
@@ -62,6 +63,22 @@ export class Rehearsal extends Placer {
     const added = this.cluster.addPod(pod);
     if (node === undefined) this.enqueue([added]);
     else this.cluster.bind(added.key, node);
+  }
+
+  /** Adds a pod that has its node already. The newest replicas there make way for it, as in a preemption. */
+  admit(pod: Pod): void {
+    const { node, info } = this.cluster.addPod(pod);
+    const name = present(node, "the pod has a node");
+    const [{ cache }, id] = [this.cluster, this.cluster.nodeId(name)];
+    const isOverfull = (): boolean =>
+      cache.podCount(id) > cache.podsMax(id) || slotsOn(this.cluster, name, info.shape.requests) < 0;
+    if (!isOverfull()) return;
+    for (const replica of this.replicasOn([name]).toReversed()) {
+      if (!isOverfull()) break;
+      this.delete(this.podOf(replica));
+      this.create(replica, this.podOf(replica));
+    }
+    this.schedule();
   }
 
   delete(pod: Pod): void {
