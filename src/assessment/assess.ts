@@ -174,7 +174,7 @@ export function lacksFixedTimes(version: Version): boolean {
 }
 
 /** No placement can change the label under a failure that nothing covers. */
-function coverageOf({ compiled: { model }, objectives }: Version): (failure: FailureModel) => boolean {
+export function coverageOf({ compiled: { model }, objectives }: Version): (failure: FailureModel) => boolean {
   const requirements = requirementsOf(objectives, trialFactsOf(model));
   const hasTurns = turnsOf(model).length > 1;
   const shared = model.failures.filter(({ separateRuns }) => !separateRuns);

@@ -1,18 +1,21 @@
 /** Assesses a scenario under its policies. With several, the choice among them is also tried under the other losses. */
 import type { CompactRun } from "../base/metrics/replication.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
 import type { RunOutcome } from "../experiments/runner/runs.js";
 import type { TriedPolicy } from "../outages/choices/loss-trials.js";
 import { contendersOf, untriedContenders } from "../outages/choices/policy-challenge.js";
 import { choosePolicy } from "../outages/choices/policy-choice.js";
 import { fails } from "../outages/judgement/judge.js";
 import { judgePolicy } from "../outages/judgement/results.js";
-import type { LossKind } from "../outages/loss-kinds.js";
+import { type LossKind, lossKindsOf } from "../outages/loss-kinds.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
+import type { Survival } from "../outages/survivals.js";
 import {
   type Assessment,
   type AssessOptions,
   assess,
   assessUnderOtherLosses,
+  coverageOf,
   type Subject,
 } from "./assess.js";
 import { type Evidence, joined } from "./candidates.js";
@@ -71,6 +74,12 @@ function joinedPolicies(
   const all = names.flatMap((name) => assessed.get(name) ?? []);
   const whole = joined(all);
   return whole && { ...whole, chosenRuns: all.flatMap(({ chosenRuns }) => chosenRuns) };
+}
+
+/** A failure that nothing covers decides no choice, wherever it occurs. */
+export function lossesToTry(version: Version, survive?: readonly Survival[]): LossKind[] {
+  const { model } = version.compiled;
+  return lossKindsOf({ ...model, failures: model.failures.filter(coverageOf(version)) }, survive);
 }
 
 /** A shard has no `results` that name a winner, so it tries every policy. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
 import { fails } from "../../src/outages/judgement/judge.js";
 import { lossKindsOf } from "../../src/outages/loss-kinds.js";
-import { serviceOf, workloadOf } from "../small-scenario.js";
+import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
 import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
 
 const WEB = [workloadOf("web", 6), serviceOf("web")];
@@ -75,6 +75,32 @@ describe("the challenge of a winner", () => {
   it("warns if a workload without traffic loses all its pods", async () => {
     const { verdict } = await answerOf([workloadOf("web", 6)], lossOf({ centre: "c" }), BY_NODES);
     expect(verdict.text).toMatch(/^Consider FirstFit.* web lost all its 6 pods when centre a is lost/);
+  });
+
+  it("counts a placement that the search finds, whichever the few runs had", async () => {
+    // BestFit fills two nodes that it picks at random, so one placement in five has both in the same centre.
+    const objects = [sizedWorkload("web", 4, 4), serviceOf("web")];
+    const { choice } = await answerOf(objects, lossOf({ centre: "c" }), {
+      policy: ["default", "BestFit"],
+      replications: 1,
+    });
+    expect(choice?.steps[0]).toEqual({ merit: "recovery", removed: ["BestFit"] });
+    expect(choice?.figures[1]?.slowest).toMatchObject({ isOtherLoss: true, rto: { course: "recovers" } });
+  });
+
+  it("is not changed by a failure that no objective covers", async () => {
+    // FirstFit is less safe only under the loss of a node, which takes both pods of cart.
+    const objects = [
+      ...[workloadOf("web", 6, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")],
+      ...[workloadOf("cart", 2, { nodeSelector: { [ZONE]: "a" } }), serviceOf("cart")],
+    ];
+    const own = { name: "own", kind: "power", scope: { centre: "c" }, at: "3m", separateRuns: true };
+    const further = { ...own, name: "further", scope: { node: "a-w-0" } };
+    const objectives = [rto("deployment/default/web", { under: ["own"] })];
+
+    const { verdict, choice } = await answerOf(objects, { failures: [own, further], objectives }, BY_NODES);
+    expect([verdict.status, choice?.recommended]).toEqual(["pass", ["FirstFit"]]);
+    expect(choice?.challenge?.survivals).toEqual(["anyCentre"]);
   });
 
   it("moves each failure, but takes a mild or brief one for no loss", async () => {

@@ -1,6 +1,7 @@
 /** Finds the best variant of a tuning study that is no less safe than its baseline, on new seeds and under other losses. */
 import { assessUnderOtherLosses } from "../../assessment/assess.js";
 import { choose } from "../../assessment/choose.js";
+import { lossesToTry } from "../../assessment/policies.js";
 import { present } from "../../base/assert.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
@@ -10,7 +11,6 @@ import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Entrant, LessSafe, Tuning } from "../../experiments/results/tuning.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
 import { type TriedPolicy, weaknessOf } from "../../outages/choices/loss-trials.js";
-import { lossKindsOf } from "../../outages/loss-kinds.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { type ChallengedVariant, subjectOf } from "./study-challenges.js";
 import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";
@@ -41,7 +41,7 @@ export async function findSafeWinner(
   const tried = new Map<string, TriedPolicy>();
   const triedOnce = async (one: Entrant): Promise<TriedPolicy | undefined> => {
     const subject = subjectOf(opened, one);
-    const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossKindsOf(subject.compiled.model);
+    const kinds = head.eachFailure || isChallengeDeclined(head) ? [] : lossesToTry(subject);
     const found = tried.get(one.name) ?? (await assessUnderOtherLosses(subject, kinds, runner, one.name));
     if (found !== undefined) tried.set(one.name, found);
     return found;

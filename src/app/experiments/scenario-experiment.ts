@@ -5,7 +5,7 @@
 
 import { needsAssessment } from "../../assessment/assess.js";
 import type { Evidence } from "../../assessment/candidates.js";
-import { assessPolicies, tryContenders } from "../../assessment/policies.js";
+import { assessPolicies, lossesToTry, tryContenders } from "../../assessment/policies.js";
 import { isWitness } from "../../assessment/witnesses.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
@@ -32,7 +32,6 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { NEEDS_FILE } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { reliesOn } from "../../outages/judgement/judge.js";
-import { lossKindsOf } from "../../outages/loss-kinds.js";
 import type { Omission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
@@ -91,7 +90,7 @@ export async function openScenarioExperiment(
   const improves = options.tryFixes === true && scenario.model.failures.length > 0;
   const hasOtherLosses =
     omission === undefined && scenario.policies.length > 1 && !areStandard && !onlyFailure;
-  const kinds = hasOtherLosses ? lossKindsOf(scenario.model, survive) : [];
+  const kinds = hasOtherLosses ? lossesToTry({ compiled, objectives }, survive) : [];
   const planWith = (more: RunOptions) => {
     const plan = scenarioPlan(withReportOptions(scenario, options, more), runs, (run, { policyIndex }) => {
       if (primary !== undefined && policyIndex === 0 && run.replication === 0)

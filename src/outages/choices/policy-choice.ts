@@ -6,6 +6,7 @@ import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import { contestOf } from "../../experiments/results/rankings.js";
 import { type Choice, choose, measured, meetingObjectives } from "../../experiments/statistics/choice.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
+import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import {
   completingAsMany,
   PENDING_METRIC,
@@ -24,7 +25,7 @@ import { isJobFailure } from "../judgement/states.js";
 import { inputUnder, type ScenarioResults } from "../scenario-results.js";
 import type { Survival } from "../survivals.js";
 import type { FailureOutcome, RecoveryRow } from "../types.js";
-import { otherOutcomes, type Weakness } from "./loss-trials.js";
+import type { Weakness } from "./loss-trials.js";
 import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
 import { type UserWait, userWaits } from "./user-waits.js";
 
@@ -93,7 +94,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
   const { summary, runs: ranked } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
   const brokenRules = (policy: string): number =>
-    new Set(input.runs.filter((run) => run.policy === policy).flatMap(brokenRulesIn)).size;
+    new Set(coveredRunsOf(input, policy).flatMap(brokenRulesIn)).size;
   const means = rankings.flatMap(({ metric, of, comparisons }) =>
     contestOf(METRICS.Scenario, { metric, of }, policies, summary).map((contest) =>
       bestMean({ metric, of }, contest, comparisons),
@@ -192,37 +193,46 @@ export function recoverySeconds(slowest: PolicyFigures["slowest"]): number {
     : Number.POSITIVE_INFINITY;
 }
 
+/** Returns the failures that can decide a choice. */
 export function failuresOf({ recovery = [] }: ScenarioResults, policy: string): readonly FailureOutcome[] {
-  return recovery.find((table) => table.policy === policy)?.failures ?? [];
+  const { failures = [] } = recovery.find((table) => table.policy === policy) ?? {};
+  return failures.filter(({ isUncovered }) => !isUncovered);
+}
+
+function coveredRunsOf({ runs, recovery = [], separateFailures = [] }: ScenarioResults, policy: string) {
+  const { failures = [] } = recovery.find((table) => table.policy === policy) ?? {};
+  const uncovered = new Set<string | undefined>(
+    failures.flatMap((one) => (one.isUncovered ? one.failure : [])),
+  );
+  return runs.filter(
+    (run) => run.policy === policy && !uncovered.has(failureOfRun(run.replication, separateFailures)),
+  );
 }
 
 function slowestOf(input: ScenarioResults, policy: string): PolicyFigures["slowest"] {
   const rowsOf = ({ failure, rows }: FailureOutcome) => rows.map((row) => ({ ...row, failure }));
-  const others = otherOutcomes(input.tried?.find((one) => one.policy === policy))
+  // A placement that the search found counts like one that a further replication would have had.
+  const others = (input.tried?.find((one) => one.policy === policy)?.trials ?? [])
+    .flatMap((trial) => [...trial.others, ...trial.searched])
     .flatMap(rowsOf)
     .map((row) => ({ ...row, isOtherLoss: true as const }));
-  const [slowest = null] = [
-    ...failuresOf(input, policy)
-      .filter(({ isUncovered }) => !isUncovered)
-      .flatMap(rowsOf),
-    ...others,
-  ]
+  const [slowest = null] = [...failuresOf(input, policy).flatMap(rowsOf), ...others]
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
     .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
   return slowest;
 }
 
 /** Counts the runs in which pods ran out of memory or disk, or kept failing for a reason other than an injected crash. */
-function runsWithPodProblems({ runs }: ScenarioResults, policy: string): number {
+function runsWithPodProblems(input: ScenarioResults, policy: string): number {
   const isProblem = ({ facts: { problem } = {}, untilUs }: ConditionRow): boolean =>
     problem !== undefined &&
     (problem.shortage !== undefined || (untilUs === null && problem.kind !== "crash"));
-  return runs.filter((run) => run.policy === policy && run.conditions?.some(isProblem)).length;
+  return coveredRunsOf(input, policy).filter((run) => run.conditions?.some(isProblem)).length;
 }
 
-function failedJobs({ runs }: ScenarioResults, policy: string): number {
-  return runs
-    .flatMap((run) => (run.policy === policy ? (run.conditions ?? []) : []))
+function failedJobs(input: ScenarioResults, policy: string): number {
+  return coveredRunsOf(input, policy)
+    .flatMap((run) => run.conditions ?? [])
     .filter(isJobFailure)
     .reduce((sum, { amount }) => sum + (amount ?? 1), 0);
 }
