@@ -28,6 +28,11 @@ export function measuringBeforeFailure(model: Model): Model {
   return { ...model, metrics: { ...model.metrics, beforeFailure: true } };
 }
 
+/** Turns on the metrics that tell apart policies which only spread their pods differently. */
+export function measuringSkew(model: Model): Model {
+  return { ...model, metrics: { ...model.metrics, skew: true } };
+}
+
 /** The remaining actors lose their condition, so that they also act in a paired run without the failure. */
 function withOwnActors(model: Model): Model {
   if (!model.actors.some(({ onlyWith }) => onlyWith)) return model;

@@ -11,7 +11,7 @@ import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import { VERSION } from "../../base/version.js";
 import type { Model, RunOptions, ScenarioModel } from "../../cluster/model/model.js";
-import { measuringBeforeFailure } from "../../cluster/under-policy.js";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
 import type { Experiment } from "../../experiments/execution/kind.js";
 import { checkSeriesMemory } from "../../experiments/execution/size-limits.js";
 import { untilSettled } from "../../experiments/execution/until-settled.js";
@@ -225,7 +225,8 @@ function withReportOptions(
   more: RunOptions,
 ): ScenarioModel {
   const playback = options.playback ?? (options.replication !== undefined || !isPlainJobLog(scenario.model));
-  const { policies, declaredMetrics = [], model: own } = scenario;
+  const { policies, declaredMetrics = [] } = scenario;
+  const own = policies.length > 1 ? measuringSkew(scenario.model) : scenario.model;
   const ranksUse = declaredMetrics.length === 0 || declaredMetrics.some(isImprovedByHarm);
   const model =
     policies.length > 1 && own.failures.length > 0 && ranksUse ? measuringBeforeFailure(own) : own;

@@ -6,11 +6,12 @@
 import { commandLine } from "../../base/command-line.js";
 import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue } from "../../base/metrics/replication.js";
 import { formatDuration } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
-import { measuringBeforeFailure } from "../../cluster/under-policy.js";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
 import type { Experiment, ExperimentKind } from "../../experiments/execution/kind.js";
 import { checkRunCount } from "../../experiments/execution/size-limits.js";
 import {
@@ -377,7 +378,8 @@ function studyRunPlan(opened: OpenedStudy): RunPlan<"clusterSummary", StudyRun> 
   const scenarioOf = (variant: number): ScenarioModel => {
     const scenario = compiledVariant(variant);
     if (!warmUpsUs.has(variant)) warmUpsUs.set(variant, scenario.model.warmUpUs);
-    const own = { ...scenario.model, warmUpUs: warmUpUs(variant) };
+    const warmed = { ...scenario.model, warmUpUs: warmUpUs(variant) };
+    const own = [plan.primary, ...plan.also].some(isSkew) ? measuringSkew(warmed) : warmed;
     const model = opened.hasFailures && ranksPoliciesByUse(plan) ? measuringBeforeFailure(own) : own;
     if (!isJudged(plan)) return { ...scenario, model };
     trialFacts.set(variant, trialFactsOf(model));

@@ -11,6 +11,8 @@ const LABELS = {
   nodesUsedAtEnd: "Nodes in use just before a failure",
   imbalance: "Imbalance before a failure",
   fragmentation: "Fragmentation before a failure",
+  nodeSkew: "Node skew before a failure",
+  zoneSkew: "Zone skew before a failure",
   utilisation: "Mean allocation before a failure",
   utilisationMax: "Peak allocation before a failure",
   utilisationAtEnd: "Allocation just before a failure",

@@ -1,4 +1,5 @@
 /** The metric table's entries for how pods are distributed over the nodes. */
+import { wholeRunMetric } from "./before-failure.js";
 import { type MetricDefinition, statistic } from "./metric-definition.js";
 
 export const PACKING_METRICS = {
@@ -43,4 +44,20 @@ export const PACKING_METRICS = {
     better: "lower",
     show: { details: "withoutTraffic" },
   },
+  nodeSkew: skew("node", "Node skew"),
+  zoneSkew: skew("zone", "Zone skew"),
 } satisfies Record<string, MetricDefinition>;
+
+export function isSkew({ metric }: { readonly metric: string }): boolean {
+  return ["nodeSkew", "zoneSkew"].includes(wholeRunMetric(metric));
+}
+
+function skew(domain: string, label: string): MetricDefinition {
+  return {
+    unit: "pods",
+    subjects: ["cluster", "scalableWorkload"],
+    label,
+    description: `The pods of a workload in its fullest ${domain}, minus those in the emptiest ${domain} that they may use, when the run ends. This is the number that \`maxSkew\` limits. For the cluster, it is the highest of all workloads with several pods. It is measured when policies are compared, or if an objective, \`primary\` or \`also\` names it.`,
+    better: "lower",
+  };
+}

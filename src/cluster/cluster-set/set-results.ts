@@ -2,6 +2,7 @@
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import type { EventKind } from "../../base/metrics/event-kinds.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricValue, Replication, SeriesTable } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { RunDigest } from "../../engine/digest.js";
@@ -107,7 +108,7 @@ function metricsOf(set: Replication, clusters: readonly ClusterRun[]): MetricVal
 function combined(a: MetricValue, b: MetricValue): MetricValue {
   if (a.untouched || b.untouched) return a.untouched ? b : a;
   const worst = METRICS.Scenario.find(a.metric)?.better === "higher" ? Math.min : Math.max;
-  const addsUp = ADDITIVE_UNITS.includes(a.unit) && a.metric !== "violationWorst";
+  const addsUp = ADDITIVE_UNITS.includes(a.unit) && a.metric !== "violationWorst" && !isSkew(a);
   const value = addsUp ? a.value + b.value : worst(a.value, b.value);
   return { ...a, value, ...(b.censored && { censored: true }) };
 }

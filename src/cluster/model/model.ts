@@ -187,6 +187,7 @@ export interface MetricsModel {
   readonly etcdWriteLatency?: true;
   readonly normalLatency?: true;
   readonly beforeFailure?: true;
+  readonly skew?: true;
   readonly writeLatencyMax?: true;
   /** The workloads, priorities and ClusterQueues whose waits are reported besides those of the cluster. */
   readonly waitSubjects?: readonly string[];

@@ -67,8 +67,12 @@ export class Placements {
 
   /** Returns the nodes that pass all of the pod's rules, whatever else runs on them. */
   eligibleNodes(pod: PlacedPod): TopologyNode[] {
+    return this.#nodes.filter(this.nodeTest(pod));
+  }
+
+  nodeTest(pod: PlacedPod): NodeTest {
     const tests = this.#rulesOf(pod).map(([, test]) => test);
-    return this.#nodes.filter((node) => tests.every((accepts) => accepts(node)));
+    return (node) => tests.every((accepts) => accepts(node));
   }
 
   explain(pod: PlacedPod, hasFailed: NodeTest): PlacementCause {

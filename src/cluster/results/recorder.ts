@@ -28,6 +28,7 @@ import { LEADER_STAGES } from "./occurrence.js";
 import { podsAtRepair } from "./pods-at-repair.js";
 import { StoreWatcher } from "./recorder-store.js";
 import type { SuccessRates } from "./recorder-users.js";
+import { skewMetrics } from "./skew.js";
 import { Trackers } from "./trackers.js";
 
 export class ClusterRecorder implements Observer {
@@ -99,7 +100,8 @@ export class ClusterRecorder implements Observer {
 
   /** Returns the use of the nodes so far. The run can continue afterwards. */
   useUntil(nowUs: Micros): Measurement[] {
-    return [...this.#trackers.usage.metrics(nowUs), this.#trackers.pods.placed()];
+    const { usage, pods } = this.#trackers;
+    return [...usage.metrics(nowUs), ...skewMetrics(this.#model, this.#store), pods.placed()];
   }
 
   users(): UserRecord {

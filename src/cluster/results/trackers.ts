@@ -21,6 +21,7 @@ import { RecoveryTracker } from "./recovery.js";
 import { RecoveryCauses } from "./recovery-causes.js";
 import { recoveryMetrics } from "./recovery-time.js";
 import { RemainingCapacities } from "./remaining-capacity.js";
+import { skewMetrics } from "./skew.js";
 import { SplitBrains } from "./split-brains.js";
 import { storeBreakdown, storeCause, storeHistory } from "./store-recovery.js";
 import { Usage } from "./usage.js";
@@ -134,6 +135,7 @@ export class Trackers {
       metrics: [
         ...this.users.metrics(),
         ...this.usage.metrics(horizonUs),
+        ...skewMetrics(this.#model, this.#store),
         ...this.pods.metrics(),
         ...this.#countMetrics(),
         ...this.pods.completions(),

@@ -1,8 +1,10 @@
 /** Chooses the metrics by which each kind of experiment is ranked, and ranks its policies or variants. */
 
-import { beforeFailure } from "../../base/metrics/before-failure.js";
+import { present } from "../../base/assert.js";
+import { beforeFailure, wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { isJobMetric, LOG_METRICS } from "../../base/metrics/job-metrics.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { MetricRef, Ranking, Rival } from "../../base/metrics/ranking.js";
 import { isOneCluster, parseSubject } from "../../base/metrics/subject.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
@@ -54,9 +56,36 @@ export function policyRankings(
     const prices = priceMetrics(primary, summary).filter((name) => !ranked.some((one) => isOf(name, one)));
     return [...rankAll([primary]), ...rankAll([...also, ...contestsOf(prices)])];
   }
-  return differingFirst(
-    rankAll(contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders)))),
+  const suitable = rankAll(
+    contestsOf(suitableMetrics(summary, waitMetrics(policies, summary, placeholders))),
   );
+  if (suitable.some((one) => clarityOf(one) > 0)) return differingFirst(suitable);
+  const skews = skewRankings(policies, summary);
+  const areAlike = suitable.every(({ rows }) => rows.every(({ mean }) => mean === rows[0]?.mean));
+  return differingFirst(areAlike ? [...skews, ...suitable] : [...suitable, ...skews]);
+}
+
+/**
+ * Tells apart policies that differ in nothing else. Returns the skew in which they differ most, and one in which its leader
+ * is clearly behind. The correction covers every workload, because among many, one differs by chance.
+ */
+function skewRankings(policies: readonly string[], summary: readonly SummaryRow[]): Ranking[] {
+  const rows = summary.filter((row) => isSkew(row) && parseSubject(row.of).kind !== "cluster");
+  const differing = [...groupedBy(rows, ({ metric, of }) => `${wholeRunMetric(metric)} ${of}`).values()]
+    .flatMap((own) => {
+      const { metric, of } = present(own[0], "a group has a row");
+      const name = rankedMetric({ metric: wholeRunMetric(metric), of }, own);
+      const means = own.flatMap((row) => (isOf(name, row) ? (row.mean ?? []) : []));
+      const gap = Math.max(...means) - Math.min(...means);
+      return gap > 0 && means.length === policies.length ? { name, own, gap } : [];
+    })
+    .sort((a, b) => b.gap - a.gap);
+  const [first, ...others] = differingFirst(
+    rankAll(differing.flatMap(({ name, own }) => contestOf(METRICS.Scenario, name, policies, own))),
+  );
+  const leader = first?.rows[0]?.name;
+  const price = others.find((one) => one.rows.some((row) => row.name === leader && row.isBehindBest));
+  return [first, price].filter((one) => one !== undefined);
 }
 
 /** Returns the metric before the failure in place of `name`, if every run has it. Those of an earlier version do not. */
@@ -397,13 +426,13 @@ export function contestOf(
 }
 
 function differingFirst(rankings: readonly Ranking[]): Ranking[] {
-  const differs = ({ metric, rows }: Ranking): number => {
-    // A wait that doubles is the answer even if the runs are too few to confirm it.
-    const best = rows[0]?.mean ?? 0;
-    const doubles = metric === "schedulingWaitMean" && rows.some(({ mean }) => (mean ?? 0) >= 2 * best + 1);
-    return doubles || rows.some((row) => row.isBehindBest)
-      ? 2
-      : Number(rows.some((row) => row.isAlwaysBehind));
-  };
-  return rankings.toSorted((a, b) => differs(b) - differs(a));
+  return rankings.toSorted((a, b) => clarityOf(b) - clarityOf(a));
+}
+
+/** It is 2 for a clear difference, 1 for one that held in each of too few runs, and otherwise 0. */
+function clarityOf({ metric, rows }: Ranking): number {
+  // A wait that doubles is the answer even if the runs are too few to confirm it.
+  const best = rows[0]?.mean ?? 0;
+  const doubles = metric === "schedulingWaitMean" && rows.some(({ mean }) => (mean ?? 0) >= 2 * best + 1);
+  return doubles || rows.some((row) => row.isBehindBest) ? 2 : Number(rows.some((row) => row.isAlwaysBehind));
 }

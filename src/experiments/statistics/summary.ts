@@ -114,11 +114,13 @@ export function corrected<Row extends UncorrectedRow>(rows: readonly Row[]): (Ro
   });
 }
 
-/** Even independent runs often agree in these: they count a few nodes, or depend on the last arrival alone. */
+/** Even independent runs often agree in these: they count a few nodes or pods, or depend on the last arrival alone. */
 const COARSE_METRICS: ReadonlySet<string> = new Set([
   "nodesUsed",
   "nodesUsedMax",
   "nodesUsedAtEnd",
+  "nodeSkew",
+  "zoneSkew",
   "makespan",
 ]);
 

@@ -1,5 +1,6 @@
 /** Compiles the model of one cluster: that of a scenario, or one entry of its `spec.clusters`. */
 
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import { hostsOf } from "../../cluster/entry-points/rules/model.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Job } from "../../kube/api/workloads.js";
@@ -240,6 +241,7 @@ export function compileCluster(
       ...latencyBoundsOf(spec.objectives ?? []),
       ...(needsMeasurement(namedMetrics(spec), "etcdWriteLatency") ? { etcdWriteLatency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "beforeFailure") ? { beforeFailure: true } : {}),
+      ...(namedMetrics(spec).some(isSkew) ? { skew: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "normalLatency") ? { normalLatency: true } : {}),
       ...(needsMeasurement(namedMetrics(spec), "writeLatencyMax") ? { writeLatencyMax: true } : {}),
     },
