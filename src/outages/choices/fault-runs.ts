@@ -49,6 +49,7 @@ export function faultRunsOf(
     case "recovery": {
       const [own, best = null] = [policy, choice.chosen[0]].map((name) => figuresOf(name, choice)?.slowest);
       if (!own?.rto) return undefined;
+      if (own.isSampled) return among(undefined, () => false);
       if (own.isOtherLoss) {
         const outcomes = otherOutcomes(input.tried?.find((one) => one.policy === policy));
         return {

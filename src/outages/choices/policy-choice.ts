@@ -77,7 +77,9 @@ export interface PolicyFigures {
   /** Whether an objective, or a failure that it names, was not tested. */
   readonly hasUntested: boolean;
   /** The slowest recovery of any Service, under any covered failure and in any run. It is null without failures or traffic. */
-  readonly slowest: (RecoveryRow & { readonly failure: string; readonly isOtherLoss?: true }) | null;
+  readonly slowest:
+    | (RecoveryRow & { readonly failure: string; readonly isOtherLoss?: true; readonly isSampled?: true })
+    | null;
   readonly need?: PolicyNeed | undefined;
   /** These are means over the runs that are ranked. They are null if nothing was measured. */
   readonly successRate: number | null;
@@ -211,11 +213,14 @@ function coveredRunsOf({ runs, recovery = [], separateFailures = [] }: ScenarioR
 
 function slowestOf(input: ScenarioResults, policy: string): PolicyFigures["slowest"] {
   const rowsOf = ({ failure, rows }: FailureOutcome) => rows.map((row) => ({ ...row, failure }));
-  // A placement that the search found counts like one that a further replication would have had.
-  const others = (input.tried?.find((one) => one.policy === policy)?.trials ?? [])
-    .flatMap((trial) => [...trial.others, ...trial.searched])
-    .flatMap(rowsOf)
-    .map((row) => ({ ...row, isOtherLoss: true as const }));
+  const { trials = [] } = input.tried?.find((one) => one.policy === policy) ?? {};
+  const others = [
+    ...trials.flatMap((trial) => trial.others).flatMap(rowsOf),
+    // A placement that the search found counts like one that a further replication could have had.
+    ...trials
+      .flatMap(({ searched }) => searched.flatMap(rowsOf))
+      .map((row) => ({ ...row, isSampled: true as const })),
+  ].map((row) => ({ ...row, isOtherLoss: true as const }));
   const [slowest = null] = [...failuresOf(input, policy).flatMap(rowsOf), ...others]
     .filter(({ rto, wasDown }) => rto !== null || wasDown)
     .sort((a, b) => recoverySeconds(b) - recoverySeconds(a) || 0);
