@@ -1,6 +1,7 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 
 import { amountText } from "../../base/metrics/metric-text.js";
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
@@ -244,7 +245,7 @@ export function nearestSentence(
 function gainText(best: RankedRow, rival: RankedRow, ranking: Ranking): string {
   const { unit, label, of } = ranking;
   const [own, other] = [meanText(best, ranking), meanText(rival, ranking)];
-  const isCount = COUNT_UNITS.includes(unit);
+  const isCount = COUNT_UNITS.includes(unit) && !isSkew(ranking);
   const noun = isCount ? lowerCased(metricTitle(label, of)) : phraseOf(ranking);
   const change = (best.mean ?? 0) / (rival.mean ?? 0) - 1;
   // A relative difference does not help for fractions, or if the values are far apart.

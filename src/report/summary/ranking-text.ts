@@ -3,6 +3,7 @@
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
+import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking, Tie } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, capitalised, listText, nameText } from "../../base/words.js";
@@ -101,14 +102,16 @@ function unrankedText({ rows, better }: Ranking): string {
 }
 
 /** Says what it would take to separate the candidates that tie. */
-export function tieSentences({ rows }: Ranking, runsNoun = "runs"): string[] {
+export function tieSentences(ranking: Ranking, runsNoun = "runs"): string[] {
+  const [{ rows }, phrase] = [ranking, phraseOf(ranking)];
   const ties = rows.flatMap((row) => (row.tie === undefined ? [] : { row, tie: row.tie }));
-  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, runsNoun)).values()].flatMap((same) =>
+  return [...groupedBy(ties, ({ tie }) => tieSentence([], tie, runsNoun, phrase)).values()].flatMap((same) =>
     same.slice(0, 1).map(({ tie }) =>
       tieSentence(
         same.map(({ row }) => row),
         tie,
         runsNoun,
+        phrase,
       ),
     ),
   );
@@ -118,10 +121,13 @@ function tieSentence(
   rows: readonly RankedRow[],
   { with: other, isIdentical, isNegligible, replications }: Tie,
   runsNoun: string,
+  phrase: string,
 ): string {
   const names = namesText(rows);
   const subject = `${names} ${rows.length === 1 ? "is" : "are"}`;
-  if (isIdentical) return `${subject} equal to ${other} in every run.`;
+  // Candidates that agree in one metric can still place their pods differently.
+  if (isIdentical)
+    return `${names} ${rows.length === 1 ? "has" : "have"} the same ${phrase} as ${other} in every run.`;
   if (isNegligible) return `${subject} within 1 % of ${other}.`;
   if (replications === null) return `${subject} too close to ${other} to estimate the runs needed.`;
   return `About ${amountText(Number(replications.toPrecision(2)), "times")} ${runsNoun} might separate ${names} from ${other}, if the difference is real.`;
@@ -182,7 +188,8 @@ function leadSentences(ranking: Ranking, measured: readonly RankedRow[], isFirst
     ? behind.filter(({ isBaseline }) => isBaseline)
     : behind.slice(-1);
   const least = unit === "s" && ranking.metric in WAIT_CLAUSES ? "shortest" : "lowest";
-  const [low, high] = COUNT_UNITS.includes(unit) ? ["fewest", "most"] : [least, "highest"];
+  const [low, high] =
+    COUNT_UNITS.includes(unit) && !isSkew(ranking) ? ["fewest", "most"] : [least, "highest"];
   const lead = `${namesText(leaders)} ${leaders.length === 1 ? "has" : "have"} the ${better === "lower" ? low : high}`;
   const change = (leaders[0]?.mean ?? 0) / (others[0]?.mean ?? 0) - 1;
   // A relative difference does not help for fractions, or if the values are far apart.
