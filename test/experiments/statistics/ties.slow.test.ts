@@ -43,7 +43,7 @@ describe("the runs that would settle a tie", () => {
 
   it("are not estimated for equal runs, or for a difference that is negligible or next to none", () => {
     expect(tieSentences(rankingOf({ a: BASE, b: BASE, c: BASE }))).toEqual([
-      "b and c are equal to a in every run.",
+      "b and c have the same mean Job waiting time as a in every run.",
     ]);
     expect(tieSentences(rankingOf({ a: BASE, b: [20, 20.001, 20.003] }))).toEqual(["b is within 1 % of a."]);
     expect(tieSentences(rankingOf({ a: BASE, b: shifted(0.01) }))).toEqual([
