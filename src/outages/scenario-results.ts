@@ -131,6 +131,10 @@ export interface ScenarioResults {
   readonly tried?: readonly TriedPolicy[];
   /** Set with `--survive`. */
   readonly needs?: readonly PolicyNeed[] | undefined;
+  /** With `--survive`: the results of each policy that has a plan, on its planned cluster. */
+  readonly planned?: readonly ScenarioResults[] | undefined;
+  /** Set if these results join those of several clusters, each of which has one policy. */
+  readonly apart?: readonly ScenarioResults[];
 }
 
 export interface SyncStore {

@@ -9,7 +9,7 @@ import { listText } from "../base/words.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
 import { POLICIES_FILE } from "../outages/choices/policies-csv.js";
 import type { Fault, PolicyChoice } from "../outages/choices/policy-choice.js";
-import { type PolicyRow, STANDARD_METRICS } from "../outages/choices/policy-table.js";
+import { isOfPlannedClusters, type PolicyRow, STANDARD_METRICS } from "../outages/choices/policy-table.js";
 import { lossesText } from "./plan/words.js";
 import { rtoCell } from "./recovery-text.js";
 import { EXACT_SENTENCES, showsDifference, tieSentences } from "./summary/ranking-text.js";
@@ -162,8 +162,11 @@ export function rankingTable(
   const contenders = first.rows.filter(({ name, tie }) =>
     [name, tie?.with ?? name].every((one) => choice?.chosen.includes(one) ?? true),
   );
-  const turns =
-    failure === undefined ? "" : ` (the ${replications} replications are divided among the failures)`;
+  const turns = isOfPlannedClusters(policyTable)
+    ? ", under each policy's worst loss"
+    : failure === undefined
+      ? ""
+      : ` (the ${replications} replications are divided among the failures)`;
   const basis = runs > 1 ? `Means of ${counted(runs, "run")}${turns}.` : `One run each${turns}.`;
   const runsNoun = failure === undefined ? "runs" : "runs of each failure";
   return {

@@ -1,39 +1,55 @@
-/** Plans the nodes for each policy of a comparison, as `seatrial plan --survive` does for one. */
+/** Plans the nodes for each policy of a comparison, as `seatrial plan --survive` does for one, and runs the planned cluster. */
 
 import { join } from "node:path";
+import { type AssessOptions, assess } from "../../assessment/assess.js";
 import { planLabelOf } from "../../assessment/label.js";
 import { assert, present } from "../../base/assert.js";
+import type { CompactRun } from "../../base/metrics/replication.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import { PlanStopped } from "../../capacity/plan-options.js";
 import { workersIn } from "../../capacity/pools.js";
+import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-policy.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { resultOf, scenarioOutcome, scenarioPlan } from "../../experiments/runner/experiment.js";
+import { runPlan } from "../../experiments/runner/runner.js";
+import { planRuns } from "../../experiments/runner/runs.js";
+import { challengedResults } from "../../outages/challenged-results.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
+import { compileWithFailures } from "../../outages/compile-failures.js";
+import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Survival } from "../../outages/survivals.js";
 import { planAnswer } from "../../report/plan/answer.js";
 import { moneyOf } from "../../report/plan/money.js";
 import { conditionText } from "../../report/plan/risks.js";
 import { planCapacity } from "./plan.js";
 
+export interface PolicyPlans {
+  readonly needs: readonly PolicyNeed[];
+  /** The results of each planned cluster. */
+  readonly planned: readonly ScenarioResults[];
+}
+
 /** Returns undefined if it was interrupted. */
 export async function planPolicies(
-  { file, policies, options }: OpenedScenario,
+  { file, policies, options }: OpenedScenario<ExperimentInputOptions>,
   survive: readonly Survival[],
   { progressOf, folder, onWarning: _, ...runner }: FollowUpOptions,
-): Promise<PolicyNeed[] | undefined> {
+): Promise<PolicyPlans | undefined> {
   // The other options concern the scenario's own failures, which a plan replaces.
-  const { seed, kubernetesVersion, warmUp, traces } = options;
-  const shared = Object.entries({ seed, kubernetesVersion, warmUp, traces }).filter(
-    ([, one]) => one !== undefined,
-  );
+  const { seed, kubernetesVersion, warmUp, traces, replications, primary } = options;
   const needs: PolicyNeed[] = [];
+  const planned: ScenarioResults[] = [];
   for (const [index, { name, argument }] of policies.entries()) {
     const own = `plans/${index}-${name.replace(/[^\w-]+/g, "-").slice(0, 60)}`;
     const out = join(present(folder, "a plan needs a results folder"), own);
     try {
       const plan = await planCapacity(
         file,
-        { ...Object.fromEntries(shared), policy: [argument], survive, out },
+        { ...given({ seed, kubernetesVersion, warmUp, traces }), policy: [argument], survive, out },
         {
           ...runner,
           onSimulating: (label) => {
@@ -42,7 +58,21 @@ export async function planPolicies(
           },
         },
       );
-      needs.push({ policy: name, survive, folder: own, ...needOf(plan) });
+      assert(plan.kind === "multiPool", "a plan that survives a loss covers all pools");
+      const need = { policy: name, survive, folder: own, ...needOf(plan) };
+      needs.push(need);
+      if (need.nodes !== null && plan.planned && !runner.signal?.aborted) {
+        const asked = {
+          ...plan.planned.options,
+          ...given({ seed, kubernetesVersion, replications, primary }),
+        };
+        const opened = await openScenario(join(out, PLAN_FILES.planned), asked, "first");
+        const results = await plannedResults(opened, need, plan, {
+          ...runner,
+          ...(progressOf && { progressOf }),
+        });
+        if (results) planned.push(results);
+      }
     } catch (error) {
       if (!(error instanceof PlanStopped)) throw error;
       const caveat = "A simulation of the plan ended with an error.";
@@ -59,11 +89,56 @@ export async function planPolicies(
     }
     if (runner.signal?.aborted === true) return undefined;
   }
-  return needs;
+  return { needs, planned };
 }
 
-function needOf(plan: CapacityPlan): Omit<PolicyNeed, "policy" | "survive" | "folder"> {
-  assert(plan.kind === "multiPool", "a plan that survives a loss covers all pools");
+function given<Options extends object>(
+  options: Options,
+): { [Key in keyof Options]?: NonNullable<Options[Key]> } {
+  return Object.fromEntries(Object.entries(options).filter(([, one]) => one !== undefined)) as object;
+}
+
+/** Does what `seatrial run planned.yaml` does, but takes the risks from the plan. Returns undefined if it was interrupted. */
+async function plannedResults(
+  opened: OpenedScenario<ExperimentInputOptions>,
+  { policy, folder }: PolicyNeed,
+  { placements, report }: MultiPoolPlan,
+  { progressOf, ...runner }: AssessOptions,
+): Promise<ScenarioResults | undefined> {
+  const written = await compileWithFailures(opened);
+  // The file leaves out the objectives that no number of nodes meets, but the policy misses them all the same.
+  const setAside = report.setAside?.map(({ objective }) => objective) ?? [];
+  const version = { compiled: written.compiled, objectives: [...written.objectives, ...setAside] };
+  const { model, policies, options, replications } = version.compiled;
+  assert(policies[0]?.name === policy, "planned.yaml has the policy of its plan");
+  const compiled = {
+    ...version.compiled,
+    model: measuringBeforeFailure(measuringSkew(model)),
+    options: { ...options, controlRun: true },
+  };
+  const onProgress = progressOf?.(`${policy} on its planned nodes`);
+  const outcomes = await runPlan(
+    scenarioPlan(
+      compiled,
+      planRuns(1, replications),
+      ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run,
+    ),
+    { ...runner, ...(onProgress && { onProgress }) },
+  );
+  const assessed = await assess({ opened, ...version, outcomes }, "planned", runner);
+  if (assessed === undefined) return undefined;
+  const { risks, untried } = placements ?? assessed.findings;
+  const inFolder = risks.map(({ witness, ...risk }) => ({
+    ...risk,
+    witness: { ...witness, file: `${folder}/${witness.file}` },
+  }));
+  return challengedResults({ ...version, compiled }, resultOf(compiled, outcomes.map(scenarioOutcome)), {
+    findings: { ...assessed.findings, risks: inFolder, untried },
+    chosenRuns: assessed.chosenRuns,
+  }).results;
+}
+
+function needOf(plan: CapacityPlan & MultiPoolPlan): Omit<PolicyNeed, "policy" | "survive" | "folder"> {
   const { report, isFeasible, placements } = plan;
   const { counts, cost } = report.plan.search;
   const { verdict, judgement, warnings, confirmation } = planAnswer(plan);

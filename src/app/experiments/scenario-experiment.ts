@@ -167,10 +167,10 @@ export async function openScenarioExperiment(
         ? await assessPolicies(subject, ranked, { ...runner, onSampling })
         : undefined;
       parts.ended(PENDING.placements, assessed?.length === scenario.policies.length);
-      const needs =
+      const plans =
         survive && (await (await import("./policy-plans.js")).planPolicies(opened, survive, runner));
       parts.ended(PENDING.needs);
-      const challenged = { ...experiment.setup, needs, ...(assessed && { assessed }) };
+      const challenged = { ...experiment.setup, ...plans, ...(assessed && { assessed }) };
       const tried =
         kinds.length > 0 &&
         (await tryContenders(subject, kinds, result && assessedResults(challenged, result).report, runner));

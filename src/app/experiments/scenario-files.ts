@@ -31,6 +31,8 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked
   /** Set if policies were compared. */
   readonly compared?: Pick<ScenarioResults, "comparison" | "tried" | "needs"> | undefined;
   readonly policyTable?: PolicyTable | undefined;
+  /** The table of the scenario's own runs, if `policyTable` is that of the planned clusters. */
+  readonly ownTable?: PolicyTable | undefined;
   /** The content of recovery.csv. */
   readonly recovery?: readonly RecoveryTable[] | undefined;
   /** Gives diagnoses.csv the lines of the settings. */
@@ -41,14 +43,23 @@ export interface WriteOptions extends Omit<RunFilesOptions, "analyses" | "ranked
 export function writeResult(
   destination: Destination,
   result: ExperimentResult<WritableRun>,
-  { recovery = [], improvements, margins, compared, policyTable, settingLines, ...options }: WriteOptions,
+  {
+    recovery = [],
+    improvements,
+    margins,
+    compared,
+    policyTable,
+    ownTable = policyTable,
+    settingLines,
+    ...options
+  }: WriteOptions,
   extra: readonly ResultFile[] = [],
 ): string[] {
   const diagnosed = result.replications.map((run) => ({
     run: [run.policy, run.replication],
     states: explainStates(run, run.endUs ?? result.header.horizonUs, settingLines).values(),
   }));
-  const metrics = policyTable?.metrics ?? [];
+  const metrics = ownTable?.metrics ?? [];
   const analyses = {
     [POLICIES_FILE]: policiesCsv(policyTable),
     [DIAGNOSES_FILE]: [diagnosesCsv(["policy", "replication"], diagnosed)],
@@ -61,6 +72,6 @@ export function writeResult(
     [NEEDS_FILE]: needsCsv(compared?.needs),
     [MARGINS_FILE]: marginsCsv(margins),
   };
-  const ranked = policyTable?.failure === undefined ? metrics : [];
+  const ranked = ownTable?.failure === undefined ? metrics : [];
   return writeRunFiles(destination, result, { ...options, analyses, ranked }, extra);
 }

@@ -28,8 +28,10 @@ import { constantWarnings } from "../../experiments/statistics/summary.js";
 import { challengedResults } from "../../outages/challenged-results.js";
 import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials.js";
 import { POLICIES_FILE } from "../../outages/choices/policies-csv.js";
+import { choosePolicy } from "../../outages/choices/policy-choice.js";
 import { gainOf } from "../../outages/choices/policy-doubts.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
+import { policyTableOf } from "../../outages/choices/policy-table.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
 import type { Omission } from "../../outages/risks.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
@@ -88,6 +90,7 @@ export interface Setup {
   /** It is absent if there are no other losses to try, and in older shards. */
   readonly tried?: readonly TriedPolicy[];
   readonly needs?: readonly PolicyNeed[] | undefined;
+  readonly planned?: readonly ScenarioResults[];
 }
 
 export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
@@ -142,6 +145,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
             recovery: report.recovery,
             compared: report.policies.length > 1 ? report : undefined,
             policyTable: summary.policyTable,
+            ownTable: report.planned?.length ? policyTableOf(report, choosePolicy(report)) : undefined,
             settingLines,
             improvements,
             margins,
@@ -187,13 +191,13 @@ export function resultsWith(
 }
 
 export function assessedResults(setup: Setup, result: CompactResult) {
-  const { question, settingLines, needs, assessed } = setup;
+  const { question, settingLines, needs, planned, assessed } = setup;
   const { evidence, isComplete = true } = assessed
     ? evidenceOf(result.header.policies, assessed, (some) => resultsWith(setup, result, some).results)
     : {};
   const omission = setup.omission ?? (isComplete ? evidence?.omission : ({ kind: "stopped" } as const));
   const { verdicts, results } = resultsWith(setup, result, evidence);
-  return { verdicts, evidence, report: { ...results, question, settingLines, needs, omission } };
+  return { verdicts, evidence, report: { ...results, question, settingLines, needs, planned, omission } };
 }
 
 export function reportOf(setup: Setup, result: CompactResult) {

@@ -20,7 +20,7 @@ export function policiesCsv(table: PolicyTable | undefined): Table[] {
     ["missedObjectives", ({ missedObjectives }) => missedObjectives],
     ["brokenIsolationRules", ({ brokenRules }) => brokenRules?.join(" ")],
     ["baseline", () => baseline],
-    ["failure", () => failure],
+    ["failure", ({ planned }) => planned?.failure ?? failure],
     [
       "worstRecoverySeconds",
       ({ slowest }) => (slowest?.rto?.course === "recovers" ? slowest.rto.value : null),
@@ -44,6 +44,7 @@ const NEED_COLUMNS: readonly Column<PolicyRow>[] = [
   ["neededNodesConfirmed", ({ need }) => need && !need.isUnconfirmed],
   ["price", ({ need }) => need?.price?.sum],
   ["pricePerMonth", ({ need }) => need?.price?.perMonth],
+  ["atRisk", ({ planned }) => planned?.risks.map(({ of }) => of).join(" ")],
 ];
 
 const USER_COLUMNS: readonly Column<PolicyRow>[] = [

@@ -26,6 +26,7 @@ import { inputUnder, type ScenarioResults } from "../scenario-results.js";
 import type { Survival } from "../survivals.js";
 import type { FailureOutcome, RecoveryRow } from "../types.js";
 import type { Weakness } from "./loss-trials.js";
+import { resultsOfPolicy } from "./planned-results.js";
 import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
 import { type UserWait, userWaits } from "./user-waits.js";
 
@@ -116,12 +117,19 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
   const choice = choose<string, Fault | MetricRef>(
     policies,
     [
+      {
+        merit: "survival",
+        cost: (policy) => Number(input.apart !== undefined && resultsOfPolicy(input, policy) === input),
+      },
       { merit: "finished", cost: (policy) => Number(!input.runs.some((run) => run.policy === policy)) },
       placingAsMuch(summary, placeholders.length > 0, declaredMetrics[0]),
       ...(isJobMetric(rankings[0]?.metric ?? "") ? [completingAsMany(summary)] : []),
       workingAsMuch(placeholders.length > 0 ? [] : summary, rankings[0]?.metric),
       ...meetingObjectives((policy: string) => input.objectives.filter((one) => one.policy === policy)),
-      { merit: "objectives", cost: (policy) => Number(fails(judgePolicy(input, policy))) },
+      {
+        merit: "objectives",
+        cost: (policy) => Number(fails(judgePolicy(resultsOfPolicy(input, policy), policy))),
+      },
     ],
     [
       { merit: "isolation", cost: brokenRules },
@@ -142,7 +150,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
       null;
     const verdicts = input.objectives.filter((one) => one.policy === policy);
     const missed = verdicts.filter(isMissed);
-    const { result, reasons } = judgePolicy(input, policy);
+    const { result, reasons } = judgePolicy(resultsOfPolicy(input, policy), policy);
     const [worstUser] = userWaits({ summary }, policy);
     return {
       policy,

@@ -10,6 +10,8 @@ export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults)
   const { steps, passes, risk, clairvoyant, isFairByDelay, challenge, figures } = choice;
   if (challenge?.weakness || challenge?.untried || (figures[0]?.need?.result ?? "confirmed") !== "confirmed")
     return true;
+  // The label comes from the file's own cluster, which does not show that no planned one passes.
+  if (results.apart && !passes) return true;
   if (lenientPolicies.length > 0 || isFairByDelay || idleLeader(choice, rankings) !== undefined) return true;
   const gain = steps.length === 0 ? undefined : gainOf(choice, rankings);
   if (passes && gain === undefined && lastFault(choice) === undefined) return false;
@@ -40,7 +42,7 @@ export function slowerThanRival(
   const own = figuresOf(name, choice)?.slowest;
   const unfinished = choice.steps.find(({ merit }) => merit === "finished")?.removed ?? [];
   const [fastest] = choice.figures
-    .filter(({ policy }) => !unfinished.includes(policy))
+    .filter(({ policy, need }) => !unfinished.includes(policy) && need?.nodes !== null)
     .map(({ policy, slowest }) => ({ policy, seconds: recoverySeconds(slowest) }))
     .sort((a, b) => a.seconds - b.seconds || 0);
   return own && fastest && isClearlyLower(fastest.seconds, recoverySeconds(own), WORST_RTO_RESOLUTION_SECONDS)

@@ -9,8 +9,10 @@ import { brokenRulesIn } from "../judgement/isolation.js";
 import { REASONS, type Result } from "../judgement/reasons.js";
 import { requiresAnything } from "../judgement/requirements.js";
 import { judgePolicy, requirementsIn } from "../judgement/results.js";
+import { type ReportedRisk, reportedFindings } from "../risks.js";
 import { inputUnder, type ScenarioResults } from "../scenario-results.js";
 import { type FaultRuns, faultRunsOf } from "./fault-runs.js";
+import { resultsOfPolicy, worstLossOf } from "./planned-results.js";
 import type { PolicyChoice, PolicyFigures } from "./policy-choice.js";
 import { gainOf } from "./policy-doubts.js";
 
@@ -36,10 +38,16 @@ export interface PolicyRow
   readonly brokenRules?: readonly string[];
   /** In how many runs it has the fault that rules it out, if single runs show that fault. */
   readonly faultRuns?: FaultRuns;
+  /** Set if the figures are those of its planned cluster: the loss whose runs its means cover, and the risks of its plan. */
+  readonly planned?: { readonly failure: string | undefined; readonly risks: readonly ReportedRisk[] };
 }
 
 /** Every comparison has these, because a policy can lead by any other metric at their expense. */
 export const STANDARD_METRICS: readonly string[] = ["availability", PENDING_METRIC];
+
+export function isOfPlannedClusters(table: PolicyTable | undefined): boolean {
+  return table?.rows.some(({ planned }) => planned) === true;
+}
 
 export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): PolicyTable {
   const { policies, rankings = [], rankedUnder } = input;
@@ -50,7 +58,8 @@ export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): Pol
   );
   const hasRules = input.summary.some(({ metric }) => metric === "violation");
   const rows = choice.figures.map(({ policy, missedObjectives, slowest, need, worstUser }): PolicyRow => {
-    const { result, reasons } = judgePolicy(input, policy);
+    const own = resultsOfPolicy(input, policy);
+    const { result, reasons } = judgePolicy(own, policy);
     const broken = input.runs.flatMap((run) => (run.policy === policy ? brokenRulesIn(run) : []));
     const faultRuns = faultRunsOf(input, choice, policy);
     return {
@@ -62,6 +71,12 @@ export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): Pol
       ...(hasRules && { brokenRules: [...new Set(broken)] }),
       slowest,
       ...(need && { need }),
+      ...(own !== input && {
+        planned: {
+          failure: worstLossOf(own),
+          risks: own.placements ? reportedFindings(own.placements).risks : [],
+        },
+      }),
       ...(worstUser && { worstUser }),
       ...(faultRuns && { faultRuns }),
     };

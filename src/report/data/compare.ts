@@ -135,7 +135,8 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
 
 /** The verdict has the first two sentences, and the numbers describe the policy that comes first. */
 function compareVerdict(summary: Summary, table: RankingTable | undefined): VerdictData {
-  const notes = [`with ${table?.names[0]}`, ...(summary.rankedUnder ? [`under ${summary.rankedUnder}`] : [])];
+  const failure = summary.policyTable?.failure;
+  const notes = [`with ${table?.names[0]}`, ...(failure ? [`under ${failure}`] : [])];
   const numbers = (table?.columns ?? [])
     .filter(({ kind }) => kind === "deciding" || kind === "rto" || kind === "figure")
     .map(({ kind, title, cells: [value = ""] }) => ({

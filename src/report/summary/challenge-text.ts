@@ -2,7 +2,7 @@
 import { amountText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
-import { nameText } from "../../base/words.js";
+import { listText, nameText } from "../../base/words.js";
 import type { Weakness } from "../../outages/choices/loss-trials.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
@@ -72,6 +72,14 @@ export function needClause(
         ? `, as ${rival.policy} does`
         : `, against ${size(rival)} with ${rival.policy}`;
   return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${lossesText(own.survive, terms)} on ${size(own)}${against}`;
+}
+
+/** Marks a sentence about the file's own cluster, beside a table of the planned ones. */
+export const OWN_CLUSTER = "With the file's own nodes and failures";
+
+export function ownMissSentence(policies: readonly string[]): string | undefined {
+  const verb = policies.length === 1 ? "does" : "do";
+  return policies[0] && `${OWN_CLUSTER}, ${listText(policies)} ${verb} not meet every objective.`;
 }
 
 export function needCaveats(need: PolicyNeed | undefined): string[] {

@@ -11,6 +11,7 @@ import { isJobFailure } from "../../outages/judgement/states.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { describedConditions } from "../condition-sentences.js";
 import { horizonText } from "../recovery-text.js";
+import { riskGroups } from "../risk-text.js";
 import { needCaveats } from "./challenge-text.js";
 import {
   adviceOf,
@@ -89,6 +90,10 @@ export function comparisonAnswer(
       : []),
     ...(need === undefined || chosen[0]?.includes(need) ? [] : [`${choice.ranked[0]} ${need}.`]),
     ...needCaveats(choice.figures[0]?.need),
+    ...riskGroups(
+      policyTable.rows.flatMap(({ planned }) => planned?.risks ?? []),
+      true,
+    ).map(({ sentence }) => sentence),
     ...capacitySentences(rankings, recommended),
     ...(otherClairvoyant ?? []).map(clairvoyantSentence),
     ...unstartedSentences(rankings[0], policies),

@@ -4,6 +4,7 @@ import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { isOfPlannedClusters } from "../../outages/choices/policy-table.js";
 import { type Judgement, type Status, statusOf } from "../../outages/judgement/judge.js";
 import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
@@ -18,6 +19,7 @@ import {
 import { consequenceClause } from "../doubt-text.js";
 import { failureCount } from "../failure-groups.js";
 import { uncoveredSentence } from "../uncovered-text.js";
+import { OWN_CLUSTER } from "./challenge-text.js";
 import type { ComparisonAnswer } from "./comparison.js";
 import type { Topic } from "./explanation.js";
 import type { FactSources } from "./facts/fact.js";
@@ -55,7 +57,7 @@ const OPENING_SENTENCES = 2;
 
 export function scenarioVerdict(
   judgement: Judgement,
-  { sentences, choice, miss, inTable = [] }: ComparisonAnswer,
+  { sentences, choice, policyTable, miss, inTable = [] }: ComparisonAnswer,
   policies: readonly PolicyFacts[],
   objectives: readonly ObjectiveResult[],
 ): ScenarioVerdict {
@@ -69,7 +71,11 @@ export function scenarioVerdict(
   const untested = [untestedSentence(verdicts, terms)].flatMap((text) =>
     text === "" ? [] : { text, isAboutUntested: true },
   );
-  const explain = (one: Reason): Statement[] => {
+  const explain = (one: Reason): Statement[] =>
+    statementsOf(one).map((own) =>
+      isOfPlannedClusters(policyTable) ? { ...own, text: `${OWN_CLUSTER}: ${own.text}` } : own,
+    );
+  const statementsOf = (one: Reason): Statement[] => {
     if (one.kind === "noSuchFailure") return untested;
     if (one.kind === "doubt" && one === judgement.reasons[0] && only)
       return [{ text: `Then ${consequenceClause(one)}.` }];

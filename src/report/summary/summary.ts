@@ -3,6 +3,7 @@
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
+import { plannedComparison } from "../../outages/choices/planned-results.js";
 import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
 import { fails, isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { judgeResults } from "../../outages/judgement/results.js";
@@ -12,6 +13,7 @@ import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../..
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf, stepIncidentsOf, stepSentence } from "../incidents.js";
 import { assumptionsOf } from "./assumptions.js";
+import { ownMissSentence } from "./challenge-text.js";
 import { type ComparisonAnswer, comparisonAnswer } from "./comparison.js";
 import { explanationOf } from "./explanation.js";
 import { missedRtoExpiry } from "./facts/expiry.js";
@@ -38,30 +40,28 @@ const KEY_NUMBERS_MAX = 4;
 export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand): Summary {
   const input = withoutUntested(given);
   const { question, rankings = [] } = input;
-  const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
-  const inputs = new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
+  const inputs = inputsByFailure(input);
   // Of verdicts that are equally bad, the one that is reported is the first in the recovery table.
   const places = new Map([...inputs.keys()].map((failure, index) => [failure, index]));
   const placeOf = ({ failure = "" }: EvaluatedObjective): number => places.get(failure) ?? 0;
   const verdicts = input.objectives.toSorted((a, b) => placeOf(a) - placeOf(b));
-  const outcomeOf = (policy: string) => {
-    const sources = sourcesOf(input, policy, inputs);
-    return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };
-  };
+  const outcomeOf = (policy: string) => withFacts(sourcesOf(input, policy, inputs));
   const policies = input.policies.map(outcomeOf);
   const shown = policies.find(({ results }) => results.runs.length > 0);
   const { results, services, causes, recovery } = shown ?? outcomeOf("");
-  const answer: ComparisonAnswer =
+  const own: ComparisonAnswer =
     shown === undefined
       ? NOTHING_FINISHED
       : policies.length === 1
         ? { sentences: statedSentences(shown.facts), baseline: "", facts: shown.facts }
         : comparisonAnswer(input, shown, policies);
-  const { baseline, facts } = answer;
+  const { baseline, facts } = own;
+  const planned = shown && plannedComparison({ ...input, planned: input.planned?.map(withoutUntested) });
+  const answer = planned ? plannedAnswer(planned, own) : own;
   const worst = worstTable(input.recovery ?? []);
   const keyNumbers = facts.flatMap(({ metric }) => metric ?? []).slice(0, KEY_NUMBERS_MAX);
   const { choice, policyTable } = answer;
-  const judgement = judgeResults(input, choice && isChoiceDoubtful(choice, input), choice?.chosen);
+  const judgement = judgeResults(input, choice && isChoiceDoubtful(choice, planned ?? input), choice?.chosen);
   const chosen = policies.filter(({ results: { policy } }) => choice?.chosen.includes(policy) ?? true);
   const { quoted, topic, ...verdict } = scenarioVerdict(
     judgement,
@@ -107,6 +107,29 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
   const { unmodelled } = input;
   const qualified = openedWith(missSentences(unmodelled), withUnmodelled(summary, unmodelled));
   return withLabel(withFailedRuns(qualified, input), input.omission, input.onlyFailure);
+}
+
+function inputsByFailure(input: ScenarioResults): Map<string, ScenarioResults> {
+  const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
+  return new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
+}
+
+function withFacts(sources: FactSources) {
+  return { ...sources, facts: sources.results.runs.length === 0 ? [] : rankedFacts(sources) };
+}
+
+/** With `--survive`, the planned clusters give the answer. Of the file's own, it keeps the misses that decide the exit code. */
+function plannedAnswer(planned: ScenarioResults, own: ComparisonAnswer): ComparisonAnswer {
+  const policies = (planned.apart ?? []).flatMap((one) =>
+    one.policies.map((policy) => sourcesOf(one, policy, inputsByFailure(one))),
+  );
+  const first = present(policies[0], "a policy has a plan");
+  const { miss, sentences, ...answer } = comparisonAnswer(planned, { ...first, facts: [] }, policies);
+  return {
+    ...answer,
+    sentences: [...sentences, ...(miss === undefined ? [] : [miss])],
+    miss: ownMissSentence(own.policyTable?.rows.flatMap((row) => (fails(row) ? row.policy : [])) ?? []),
+  };
 }
 
 /** Returns the results under each failure that an objective covers, or under all if they share their runs. */

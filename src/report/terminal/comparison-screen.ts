@@ -8,6 +8,8 @@ import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
+import { isOfPlannedClusters } from "../../outages/choices/policy-table.js";
+import { lossesText } from "../plan/words.js";
 import { rankingTable } from "../ranking-table.js";
 import { SERVERS_CAVEAT, SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
@@ -29,10 +31,10 @@ const OBJECTIVES_MAX = 2;
 
 export function comparisonScreenLines(summary: Summary, layout: ScreenLayout, frame: ScreenFrame): Line[] {
   const width = proseWidth(layout.width);
-  const { rankings, rankedUnder, objectives, unchallenged = "" } = summary;
+  const { rankings, policyTable, objectives, unchallenged = "" } = summary;
   const { verdict } = openingOf(summary);
   const table = rankingTable(rankings, summary);
-  const title = rankedUnder === undefined ? "POLICY" : `UNDER ${rankedUnder}`;
+  const title = policyTable?.failure === undefined ? "POLICY" : `UNDER ${policyTable.failure}`;
   const unmet = objectives.filter(({ status, untested }) => status === "fail" || untested);
   const met = objectives.filter((one) => !unmet.includes(one));
   return fittedLines(
@@ -57,7 +59,11 @@ export function comparisonScreenLines(summary: Summary, layout: ScreenLayout, fr
           rankingLines(table, layout.width, title, count),
         ),
       ],
-      [unmet.length > 0 ? objectiveSection(unmet, "comparison", width, false) : whole(2, frame.isolation)],
+      [
+        unmet.length > 0
+          ? objectiveSection(unmet, "comparison", width, false)
+          : whole(2, isOfPlannedClusters(policyTable) ? [] : frame.isolation),
+      ],
       reasonSections(summary, verdict.sentences, layout),
       [assumptionSection(summary, width), whole(0, frame.files)],
     ],
@@ -65,8 +71,14 @@ export function comparisonScreenLines(summary: Summary, layout: ScreenLayout, fr
   );
 }
 
-function simulatedText({ incident, recovery, rankedUnder, policyTable }: Summary, cluster: string): string {
+function simulatedText(
+  { incident, recovery, rankedUnder, policyTable, terms }: Summary,
+  cluster: string,
+): string {
   const policies = counted(policyTable?.rows.length ?? 0, "scheduling policy", "scheduling policies");
+  const survive = isOfPlannedClusters(policyTable) ? policyTable?.rows[0]?.need?.survive : undefined;
+  if (survive)
+    return `Simulated: ${policies}, each on the nodes that it needs, under the loss of ${lossesText(survive, terms)}. The exit code is that of the file's own failures on ${cluster}.`;
   const turns = `${counted(recovery?.failures.length ?? 0, "failure")} took turns, of which ${rankedUnder} is the worst.`;
   return `Simulated: ${policies} on ${cluster}. ${rankedUnder === undefined ? incident : turns}`.trim();
 }
@@ -83,13 +95,16 @@ function objectivesText(objectives: readonly ObjectiveResult[], { terms }: Summa
 
 /** What qualifies the choice, apart from the sentences that are `stated` above. The reasons for a warning come first. */
 function reasonSections(
-  { opening, placements, choice, verdict, planHint }: Summary,
+  { opening, placements, choice, policyTable, verdict, planHint }: Summary,
   stated: readonly string[],
   { width, program, folder, hasTryFixes = false }: ScreenLayout,
 ): Paragraph {
   const line = proseWidth(width);
   const notes = [...opening.reasons, ...opening.notes].filter((text) => !stated.includes(text));
-  const risks = placements?.risks.filter(({ policy }) => choice?.chosen.includes(policy)) ?? [];
+  const all = isOfPlannedClusters(policyTable)
+    ? policyTable?.rows.flatMap(({ planned }) => planned?.risks ?? [])
+    : placements?.risks;
+  const risks = all?.filter(({ policy }) => choice?.chosen.includes(policy)) ?? [];
   const layout = { folder, program, width: line, namesPolicy: true, showAll: false, hasTryFixes };
   return [
     growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),

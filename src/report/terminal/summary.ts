@@ -49,7 +49,8 @@ export function detailSections(summary: Summary, layout: ScreenLayout): Line[][]
   const prose = (sentences: readonly string[]): Line[] => wrapped(sentences.join(" "), line, "  ");
   const table = summary.worseRecovery ?? summary.recovery;
   const numbers = rankings.length === 0 && !summary.services.some(isHarmed) ? keyNumbers : [];
-  const title = summary.rankedUnder === undefined ? "POLICY" : `UNDER ${summary.rankedUnder}`;
+  const title =
+    summary.policyTable?.failure === undefined ? "POLICY" : `UNDER ${summary.policyTable.failure}`;
   const margins = marginRows(summary);
   const objectives = summary.objectives.filter(
     (one) => one.status === "warn" || margins.every(({ result }) => result !== one),

@@ -1,7 +1,7 @@
 /** The commands that choose a policy under a failure, as a user types them. */
 import { parse } from "csv-parse/sync";
 import { afterAll, expect, it } from "vitest";
-import { specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
 
@@ -33,6 +33,47 @@ it("gives the nodes and the price of each policy, as the planner does", async ()
   );
   expect(workspace.has("needs/plans/1-lean/planned.yaml")).toBe(true);
   expect(await seatrial("compare needs.yaml --policy lean --survive anyZone")).toMatchObject({ code: 2 });
+});
+
+it("takes the table from the planned clusters, and the exit code from the file's own", async () => {
+  // After the file's failure, its nodes are too few for the pods.
+  const objects = [sizedWorkload("web", 4, 4), serviceOf("web")];
+  const objectives = [{ metric: "podsPendingAtEnd", atMost: 0 }];
+  const spec = specOf(
+    objects,
+    { ...LOSS, objectives, policies: ["default", "FirstFit"] },
+    {},
+    { a: 1, c: 1 },
+  );
+  workspace.write("small.yaml", textOf(spec));
+  const { code, stdout } = await seatrial("compare small.yaml --survive anyCentre --out planned");
+  expect(code).toBe(1);
+  expect(stdout.replace(/\s+/g, " ")).toMatch(
+    /^FAIL With the file's own nodes and failures, default and FirstFit do not/,
+  );
+  for (const row of rowsOf("planned/policies.csv")) {
+    expect(row).toMatchObject({ missedObjectives: "0", "podsPendingAtEnd.meanPods": "0" });
+    expect(Number(row["availability.meanShare"])).toBeLessThan(1);
+  }
+  const pending = rowsOf("planned/summary.csv").filter(({ metric }) => metric === "podsPendingAtEnd");
+  expect(pending.map(({ mean }) => mean)).toEqual(["2", "2"]);
+});
+
+it("names the risk that a policy's plan has found", async () => {
+  const objects = [sizedWorkload("web", 3, 2), serviceOf("web")];
+  const spec = specOf(
+    objects,
+    { replications: 1, objectives: [rto("deployment/default/web")] },
+    {},
+    { a: 1, b: 1 },
+  );
+  workspace.write("risky.yaml", textOf(spec));
+  const { stdout } = await seatrial(
+    "compare risky.yaml --policy default --policy WorstFit --survive anyCentre --out risky",
+  );
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/after a node upgrade, all 3 pods of web can be in centre/);
+  expect(rowsOf("risky/policies.csv")[0]).toMatchObject({ result: "warn", atRisk: "deployment/default/web" });
+  expect(workspace.has(/See it fail:\s+seatrial run (\S+)/.exec(stdout)?.[1] ?? "none")).toBe(true);
 });
 
 it("gives the same challenge from shards, and has each asterisk in differences.csv", async () => {
