@@ -31,7 +31,7 @@ const METRICS = [
 /** Only the rounding of floating-point numbers. */
 const ROUNDING = 1e-9;
 
-testLaw("harm is no gain", { seeds: [1, 2], decidedFractionMin: 0.5, check });
+testLaw("harm is no gain", { seeds: [1, 416], decidedFractionMin: 0.5, check });
 
 async function check(seed: number): Promise<Finding> {
   const harmed = await comparisonOf(seed, { hasFailures: true });
