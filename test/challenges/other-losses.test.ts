@@ -97,8 +97,8 @@ describe("the challenge of a winner", () => {
     const own = { name: "own", kind: "power", scope: { centre: "c" }, at: "3m", separateRuns: true };
     const further = { ...own, name: "further", scope: { node: "a-w-0" } };
     const objectives = [rto("deployment/default/web", { under: ["own"] })];
-
-    const { verdict, choice } = await answerOf(objects, { failures: [own, further], objectives }, BY_NODES);
+    const options = { ...BY_NODES, replications: 4 };
+    const { verdict, choice } = await answerOf(objects, { failures: [own, further], objectives }, options);
     expect([verdict.status, choice?.recommended]).toEqual(["pass", ["FirstFit"]]);
     expect(choice?.challenge?.survivals).toEqual(["anyCentre"]);
   });
