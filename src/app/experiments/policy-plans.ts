@@ -98,6 +98,9 @@ function given<Options extends object>(
   return Object.fromEntries(Object.entries(options).filter(([, one]) => one !== undefined)) as object;
 }
 
+/** Up to this many losses, each gets the comparison's replications, because a mean covers only one. More share those runs. */
+const LOSSES_IN_FULL_MAX = 5;
+
 /** Does what `seatrial run planned.yaml` does, but takes the risks from the plan. Returns undefined if it was interrupted. */
 async function plannedResults(
   opened: OpenedScenario<ExperimentInputOptions>,
@@ -108,8 +111,13 @@ async function plannedResults(
   const written = await compileWithFailures(opened);
   // The file leaves out the objectives that no number of nodes meets, but the policy misses them all the same.
   const setAside = report.setAside?.map(({ objective }) => objective) ?? [];
-  const version = { compiled: written.compiled, objectives: [...written.objectives, ...setAside] };
-  const { model, policies, options, replications } = version.compiled;
+  const { model, policies, options, wantedReplications = written.compiled.replications } = written.compiled;
+  const losses = Math.max(1, model.failures.length);
+  const replications = losses * Math.ceil(wantedReplications * Math.min(1, LOSSES_IN_FULL_MAX / losses));
+  const version = {
+    compiled: { ...written.compiled, replications },
+    objectives: [...written.objectives, ...setAside],
+  };
   assert(policies[0]?.name === policy, "planned.yaml has the policy of its plan");
   const compiled = {
     ...version.compiled,
