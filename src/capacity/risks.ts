@@ -7,6 +7,7 @@ import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
+import { withWholeObjects } from "../experiments/input/scenario-file.js";
 import { portableText } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
 import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
@@ -52,7 +53,10 @@ export async function challengePlanned(
   const known = folder.challenged.get(key);
   if (known !== undefined) return known;
   const file = join(folder.path, PLAN_FILES.planned);
-  const opened = await openScenario(file, options, "first", folder.sourceWith(file, text));
+  const opened = withWholeObjects(
+    await openScenario(file, options, "first", folder.sourceWith(file, text)),
+    given,
+  );
   execution.onSimulating?.("other placements");
   const assessed = await assess({ opened, ...(await compileWithFailures(opened)) }, depth, poolOf(execution));
   if (assessed === undefined) throw new PlanStopped(folder.path);

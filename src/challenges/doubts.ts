@@ -12,6 +12,7 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
+import { portableScenario } from "../experiments/input/scenario-file.js";
 import { concurrently } from "../experiments/runner/concurrency.js";
 import { type Challenge, type Miss, placementOf, type Risk } from "../outages/risks.js";
 import { DOUBTS, type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
@@ -29,7 +30,7 @@ import { unlessStopped } from "./errors.js";
 import { turnsOf } from "./failure-runs.js";
 import { isOnEveryRun, missesIn } from "./trials.js";
 import { doubtFile } from "./witness.js";
-import { joinedFields, WorseReading } from "./worse-reading.js";
+import { changesBy, joinedFields, WorseReading } from "./worse-reading.js";
 
 /** The runs of a scenario whose only outages are those of steps. */
 const NO_FAILURE: FailureModel = {
@@ -274,9 +275,10 @@ class DoubtSearch {
       }
     const { doubts, reading, miss, measured } = best;
     const { name, of } = present(doubts[0], "a miss needs a doubt");
-    const witness = risk
-      ? { ...risk.witness, fields: joinedFields(reading.fields, risk.witness.fields) }
-      : reading.witnessOf(turn.failure, miss);
+    const witness = risk?.witness ?? reading.witnessOf(turn.failure, miss);
+    // A witness has reduced copies of the inline objects, and rules in the place of what they lack.
+    const { scenario } = portableScenario(this.#written.files, undefined);
+    const fields = joinedFields(changesBy(doubts, scenario), witness.fields);
     return {
       policy: this.#policy,
       name,
@@ -286,7 +288,7 @@ class DoubtSearch {
       miss: { ...miss, ...ownObjective(miss, reading) },
       ...(measured && { measured }),
       ...(risk && { placement: placementOf(risk) }),
-      witness: { ...witness, file: doubtFile(of, name, this.#files) },
+      witness: { ...witness, fields, file: doubtFile(of, name, this.#files) },
     };
   }
 }

@@ -15,7 +15,7 @@ import { type Reliance, reliancesIn } from "../outages/simplifications/table.js"
 import { type TrialFacts, trialFactsOf } from "../outages/trial-facts.js";
 import type { VersionResults } from "../remedies/improvements/effects.js";
 import { withDerivedScenario } from "../scenario/scenario.js";
-import type { ScenarioFields } from "../scenario/schema/scenario.js";
+import type { Scenario, ScenarioFields } from "../scenario/schema/scenario.js";
 import { type ChallengeOptions, challengePlacements } from "./challenge.js";
 import { ChallengeStopped } from "./errors.js";
 import { standardScope } from "./failure-families.js";
@@ -29,23 +29,15 @@ const RANDOM_ROUNDS_MAX = 20;
 export class WorseReading {
   readonly files: OpenedScenario;
   readonly version: Version;
-  /** How it differs from the user's scenario. */
-  readonly fields: ScenarioFields;
   /** The options of every search on it. They share its own runs. */
   readonly options: ChallengeOptions;
   readonly #trials = new Map<boolean, Trials>();
   #facts: TrialFacts | undefined;
 
-  constructor(
-    files: OpenedScenario,
-    version: Version,
-    options: ChallengeOptions,
-    fields: ScenarioFields = {},
-  ) {
+  constructor(files: OpenedScenario, version: Version, options: ChallengeOptions) {
     const runs = new Map<number, CompactRun>();
     this.files = files;
     this.version = version;
-    this.fields = fields;
     this.options = {
       ...options,
       known: (replication) => options.known?.(replication) ?? runs.get(replication),
@@ -57,11 +49,7 @@ export class WorseReading {
   with(doubts: readonly Doubt[]): WorseReading | undefined {
     const { parsed } = this.files;
     const { compiled, objectives } = this.version;
-    let [scenario, fields] = [parsed.scenario, this.fields];
-    for (const doubt of doubts) {
-      const more = doubt.fields(scenario.spec);
-      [scenario, fields] = [withFields(scenario, more), joinedFields(fields, more)];
-    }
+    const scenario = withFields(parsed.scenario, changesBy(doubts, parsed.scenario));
     const files = { ...this.files, parsed: withDerivedScenario(parsed, scenario) };
     const { failures, onlyFailure, earlyEnd, horizonUs, discovery } = compiled.model;
     const model = unlessInvalid(() => compileWith(files, {}, horizonUs))?.compiled.model;
@@ -72,7 +60,7 @@ export class WorseReading {
       objectives,
       compiled: { ...compiled, model: { ...model, failures, onlyFailure, earlyEnd } },
     };
-    return new WorseReading(files, version, options, fields);
+    return new WorseReading(files, version, options);
   }
 
   doubts(): Doubt[] {
@@ -125,15 +113,14 @@ export class WorseReading {
   /** Returns how `seatrial run` repeats the own runs of a failure. The file has it, unless it is one of `--each-failure`. */
   witnessOf(turn: FailureModel, { objective }: Miss): Omit<Risk["witness"], "file"> {
     const { model } = this.version.compiled;
-    const { fields, files } = this;
+    const { files } = this;
     const isStandard = model.onlyFailure?.isStandard ?? files.options.eachFailure === true;
     const scope = isStandard ? standardScope(turn, model) : undefined;
     if (scope === undefined)
-      return { fields, ...((isStandard || model.onlyFailure) && { failure: turn.name }) };
+      return { fields: {}, ...((isStandard || model.onlyFailure) && { failure: turn.name }) };
     const at = formatDuration(present(firstFailureUs(turn, model), "a standard failure has a time"));
     return {
       fields: {
-        ...fields,
         replications: this.#trialsOf(turn).rounds,
         horizon: formatDuration(model.horizonUs),
         failures: [{ kind: turn.kind, scope, at }],
@@ -155,6 +142,14 @@ export class WorseReading {
     this.#trials.set(isFixed, trials);
     return trials;
   }
+}
+
+/** Returns the fields in which the scenario differs under the worse readings. */
+export function changesBy(doubts: readonly Doubt[], scenario: Scenario): ScenarioFields {
+  return doubts.reduce<ScenarioFields>(
+    (fields, doubt) => joinedFields(fields, doubt.fields(withFields(scenario, fields).spec)),
+    {},
+  );
 }
 
 export function joinedFields(first: ScenarioFields, second: ScenarioFields): ScenarioFields {

@@ -22,9 +22,12 @@ export function consequenceClause({ miss, measured, placement }: Doubt): string 
   const when = failure === "" ? "" : whenText({ failure });
   const where = placement ? `: ${riskClause(placement)}` : "";
   if (objective === undefined || measured === undefined) return `a requirement is missed${when}${where}`;
-  const { value, worst, unit, needsRepair } = measured;
+  const { value, worst, needsRepair } = measured;
   const { metric } = objective;
   const name = nameText(of);
+  const definition = METRICS.Scenario.find(metric);
+  const unit = definition?.unit ?? measured.unit;
+  if (metric === "rto" && worst === null) return `${name} is down even without a failure`;
   if (value === null && DATA_METRICS.includes(metric)) return `${name} loses all its data${when}${where}`;
   if (metric === "rto" && needsRepair && value === null) return `${name} does not recover${when}${where}`;
   if (metric === "rto" && value === null && worst !== null)
@@ -32,7 +35,6 @@ export function consequenceClause({ miss, measured, placement }: Doubt): string 
   if (metric === "rto" && value !== null)
     return `${name} ${placement ? "can take" : "takes"} ${closeAmountText(value, unit)} to recover${when}${where}`;
   const { runsFraction: _, ...bound } = objective;
-  const definition = METRICS.Scenario.find(metric);
   const title = METRIC_NAMES[metric]
     ? `${METRIC_NAMES[metric]} of ${name}`
     : definition

@@ -20,10 +20,11 @@ import type { RouteBackend, RouteObject } from "../kube/api/routes.js";
 import { compileMatchLabels } from "../kube/api/selectors.js";
 import type { Service, ServicePort } from "../kube/api/services.js";
 import type { Problems } from "../kube/read/problems.js";
-import { directServices, routesOf } from "../kube/rules/exposure.js";
+import { directServices, exposures, routesOf } from "../kube/rules/exposure.js";
 import { isWorkload, workloadSize } from "../kube/rules/workload-kinds.js";
 import { addAssumption } from "./assumptions.js";
 import type { ScenarioObjects } from "./compile/objects.js";
+import type { EntryPointInput } from "./schema/entry-points.js";
 import type { ScenarioSpec } from "./schema/scenario.js";
 import type { WorkloadInput } from "./schema/workload.js";
 import { addProblem, type Place, placeBelow } from "./shape.js";
@@ -71,6 +72,7 @@ export function usersOfServices(
   const { objects, complete } = loaded;
   const has = (wanted: string): boolean =>
     spec.network?.entryPoints?.some(({ kind }) => kind === wanted) === true;
+  const last = spec.network?.entryPoints?.findLast(({ kind }) => kind === "ingress");
   const routing: Routing = {
     objects,
     routes: routesOf(objects),
@@ -79,7 +81,7 @@ export function usersOfServices(
         .filter((object) => object.kind === "Service")
         .map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]),
     ),
-    direct: new Set(has("ingress") ? directServices(loaded, has("cloudLoadBalancer")) : []),
+    direct: new Set(last ? bypassing(last, loaded, has("cloudLoadBalancer")) : []),
     hasIngress: has("ingress"),
     hasCloudLoadBalancer: has("cloudLoadBalancer"),
     missing: new Map(),
@@ -108,6 +110,16 @@ export function usersOfServices(
     }));
   });
   return { users, missing: [...routing.missing.values()] };
+}
+
+/** Returns the Services whose users do not pass this ingress controller. */
+export function bypassing(
+  { workload }: Pick<EntryPointInput, "workload">,
+  { objects, controllerOf }: ScenarioObjects,
+  hasCloudLoadBalancer: boolean,
+): string[] {
+  if (controllerOf === undefined) return directServices(objects, hasCloudLoadBalancer);
+  return [...exposures(objects).keys()].filter((name) => controllerOf.get(name) !== workload);
 }
 
 interface Routing {

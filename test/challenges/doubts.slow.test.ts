@@ -4,6 +4,8 @@ import { describe, expect, it } from "vitest";
 import { witnessOf } from "../../src/assessment/witnesses.js";
 import { present } from "../../src/base/assert.js";
 import type { SimplificationName } from "../../src/base/simplification-names.js";
+import { compileWith } from "../../src/experiments/input/derived-scenario.js";
+import { portableScenario, withWholeObjects } from "../../src/experiments/input/scenario-file.js";
 import { DOUBTS } from "../../src/outages/simplifications/readings.js";
 import type { Scenario } from "../../src/scenario/schema/scenario.js";
 import { app } from "../outages/company.js";
@@ -21,7 +23,7 @@ import {
   web,
 } from "../outages/simplification-cases.js";
 import { configMap, object, pod } from "../scenario/evidence/objects.js";
-import { HOST, resultOf, spread, specOf as threeCentres, ZONE } from "./support.js";
+import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "./support.js";
 
 const bound = (metric: string, of: string, limit: object) => ({
   objectives: [{ metric, of, over: "worst", ...limit }],
@@ -222,6 +224,26 @@ describe("calls that the manifests suggest", () => {
       name: "unlistedCall",
       text: "requests need no call that is not listed, or that any pod of rates serves without the others",
     });
+  });
+
+  it("are settled in a plan too, although planned.yaml has no addresses", async () => {
+    const given = await openedOf(shop(SINGLE), false);
+    const written = await openedOf(portableScenario(given.opened, undefined).scenario.spec, false);
+    const doubtsIn = (opened: typeof given.opened) =>
+      compileWith(opened, {}).compiled.model.hiddenDependencies?.length;
+    expect([doubtsIn(written.opened), doubtsIn(withWholeObjects(written.opened, given.opened))]).toEqual([
+      undefined,
+      3,
+    ]);
+  });
+
+  it("have a witness without the settings of the inline objects", async () => {
+    const { setup, tight } = present(DOUBTFUL.singleNode, "it has a case");
+    const { deciding } = await judged(
+      specOf({ ...setup, ...tight, web: web(3, 0.1, pod("web", { TOKEN: "hunter2" })) }),
+    );
+    expect(deciding[0]?.witness.fields.workload?.objects).toBeDefined();
+    expect(JSON.stringify(deciding)).not.toContain("hunter2");
   });
 
   it("have a witness with the failure of --each-failure", async () => {

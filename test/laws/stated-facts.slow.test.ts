@@ -92,7 +92,7 @@ function ingressController(d: Draft): Fact {
   return {
     name: "lostAddOn",
     shown: { objects, spec: hasOuter ? { network: { entryPoints: outer } } : {} },
-    stated: { objects, spec: { network: { entryPoints, ...(!hasOuter && { entryFailover: "60s" }) } } },
+    stated: { objects, spec: { network: { entryPoints } } },
   };
 }
 

@@ -1,6 +1,7 @@
 /** Turns a scenario that a plan simulated into a file of its results folder, which `seatrial run` accepts. */
 
 import type { TopologyTerms } from "../../base/topology-terms.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import { formatDuration } from "../../base/units/time.js";
 import { Problems } from "../../kube/read/problems.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
@@ -12,6 +13,7 @@ import { clusterFacts } from "../../scenario/init/facts.js";
 import { reducedManifests } from "../../scenario/init/piped.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
 import { type PortableScenario, portableText } from "../results/portable-scenario.js";
+import { withFields } from "./derived-scenario.js";
 import type { OpenedScenario } from "./open-scenario.js";
 import { writtenSnapshot } from "./written-manifests.js";
 
@@ -73,5 +75,17 @@ function withoutCredentials({ parsed, from }: OpenedScenario): ScenarioFields {
     ...(workload && { workload }),
     ...(spec.clusters && { clusters: spec.clusters.map(reduced) }),
     ...(derived.length > 0 && { applications: { ...spec.applications, rules } }),
+  };
+}
+
+/** Gives a written scenario the inline objects of the user's again, from which its doubts are found. */
+export function withWholeObjects(written: OpenedScenario, { parsed }: OpenedScenario): OpenedScenario {
+  const { objects = [] } = parsed.scenario.spec.workload ?? {};
+  const { scenario } = written.parsed;
+  const reduced = reducedManifests(objects.map((data) => generatedDocument(parsed.file, data)));
+  if (objects.length === 0 || !isDeepEqual(reduced, scenario.spec.workload?.objects)) return written;
+  return {
+    ...written,
+    parsed: { ...written.parsed, scenario: withFields(scenario, { workload: { objects } }) },
   };
 }

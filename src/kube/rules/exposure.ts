@@ -90,16 +90,13 @@ export function asksForCloud(exposure: Exposure): boolean {
  * have no routes at all, they do not tell, and the list is empty.
  */
 export function directServices(
-  {
-    objects,
-    areUnroutedDirect = false,
-  }: { readonly objects: readonly KubernetesObject[]; readonly areUnroutedDirect?: boolean },
+  objects: readonly KubernetesObject[],
   hasCloudLoadBalancer: boolean,
 ): string[] {
   if (exposingRoutes(objects).length === 0) return [];
   return [...exposures(objects)].flatMap(([name, { service, binding, proxyRoutes, cloudRoutes }]) => {
     const hasAddress = service.type === "LoadBalancer" || service.type === "NodePort";
     const isDirect = cloudRoutes.length > 0 || binding !== undefined ? hasCloudLoadBalancer : hasAddress;
-    return (isDirect || areUnroutedDirect) && proxyRoutes.length === 0 ? [name] : [];
+    return isDirect && proxyRoutes.length === 0 ? [name] : [];
   });
 }

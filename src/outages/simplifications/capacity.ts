@@ -79,7 +79,7 @@ export const launchedNodes: Simplification = {
   when: "A recovery waited for pods while a centre was down or cut off, and an autoscaler's new node got its first one in that time.",
   remedy: {
     field: "providerOutage",
-    text: "let the provider fail too",
+    text: "say how long the provider fails too, as in `{ for: 30m }`",
     page: "../concepts/outside-the-cluster.md#failures-of-the-provider",
   },
   metrics: [...REQUESTS, "fullCapacity", "podsPendingAtEnd"],

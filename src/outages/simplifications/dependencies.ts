@@ -23,7 +23,7 @@ export const singleZone: Simplification = {
 
 export const lostAddOn: Simplification = {
   limit:
-    "Pods need no registry, Vault, egress proxy, CSI controller, AWS Load Balancer Controller or NFS server that runs in the cluster, and none of several possible ingress controllers.",
+    "Pods need no registry, Vault, egress proxy, CSI controller, AWS Load Balancer Controller or NFS server that runs in the cluster, and no ingress controller that only may serve their route.",
   when: "It lost its pods while requests or a recovery needed it.",
   ...reporting("lostAddOn"),
 };
@@ -39,7 +39,10 @@ export const hungConnections: Simplification = {
   limit:
     "By default, each call opens a new connection. A gRPC or HTTP/2 client keeps one, even to a lost pod.",
   when: "A called Service with only such ports, and without a mesh, lost a pod with its node.",
-  remedy: { field: "workload.calls[].keepAliveFraction", text: "set it, with a `deadConnectionTimeout`" },
+  remedy: {
+    field: "workload.calls[].keepAliveFraction",
+    text: "write 1, with the clients' keep-alive timeout as `deadConnectionTimeout`",
+  },
   ...reporting("hungConnections"),
 };
 

@@ -1,6 +1,7 @@
 /** The worse reading of a dependency is a call that every request makes. A pod stands in for a node or a zone. */
 
 import { withNamespace } from "../../base/metrics/subject.js";
+import { isDeepEqual } from "../../base/units/plain-data.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
@@ -9,21 +10,17 @@ import type { Reading } from "./readings.js";
 
 /** The namespace of the stand-ins, which no quota or NetworkPolicy of the user's applies to. */
 const NAMESPACE = "stand-ins";
+const NAME_MAX = 63;
 
-/** `index` makes the names of its stand-ins unique. */
-export function dependencyReading(
-  dependency: HiddenDependency,
-  index: number,
-  model: Model,
-): Reading | undefined {
+export function dependencyReading(dependency: HiddenDependency, model: Model): Reading | undefined {
   const { users, needs, text, worse } = dependency;
-  const fields = worse === undefined ? undefined : fieldsOf(dependency, index, model);
+  const fields = worse === undefined ? undefined : fieldsOf(dependency, model);
   const [of] = users;
   if (worse === undefined || fields === undefined || of === undefined) return undefined;
   return { of, use: text, worse, fields, ...("workloads" in needs && { isTriedAlways: true }) };
 }
 
-function fieldsOf(dependency: HiddenDependency, index: number, model: Model): Reading["fields"] | undefined {
+function fieldsOf(dependency: HiddenDependency, model: Model): Reading["fields"] | undefined {
   const { name, users, needs, call, isApi } = dependency;
   const callers = users.includes("cluster")
     ? model.traffic.flatMap((one) => workloadsBehind(one, model))
@@ -41,7 +38,7 @@ function fieldsOf(dependency: HiddenDependency, index: number, model: Model): Re
   if (call !== undefined) return withCalls(callers, [call]);
   switch (needs.kind) {
     case "node":
-      if (!isApi) return withStandIns(callers, `node-${index}`, LABEL_HOSTNAME, [labelOf(needs.name, model)]);
+      if (!isApi) return withStandIns(callers, "node", LABEL_HOSTNAME, [labelOf(needs.name, model)]);
       return ({ controlPlane }) => ({
         controlPlane: {
           ...controlPlane,
@@ -51,7 +48,7 @@ function fieldsOf(dependency: HiddenDependency, index: number, model: Model): Re
     case "centre": {
       const nodes = model.topology.nodes.filter(({ centre }) => centre === (needs.centre ?? centre));
       const zones = [...new Set(nodes.flatMap(({ labels }) => labels[LABEL_ZONE] ?? []))];
-      return zones.length === 0 ? undefined : withStandIns(callers, `zone-${index}`, LABEL_ZONE, zones);
+      return zones.length === 0 ? undefined : withStandIns(callers, "zone", LABEL_ZONE, zones);
     }
     case "somePod": {
       const services = needs.workloads.flatMap((one) => serviceOf(one, model) ?? []);
@@ -84,7 +81,7 @@ function withCalls(
   callees: readonly NonNullable<HiddenDependency["call"]>[],
 ): Reading["fields"] {
   const added = [...new Set(callers)].flatMap((from) => callees.map((callee) => ({ from, ...callee })));
-  return ({ workload }) => ({ workload: { calls: [...(workload?.calls ?? []), ...added] } });
+  return ({ workload }) => ({ workload: { calls: withAdded(workload?.calls, added) } });
 }
 
 /** Adds a pod for each value of the node label. It needs no resources, and returns with its node. */
@@ -94,9 +91,10 @@ function withStandIns(
   label: string,
   values: readonly string[],
 ): Reading["fields"] {
-  const nameOf = (index: number): string => `${prefix}-${index}`;
-  const objects = values.flatMap((value, index) => {
-    const [metadata, labels] = [{ name: nameOf(index), namespace: NAMESPACE }, { app: nameOf(index) }];
+  const nameOf = (value: string): string =>
+    `${prefix}-${value.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`.slice(0, NAME_MAX).replace(/-$/, "");
+  const objects = values.flatMap((value) => {
+    const [metadata, labels] = [{ name: nameOf(value), namespace: NAMESPACE }, { app: nameOf(value) }];
     const spec = {
       nodeSelector: { [label]: value },
       tolerations: [{ operator: "Exists" }],
@@ -115,9 +113,14 @@ function withStandIns(
   });
   const calling = withCalls(
     callers,
-    values.map((_, index) => ({ to: `${NAMESPACE}/${nameOf(index)}` })),
+    values.map((value) => ({ to: `${NAMESPACE}/${nameOf(value)}` })),
   );
   return (spec) => ({
-    workload: { ...calling(spec).workload, objects: [...(spec.workload?.objects ?? []), ...objects] },
+    workload: { ...calling(spec).workload, objects: withAdded(spec.workload?.objects, objects) },
   });
+}
+
+/** Several dependencies can need the same thing. */
+function withAdded<Item>(own: readonly Item[] | undefined, added: readonly Item[]): Item[] {
+  return [...(own ?? []), ...added.filter((one) => !own?.some((other) => isDeepEqual(one, other)))];
 }

@@ -225,8 +225,8 @@ export function doubtsAbout(spec: ScenarioSpec, model: Model): Doubt[] {
 
 function ofDependencies(name: SimplificationName): DoubtRow["find"] {
   return ({ model }) =>
-    (model.hiddenDependencies ?? []).flatMap((one, index) =>
-      one.name === name ? (dependencyReading(one, index, model) ?? []) : [],
+    (model.hiddenDependencies ?? []).flatMap((one) =>
+      one.name === name ? (dependencyReading(one, model) ?? []) : [],
     );
 }
 

@@ -119,7 +119,7 @@ export const undetectedStore: Simplification = {
   limit:
     "Any pod of a replicated store serves if no profile recognises its setup, and it has no rule or `copies`.",
   when: "A failure took or cut off pods of a StatefulSet with several replicas that runs a product with a profile.",
-  remedy: { field: "applications.rules", text: "name its profile" },
+  remedy: { field: "applications.rules", text: "name its profile, or write `serves: any`" },
   metrics: REQUESTS,
   find: (run, { undetected }) =>
     undetected.flatMap((of) => {

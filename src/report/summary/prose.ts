@@ -38,7 +38,7 @@ export function verdictOf(status: Status, sentences: readonly string[]): Headlin
 
 /** The ordinary words with which the sentences about a policy can start. Any other first word is a name. */
 const FIRST_WORDS =
-  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In) /;
+  /^(?:Up|Some|All|The|None|No|Of|An?|Arrival|Recovering|Rollouts|Requests|From|Failure|Under|Containers|Pods|Overloaded|Two|After|In|If) /;
 
 /** Says which policy a text is about. Returns "" for "". */
 export function withPolicy(policy: string, text: string): string {

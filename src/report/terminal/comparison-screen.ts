@@ -13,13 +13,14 @@ import { lossesText } from "../plan/words.js";
 import { rankingTable } from "../ranking-table.js";
 import { SERVERS_CAVEAT, SERVERS_HINT } from "../summary/challenge-text.js";
 import { openingOf } from "../summary/choice-text.js";
+import { decidingSentence } from "../summary/deciding-step.js";
 import { lowerCased, metricTitle } from "../summary/spread.js";
 import type { ObjectiveResult, Summary } from "../summary/types.js";
 import { uncoveredText } from "../uncovered-text.js";
 import { assumptionSection, type ScreenFrame, type ScreenLayout } from "./first-screen.js";
 import { objectiveSection } from "./objectives.js";
 import { rankingLines } from "./ranking.js";
-import { riskLines } from "./risks.js";
+import { doubtLines, riskLines } from "./risks.js";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import type { Line } from "./styles.js";
 import { verdictLines } from "./summary.js";
@@ -95,7 +96,7 @@ function objectivesText(objectives: readonly ObjectiveResult[], { terms }: Summa
 
 /** What qualifies the choice, apart from the sentences that are `stated` above. The reasons for a warning come first. */
 function reasonSections(
-  { opening, placements, choice, policyTable, verdict, planHint }: Summary,
+  { opening, placements, choice, policyTable, verdict, judgement, planHint }: Summary,
   stated: readonly string[],
   { width, program, folder, hasTryFixes = false }: ScreenLayout,
 ): Paragraph {
@@ -106,8 +107,12 @@ function reasonSections(
     : placements?.risks;
   const risks = all?.filter(({ policy }) => choice?.chosen.includes(policy)) ?? [];
   const layout = { folder, program, width: line, namesPolicy: true, showAll: false, hasTryFixes };
+  const [reason] = verdict.status === "warn" ? judgement.reasons : [];
+  const step =
+    reason?.kind === "doubt" || reason?.kind === "simplification" ? decidingSentence(reason) : undefined;
   return [
     growing(NOTE_RANKS, notes.length, false, (count) => wrapped(notes.slice(0, count).join(" "), line, "  ")),
+    whole(0, [...wrapped(step ?? "", line, "  "), ...doubtLines(judgement, layout)]),
     whole(0, riskLines(risks, verdict.text, layout)),
     planHint ? hintSection(planHint, width, program) : [],
   ];

@@ -3,12 +3,10 @@
  * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
  */
 
-import { withProgram } from "../../base/command-line.js";
 import { nameText } from "../../base/words.js";
 import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
-import { witnessCommand } from "../risk-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";
 import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
@@ -19,11 +17,12 @@ import { improvementLines } from "./improvements.js";
 import { marginSection } from "./margins.js";
 import { objectiveSection } from "./objectives.js";
 import { recoverySection } from "./recovery.js";
+import { replayLines } from "./risks.js";
 import { FIRST_SCREEN_LINES, fittedLines, growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { verdictLines } from "./summary.js";
 import { keyNumberLines, serviceLines } from "./summary-tables.js";
-import { commandLines, proseLines, proseWidth, wrapped } from "./wrap.js";
+import { proseLines, proseWidth, wrapped } from "./wrap.js";
 
 export interface ScreenLayout {
   readonly width: number;
@@ -120,17 +119,11 @@ function explanationSections(
   // Several reasons about one subject are one problem.
   const subjects = new Set(summary.judgement.reasons.map(({ of }) => nameText(of)));
   const further = summary.verdict.status === "warn" ? subjects.size - 1 : 0;
-  const command = witness && withProgram(witnessCommand(witness, folder), program);
-  const replay = `See it fail: ${command}`;
   return [
     growing(CAUSE_RANKS, cause.length, false, (count) => labelled("Cause", cause.slice(0, count).join(" "))),
     whole(0, [
       ...steps.flatMap(({ label, text }) => labelled(label, text)),
-      ...(command
-        ? replay.length <= line
-          ? [replay]
-          : ["See it fail:", ...commandLines(command, line)]
-        : []),
+      ...(witness ? replayLines(witness, { folder, program, width: line }) : []),
       ...(improvements ? improvementLines(improvements, width, false) : []),
       ...styledLines(further > 0 ? ["--details has more reasons for the WARN."] : [], "dim"),
     ]),

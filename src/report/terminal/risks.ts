@@ -44,7 +44,10 @@ export function doubtLines({ reasons: [first] }: Judgement, layout: RiskLayout):
   return first?.kind === "doubt" ? replayLines(first.witness, layout) : [];
 }
 
-function replayLines(witness: WitnessFile, { folder, program, width }: RiskLayout): Line[] {
+export function replayLines(
+  witness: WitnessFile,
+  { folder, program, width }: Pick<RiskLayout, "folder" | "program" | "width">,
+): Line[] {
   const command = withProgram(witnessCommand(witness, folder), program);
   const line = `See it fail: ${command}`;
   return line.length <= width ? [line] : ["See it fail:", ...commandLines(command, width)];

@@ -16,7 +16,7 @@ import { storeRisks } from "../applications/store-risks.js";
 import { unreplicatedStores } from "../applications/unreplicated.js";
 import { checkScenario } from "../checks.js";
 import { withHiddenDependencies } from "../evidence/dependencies.js";
-import { withIngressController } from "../evidence/ingress.js";
+import { withIngressControllers } from "../evidence/ingress.js";
 import { compileExternal } from "../external/compile.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { placeBelow } from "../shape.js";
@@ -112,8 +112,8 @@ function compileShared(
   };
   // A cluster without the ingress controller may have one that its manifests do not show.
   const given = { spec: stated, written: merged };
-  const { spec, written } = compiled.every((one) => one.written.areUnroutedDirect)
-    ? withIngressController(given, context)
+  const { spec, written } = compiled.every((one) => one.written.controllerOf)
+    ? withIngressControllers(given, context)
     : given;
   warnOfDifferences(spec, compiled, place, problems);
   const services = compileServices(spec, written, context);

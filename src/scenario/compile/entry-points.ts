@@ -8,7 +8,6 @@ import { compileMatchLabels } from "../../kube/api/selectors.js";
 import type { Service } from "../../kube/api/services.js";
 import type { ProviderName } from "../../kube/providers/table.js";
 import type { Problems } from "../../kube/read/problems.js";
-import { directServices } from "../../kube/rules/exposure.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import type { Topology } from "../../topology/topology.js";
 import { addAssumption } from "../assumptions.js";
@@ -18,6 +17,7 @@ import { keysGiven } from "../fields.js";
 import { durationUs, fractionOf, ratePerSecond } from "../scalars.js";
 import type { check, EntryPointInput, ejection } from "../schema/entry-points.js";
 import { addProblem, addUnknown, type Place, placeBelow } from "../shape.js";
+import { bypassing } from "../traffic.js";
 import { dnsRules } from "./dns-entry-point.js";
 import { checkAcrossClusters } from "./entry-point-clusters.js";
 import { annotatedRetries, controllerDefaults, ingressRetries } from "./ingress-annotations.js";
@@ -219,7 +219,7 @@ function compileEntryPoint(
         isTopologyAware: one.topologyAware ?? false,
       };
       const passive = one.ejection === undefined ? {} : { passive: passiveHealthOf(one.ejection) };
-      const bypassedBy = directServices(objects, kinds.has("cloudLoadBalancer"));
+      const bypassedBy = bypassing(one, objects, kinds.has("cloudLoadBalancer"));
       const bypass = bypassedBy.length === 0 ? {} : { bypassedBy };
       return [{ ...base, kind, ...service, ...settings, ...passive, ...bypass }];
     }

@@ -107,8 +107,8 @@ export interface ScenarioObjects {
    * False if a file could not be read. An object that seems to be missing may then be defined in that file.
    */
   readonly complete: boolean;
-  /** Set if the scenario does not name the ingress controller. Users then reach a Service without a route as it says. */
-  readonly areUnroutedDirect?: true;
+  /** Set if the scenario names no ingress controller: the workload of that of each Service. No other Service passes one. */
+  readonly controllerOf?: ReadonlyMap<string, string>;
 }
 
 /**

@@ -48,9 +48,8 @@ export function compileRequestPath(
       placeBelow(at, "entryPoints"),
       problems,
     ).map((one) => withLease(one, loaded));
-  const hasBoth = entryPoints !== undefined && network.entryFailover !== undefined;
-  const keepsEntryFailover = hasBoth && entryPoints.every(({ kind }) => kind === "ingress");
-  if (hasBoth && !keepsEntryFailover) {
+  const keepsEntryFailover = entryPoints?.every(({ kind }) => kind === "ingress");
+  if (keepsEntryFailover === false && network.entryFailover !== undefined) {
     const message = "this has no effect, because network.entryPoints is set";
     const warning = { message, value: network.entryFailover, severity: "warning" } as const;
     addProblem(at, ["entryFailover"], warning, problems);

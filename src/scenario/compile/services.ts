@@ -11,7 +11,7 @@ import { resolveServices } from "../applications/services.js";
 import { noteUnusedCalls, warnOfUnreachedCosts } from "../call-graph.js";
 import { compileDiscovery } from "../discovery.js";
 import type { Completed } from "../evidence/facts.js";
-import { withIngressController } from "../evidence/ingress.js";
+import { withIngressControllers } from "../evidence/ingress.js";
 import { withExternalServices } from "../external/compile.js";
 import type { ScenarioSpec } from "../schema/scenario.js";
 import { withDeclaredStorage } from "../storage/compile.js";
@@ -43,7 +43,7 @@ interface Scope extends Services {
 
 /** Adds what the manifests show about the path of a request. */
 export function withRequestFacts(given: Completed, context: ObjectContext): Completed {
-  return withUnreachablePorts(withIngressController(given, context), context);
+  return withUnreachablePorts(withIngressControllers(given, context), context);
 }
 
 /** Finds the applications and the users, and completes the Services and volumes for them. */

@@ -28,7 +28,7 @@ export function withUnreachablePorts(given: Completed, context: ObjectContext): 
   const dead = hasRequests && facts ? servicesWithoutEndpoints(written.objects) : new Map<Service, string>();
   if (dead.size === 0 || !facts?.use("wrongPort")) return given;
   for (const [service, port] of dead) {
-    const text = `no sidecar gives ${nameText(subjectOf(service))} its targetPort "${port}"`;
+    const text = `nothing adds a port named "${port}" to the pods of ${nameText(subjectOf(service))}`;
     assumeFact(context, text, "assumptions[].accepts: wrongPort");
   }
   const objects = written.objects.map((one) => {

@@ -17,6 +17,7 @@ import { registries, secretStores, storageServers, targetRegistration } from "./
 import { ciliumGateways, egressIps, forwardProxies, meshGateways, natGateways } from "./egress.js";
 import { type Evidence, hostResolver } from "./hosts.js";
 import { inferCalls, runs, withEntries } from "./infer-calls.js";
+import { unlistedControllers } from "./ingress.js";
 import { cacheOf } from "./jvm-cache.js";
 import { clusterAddresses, entrances } from "./network.js";
 import { earlyProxies } from "./pod-proxies.js";
@@ -25,6 +26,7 @@ import { nameOf, serviceGraph } from "./service-graph.js";
 const FINDERS = [
   clusterAddresses,
   entrances,
+  unlistedControllers,
   natGateways,
   ciliumGateways,
   egressIps,

@@ -1,5 +1,5 @@
 /** Resolves an address in a manifest to the node or the workloads that answer it. */
-import { listText, subjectText } from "../../base/words.js";
+import { listText, nameText, subjectText } from "../../base/words.js";
 import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
 import { itemsOf } from "../../kube/read/api-rules/rule.js";
@@ -71,21 +71,26 @@ export function podsHost(workloads: readonly string[]): Host[] {
   ];
 }
 
-/** The text reads "CLAIM without HOST, ROLE". */
+/** The text reads "CLAIM without HOST, ROLE", and the worse reading "CLIENT needs HOST, ROLE". */
+interface Words {
+  readonly claim: string;
+  readonly role: string;
+  /** The default is the first user. */
+  readonly client?: string | undefined;
+}
+
 export function dependenciesOn(
   hosts: readonly Host[],
-  {
-    claim,
-    role,
-    ...rest
-  }: Pick<HiddenDependency, "users" | "isForStart" | "isApi"> & { claim: string; role: string },
+  { claim, role, client, ...rest }: Pick<HiddenDependency, "users" | "isForStart" | "isApi"> & Words,
 ): HiddenDependency[] {
-  if (rest.users.length === 0) return [];
+  const [user] = rest.users;
+  if (user === undefined) return [];
+  const subject = client ?? (user === "cluster" ? "every request" : nameText(user));
   return hosts.map(({ label, ...host }) => ({
     ...host,
     ...rest,
     text: `${claim} without ${label}, ${role}`,
-    ...(!rest.isForStart && { worse: `${claim} only with ${label}, ${role}` }),
+    ...(!rest.isForStart && { worse: `${subject} needs ${label}, ${role}` }),
   }));
 }
 

@@ -6,8 +6,9 @@ import { itemsOf } from "../../kube/read/api-rules/rule.js";
 import { PLACEHOLDER } from "../../kube/read/reduce/allowed-annotations.js";
 import { exposures } from "../../kube/rules/exposure.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import { dependenciesOn, type Evidence, podsHost } from "./hosts.js";
+import { dependenciesOn, type Evidence } from "./hosts.js";
 import { runs } from "./infer-calls.js";
+import { routingProxies } from "./ingress-controllers.js";
 import { kubeadmEndpoints } from "./kubeadm.js";
 import { manifestsOf, nameIn, textIn } from "./manifests.js";
 import { nameOf } from "./service-graph.js";
@@ -19,64 +20,58 @@ const CONFIGURED = [
     map: "kube-proxy",
     key: "kubeconfig.conf",
     pattern: /^ *server: *["']?(\S+)/m,
-    claim: "kube-proxy reaches the API",
+    client: "kube-proxy",
     role: "the server in its kubeconfig",
   },
   {
     map: "cilium-config",
     key: "k8s-service-host",
     pattern: /(\S+)/,
-    claim: "Cilium reaches the API",
+    client: "Cilium",
     role: "its k8s-service-host",
   },
   {
     map: "kubernetes-services-endpoint",
     key: "KUBERNETES_SERVICE_HOST",
     pattern: /(\S+)/,
-    claim: "Calico reaches the API",
+    client: "Calico",
     role: "its KUBERNETES_SERVICE_HOST",
   },
   {
     map: "coredns",
     key: "Corefile",
     pattern: /^\s*forward \. (\S+) *\{?\s*$/m,
-    claim: "external names resolve",
+    client: undefined,
     role: "the only upstream of CoreDNS",
   },
 ];
 
-const IS_API = { isApi: true } as const;
 const NETWORK_AGENT = /cilium|calico|flannel|kube-router/;
-const INGRESS_CONTROLLER =
-  /ingress-nginx\/controller|nginx-ingress|haproxy-ingress|kubernetes-ingress|(?:^|[/-])(?:traefik|kong)(?:[:@]|$)/;
 const SUBNETS = "service.beta.kubernetes.io/aws-load-balancer-subnets";
 
 export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
   const { spec, model, rawManifests, graph, configuration, resolve } = evidence;
   const inMaps = manifestsOf(rawManifests, "ConfigMap").flatMap((manifest) =>
-    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ map, key, pattern, claim, role }) => ({
+    CONFIGURED.filter(({ map }) => map === nameIn(manifest)).map(({ key, pattern, client, role }) => ({
       address: pattern.exec(textIn(manifest, "data", key))?.[1] ?? "",
-      claim,
+      ...(client ? ofApi(client) : { claim: "external names resolve" }),
       role,
-      ...(map !== "coredns" && IS_API),
     })),
   );
   const { clients, instances } = model.controlPlane.apiServers;
   const isStated = typeof clients === "number" || spec.controlPlane?.apiServer?.clients !== undefined;
   const ofKubeadm = (isStated ? [] : kubeadmEndpoints(evidence)).map((address) => ({
     address,
-    claim: "kubelets reach the API",
+    ...ofApi("each kubelet"),
     role: "which is kubeadm's controlPlaneEndpoint",
-    ...IS_API,
   }));
   const inAgents = graph.running
     .filter((one) => one.kind === "DaemonSet" && runs(one, NETWORK_AGENT))
     .map((one) => ({
       address:
         configuration.settingsOf(one).find(({ name }) => name === "KUBERNETES_SERVICE_HOST")?.text ?? "",
-      claim: `${nameText(subjectOf(one))} reaches the API`,
+      ...ofApi(nameText(subjectOf(one))),
       role: "its KUBERNETES_SERVICE_HOST",
-      ...IS_API,
     }));
   const isSimulated = ({ isApi, needs }: HiddenDependency): boolean =>
     isApi === true &&
@@ -88,18 +83,22 @@ export function clusterAddresses(evidence: Evidence): HiddenDependency[] {
     .filter((one) => !isSimulated(one));
 }
 
+function ofApi(client: string) {
+  return { client, claim: `${client} reaches the API`, isApi: true } as const;
+}
+
 export function entrances({ model, objects, graph, configuration, resolve }: Evidence): HiddenDependency[] {
   const { entryPoints = [] } = model.network;
-  const ingress = entryPoints.find((one) => one.kind === "ingress");
+  const ingresses = entryPoints.filter((one) => one.kind === "ingress");
   const hasOneZone = entryPoints.some((one) => one.kind === "cloudLoadBalancer" && one.centres.length === 1);
-  const controllers = graph.running.filter((one) => runs(one, INGRESS_CONTROLLER)).map(subjectOf);
+  const controllers = routingProxies(objects).map(subjectOf);
   const all = [...exposures(objects).values()].map((one) => ({
     ...one,
     behind: (graph.backends.get(one.service) ?? []).map(subjectOf),
   }));
   const routed = all.flatMap(({ proxyRoutes, behind }) => (proxyRoutes.length > 0 ? behind : []));
-  const ofServices = all.flatMap(({ service, proxyRoutes, behind }): HiddenDependency[] => {
-    const isEntryPoint = nameOf(service) === `${ingress?.namespace}/${ingress?.service}`;
+  return all.flatMap(({ service, proxyRoutes, behind }): HiddenDependency[] => {
+    const isEntryPoint = ingresses.some((one) => nameOf(service) === `${one.namespace}/${one.service}`);
     const users = isEntryPoint
       ? ["cluster"]
       : behind.some((one) => controllers.includes(one))
@@ -126,9 +125,4 @@ export function entrances({ model, objects, graph, configuration, resolve }: Evi
     const [text, worse] = [`${subnet} is not in the lost zone`, `${subnet} is in the lost zone`];
     return [...onHost, { name: "singleZone", users, needs: { kind: "centre" }, text, worse }];
   });
-  const role = "the ingress controller, which network.entryPoints does not list";
-  return [
-    ...ofServices,
-    ...dependenciesOn(podsHost(ingress ? [] : controllers), { users: routed, claim: "Ingresses work", role }),
-  ];
 }

@@ -41,7 +41,7 @@ export const network = z.strictObject({
   ),
   entryPoints: optional(
     z.array(entryPoint).min(1),
-    "The DNS names, load balancers and proxies through which clients reach the cluster, outermost first. They replace `entryFailover`, unless that is set and they are all of the kind `ingress`. If none is, the ingress controller that the manifests show is added.",
+    "The DNS names, load balancers and proxies through which clients reach the cluster, outermost first. They replace `entryFailover`, unless all are of the kind `ingress`. If none is, the ingress controllers that the manifests show are added.",
   ),
   standby: optional(
     z.array(locationName).min(1),

@@ -85,6 +85,54 @@ describe("an ingress controller", () => {
     expect(chainOf(compiled)).toBeUndefined();
   });
 
+  const neededIn = ({ model }: ScenarioModel) =>
+    (model.hiddenDependencies ?? []).map(({ users, needs }) => [
+      users,
+      "workloads" in needs && needs.workloads,
+    ]);
+  const TWO_CLASSES = [
+    ...ROUTED,
+    ...app("admin", 3),
+    ...app("traefik", 3, { pod: pod("rancher/mirrored-library-traefik:3") }),
+    ingress("admin.example", "admin", "traefik"),
+  ];
+
+  it("serves only the Services of its own class", () => {
+    const compiled = shop(TWO_CLASSES, lose({ centre: "a" }), users("web", "admin"));
+    expect([chainOf(compiled), neededIn(compiled)]).toEqual([["nginx", "traefik"], []]);
+    expect(availabilityOf(compiled, "web")).toBeLessThan(0.3);
+    expect(availabilityOf(compiled, "admin")).toBeGreaterThan(0.9);
+  });
+
+  it("is a doubt for the routes of its class if the scenario lists another", () => {
+    const network = {
+      entryPoints: [{ name: "edge", kind: "ingress", workload: "deployment/default/traefik" }],
+    };
+    expect(neededIn(shop(TWO_CLASSES, { network }))).toEqual([
+      [["deployment/default/web"], ["deployment/default/nginx"]],
+    ]);
+  });
+
+  it.each<[string, object[], object]>([
+    ["its class may be the controller's", [ingress("shop.example", "web", "public")], {}],
+    [
+      "it also has a route of the provider",
+      [ingress("admin.example", "web", "nginx"), ingress("shop.example", "web", "alb")],
+      {},
+    ],
+  ])("is only a doubt for a Service if %s", (_, routes, spec) => {
+    const named = routes.map((one, index) => ({ ...one, metadata: { name: `route-${index}` } }));
+    const compiled = shop([...controller("nginx", NGINX), ...named], spec);
+    expect([chainOf(compiled), neededIn(compiled).length]).toEqual([undefined, 1]);
+  });
+
+  it("does not serve an Ingress without a class on GKE", () => {
+    const compiled = shop([...controller("nginx", NGINX), ingress("shop.example", "web")], {
+      provider: "gke",
+    });
+    expect([chainOf(compiled), neededIn(compiled)]).toEqual([undefined, []]);
+  });
+
   it("is only a doubt if the scenario would be refused with it", () => {
     const [workload, service] = app("web", 3) as [object, { spec: object }];
     const otherPort = { ...service, spec: { ...service.spec, ports: [{ port: 81 }] } };

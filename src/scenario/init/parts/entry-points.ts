@@ -5,7 +5,7 @@ import type { Node } from "../../../kube/api/nodes.js";
 import type { RouteObject } from "../../../kube/api/routes.js";
 import type { ProviderName } from "../../../kube/providers/table.js";
 import { asksForCloud, cloudControllerFor, type Exposure, exposures } from "../../../kube/rules/exposure.js";
-import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress.js";
+import { ingressControllers, ingressEntryPoint } from "../../evidence/ingress-controllers.js";
 import type { EntryPointInput } from "../../schema/entry-points.js";
 import type { ClusterFacts } from "../facts.js";
 import type { Contribution, Guess } from "../part.js";

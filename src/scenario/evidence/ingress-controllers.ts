@@ -1,0 +1,112 @@
+/** Recognises the proxies that implement Ingresses and Gateways, and says which of them serves a route. */
+import type { KubernetesObject } from "../../kube/api/objects.js";
+import type { RouteObject } from "../../kube/api/routes.js";
+import { compileMatchLabels } from "../../kube/api/selectors.js";
+import type { WorkloadObject } from "../../kube/api/workloads.js";
+import type { ProviderName } from "../../kube/providers/table.js";
+import type { PodConfiguration } from "../../kube/read/pod-configuration.js";
+import type { Exposure } from "../../kube/rules/exposure.js";
+import { topControllers } from "../../kube/rules/snapshot/workloads.js";
+import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
+import type { EntryPointInput } from "../schema/entry-points.js";
+
+/** The images of each product, by the word with which the name or the controller of a class names it. */
+const IMAGES: Readonly<Record<string, RegExp>> = {
+  nginx: /ingress-nginx\/controller|nginx-ingress/,
+  traefik: /(?:^|\/|library-)traefik(?:[:@]|$)/,
+  kong: /(?:^|\/)kong(?:-gateway)?(?:[:@]|$)/,
+  haproxy: /(?:^|\/)(?:haproxy-ingress|haproxytech\/kubernetes-ingress)(?:[:@]|$)/,
+};
+const PRODUCT = /nginx|traefik|kong|haproxy|contour|istio|cilium|apisix/;
+/** Envoy also runs as a sidecar, so gateways that use it are known by their labels, and Contour's by its namespace. */
+const GATEWAY_LABELS = [
+  "gateway.networking.k8s.io/gateway-name",
+  "gateway.envoyproxy.io/owning-gateway-name",
+];
+
+export function routingProxies(objects: readonly KubernetesObject[]): WorkloadObject[] {
+  const controllerAbove = topControllers(objects);
+  return objects
+    .filter(isWorkload)
+    .filter((one) => (productOf(one) ?? gatewayOf(one)) !== undefined)
+    .filter((one) => workloadSize(one) !== 0 && (controllerAbove(one) ?? one) === one);
+}
+
+/** Returns the proxies that can be an entry point. `all` are the exposures of the objects. */
+export function ingressControllers(
+  objects: readonly KubernetesObject[],
+  all: readonly Exposure[],
+): WorkloadObject[] {
+  const routed = all.filter(({ proxyRoutes }) => proxyRoutes.length > 0);
+  // If every route leads to the proxy, it is an application's own gateway, behind the real controller.
+  return routingProxies(objects).filter(
+    (proxy) => all.some((one) => selects(one, proxy)) && !routed.every((one) => selects(one, proxy)),
+  );
+}
+
+export function selects({ service: { metadata, selector } }: Exposure, workload: WorkloadObject): boolean {
+  return (
+    metadata.namespace === workload.metadata.namespace &&
+    selector !== undefined &&
+    compileMatchLabels(selector)(workload.template.labels)
+  );
+}
+
+/** Only nginx retries on another pod by default. */
+export function ingressEntryPoint(controller: WorkloadObject, name = "ingress"): EntryPointInput {
+  const entryPoint = { name, kind: "ingress", workload: subjectOf(controller) } as const;
+  return productOf(controller) === "nginx" ? entryPoint : { ...entryPoint, tries: 1 };
+}
+
+export interface RouteServers {
+  readonly proxies: readonly WorkloadObject[];
+  /** Whether there is one, and the manifests name it. */
+  readonly isCertain: boolean;
+}
+
+/** Returns those of the proxies that may serve the route. One that its class names excludes the others. */
+export function serversOf(
+  route: RouteObject,
+  proxies: readonly WorkloadObject[],
+  configuration: PodConfiguration,
+  provider: ProviderName | undefined,
+): RouteServers {
+  const named = (some: readonly WorkloadObject[]): RouteServers => ({
+    proxies: some,
+    isCertain: some.length === 1,
+  });
+  if (route.kind === "HTTPRoute") {
+    const parents = (route.parents ?? []).map(({ gateway }) => gateway.replace(/^.*\//, ""));
+    const own = proxies.filter((one) => parents.includes(gatewayOf(one) ?? ""));
+    return named(
+      own.length > 0 ? own : proxies.filter((one) => !gatewayOf(one) && productOf(one) !== "nginx"),
+    );
+  }
+  const classOf = (proxy: WorkloadObject): string | undefined =>
+    /--ingress-class=(\S+)/.exec(configuration.linesOf(proxy).join("\n"))?.[1];
+  const all = proxies.filter((one) => gatewayOf(one) === undefined);
+  if (route.className === undefined) {
+    // GKE serves an Ingress without a class, and a controller with a class of its own usually ignores it.
+    const own = provider?.startsWith("gke") ? [] : all;
+    return { proxies: own, isCertain: own.length === 1 && own.every((one) => classOf(one) === undefined) };
+  }
+  const ofClass = all.filter((one) => classOf(one) === route.className);
+  if (ofClass.length > 0) return named(ofClass);
+  const others = all.filter((one) => classOf(one) === undefined);
+  const product = PRODUCT.exec(route.controller ?? route.className)?.[0];
+  if (product !== undefined) return named(others.filter((one) => productOf(one) === product));
+  // A name with a domain is that of a provider's add-on.
+  const isOfOther = route.controller !== undefined || route.className.includes(".");
+  return { proxies: isOfOther ? [] : others, isCertain: false };
+}
+
+function productOf({ metadata, template: { spec } }: WorkloadObject): string | undefined {
+  const runs = (image: RegExp): boolean => spec.containers.some((one) => image.test(one.image));
+  if (/contour/.test(`${metadata.namespace} ${metadata.name}`) && runs(/(?:^|\/)envoy(?:[:@]|$)/))
+    return "contour";
+  return Object.entries(IMAGES).find(([, image]) => runs(image))?.[0];
+}
+
+function gatewayOf({ template: { labels } }: WorkloadObject): string | undefined {
+  return GATEWAY_LABELS.map((key) => labels[key]).find((name) => name !== undefined);
+}
