@@ -60,8 +60,8 @@ const DEPTHS = {
   plan: { skipsChosenRuns: true },
   /** The same for a month that is no extreme. History takes most of the time, and adds no nodes. */
   planWhenNew: { skipsChosenRuns: true, skipsHistory: true },
-  /** A planned cluster in a comparison. Its plan has the risks, so it reads only the chosen runs. */
-  planned: { skipsHistory: true, skipsFixes: true },
+  /** A planned cluster in a comparison. Its plan has the risks and the doubts, so it reads only the chosen runs. */
+  planned: { skipsHistory: true, skipsFixes: true, skipsDoubts: true },
   /** It can only discard a candidate. Nothing else has judged its own runs, so their misses count too. */
   screening: {
     skipsChosenRuns: true,

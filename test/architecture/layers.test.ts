@@ -144,6 +144,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/applications/settings/row.ts",
     "scenario/applications/settings/table.ts",
     "outages/simplifications/store-settings.ts",
+    "cluster/results/skew.ts",
+    "outages/choices/planned-results.ts",
     "outages/loss-screening.ts",
     "outages/selected-machines.ts",
     "experiments/statistics/statistics.ts",

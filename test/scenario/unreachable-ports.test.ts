@@ -3,7 +3,7 @@ import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { application } from "../check/fixes/applications.js";
 
-/** The containers of `web` and `db` declare port 8080. `targetPort` is that of the Service `db`. */
+/** The containers of `web` and `db` declare port 8080. `targetPort` is that of the Service `db`, and is not simulated. */
 function warnings(targetPort: string, workload: string): string[] {
   const scenario = `
 apiVersion: seatrial.dev/v1alpha1
@@ -11,6 +11,7 @@ kind: Scenario
 metadata: { name: ports }
 spec:
   horizon: 5m
+  assumptions: [{ accepts: wrongPort, text: a webhook adds the port }]
   topology: { sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: w, count: 1, allocatable: { cpu: "2", memory: 8Gi } }] }] }] }
   workload: { manifests: [app.yaml], ${workload} }
 `;

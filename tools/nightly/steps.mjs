@@ -81,7 +81,7 @@ export function nightlySteps(seed) {
       "laws/nothing-crosses-a-cut-places",
       "laws/one-store",
       "laws/overload",
-      "laws/stated-facts.slow",
+      "laws/stated-facts",
       "laws/stated-facts-stores",
       "cluster/load/steady-load",
     ]),

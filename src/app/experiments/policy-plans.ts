@@ -20,6 +20,7 @@ import { planRuns } from "../../experiments/runner/runs.js";
 import { challengedResults } from "../../outages/challenged-results.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
+import type { WitnessFile } from "../../outages/risks.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Survival } from "../../outages/survivals.js";
 import { planAnswer } from "../../report/plan/answer.js";
@@ -135,13 +136,14 @@ async function plannedResults(
   );
   const assessed = await assess({ opened, ...version, outcomes }, "planned", runner);
   if (assessed === undefined) return undefined;
-  const { risks, untried } = placements ?? assessed.findings;
-  const inFolder = risks.map(({ witness, ...risk }) => ({
-    ...risk,
-    witness: { ...witness, file: `${folder}/${witness.file}` },
-  }));
+  const { risks, untried, settled = [], deciding = [], open = [] } = placements ?? assessed.findings;
+  const inFolder = <Found extends { readonly witness: WitnessFile }>(one: Found): Found => ({
+    ...one,
+    witness: { ...one.witness, file: `${folder}/${one.witness.file}` },
+  });
+  const ofPlan = { risks: risks.map(inFolder), untried, settled, deciding: deciding.map(inFolder), open };
   return challengedResults({ ...version, compiled }, resultOf(compiled, outcomes.map(scenarioOutcome)), {
-    findings: { ...assessed.findings, risks: inFolder, untried },
+    findings: { ...assessed.findings, ...ofPlan },
     chosenRuns: assessed.chosenRuns,
   }).results;
 }

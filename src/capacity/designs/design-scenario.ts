@@ -247,15 +247,15 @@ function storageOf({ opened, model }: Basis): ScenarioSpec["storage"] {
   const added = [...new Set(model.storage?.map(({ className }) => className))]
     .filter((name) => storage.every((one) => one.class !== name))
     .map((name) => {
-      if (
-        model.objects.some((one) => one.kind === "StorageClass" && one.metadata.name === name && one.replicas)
-      )
-        return { class: name };
-      // A Ceph pool stays in today's centres, although its class names none.
+      const namesZones = model.objects.some(
+        (one) => one.kind === "StorageClass" && one.metadata.name === name && one.replicas,
+      );
       const ids = model.placedStores?.find((one) => one.name === `storageclass/${name}`)?.centres;
+      if (namesZones || ids === undefined) return { class: name };
+      // A Ceph pool stays in today's centres, although its class names none.
       return {
         class: name,
-        centres: model.topology.centres.flatMap((one) => (ids?.includes(one.id) ? one.name : [])),
+        centres: model.topology.centres.flatMap((one) => (ids.includes(one.id) ? one.name : [])),
       };
     });
   return storage.length + added.length > 0 ? [...storage, ...added] : undefined;

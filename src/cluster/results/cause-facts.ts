@@ -121,15 +121,13 @@ function factFinder(
     const { initial = 0, full = 0 } = scope.sizes?.get(object) ?? {};
     return initial < full && podsAt([object], ongoing ? untilUs : fromUs).length < full;
   };
-  const { clients, instances } = own.controlPlane.apiServers;
-  const endpoint =
-    typeof clients === "number"
-      ? nodeAt(own, present(instances[clients], "an endpoint is a server").centre)
-      : -1;
-  const lostEndpoint = ({ failure }: CauseRow): string | undefined =>
-    endpoint >= 0 && failure !== undefined && nodesOf(failure)?.has(scope.firstNode + endpoint)
-      ? own.topology.nodes[endpoint]?.name
-      : undefined;
+  const lostEndpoint = ({ failure }: CauseRow): string | undefined => {
+    if (failure === undefined) return undefined;
+    const { clients, instances } = own.controlPlane.apiServers;
+    if (typeof clients !== "number") return undefined;
+    const node = nodeAt(own, present(instances[clients], "an endpoint is a server").centre);
+    return nodesOf(failure)?.has(scope.firstNode + node) ? own.topology.nodes[node]?.name : undefined;
+  };
   return (row) => {
     const lostApiEndpoint = lostEndpoint(row);
     const [autoscaler, service] = [autoscalers.get(row.object), row.via ?? row.of];

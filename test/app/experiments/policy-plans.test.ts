@@ -10,10 +10,11 @@ afterAll(() => workspace.remove());
 /** Plans for two pods of this size, on nodes with 4 CPUs. */
 async function needsFor(cpu: number) {
   const file = writeScenario(workspace, { a: [nodePool("app", 2)] }, [sizedWorkload("web", 2, cpu)]);
-  return planPolicies(await openScenario(file, {}, "all"), ["anyNode"], {
+  const plans = await planPolicies(await openScenario(file, {}, "all"), ["anyNode"], {
     folder: workspace.folder,
     workers: 0,
   });
+  return plans?.needs;
 }
 
 it("gives a policy a node for each large pod and a spare one, without a price if the file has none", async () => {

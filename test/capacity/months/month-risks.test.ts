@@ -85,6 +85,9 @@ describe("the risks of several months", () => {
       ...same,
       samples: 200,
       simulations: 6,
+      settled: [],
+      deciding: [],
+      open: [],
       bases: { default: {}, "the load of month 2": {} },
     });
   });

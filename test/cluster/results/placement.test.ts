@@ -291,7 +291,7 @@ describe("the facts of a cause", () => {
     [causeRow("noPods", 0, 200), { objects: parsed([onePod]) }, undefined],
     [
       crash,
-      { unreplicatedStores: [WEB], controlPlane: { isManaged: true } },
+      { unreplicatedStores: [WEB], controlPlane: { isManaged: true, apiServers: { clients: "all" } } },
       { holdsData: true, isControlPlaneManaged: true },
     ],
     [{ ...crash, object: "entryPoint/pair" }, { network: { entryPoints } }, { hasSeveralHosts: true }],
