@@ -41,7 +41,6 @@ const TIES_MAX = 2;
 const COST_NOTE = "The cost is price × node-hours, in the currency of the prices.";
 const CENSORED_NOTE = "> is a lower bound: the runs in parentheses ended too early.";
 const REPAIR_NOTE = '"until repair" means no recovery while the failure lasts.';
-const RISK_NOTE = '"at risk" means met here, but another run, placement or load may miss it.';
 /** A comparison of job logs shows the metrics that papers publish. */
 const LOG_TITLES: Readonly<Record<string, string>> = {
   jobWaitMean: "Mean wait",
@@ -121,7 +120,11 @@ export function rankingTable(
             ...column("difference", `vs ${baseline}`, first, (row) => differenceCell(row, first)),
             notes: [
               ...(first.unit === "share" ? ["pp is percentage points."] : []),
-              ...(runs > 1 ? ["± is the 95 % confidence interval."] : []),
+              ...(runs > 1
+                ? [
+                    `± is the 95 % confidence interval${first.comparisons > 1 ? ", widened for several comparisons" : ""}.`,
+                  ]
+                : []),
               ...starNotes(first),
             ],
           },
@@ -155,7 +158,7 @@ export function rankingTable(
       kind: "objectives",
       title: "Objectives",
       fault: "objectives",
-      notes: policies.some(({ isAtRisk }) => isAtRisk) ? [RISK_NOTE] : [],
+      notes: riskNotes(policies),
     }),
   ];
   // More runs are of no use against a policy that is ruled out for another reason.
@@ -179,6 +182,27 @@ export function rankingTable(
       ...tieSentences({ ...first, rows: contenders }, runsNoun).slice(0, TIES_MAX),
     ],
   };
+}
+
+function riskNotes(policies: readonly PolicyRow[]): string[] {
+  const conditions = new Set(
+    policies.flatMap(({ isAtRisk, reason }) => (isAtRisk ? conditionOf(reason) : [])),
+  );
+  return conditions.size === 0 ? [] : [`"at risk" is met only ${[...conditions].join(", or ")}.`];
+}
+
+function conditionOf(reason: PolicyRow["reason"]): string {
+  switch (reason) {
+    case "atRisk":
+    case "untriedPlacement":
+      return "on some placements";
+    case "missedRuns":
+      return "in some runs";
+    case "unlimitedPods":
+      return "if the pods that remain carry the load";
+    default:
+      return "under an assumption (--details)";
+  }
 }
 
 function meanNotes({ metric, rows }: Ranking): string[] {

@@ -35,7 +35,7 @@ import { reliesOn } from "../../outages/judgement/judge.js";
 import type { Omission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
-import { openingOf } from "../../report/summary/choice-text.js";
+import { leadSoFar } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
 import { SCENARIO_DEFAULTS } from "../../scenario/defaults.js";
@@ -157,7 +157,7 @@ export async function openScenarioExperiment(
       );
       const { assessed: _, tried: _tried, ...unchallenged } = experiment.setup;
       const onSampling = (): void =>
-        parts.announceFirst(() => openingOf(summarySoFar(unchallenged, outcomes)).verdict);
+        parts.announceFirst(() => leadSoFar(summarySoFar(unchallenged, outcomes)));
       if (survive !== undefined || kinds.length > 0) onSampling();
 
       // A shard has too few runs to rank the policies.

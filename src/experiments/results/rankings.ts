@@ -169,9 +169,13 @@ function waitMetrics(
   const workloads = rows.filter(
     ({ of }) => !["cluster", "priority", "queue"].includes(parseSubject(of).kind),
   );
+  // Such a wait follows the length of the failure. The time to full capacity ranks these workloads.
+  const untilRepair = new Set(
+    summary.flatMap((row) => (row.metric === "fullCapacity" && row.untilRepair ? row.of : [])),
+  );
   const total = (own: readonly SummaryRow[]): number => own.reduce((sum, { mean }) => sum + (mean ?? 0), 0);
   return [...groupedBy(workloads.length > 0 ? workloads : rows, ({ of }) => of).values()]
-    .filter((own) => !own.some(({ of }) => placeholders.includes(of)))
+    .filter((own) => !own.some(({ of }) => placeholders.includes(of) || untilRepair.has(of)))
     .filter((own) => own.length === policies.length && own.some(isWaiting))
     .sort((a, b) => total(b) - total(a))
     .slice(0, WAITING_WORKLOADS_MAX)

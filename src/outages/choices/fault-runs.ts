@@ -41,7 +41,7 @@ export function faultRunsOf(
     .sort((a, b) => b.missedRuns - a.missedRuns);
   switch (choice.steps.find(({ removed }) => removed.includes(policy))?.merit) {
     case "objectives":
-      return missed && { count: missed.missedRuns, runs: missed.runs };
+      return missed && withoutSampled(missed, input);
     case "isolation":
       return among(undefined, (run) => brokenRulesIn(run).length > 0);
     case "failedJobs":
@@ -70,4 +70,26 @@ export function faultRunsOf(
     default:
       return undefined;
   }
+}
+
+/** The verdict also counts the runs on sampled placements, which the table's number of runs does not. */
+function withoutSampled(
+  { policy, objective, of, failure, missedRuns, runs }: ScenarioResults["objectives"][number],
+  { runs: all, separateFailures = [] }: ScenarioResults,
+): FaultRuns {
+  const { metric, atLeast = -Infinity, atMost = Infinity } = objective;
+  const sampled = all
+    .filter(
+      (run) =>
+        run.policy === policy && isChosen(run) && failureOfRun(run.replication, separateFailures) === failure,
+    )
+    .flatMap(({ metrics }) => metrics.filter((one) => one.metric === metric && one.of === of));
+  const missed = sampled.filter(({ value, censored }) => censored || value < atLeast || value > atMost);
+  const own = all.filter(
+    (run) =>
+      run.policy === policy && !isChosen(run) && failureOfRun(run.replication, separateFailures) === failure,
+  );
+  return sampled.length === 0
+    ? { count: missedRuns, runs }
+    : { count: Math.max(0, missedRuns - missed.length), runs: own.length };
 }

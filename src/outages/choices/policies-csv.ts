@@ -18,6 +18,7 @@ export function policiesCsv(table: PolicyTable | undefined): Table[] {
     ["chosen", ({ isChosen }) => isChosen],
     ["result", ({ result }) => result],
     ["missedObjectives", ({ missedObjectives }) => missedObjectives],
+    ["reason", ({ reason }) => reason],
     ["brokenIsolationRules", ({ brokenRules }) => brokenRules?.join(" ")],
     ["baseline", () => baseline],
     ["failure", ({ planned }) => planned?.failure ?? failure],

@@ -34,6 +34,8 @@ export interface PolicyRow
   readonly result: Result;
   /** Whether a result of `warn` is about a risk to its objectives, and not about other harm. */
   readonly isAtRisk: boolean;
+  /** The kind of the reason that decides `result`, or the name of its simplification. */
+  readonly reason?: string;
   /** The required isolation rules that any of its runs broke. It is absent if the scenario has none. */
   readonly brokenRules?: readonly string[];
   /** In how many runs it has the fault that rules it out, if single runs show that fault. */
@@ -60,12 +62,14 @@ export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): Pol
   const rows = choice.figures.map(({ policy, missedObjectives, slowest, need, worstUser }): PolicyRow => {
     const own = resultsOfPolicy(input, policy);
     const { result, reasons } = judgePolicy(own, policy);
+    const [first] = reasons;
     const broken = input.runs.flatMap((run) => (run.policy === policy ? brokenRulesIn(run) : []));
     const faultRuns = faultRunsOf(input, choice, policy);
     return {
       policy,
       isChosen: choice.passes && choice.chosen.includes(policy),
       result,
+      ...(first && { reason: "name" in first ? first.name : first.kind }),
       isAtRisk: result === "warn" && reasons.some(({ kind }) => !REASONS[kind].isHarm),
       missedObjectives,
       ...(hasRules && { brokenRules: [...new Set(broken)] }),

@@ -68,9 +68,11 @@ export function needClause(
   const against =
     rival?.nodes == null
       ? ""
-      : size(own) === size(rival)
-        ? `, as ${rival.policy} does`
-        : `, against ${size(rival)} with ${rival.policy}`;
+      : rival.isUnconfirmed && !own.isUnconfirmed
+        ? `; the plan for ${rival.policy} is not confirmed`
+        : size(own) === size(rival)
+          ? `, as ${rival.policy} does`
+          : `, against ${size(rival)} with ${rival.policy}`;
   return `${own.isUnconfirmed ? "is planned to survive" : "survives"} the loss of ${lossesText(own.survive, terms)} on ${size(own)}${against}`;
 }
 

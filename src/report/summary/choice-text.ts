@@ -302,7 +302,7 @@ function lossIn(ranking: Ranking, name: string, rival: string): { text: string; 
   const [first, second] = ranking.rows.filter((row) => row.name === name || row.name === rival);
   if (first?.name !== rival || first.mean === null || second === undefined || second.runs === 0)
     return undefined;
-  const text = `its ${phraseOf(ranking)} is ${meanText(second, ranking)} instead of ${meanText(first, ranking)}`;
+  const text = `its ${phraseOf(ranking)} ${COUNT_UNITS.includes(ranking.unit) ? "come to" : "is"} ${meanText(second, ranking)} instead of ${meanText(first, ranking)}`;
   if (second.mean === null) return { text, factor: Number.POSITIVE_INFINITY };
   // Without randomness, even the smallest difference is certain.
   if (ranking.isExact && Math.abs(second.mean / first.mean - 1) < NEGLIGIBLE) return undefined;
@@ -432,4 +432,12 @@ export function openingOf({ verdict, unmodelled = [] }: Pick<Summary, "verdict" 
     },
     rest: sentences.filter((text) => !opening.has(text)),
   };
+}
+
+/** The challenge can still rule the leader out, so it is not recommended yet. */
+export function leadSoFar(summary: Summary): Headline {
+  const { verdict } = openingOf(summary);
+  const { recommended = [] } = summary.choice ?? {};
+  if (recommended.length === 0 || verdict.status === "fail") return verdict;
+  return { ...verdict, headline: `${listText(recommended)} ${recommended.length === 1 ? "leads" : "lead"}.` };
 }
