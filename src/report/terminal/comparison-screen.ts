@@ -43,7 +43,7 @@ export function comparisonScreenLines(summary: Summary, layout: ScreenLayout, fr
       [
         whole(0, [
           ...verdictLines(verdict, layout.width),
-          ...proseLines([unchallenged], width),
+          ...proseLines(verdict.sentences.includes(unchallenged) ? [] : [unchallenged], width),
           ...frame.incomplete,
         ]),
       ],
