@@ -229,7 +229,7 @@ describe("calls that the manifests suggest", () => {
   it("are settled in a plan too, although planned.yaml has no addresses", async () => {
     const given = await openedOf(shop(SINGLE), false);
     const written = await openedOf(portableScenario(given.opened, undefined).scenario.spec, false);
-    const doubtsIn = (opened: typeof given.opened) =>
+    const doubtsIn = (opened: Parameters<typeof compileWith>[0]) =>
       compileWith(opened, {}).compiled.model.hiddenDependencies?.length;
     expect([doubtsIn(written.opened), doubtsIn(withWholeObjects(written.opened, given.opened))]).toEqual([
       undefined,
