@@ -29,6 +29,7 @@ const TABLE_COLUMNS = [
   "metric,of,unit",
   "replication,(?:metric,of|atSeconds,term|event,kind|of,state)",
   "policy,failure,of,runs",
+  "policy,chosen,result,missedObjectives",
   "rank,change,kind",
   "layout,failure,until",
   "layout,centre,writeMedianSeconds",
