@@ -78,7 +78,7 @@ spec:
   it("does not recommend the policy that saves nodes by overcommitting them", async () => {
     const { stdout } = await workspace.inFolder("compare", scenario([deployment("web", 6)], "2Gi"));
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
-      /^WARN Choose default.* Avoid BestFit, under which pods were killed/,
+      /^Choose default.* Avoid BestFit, under which pods were killed/,
     );
   });
 
