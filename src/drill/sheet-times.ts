@@ -65,9 +65,15 @@ function clockIn(text: string): ClockTime | undefined {
 }
 
 /** Returns the time since 1970, if the text has a zone and an unambiguous date. */
-export function instantOf({ readingsUs, offsetUs }: ClockTime): Micros | undefined {
+export function instantOf(time: ClockTime): Micros | undefined {
+  const localUs = localInstantOf(time);
+  return localUs === undefined || time.offsetUs === undefined ? undefined : localUs - time.offsetUs;
+}
+
+/** The time since 1970 as if its zone were UTC. It is undefined unless the date has exactly one reading. */
+export function localInstantOf({ readingsUs }: ClockTime): Micros | undefined {
   const [only, ...others] = new Set(readingsUs.filter((us) => !Number.isNaN(us)));
-  return only === undefined || others.length > 0 || offsetUs === undefined ? undefined : only - offsetUs;
+  return others.length > 0 ? undefined : only;
 }
 
 /** Of the days that the times can mean, those apply that come closest to `likelyUs`. */

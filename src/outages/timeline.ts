@@ -223,7 +223,7 @@ function carriedLoadOf(
   const [then, last] = [fits.findLast(({ fromUs }) => fromUs <= (recoveredUs ?? Infinity)), fits.at(-1)];
   if (then === undefined || last === undefined) return undefined;
   const fit = fittingFraction(last.bottleneck) < fittingFraction(then.bottleneck) ? last : then;
-  const { bottleneck, withoutNodes, clusters } = fit;
+  const { bottleneck, cores, withoutNodes, clusters } = fit;
   const [fraction, lastFraction] = [fittingFraction(bottleneck), fittingFraction(last.bottleneck)];
   const grown =
     fits.find((one) => one.fromUs >= fit.fromUs && fittingFraction(one.bottleneck) === lastFraction) ?? last;
@@ -232,6 +232,7 @@ function carriedLoadOf(
   return {
     fraction,
     bottleneck,
+    ...(cores && { cores }),
     withoutNodes,
     ...(clusters && { clusters }),
     isAssumed:

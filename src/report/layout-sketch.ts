@@ -39,7 +39,7 @@ export function sketchOf(model: Model): LayoutSketch {
 
 const ACROSS_TEXTS = { none: "", async: "; async standby", sync: "; sync standby" } as const;
 
-function modeText({ confirmations, timeoutUs }: ReplicationModel): string {
+export function modeText({ confirmations, timeoutUs }: ReplicationModel): string {
   if (confirmations === 0) return "asynchronous";
   const replicas = confirmations === "majority" ? "a majority" : countText(confirmations, "replica");
   return `waits ${timeoutUs === Infinity ? "" : `up to ${durationText(timeoutUs)} `}for ${replicas}`;

@@ -68,6 +68,11 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
  * adding or removing another item does not hide a placeholder.
  */
 export function placeholderPath(spec: object, field: string, placeholder: unknown): YamlPath | undefined {
+  return matchingPaths(spec, field).find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+}
+
+/** Returns the paths for which the `field` of an assumption stands. */
+export function matchingPaths(spec: object, field: string): YamlPath[] {
   let paths: YamlPath[] = [[]];
   for (const [name, key] of field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g))
     paths = paths.flatMap((path) => {
@@ -79,7 +84,7 @@ export function placeholderPath(spec: object, field: string, placeholder: unknow
           : [],
       );
     });
-  return paths.find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+  return paths;
 }
 
 export function withShownFiles(

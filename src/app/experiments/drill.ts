@@ -13,6 +13,7 @@ import type { DrillComparison } from "../../drill/types.js";
 import { BadInput, type Warn } from "../../experiments/input/bad-input.js";
 import { type TextFile, withUnwritten } from "../../experiments/input/files.js";
 import { compileAndValidate, openScenario, resultsFolder } from "../../experiments/input/open-scenario.js";
+import { inputsHash, inputsOfScenario } from "../../experiments/input/provenance.js";
 import type { Table } from "../../experiments/results/columns.js";
 import { csvChunks } from "../../experiments/results/csv.js";
 import { FileRecord } from "../../experiments/results/file-record.js";
@@ -34,6 +35,7 @@ import {
   unreproducedTexts,
   verdictSentences,
 } from "../../report/drill/comparison.js";
+import { RECORD_PAGE, recordHtml } from "../../report/drill/record-html.js";
 import { SHEET_FILE, type Sheet, sheetOf, sheetTable } from "../../report/drill/sheet.js";
 import { SHEET_PAGE, sheetHtml } from "../../report/drill/sheet-html.js";
 import { verdictOf } from "../../report/summary/prose.js";
@@ -94,8 +96,14 @@ export async function compareDrill(
   const { opened, valid, folder } = await open(file, options);
   const { scenario, file: own } = opened.parsed;
   const { model } = valid.compiled;
+  // The records of the drill are read next, and are no input of the prediction.
+  const predicted = inputsOfScenario(opened, valid.compiled, {});
   const records = openRecords(options, model, opened.from, options.warn);
-  const claim = { files: [STAGES_FILE, CALIBRATED_FILE], inputs: opened.read, onSetAside: options.warn };
+  const claim = {
+    files: [STAGES_FILE, CALIBRATED_FILE, RECORD_PAGE],
+    inputs: opened.read,
+    onSetAside: options.warn,
+  };
   const inputs = new Set([...opened.read].map(realPathOf));
   const replaced = claim.files.map((name) => join(folder, name)).filter((one) => inputs.has(realPathOf(one)));
   if (replaced.length > 0) throw new BadInput(replaced.map((one) => collisionLine(one, "input")));
@@ -119,8 +127,13 @@ export async function compareDrill(
     unreproducedTexts(comparison),
   );
   for (const warning of coarseWarnings(comparison, records.sheet?.file ?? "")) options.warn(warning);
-  write(folder, claim, [csvFile(stagesTable(comparison)), { path: CALIBRATED_FILE, text }]);
   const verdict = verdictOf(statusOf(comparison.judgement), verdictSentences(comparison));
+  const page = recordHtml(comparison, { verdict, records, hash: inputsHash(predicted), version: VERSION });
+  write(folder, claim, [
+    csvFile(stagesTable(comparison)),
+    { path: CALIBRATED_FILE, text },
+    { path: RECORD_PAGE, text: page },
+  ]);
   return { verdict, comparison, folder };
 }
 

@@ -35,6 +35,7 @@ import { reliesOn } from "../../outages/judgement/judge.js";
 import type { Omission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
+import { sourcedInputsOf } from "../../report/print/inputs.js";
 import { leadSoFar } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
@@ -127,6 +128,7 @@ export async function openScenarioExperiment(
       repeat: repeatOptions(opened),
       nodes,
       settingLines,
+      sourcedInputs: sourcedInputsOf(opened, compiled.model),
       skippedPolicies: Math.max(0, ownPolicies - opened.policies.length),
       ...(until !== undefined && { until }),
       ...(isAssessed && { assessed: [] }),

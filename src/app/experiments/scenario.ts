@@ -10,7 +10,7 @@ import type { Model, ScenarioModel } from "../../cluster/model/model.js";
 import type { ExperimentKind } from "../../experiments/execution/kind.js";
 import { unsettledWarnings } from "../../experiments/execution/until-settled.js";
 import { type RepeatOptions, repeatCommand, replayCommand } from "../../experiments/input/open-scenario.js";
-import { replicationCommand } from "../../experiments/input/provenance.js";
+import { inputsHash, replicationCommand } from "../../experiments/input/provenance.js";
 import type { ExperimentInputs } from "../../experiments/results/csv.js";
 import { DIFFERENCES_FILE } from "../../experiments/results/differences.js";
 import { unmeasuredWarnings } from "../../experiments/results/rankings.js";
@@ -42,6 +42,7 @@ import type { FixFiles } from "../../remedies/patch/fix-files.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import { DIAGNOSES_FILE } from "../../report/diagnoses-csv.js";
+import type { SourcedInputs } from "../../report/print/inputs.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { summaryOf } from "../../report/summary/summary.js";
 import type { Summary } from "../../report/summary/types.js";
@@ -60,6 +61,7 @@ export interface ScenarioDetails {
   /** The same result in the form that the reports take. */
   readonly report: ScenarioResults;
   readonly inputs: ExperimentInputs;
+  readonly sourcedInputs: SourcedInputs | undefined;
   /** Warnings about the input files. */
   readonly warnings: readonly string[];
   readonly skippedPolicies: number;
@@ -80,6 +82,8 @@ export interface Setup {
   readonly skippedPolicies?: number;
   /** Older shards lack it. */
   readonly settingLines?: ObjectLines | undefined;
+  /** Older shards lack it. */
+  readonly sourcedInputs?: SourcedInputs;
   readonly improvements?: Improvements;
   readonly fixFiles?: FixFiles;
   readonly margins?: Margins;
@@ -120,6 +124,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
       answer,
       report,
       inputs,
+      sourcedInputs: setup.sourcedInputs,
       warnings,
       skippedPolicies,
       hasTryFixes:
@@ -242,6 +247,9 @@ function reportParts(details: ScenarioDetails): RunReportInput {
     skippedPolicies,
     hasTryFixes: details.hasTryFixes,
     files: inputs.files,
+    hash: inputsHash(inputs),
+    model,
+    sourcedInputs: details.sourcedInputs,
     command: (replication) =>
       replication === undefined ? inputs.command : replicationCommand(inputs, replication),
     prices: poolPrices(model),

@@ -17,6 +17,8 @@ export interface Bottleneck {
 export interface CapacityFit {
   /** It is null if no workload that lost pods can use a remaining node, or if none of them has requests. */
   readonly bottleneck: Bottleneck | null;
+  /** The free cores of the nodes that have the fewest for their workloads, whichever resource is the bottleneck. */
+  readonly cores?: Pick<Bottleneck, "requested" | "available" | "workloads">;
   /** The workloads that lost pods and can use no remaining node. They count only if requests need them. */
   readonly withoutNodes: readonly string[];
   /** With several clusters: those that must carry the load. */

@@ -6,7 +6,7 @@
  * because it ignores how pods of several sizes pack, and the rules between pods.
  */
 import type { Bottleneck, CapacityFit } from "../../base/metrics/remaining-capacity.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, sumOf } from "../../base/units/lists.js";
 import type { PodSpec } from "../../kube/api/pods.js";
 import { untoleratedTaints } from "../../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../../policies/framework/node-selector.js";
@@ -49,19 +49,23 @@ export function capacityFit(demands: readonly WorkloadDemand[], nodes: readonly 
   const groups = Array.from(alike.values(), (own) => ({ own, usable: usableNodes(own, nodes) }));
   const placeable = groups.filter(({ usable }) => usable.length > 0);
   const pools = [...placeable.map(({ usable }) => usable), placeable.flatMap(({ usable }) => usable)];
-  const bottlenecks = pools.flatMap((pool) => {
+  const loads = pools.map((pool) => {
     const members = new Set(pool);
     const confined = placeable.filter(({ usable }) => usable.every((node) => members.has(node)));
-    return bottlenecksOf(
-      confined.flatMap(({ own }) => own),
-      [...members],
-    );
+    return { own: confined.flatMap(({ own }) => own), usable: [...members] };
   });
-  const [bottleneck = null] = bottlenecks.sort(
-    (a, b) => a.available / a.requested - b.available / b.requested,
+  const bottleneck = tightest(loads.flatMap(({ own, usable }) => bottlenecksOf(own, usable)));
+  const cores = tightest(
+    loads.flatMap(({ own, usable }) => {
+      const [amounts, workloads] = [amountsOf("cpu", own, usable), workloadsOf(own)];
+      // The work of a workload cannot be compared with the nodes of only one of its clusters.
+      const all = placeable.flatMap((one) => one.own).filter((one) => workloads.includes(one.workload));
+      return amounts.requested > 0 && all.length === own.length ? { ...amounts, workloads } : [];
+    }),
   );
   return {
-    bottleneck,
+    bottleneck: bottleneck ?? null,
+    ...(cores && { cores }),
     withoutNodes: workloadsOf(groups.flatMap(({ own, usable }) => (usable.length === 0 ? own : []))),
   };
 }
@@ -79,14 +83,26 @@ function usableNodes([first]: readonly WorkloadDemand[], nodes: readonly FreeNod
   );
 }
 
+const SCALES: Amounts = { cpu: 1000, memory: 1 };
+
+function amountsOf(resource: keyof Amounts, demands: readonly WorkloadDemand[], nodes: readonly FreeNode[]) {
+  return {
+    requested: sumOf(demands, ({ requests }) => requests[resource]) / SCALES[resource],
+    available: sumOf(nodes, ({ free }) => Math.max(0, free[resource])) / SCALES[resource],
+  };
+}
+
+function tightest<One extends Pick<Bottleneck, "requested" | "available">>(all: One[]): One | undefined {
+  return all.sort((a, b) => a.available / a.requested - b.available / b.requested)[0];
+}
+
 function bottlenecksOf(demands: readonly WorkloadDemand[], nodes: readonly FreeNode[]): Bottleneck[] {
   return (["cpu", "memory"] as const).flatMap((resource) => {
-    const scale = resource === "cpu" ? 1000 : 1;
-    const requested = demands.reduce((sum, { requests }) => sum + requests[resource], 0) / scale;
-    const available = nodes.reduce((sum, { free }) => sum + Math.max(0, free[resource]), 0) / scale;
+    const { requested, available } = amountsOf(resource, demands, nodes);
     if (requested === 0) return [];
     const sizes = [...new Set(demands.flatMap(({ podSizes }) => podSizes?.map((one) => one[resource]) ?? 1))];
-    const usable = nodes.reduce((sum, { free }) => sum + usableAmount(free[resource], sizes), 0) / scale;
+    const usable =
+      nodes.reduce((sum, { free }) => sum + usableAmount(free[resource], sizes), 0) / SCALES[resource];
     const whole =
       usable < Math.min(requested, available) && ({ available: usable, hasPending: true } as const);
     return { resource, requested, available, ...whole, workloads: workloadsOf(demands) };

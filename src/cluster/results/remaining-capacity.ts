@@ -287,7 +287,7 @@ export class RemainingCapacities {
         ];
       },
     );
-    const { bottleneck, withoutNodes } = capacityFit(demands, nodes);
+    const { bottleneck, cores, withoutNodes } = capacityFit(demands, nodes);
     const placeable = load.filter(({ workload }) => !withoutNodes.includes(workload));
     const replicas = replicaBottleneck(this.#model, this.#store, placeable, loss.leftClusters);
     const clusters = this.#model.clusters?.flatMap(({ name }, index) =>
@@ -295,6 +295,7 @@ export class RemainingCapacities {
     );
     const fit = {
       bottleneck: fittingFraction(replicas) < fittingFraction(bottleneck) ? replicas : bottleneck,
+      ...(cores && { cores }),
       withoutNodes,
       ...(clusters && { clusters }),
       fromUs: now,

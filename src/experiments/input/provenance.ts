@@ -99,6 +99,22 @@ export function replicationCommand({ command, overrides }: ExperimentInputs, rep
   return start + optionsText({ ...others, replication: String(replication) });
 }
 
+/** The flags that change the simulated system. The others only select and sample its runs. */
+const SYSTEM_FLAGS = ["variant", "nodes", "kubernetes-version"];
+
+/**
+ * Identifies the inputs of a prediction, and of its drill. Without the flags above, it is what `sha256sum FILES | sha256sum`
+ * prints. It is undefined if a file could not be read a second time.
+ */
+export function inputsHash({ files, overrides }: ExperimentInputs): string | undefined {
+  if (files.some(({ sha256 }) => sha256 === null)) return undefined;
+  const lines = [
+    ...files.map(({ file, sha256 }) => `${sha256}  ${file}\n`),
+    ...SYSTEM_FLAGS.flatMap((flag) => (flag in overrides ? `--${flag} ${overrides[flag]}\n` : [])),
+  ];
+  return createHash("sha256").update(lines.join("")).digest("hex");
+}
+
 /** The paths of the user's policy files. */
 export function policyFiles({ policies }: Pick<ScenarioModel, "policies">): string[] {
   return policies.flatMap(({ file }) => (file === undefined ? [] : [file]));

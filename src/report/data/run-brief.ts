@@ -7,7 +7,7 @@ import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
 import { decidingCauses, objectiveResultCell } from "../summary/prose.js";
-import type { Summary } from "../summary/types.js";
+import type { ObjectiveResult, Summary } from "../summary/types.js";
 import type { Chart } from "./chart-types.js";
 import { type Course, coursesOf, stageCourses } from "./run-courses.js";
 import type { FailureResults } from "./run-failures.js";
@@ -42,7 +42,7 @@ interface DecidingInput {
   readonly source: "given" | "assumed";
 }
 
-/** With the limits on the failures, the stages and the remedies, these keep the report within two pages. */
+/** With the limits on the failures, the stages and the remedies, these keep the report short. */
 const OBJECTIVES_MAX = 12;
 const INPUTS_MAX = 8;
 
@@ -63,13 +63,7 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
   const hidden = objectives.slice(OBJECTIVES_MAX);
   const results = [...new Set(hidden.map(objectiveResultCell))].join(" or ");
   return {
-    objectives: objectives.slice(0, OBJECTIVES_MAX).map((one) => ({
-      label: one.label,
-      reached: one.measured,
-      result: objectiveResultCell(one),
-      spare: one.spareSeconds === undefined ? "" : `${secondsText(one.spareSeconds)} to spare`,
-      status: one.status,
-    })),
+    objectives: objectives.slice(0, OBJECTIVES_MAX).map(objectiveRow),
     hiddenObjectives:
       hidden.length === 0
         ? ""
@@ -83,6 +77,16 @@ export function briefOf(summary: Summary, byFailure: readonly FailureResults[]):
       ...assumedInputs(summary),
     ].slice(0, INPUTS_MAX),
     ...marginChart(summary),
+  };
+}
+
+export function objectiveRow(one: ObjectiveResult): Brief["objectives"][number] {
+  return {
+    label: one.label,
+    reached: one.measured,
+    result: objectiveResultCell(one),
+    spare: one.spareSeconds === undefined ? "" : `${secondsText(one.spareSeconds)} to spare`,
+    status: one.status,
   };
 }
 

@@ -18,10 +18,10 @@ export interface Course {
 const ROWS_MAX = 12;
 
 /** The one for the first screen comes first. */
-export function coursesOf(failures: readonly FailureOutcome[]): Course[] {
+export function coursesOf(failures: readonly FailureOutcome[], rowsMax = ROWS_MAX): Course[] {
   return withCourses(failures).map((outcome) => ({
     failure: outcome.failure,
-    tables: [recoveryCourse(outcome, ROWS_MAX), wayBackCourse(outcome, ROWS_MAX)].flatMap(
+    tables: [recoveryCourse(outcome, rowsMax), wayBackCourse(outcome, rowsMax)].flatMap(
       (table) => table ?? [],
     ),
     notes: aftermathSentences(outcome),

@@ -3,8 +3,11 @@
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
+import type { Model } from "../../cluster/model/model.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { loadSentences } from "../disaster-text.js";
+import type { SourcedInputs } from "../print/inputs.js";
+import { type Prediction, predictionOf } from "../print/prediction.js";
 import { measuredText } from "../recovery-text.js";
 import { witnessCommand } from "../risk-text.js";
 import { solutionParts } from "../solution-text.js";
@@ -41,6 +44,7 @@ export interface RunReport extends ReportBase {
   readonly advice: Advice;
   /** It is null if the scenario has neither objectives nor failures. The report then opens with the map. */
   readonly brief: Brief | null;
+  readonly printed: Prediction;
   readonly screen: RunScreenData;
   readonly sections: RunSectionsData;
 }
@@ -93,6 +97,9 @@ export interface RunReportInput {
   readonly skippedPolicies?: number;
   readonly hasTryFixes?: boolean;
   readonly files: Provenance["files"];
+  readonly hash: string | undefined;
+  readonly model: Model;
+  readonly sourcedInputs: SourcedInputs | undefined;
   /** Returns the command that repeats one replication, or by default all of them. */
   readonly command: (replication?: number) => string;
   /** The hourly price of one node, by the name of its pool. */
@@ -121,6 +128,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
   const explanation = explanationParts(summary, parts.hasTryFixes === true);
   const { incident, findings } = unstated(summary);
   const courses = coursesOf(summary.recovery?.failures ?? []);
+  const brief = briefOf(summary, byFailure);
   return {
     kind: "run",
     name: input.name,
@@ -139,7 +147,8 @@ export function runReportOf(parts: RunReportInput): RunReport {
     courses,
     risks: riskNotes(summary, parts.hasTryFixes),
     advice: adviceOf(summary, byFailure),
-    brief: briefOf(summary, byFailure),
+    brief,
+    printed: predictionOf(parts, byFailure, brief?.course?.failure),
     screen: runScreenOf(parts, byFailure),
     sections: {
       policy: input.policies.length > 1 ? summary.policy : "",

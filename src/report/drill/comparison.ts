@@ -10,7 +10,7 @@ import { instantText } from "../../drill/evidence/read.js";
 import { exceeds, type Total } from "../../drill/objectives.js";
 import { printedTimes } from "../../drill/printed-times.js";
 import { counterpartId, isAmount } from "../../drill/stages.js";
-import type { DrillComparison } from "../../drill/types.js";
+import type { DrillComparison, Prediction } from "../../drill/types.js";
 import { seconds, type Table, type TableCell } from "../../experiments/results/columns.js";
 import { formatProblem } from "../../kube/read/problems.js";
 import { fails, type Measurement } from "../../outages/judgement/judge.js";
@@ -102,12 +102,7 @@ function totalSentence(total: Total, { prediction, undo }: DrillComparison): str
     return `The failure was undone after ${timeText(undo.atUs)}, so the drill does not show whether ${name} meets its objective of ${bound} by itself.`;
   if (coarseLine !== undefined && !exceeds(total))
     return `${name} took about ${timeText(us)} to recover; without seconds, the times do not show whether it meets its objective of ${bound}.`;
-  const { expectation, objectives } = prediction;
-  const lengthId =
-    stage.kind === "recovery" && expectation.stages.has(counterpartId(stage))
-      ? counterpartId(stage)
-      : stage.id;
-  const expectedUs = printedTimes(expectation, objectives)(lengthId).endUs;
+  const expectedUs = expectedTotalUs(total, prediction);
   const time = `${isLowerBound ? "at least " : ""}${durationText(us < Infinity ? us : 0)}`;
   const [measured, endless] =
     stage.kind === "dataLoss"
@@ -119,7 +114,12 @@ function totalSentence(total: Total, { prediction, undo }: DrillComparison): str
   return `${name} ${measured}; the model expected ${expectedUs < Infinity ? durationText(expectedUs) : endless}${bound ? `, and the objective is ${bound}` : ""}.`;
 }
 
-function missText({ of, objective, worst, unit }: Measurement): string {
+export function expectedTotalUs({ stage }: Total, { expectation, objectives }: Prediction): Micros {
+  const hasLength = stage.kind === "recovery" && expectation.stages.has(counterpartId(stage));
+  return printedTimes(expectation, objectives)(hasLength ? counterpartId(stage) : stage.id).endUs;
+}
+
+export function missText({ of, objective, worst, unit }: Measurement): string {
   const { value, censored } = present(worst, "a measured miss has a value");
   const measured =
     value < Infinity ? `${censored ? "at least " : ""}${valueText(value, unit)}` : "no recovery";
@@ -157,6 +157,26 @@ export function unexplainedTexts({ calibrated }: DrillComparison): string[] {
     ...differences(calibrated.rows).map(differenceText),
     ...calibrated.unexpected.map((of) => `${nameText(of)} was hit`),
   ];
+}
+
+export function stageCells(
+  row: ComparedStage,
+): [stage: string, expected: string, measured: string, result: string] {
+  const { stage, expected, measuredUs, differenceUs = 0, result } = row;
+  return [
+    `${stage.text}${isJoint(row) ? " *" : ""}`,
+    expected ? timeText(expected.expectedUs) : "–",
+    measuredUs === undefined ? "–" : timeText(measuredUs),
+    result === "longer" || result === "shorter" ? `${timeText(Math.abs(differenceUs))} ${result}` : result,
+  ];
+}
+
+export function jointNotes(rows: readonly ComparedStage[]): string[] {
+  return rows.some(isJoint) ? ["* Includes the stages before it that could not be compared."] : [];
+}
+
+function isJoint({ stage, from }: ComparedStage): boolean {
+  return from !== stage.after;
 }
 
 const COLUMNS = [

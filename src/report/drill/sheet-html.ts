@@ -6,7 +6,7 @@ import { SHEET_FILE, type Sheet, type SheetRow } from "./sheet.js";
 
 export const SHEET_PAGE = "drill.html";
 
-const STYLE = `<style>
+export const STYLE = `<style>
 @page { margin: 14mm }
 body { font: 10pt/1.35 system-ui, sans-serif; max-width: 62rem; margin: 1.5rem auto; padding: 0 1rem }
 h1 { font-size: 1.6em; margin: 0 }

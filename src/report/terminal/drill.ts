@@ -5,7 +5,13 @@ import { type ComparedStage, differences } from "../../drill/compare.js";
 import { isClusterStage } from "../../drill/stages.js";
 import type { DrillComparison } from "../../drill/types.js";
 import { statusOf } from "../../outages/judgement/judge.js";
-import { modelMissSentences, unexplainedTexts, verdictSentences } from "../drill/comparison.js";
+import {
+  jointNotes,
+  modelMissSentences,
+  stageCells,
+  unexplainedTexts,
+  verdictSentences,
+} from "../drill/comparison.js";
 import { modelVerdict, type Sheet, timeText } from "../drill/sheet.js";
 import { verdictOf } from "../summary/prose.js";
 import { fittedLines, growing, SCREEN_LINES, type Section, whole } from "./screen.js";
@@ -125,22 +131,12 @@ function firstOf<Item>(
 }
 
 function stageLines(rows: readonly ComparedStage[], width: number): string[] {
-  const isJoint = ({ stage, from }: ComparedStage): boolean => from !== stage.after;
-  const cells = rows.map((row) => {
-    const { stage, expected, measuredUs, differenceUs = 0, result } = row;
-    const remark =
-      result === "longer" || result === "shorter" ? `${timeText(Math.abs(differenceUs))} ${result}` : result;
-    return [
-      `${stage.text}${isJoint(row) ? " *" : ""}`,
-      expected ? timeText(expected.expectedUs) : "–",
-      measuredUs === undefined ? "–" : timeText(measuredUs),
-      result === "agrees" ? (measuredUs === undefined ? "no end" : "") : remark,
-    ];
-  });
-  return [
-    ...table(["STAGE", "EXPECTED", "MEASURED", ""], cells, width),
-    ...(rows.some(isJoint) ? ["* Includes the stages before it that could not be compared."] : []),
-  ];
+  const cells = rows.map((row) =>
+    row.result === "agrees"
+      ? stageCells(row).with(3, row.measuredUs === undefined ? "no end" : "")
+      : stageCells(row),
+  );
+  return [...table(["STAGE", "EXPECTED", "MEASURED", ""], cells, width), ...jointNotes(rows)];
 }
 
 /** Wraps the first column, so that the times always stay beside their stage. */

@@ -13,6 +13,7 @@ import {
   unexplainedTexts,
   unreproducedTexts,
 } from "../../../report/drill/comparison.js";
+import { RECORD_PAGE } from "../../../report/drill/record-html.js";
 import { SHEET_FILE } from "../../../report/drill/sheet.js";
 import { SHEET_PAGE } from "../../../report/drill/sheet-html.js";
 import type { Headline } from "../../../report/summary/types.js";
@@ -50,7 +51,7 @@ export function addDrillCommand(program: Command, run: Run): void {
     .command("drill")
     .summary("plan a drill, and compare it with the model")
     .description(
-      "Writes a sheet for rehearsing one failure or drain. Given the measured times or a cluster's events, it compares them with the model stage by stage, and writes stages.csv and calibrated.yaml. It never contacts a cluster.",
+      "Writes a sheet for rehearsing one failure or drain. Given the measured times or a cluster's events, it compares them with the model stage by stage, and writes record.html, stages.csv and calibrated.yaml. It never contacts a cluster.",
     )
     .argument("<file>", "a scenario file, a folder with scenario.yaml, or the name of a shipped scenario")
     .option(
@@ -111,6 +112,7 @@ async function showComparison(file: string, options: Options, terminal: Terminal
     const flags = prediction.exercise.isStandard ? ["--each-failure"] : [];
     const footer = [
       `Every stage: ${join(folder, STAGES_FILE)}`,
+      `The record, to print and sign: ${join(folder, RECORD_PAGE)}`,
       "The study with the measured times:",
       ...commandLines(commandFor(terminal, ["run", join(folder, CALIBRATED_FILE), ...flags]), terminal.width),
     ];

@@ -1,4 +1,4 @@
-/** The short report of a scenario with objectives or failures. It prints on two pages. */
+/** The short report of a scenario with objectives or failures. */
 import "./run-brief.css";
 import type { ComponentChildren, ComponentProps } from "preact";
 import type { RunReport } from "../../data/run.js";

@@ -1,12 +1,13 @@
 /** The report of `seatrial run`. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import type { RecoveryLines } from "../../data/recovery.js";
 import type { RunReport } from "../../data/run.js";
 import { Button, Select } from "../common/controls.js";
-import { Page } from "../common/page.js";
+import { IsEmbedded, Page } from "../common/page.js";
 import { CourseCard } from "./course.js";
 import { DetailsButton, PrintButton } from "./notes.js";
+import { PrintedReport } from "./printed.js";
 import { RunVerdict, scrollToMap } from "./recovery.js";
 import { Fold, RunBrief } from "./run-brief.js";
 import { RunScreen } from "./run-screen.js";
@@ -20,6 +21,7 @@ interface RunPageProps {
 
 export function RunPage({ data, controls }: RunPageProps) {
   const { name, brief, courses, screen, sections } = data;
+  const isEmbedded = useContext(IsEmbedded);
   const [run, setRun] = useState(screen.runs[0]);
   const [showsMap, setShowsMap] = useState(location.hash === "#replay");
   const [showsDetails, setShowsDetails] = useState(false);
@@ -59,6 +61,7 @@ export function RunPage({ data, controls }: RunPageProps) {
         </>
       }
     >
+      {!isEmbedded && <PrintedReport data={data} command={data.printed.command} />}
       {brief ? (
         <>
           <RunBrief data={data} brief={brief} replayOf={replayOf} />

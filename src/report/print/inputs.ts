@@ -1,0 +1,253 @@
+/** Lists the inputs on which the recovery times and the losses of data rest, each with its source. */
+import { amountText, percentText } from "../../base/metrics/metric-text.js";
+import { namePattern } from "../../base/name-pattern.js";
+import { isStep } from "../../base/step-kinds.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { valueAt } from "../../base/units/plain-data.js";
+import { milliValue } from "../../base/units/quantity.js";
+import { MILLISECOND, type Micros } from "../../base/units/time.js";
+import { bytesText, listText, nameText } from "../../base/words.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
+import { storeRulesOf } from "../../cluster/applications/rules/places.js";
+import { stepText } from "../../cluster/manual-actions/step-text.js";
+import type { Model } from "../../cluster/model/model.js";
+import { usesEntryFailover } from "../../cluster/model/network.js";
+import { gracePeriodsOf } from "../../cluster/results/grace-periods.js";
+import { mean } from "../../engine/variates.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { YamlPath } from "../../kube/read/yaml-document.js";
+import { amountOf } from "../../policies/framework/pod-requests.js";
+import { detectingUs, reroutingUs } from "../../remedies/margins/changes.js";
+import { meanFailoverUs } from "../../scenario/applications/describe.js";
+import { matchingPaths, stepsOf } from "../../scenario/assumptions.js";
+import { fractionOf, fullReference } from "../../scenario/scalars.js";
+import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
+import { modeText } from "../layout-sketch.js";
+import { InputSources, type Source } from "./input-sources.js";
+
+export interface SourcedInputs {
+  readonly rows: readonly (readonly [label: string, value: string, source: Source])[];
+  /** The texts of the placeholders that the rows show. */
+  readonly placeholders: readonly string[];
+}
+
+interface Context {
+  readonly spec: ScenarioSpec;
+  readonly model: Model;
+  /** `of` is the subject, if the label has several. The source is `otherwise` if nothing is written at `path`. */
+  add(label: string, of: string, value: string, path: YamlPath | undefined, otherwise?: Source): void;
+}
+
+export function sourcedInputsOf(
+  opened: Pick<OpenedScenario, "parsed" | "from">,
+  model: Model,
+): SourcedInputs {
+  const sources = new InputSources(opened);
+  const all: { label: string; of: string; value: string; source: Source }[] = [];
+  const context: Context = {
+    spec: opened.parsed.scenario.spec,
+    model,
+    add: (label, of, value, path, otherwise) =>
+      all.push({ label, of, value, source: sources.of(path, otherwise) }),
+  };
+  const isDisturbed = model.failures.length + model.actors.length > 0;
+  for (const addAll of isDisturbed ? [runbooks, stores, network, nodes, pods] : [nodes, pods])
+    addAll(context);
+  const rows = [...groupedBy(all, ({ label }) => label)].flatMap(([label, same]) =>
+    Array.from(
+      groupedBy(same, ({ source }) => source),
+      ([source, own]) => [label, valuesText(own), source] as const,
+    ),
+  );
+  return { rows, placeholders: [...sources.placeholders] };
+}
+
+const NAMES_MAX = 12;
+
+/** For example `db and queue: 2s; cache: 5s`. */
+function valuesText(inputs: readonly { readonly of: string; readonly value: string }[]): string {
+  return Array.from(
+    groupedBy(inputs, ({ value }) => value),
+    ([value, own]) => {
+      const names = listText([...new Set(own.map(({ of }) => of))], NAMES_MAX);
+      return names === "" ? value : `${names}: ${value}`;
+    },
+  ).join("; ");
+}
+
+function runbooks({ spec, model, add }: Context): void {
+  for (const { name, trigger, afterUs, steps } of model.actors) {
+    const index = spec.actors?.findIndex((one) => one.name === name) ?? -1;
+    const [at, of] = [["actors", index], model.actors.length > 1 ? name : ""];
+    if (trigger.kind === "outage" && trigger.forUs > 0)
+      add("Time until the alarm", of, timeText(trigger.forUs), [...at, "when", trigger.state.kind, "for"]);
+    if (trigger.kind !== "at") add("Time to decide", of, timeText(mean(afterUs)), [...at, "after"]);
+    // A step that was compiled into several has no position of its own.
+    const isAsWritten = steps.length === spec.actors?.[index]?.do.length;
+    for (const [place, step] of steps.entries()) {
+      const path = (key: string) => (isAsWritten ? [...at, "do", place, key] : [...at, "do"]);
+      const text = stepText(step, model);
+      if (step.kind === "wait") add("Time to wait", of, timeText(step.forUs), path("wait"));
+      else if (step.takesUs) add(`Time to ${text}`, of, timeText(mean(step.takesUs)), path("duration"));
+      else if (!isStep(step.kind, "returning")) add("Steps without a time for people", "", text, undefined);
+    }
+  }
+}
+
+function stores({ spec, model, add }: Context): void {
+  const centresText = (ids: readonly number[]) => ids.map((id) => model.topology.centres[id]?.name);
+  for (const store of storeRulesOf(model)) {
+    const { name, serves, replication, acrossClusters, primaryIn, partitions, recovery, isPlaced } = store;
+    const [of, failoverUs] = [nameText(name), meanFailoverUs(store)];
+    const at = (field: string) => storePath(spec, name, field);
+    const origin = (isDefault: boolean | undefined): Source => (isDefault || isPlaced ? "assumed" : "stated");
+    if (partitions) {
+      const value = `${partitions.factor} copies, ${partitions.minInSync} in sync`;
+      add("Replication", of, value, undefined, origin(partitions.assumed.length > 0));
+    } else add("Replication", of, replicationText(store), at("replication.mode"));
+    if (serves === "primary")
+      add(
+        "Lag of a replica that confirms no writes",
+        of,
+        timeText(replication.lagUs),
+        at("replication.lag"),
+        origin(store.hasDefaultLag),
+      );
+    if (acrossClusters && acrossClusters.mode !== "none") {
+      const value =
+        acrossClusters.mode === "sync" ? "synchronous" : `${timeText(acrossClusters.lagUs)} behind`;
+      const key = acrossClusters.mode === "sync" ? "mode" : "lag";
+      add("Standby copy", of, value, at(`acrossClusters.${key}`) ?? at("standby.lag"));
+    }
+    if (primaryIn.length > 0 && !isPlaced)
+      add(
+        "Preferred place of the primary",
+        of,
+        centresText(primaryIn).join(" or "),
+        at("primaryIn"),
+        "stated",
+      );
+    if (failoverUs !== undefined)
+      add(
+        "Time to fail over",
+        of,
+        durationText(failoverUs),
+        at("detection") ?? at("failover"),
+        origin(store.hasDefaultDetection),
+      );
+    if (recovery?.backup) {
+      add("Interval of the backups", of, timeText(recovery.backup.everyUs), at("backup.every"));
+      add("Time to restore a backup", of, timeText(recovery.backup.restoreUs), at("backup.restore"));
+    } else if (!store.isCache) add("Interval of the backups", of, "no backup is described", undefined);
+    const size = at("size");
+    if (size) add("Size of the data", of, String(valueAt(spec, size)), size);
+  }
+  for (const { of, source } of model.data ?? [])
+    for (const [index, { centre, mode, lagUs }] of (source?.copies ?? []).entries()) {
+      const key = mode === "async" ? "lag" : "mode";
+      const path = storePath(spec, of, `copies[${index}].${key}`) ?? storePath(spec, of, `copies.${key}`);
+      const value = mode === "async" ? `${timeText(lagUs)} behind` : mode;
+      add("Standby copy", `${nameText(of)} in ${centresText([centre])}`, value, path);
+    }
+}
+
+function replicationText({ serves, replication }: ApplicationModel): string {
+  if (serves !== "primary") return "by a quorum";
+  return replication.confirmations === 0 ? "asynchronous" : `synchronous, ${modeText(replication)}`;
+}
+
+/** Finds the last entry about a store that has the field. */
+function storePath(spec: ScenarioSpec, store: string, field: string): YamlPath | undefined {
+  const subjects: Readonly<Record<string, readonly (string | readonly string[])[] | undefined>> = {
+    "applications.rules": spec.applications?.rules?.map(({ of }) => of),
+    data: spec.data?.map(({ of }) => of),
+    external: spec.external?.map(({ name }) => `external/${name}`),
+    storage: spec.storage?.map((one) => `storageclass/${one.class}`),
+  };
+  const isAbout = (of: string): boolean => of === store || namePattern(fullReference(of)).test(store);
+  return Object.entries(subjects)
+    .flatMap(([list, all = []]) =>
+      all.flatMap((of, index) => ([of].flat().some(isAbout) ? [stepsOf(`${list}[${index}].${field}`)] : [])),
+    )
+    .findLast((path) => valueAt(spec, path) !== undefined);
+}
+
+function network({ spec, model, add }: Context): void {
+  const { network, topology } = model;
+  for (const entry of network.entryPoints ?? []) {
+    const at = (key: string) => matchingPaths(spec, `network.entryPoints[${entry.name}].${key}`)[0];
+    const key =
+      entry.kind === "vrrp" ? "advert" : entry.kind !== "bgp" ? "check" : entry.bfd ? "bfd" : "hold";
+    if (entry.kind === "dns") add("DNS TTL", entry.name, timeText(entry.ttlUs), at("ttl"));
+    if (detectingUs(entry) > 0)
+      add("Time until health checks fail", entry.name, timeText(detectingUs(entry)), at(key));
+  }
+  if (usesEntryFailover(network) && model.traffic.length > 0 && topology.centres.length > 1)
+    add("Time until users move", "", timeText(mean(network.entryFailoverUs)), ["network", "entryFailover"]);
+  if (topology.routing)
+    add("Time to detect a failed link", "", timeText(reroutingUs(topology.routing)), ["topology", "routing"]);
+  for (const { from, to, oneWayUs } of topology.links.filter((one) => one.from < one.to)) {
+    const names = [from, to].map((id) => topology.centres[id]?.name ?? "");
+    const index = spec.topology?.links?.findLastIndex(({ between, ...ends }) =>
+      names.every((one) => (between ?? [ends.from, ends.to]).includes(one)),
+    );
+    add("Delay of a link, one way", names.join("–"), delayText(mean(oneWayUs)), [
+      "topology",
+      "links",
+      index ?? -1,
+      "oneWay",
+    ]);
+  }
+  const grace = stepsOf("controlPlane.controllerManager.nodeMonitorGracePeriod");
+  add("Time until a lost node is NotReady", "", timeText(Math.max(...gracePeriodsOf(model))), grace);
+}
+
+function nodes({ spec, model: { topology, objects }, add }: Context): void {
+  // Only a snapshot has pods that are on their nodes already.
+  const isSnapshot = objects.some((one) => one.kind === "Pod" && one.spec.nodeName !== undefined);
+  const otherwise = isSnapshot ? "measured" : "stated";
+  const first = topology.nodes.filter(({ joinsAtUs }) => joinsAtUs === undefined);
+  for (const own of groupedBy(first, ({ centre, pool }) => `${centre}/${pool}`).values())
+    for (const [index, { centre, pool, allocatable }] of own.entries()) {
+      const place = topology.centres[centre]?.name ?? "";
+      const at = (key: string) =>
+        pool === ""
+          ? undefined
+          : matchingPaths(spec, `topology.sites[].centres[${place}].nodePools[${pool}].${key}`)[0];
+      const of = pool === "" ? place : `${place}/${pool}`;
+      const size = `${amountText(milliValue(allocatable.cpu ?? 0n) / 1000, "")} cores, ${bytesText(amountOf("memory", allocatable.memory ?? 0n))}`;
+      if (index === 0) add("Number of nodes", of, String(own.length), at("count"), otherwise);
+      if (index === 0 || pool === "") add("Size of a node", of, size, at("allocatable"), otherwise);
+    }
+}
+
+function pods({ spec, add }: Context): void {
+  for (const [index, { of, busy, cpu }] of (spec.workload?.load ?? []).entries()) {
+    const [name, at] = [of === undefined ? "all" : nameText(of), ["workload", "load", index]];
+    if (busy !== undefined)
+      add("Use of the CPU requests", name, percentText(fractionOf(busy)), [...at, "busy"]);
+    if (cpu !== undefined) add("CPU time of a request", name, String(cpu), [...at, "cpu"]);
+  }
+  for (const [index, timing] of (spec.workload?.timings ?? []).entries())
+    for (const [key, label] of Object.entries(POD_TIMES)) {
+      const value = valueAt(timing, [key]);
+      const text = typeof value === "string" ? value : "a distribution";
+      if (value !== undefined) add(label, nameText(timing.of), text, ["workload", "timings", index, key]);
+    }
+}
+
+const POD_TIMES = {
+  start: "Time until a pod has started",
+  listen: "Time until a pod listens",
+  ready: "Time until a pod is Ready",
+  stop: "Time until a pod has stopped",
+};
+
+function timeText(us: Micros): string {
+  return durationText(us, MILLISECOND);
+}
+
+export function delayText(us: Micros): string {
+  return `${Number((us / MILLISECOND).toFixed(2))}ms`;
+}

@@ -1,0 +1,72 @@
+/** What the printed report of a run needs beyond the data of its screen. */
+
+import type { FailureOutcome } from "../../outages/types.js";
+import type { RunReportInput } from "../data/run.js";
+import type { Brief } from "../data/run-brief.js";
+import { objectiveRow } from "../data/run-brief.js";
+import { type Course, coursesOf, stageCourses } from "../data/run-courses.js";
+import type { FailureResults } from "../data/run-failures.js";
+import type { SourcedInputs } from "./inputs.js";
+import { type LoadRow, loadRows } from "./load.js";
+import { type SystemDrawing, systemOf } from "./system.js";
+import { untriedSentences } from "./untried.js";
+
+export interface Prediction {
+  /** The sentences that explain the verdict, and that the first screen has no room for. */
+  readonly reasons: string;
+  readonly objectives: Brief["objectives"];
+  readonly system: SystemDrawing;
+  readonly untried: readonly string[];
+  readonly load: readonly LoadRow[];
+  readonly courses: readonly Course[];
+  readonly hasMargins: boolean;
+  readonly inputs: SourcedInputs["rows"];
+  /** Those that `inputs` lacks. */
+  readonly assumptions: readonly string[];
+  readonly hash: string | undefined;
+  readonly command: string;
+}
+
+/** Two timelines of this length fit on a page. */
+const [COURSES_MAX, ROWS_MAX] = [3, 24];
+
+/** `deciding` is the failure whose timeline the screen shows. */
+export function predictionOf(
+  parts: RunReportInput,
+  byFailure: readonly FailureResults[],
+  deciding: string | undefined,
+): Prediction {
+  const { summary, model, input, runs, sourcedInputs, hash } = parts;
+  const failures = summary.recovery?.failures ?? [];
+  const { rows = [], placeholders = [] } = sourcedInputs ?? {};
+  const flags = [summary.improvements && "--try-fixes", summary.margins && "--margins"];
+  return {
+    reasons: summary.opening.reasons.join(" "),
+    objectives: summary.objectives.map(objectiveRow),
+    system: systemOf(model, runs[0]),
+    untried: untriedSentences(model, input, failures),
+    load: loadRows(model, failures),
+    courses: printedCourses(failures, byFailure, deciding),
+    hasMargins: summary.margins !== undefined,
+    inputs: rows,
+    assumptions: [...new Set(summary.assumptions.map(({ text }) => text))].filter(
+      (text) => !placeholders.includes(text),
+    ),
+    hash,
+    command: [parts.command(), ...flags].filter(Boolean).join(" "),
+  };
+}
+
+/** A reviewer asks for the disaster and its runbook, even if a smaller failure is nearer to its objective. */
+function printedCourses(
+  failures: readonly FailureOutcome[],
+  byFailure: readonly FailureResults[],
+  deciding: string | undefined,
+): Course[] {
+  const runbooks = coursesOf(failures, ROWS_MAX);
+  const all = [...runbooks, ...stageCourses(byFailure)];
+  const disasters = failures.flatMap((one) => (one.class === "anySite" ? one.failure : []));
+  return [...new Set([deciding, ...disasters, runbooks[0]?.failure])]
+    .flatMap((name) => all.find(({ failure }) => failure === name) ?? [])
+    .slice(0, COURSES_MAX);
+}
