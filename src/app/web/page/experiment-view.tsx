@@ -7,6 +7,7 @@ import { IsEmbedded } from "../../../report/ui/common/page.js";
 import { ComparePage } from "../../../report/ui/pages/compare.js";
 import { NotesCard } from "../../../report/ui/pages/notes.js";
 import { ReportPage } from "../../../report/ui/pages/pages.js";
+import { PrintedReport } from "../../../report/ui/pages/printed.js";
 import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.js";
 import type { ViewProps } from "./app.js";
 import { InteractiveScreen } from "./interactive-screen.js";
@@ -23,6 +24,7 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
   const placeholders = view.result.assumptions.filter(({ isPlaceholder }) => isPlaceholder).length;
   return (
     <IsEmbedded.Provider value={true}>
+      {report.kind === "run" && <PrintedReport data={report} command={command} />}
       {placeholders > 0 && (
         <p class="card">
           These results rest on {countText(placeholders, "placeholder")}.{" "}

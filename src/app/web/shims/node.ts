@@ -1,7 +1,8 @@
 /** Replaces node:crypto, node:os, node:url, node:util and node:v8 in the web page. */
 
-/** Only files on disk are hashed and locked. */
-export { unavailable as createHash, unavailable as hostname } from "./unavailable.js";
+export { createHash } from "./sha256.js";
+/** Only folders on disk are locked. */
+export { unavailable as hostname } from "./unavailable.js";
 
 export function fileURLToPath(url: URL): string {
   return url.pathname;

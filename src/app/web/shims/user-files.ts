@@ -22,7 +22,7 @@ export function currentFiles(): readonly TextFile[] {
 export function userFiles(): FileSource {
   // The page does not read code from a folder. An empty stand-in leads to the error that says why it cannot run.
   const readFile = (path: string) => (POLICY_EXTENSIONS.some((end) => path.endsWith(end)) ? "" : undefined);
-  return withTexts({ ...NO_FILES, readFile }, "", current);
+  return { ...withTexts({ ...NO_FILES, readFile }, "", current), isUnwritten: () => true };
 }
 
 export function isPiped(): boolean {
