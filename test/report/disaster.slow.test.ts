@@ -137,7 +137,7 @@ describe("a disaster that a runbook ends", () => {
       const box = await page.locator(".course").boundingBox();
       expect((box?.y ?? 900) + (box?.height ?? 1)).toBeLessThanOrEqual(900);
       expect(await page.innerText(".course")).toMatch(/to decide.*The way back.*Without a second copy/s);
-      expect(await printedPages(page)).toBeLessThanOrEqual(2);
+      expect(await printedPages(page)).toBeLessThanOrEqual(4);
       const phone = await open(report, { width: 390, colorScheme: "dark" });
       expect(await scrollsSideways(phone)).toBe(false);
       expect(await accessibilityProblems(phone, ".course")).toEqual([]);

@@ -90,7 +90,7 @@ function runbooks({ spec, model, add }: Context): void {
       const text = stepText(step, model);
       if (step.kind === "wait") add("Time to wait", of, timeText(step.forUs), path("wait"));
       else if (step.takesUs) add(`Time to ${text}`, of, timeText(mean(step.takesUs)), path("duration"));
-      else if (!isStep(step.kind, "returning")) add("Steps without a time for people", "", text, undefined);
+      else if (!isStep(step.kind, "returning")) add("Steps that take people no time", "", text, undefined);
     }
   }
 }

@@ -49,7 +49,7 @@ function answerOf(outcome: FailureOutcome, usage: number | undefined): string {
   if (usage !== undefined && usage > 1) return answer("No, there is more work than cores.");
   if (served !== undefined) return answer("No.");
   if (rows.some(({ rto }) => rto !== null && rto.course !== "recovers"))
-    return answer("Not shown, because requests keep failing.");
+    return answer("No, requests keep failing.");
   if (usage === undefined || busiest === undefined)
     return answer("Unknown, because the use of the CPU is not given for every workload.");
   const peak = `The busiest pods, those of ${nameText(busiest.of)}, use up to ${percentText(busiest.fraction)} of their CPU requests.`;

@@ -32,7 +32,9 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
   const columnOf = (id: number): number => order.indexOf(topology.centres[id]?.name ?? "");
   const copies = copiesOf(model, run);
   const hasEtcd = clusters.some(({ voters }) => voters > 0);
-  const links = topology.links.filter(({ from, to }) => columnOf(from) < columnOf(to));
+  const links = topology.links
+    .filter(({ from, to }) => columnOf(from) < columnOf(to))
+    .sort((a, b) => a.to - a.from - (b.to - b.from));
   return {
     sites: sites.map((site) => ({
       name: site.name,
@@ -65,7 +67,7 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
     links: links.slice(0, LINKS_MAX).map(({ from, to, oneWayUs, bytesPerSecond }) => ({
       from: columnOf(from),
       to: columnOf(to),
-      text: `${delayText(mean(oneWayUs))}${bytesPerSecond ? `, ${amountText(bytesPerSecond / 125e6, "")} Gbit/s` : ""}`,
+      text: `${order[columnOf(from)]}–${order[columnOf(to)]}: ${delayText(mean(oneWayUs))}${bytesPerSecond ? `, ${amountText(bytesPerSecond / 125e6, "")} Gbit/s` : ""}`,
     })),
     caption: [
       traffic.length > 0 &&

@@ -51,7 +51,7 @@ export function untriedSentences(
     ...NEVER,
     ...(untried.length > 0 ? [`Not simulated: ${untried.join("; ")}.`] : []),
     ...(lost > 0 && lost < count
-      ? [`The loss of each single node: the table stands for ${lost} of the ${count} nodes.`]
+      ? [`The loss of each node in turn. The simulated losses stand for ${lost} of the ${count} nodes.`]
       : []),
   ];
 }

@@ -61,6 +61,11 @@ describe("the capacity of the remaining nodes", () => {
     expect([bottleneck?.resource, fittingFraction(bottleneck)]).toEqual(["memory", 0.25]);
   });
 
+  it("has the free cores, even if memory decides", () => {
+    const { cores } = capacityFit([demand("web", 12, 80)], [node("a", 5, 10), node("b", 5, 10)]);
+    expect(cores).toEqual({ requested: 12, available: 10, workloads: ["web"] });
+  });
+
   it("names a workload that can use no node, and judges the others without it", () => {
     const { bottleneck, withoutNodes } = capacityFit(
       [demand("web", 4, 1), demand("pinned", 50, 1, { nodeSelector: { zone: "lost" } })],

@@ -44,6 +44,13 @@ export function PrintedReport({ data, command }: PrintedProps) {
     );
   const { objectives, load, courses, inputs, assumptions } = printed;
   const { warnings } = sections;
+  const stated = data.explanation.map(({ text }) => text.toLowerCase()).join();
+  const explanation = [
+    ...data.explanation.filter(({ label }) => !SCREEN_ONLY.includes(label)),
+    ...data.risks.flatMap(({ text, health }) =>
+      health && !stated.includes(text.toLowerCase()) ? { label: "Risk", text } : [],
+    ),
+  ];
   return (
     <article class="printed printed-alone">
       {heading}
@@ -61,10 +68,12 @@ export function PrintedReport({ data, command }: PrintedProps) {
           spare ? `${result}, ${spare}` : result,
         ])}
       />
-      <ExplanationParts explanation={data.explanation.filter(({ label }) => !SCREEN_ONLY.includes(label))} />
-      <Texts texts={data.risks.flatMap(({ text, health }) => (health ? text : []))} />
+      <ExplanationParts explanation={explanation} />
       <Section title="The system">
         <Drawing {...printed.system} />
+      </Section>
+      <Section title="How to repeat this prediction">
+        <Identity data={data} command={command} />
       </Section>
       {recovery && (
         <Section title="The failures that were simulated">
@@ -120,13 +129,11 @@ export function PrintedReport({ data, command }: PrintedProps) {
         </p>
         <Table header={["Input", "Value", "Source"]} rows={inputs} />
         {assumptions.length > 0 && (
-          <p>
-            <b>Also assumed:</b> {assumptions.join("; ")}.
-          </p>
+          <div class="printed-assumptions">
+            <h3>Also assumed</h3>
+            <List items={assumptions} />
+          </div>
         )}
-      </Section>
-      <Section title="How to repeat this prediction">
-        <Identity data={data} command={command} />
       </Section>
     </article>
   );
@@ -139,7 +146,7 @@ function Margins({ data: { brief, printed } }: Pick<PrintedProps, "data">) {
       <p>
         {printed.hasMargins
           ? "Each input was made worse, one at a time, until an objective was missed. An objective that is missed already has no margin. A star marks a default or a guess."
-          : "The values at which the verdict turns were not searched for. Adding --margins to the command below finds them."}
+          : "The values at which the verdict turns were not searched for. Adding --margins to the command above finds them."}
       </p>
       {groups.map(({ label, margins }) => (
         <div key={label} class="printed-margins">
@@ -174,7 +181,10 @@ function Drawing({ sites, links, caption }: SystemDrawing) {
           <div
             key={index}
             class="printed-link"
-            style={{ gridArea: `${index + 2} / ${2 * from + 2} / auto / ${2 * to + 2}` }}
+            style={{
+              gridArea: `2 / ${2 * from + 2} / ${index + 3} / ${2 * to + 2}`,
+              marginInline: 16 - 8 * (to - from),
+            }}
           >
             {text}
           </div>

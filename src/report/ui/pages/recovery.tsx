@@ -70,7 +70,7 @@ export function RunVerdict({ verdict, explanation }: Pick<RunReport, "verdict" |
 
 export function ExplanationParts({ explanation }: Pick<RunReport, "explanation">) {
   return explanation.map(({ label, text }) => (
-    <p key={label} class="verdict-detail">
+    <p key={label + text} class="verdict-detail">
       <b>{label}:</b> <Prose text={text} />
     </p>
   ));
