@@ -63,23 +63,26 @@ export function addDeclaredAssumptions(spec: ScenarioSpec, place: Place, problem
   }
 }
 
-/**
- * Returns the first path that matches `field` and still has the placeholder. Items are matched by a pattern, so that
- * adding or removing another item does not hide a placeholder.
- */
+/** Returns the first path that matches `field` and still has the placeholder. */
 export function placeholderPath(spec: object, field: string, placeholder: unknown): YamlPath | undefined {
+  return matchingPaths(spec, field).find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+}
+
+/** Items are matched by a pattern, so that adding or removing another item does not hide a placeholder. */
+export function matchingPaths(spec: object, field: string): YamlPath[] {
   let paths: YamlPath[] = [[]];
   for (const [name, key] of field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g))
     paths = paths.flatMap((path) => {
       if (key === undefined) return [pathAsWritten(spec, [...path, name])];
       const list = valueAt(spec, path);
       return (Array.isArray(list) ? list : []).flatMap((item: unknown, index) =>
-        ["", String(index), valueAt(item, ["name"])].includes(key) || valueAt(item, [key]) !== undefined
+        ["", String(index), valueAt(item, ["name"]), valueAt(item, ["of"])].includes(key) ||
+        valueAt(item, [key]) !== undefined
           ? [[...path, index]]
           : [],
       );
     });
-  return paths.find((path) => isDeepEqual(valueAt(spec, path), placeholder));
+  return paths;
 }
 
 export function withShownFiles(

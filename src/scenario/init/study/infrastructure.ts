@@ -1,12 +1,14 @@
 /** The nodes, links, routing and etcd members of a study. */
-import { assert, present } from "../../../base/assert.js";
+import { assert } from "../../../base/assert.js";
+import { counted } from "../../../base/text-table.js";
 import { listText } from "../../../base/words.js";
 import { LABEL_ZONE } from "../../../kube/api/well-known.js";
 import type { ClusterFacts } from "../facts.js";
 import { layoutTopology, namedValues } from "../nodes.js";
-import { type Contribution, combined } from "../part.js";
+import { type Contribution, combined, type Guess } from "../part.js";
 import { selectorGuesses } from "../parts/topology.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 
 /** The number of etcd members in each centre. */
@@ -14,6 +16,9 @@ export type EtcdMembers = Readonly<Record<string, number>>;
 
 /** Light needs 5 µs for each kilometre of fibre, so these are 100 km and 2,000 km. */
 const ONE_WAY = { within: "500us", between: "10ms" } as const;
+/** A general-purpose cloud machine costs about $0.05 an hour for each core with 4 GiB. */
+const CORES_PER_PRICE_UNIT = 20;
+const CONTROL_PLANE_PRICE = 2 / CORES_PER_PRICE_UNIT;
 const ROUTING = { protocol: "bgp", bfd: { interval: "1s", multiplier: 3 } } as const;
 
 export function infrastructure(facts: ClusterFacts, sites: readonly Site[]): Contribution {
@@ -28,6 +33,11 @@ export function infrastructure(facts: ClusterFacts, sites: readonly Site[]): Con
       assumptions: [{ text: "one cluster with its own etcd spans all centres", field }],
     },
     onOneLine(field),
+    { spec: { controlPlane: { price: CONTROL_PLANE_PRICE } } },
+    marked(["controlPlane.price"], PLACEHOLDERS.controlPlanePrice, {
+      text: `${CONTROL_PLANE_PRICE} an hour for each control plane node`,
+      value: CONTROL_PLANE_PRICE,
+    }),
   ]);
 }
 
@@ -49,27 +59,40 @@ export function otherZoneWarnings({ objects, zones }: ClusterFacts): string[] {
 
 function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contribution {
   assert(layout !== undefined, "a study estimates its nodes");
-  const { name: pool, count } = present(layout.pools[0], "an estimate has a pool");
+  const pools = layout.pools.map((pool) => ({
+    ...pool,
+    price: Number(pool.allocatable.cpu) / CORES_PER_PRICE_UNIT,
+  }));
+  const nodeText = (name: string): string => (name === pools[0]?.name ? "node" : `${name} node`);
   const ofSites = sites.flatMap(({ name, centres }, index): Contribution[] => {
     const lists = itemPaths(`topology.sites[${index}].centres`, centres).map((path) => `${path}.nodePools`);
-    const pools = itemPaths(lists[0] ?? "", layout.pools);
     const format = centres.length > 1 ? { anchor: `${name.replaceAll(".", "_")}-pools` } : {};
     const place = centres.length > 1 ? `each centre of ${name}` : centres[0];
     return [
       {
-        spec: { topology: layoutTopology({ ...layout, region: name, zones: centres }) },
+        spec: { topology: layoutTopology({ pools, region: name, zones: centres }) },
         formats: Object.fromEntries(lists.map((path) => [path, format])),
       },
-      onOneLine(...pools),
-      marked(pools.slice(0, 1), {
-        asks: `the nodes in ${place}`,
-        text: `${count} nodes in ${place}`,
-        field: `topology.sites[${name}].centres[].nodePools[${pool}].count`,
-        value: count,
-      }),
+      onOneLine(...itemPaths(lists[0] ?? "", pools)),
+      ...pools.map((pool, nth) =>
+        marked([`${lists[0]}[${nth}]`], PLACEHOLDERS.nodes, {
+          asks: `the nodes in ${place}, and the size and hourly price of one`,
+          text: `${counted(pool.count, nodeText(pool.name))} in ${place}`,
+          field: `topology.sites[${name}].centres[].nodePools[${pool.name}].count`,
+          value: pool.count,
+        }),
+      ),
     ];
   });
-  return combined([...ofSites, { assumptions: selectorGuesses(layout.pools, table) }]);
+  const ofPools = pools.flatMap(({ name, allocatable, price }): Guess[] => {
+    const field = `topology.sites[].centres[].nodePools[${name}]` as const;
+    const size = `${allocatable.cpu} cores and ${allocatable.memory} on each ${nodeText(name)}`;
+    return [
+      { text: size, field: `${field}.allocatable`, placeholder: allocatable },
+      { text: `${price} an hour for each ${nodeText(name)}`, field: `${field}.price`, placeholder: price },
+    ];
+  });
+  return combined([...ofSites, { assumptions: [...ofPools, ...selectorGuesses(layout.pools, table)] }]);
 }
 
 function links(sites: readonly Site[]): Contribution {
@@ -87,10 +110,10 @@ function links(sites: readonly Site[]): Contribution {
     { spec: { topology: { links: all } } },
     marked(
       itemPaths("topology.links", all, ({ oneWay }) => oneWay === value),
+      PLACEHOLDERS.delay,
       {
         asks: `half the ping time between the ${ends}; about 1ms for 130 km`,
         text: `${value} between the ${ends}`,
-        field: "topology.links[].oneWay",
         value,
         key: "oneWay",
         anchor: "delay",
@@ -104,7 +127,7 @@ function routing(): Contribution {
   return combined([
     { spec: { topology: { routing: ROUTING } } },
     onOneLine(field),
-    marked([field], {
+    marked([field], PLACEHOLDERS.bfdInterval, {
       asks: "what reroutes a failed link; or { protocol: ospf, dead: 40s }",
       text: `BGP with BFD every ${ROUTING.bfd.interval}`,
       field,

@@ -1,13 +1,15 @@
 /** Marks a value of a study that only the user can know. */
 import type { Contribution, Guess } from "../part.js";
+import type { Placeholder } from "./placeholder-table.js";
 
-export interface Placeholder {
-  /** What the user should write in its place. */
-  readonly asks: string;
-  /** The assumption, for as long as `field` has the value. */
+interface Mark {
+  /** The assumption, for as long as the field has the value. */
   readonly text: string;
-  readonly field: NonNullable<Guess["field"]>;
   readonly value: NonNullable<Guess["placeholder"]>;
+  /** In place of the table's help, for a line with several values. */
+  readonly asks?: string;
+  /** In place of the table's first field. */
+  readonly field?: NonNullable<Guess["field"]>;
   /** The key of the value within its line, unless the line has nothing else. */
   readonly key?: string;
   /** With it, the first line has the value and the mark, and the others refer to that. */
@@ -17,7 +19,8 @@ export interface Placeholder {
 /** `lines` are the paths of the lines that have the value. */
 export function marked(
   lines: readonly string[],
-  { asks, text, field, value, key, anchor }: Placeholder,
+  { help, fields }: Placeholder,
+  { text, value, asks = help, field = fields[0], key, anchor }: Mark,
 ): Contribution {
   if (lines.length === 0) return {};
   const isShared = anchor !== undefined;

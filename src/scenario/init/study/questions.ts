@@ -9,6 +9,7 @@ import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { BEFORE_FAILURE_US, settlingOf } from "../parts/outage.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { PLACEHOLDERS, type Placeholder } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 import { hasWriteLog, type Store } from "./stores.js";
 
@@ -102,17 +103,18 @@ export function objectives(sites: readonly Site[], stores: readonly Store[]): Co
           under,
         }));
   const all = [...objectivesFor(ordinary, "ordinary"), ...objectivesFor(disaster, "disaster")];
-  const mark = (value: string, asks: string, text: string): Contribution =>
+  const mark = (placeholder: Placeholder, value: string, text: string): Contribution =>
     marked(
       itemPaths("objectives", all, ({ atMost }) => atMost === value),
-      { asks, text: `${text} of ${value}`, field: "objectives[].atMost", value },
+      placeholder,
+      { text: `${text} of ${value}`, value },
     );
   return combined([
     { spec: { objectives: all } },
     onOneLine(...itemPaths("objectives", all)),
-    mark(BOUNDS.ordinary.rto, "how long requests may fail", "an RTO objective"),
-    mark(BOUNDS.disaster.rto, "how long they may fail in a disaster", "a disaster RTO objective"),
-    mark(BOUNDS.disaster.rpo, "the writes that a disaster may lose", "a disaster RPO objective"),
+    mark(PLACEHOLDERS.rto, BOUNDS.ordinary.rto, "an RTO objective"),
+    mark(PLACEHOLDERS.disasterRto, BOUNDS.disaster.rto, "a disaster RTO objective"),
+    mark(PLACEHOLDERS.disasterRpo, BOUNDS.disaster.rpo, "a disaster RPO objective"),
   ]);
 }
 

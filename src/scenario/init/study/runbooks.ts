@@ -29,6 +29,7 @@ import { type Contribution, combined } from "../part.js";
 import { inline } from "../text.js";
 import type { EtcdMembers } from "./infrastructure.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 import { BACKUP, hasWriteLog, type Store } from "./stores.js";
 
@@ -197,30 +198,24 @@ export function actors(all: readonly Runbook[]): Contribution {
     onOneLine(...paths.map((path) => `${path}.when`)),
     marked(
       paths.map((path) => `${path}.after`),
+      PLACEHOLDERS.decide,
       {
-        asks: "the time from the failure until people declare a disaster",
         text: `${TIMES.decide} to decide`,
-        field: "actors[].after",
         value: TIMES.decide,
         ...(paths.length > 1 && { anchor: "decide" }),
       },
     ),
-    marked(stepsWith(FENCE_TIME), {
-      asks: "the time to fence etcd or one store",
+    marked(stepsWith(FENCE_TIME), PLACEHOLDERS.fence, {
       text: `${FENCE_TIME} to fence`,
-      field: "actors[].do[fence].duration",
       value: FENCE_TIME,
       key: "duration",
       anchor: "fence",
     }),
-    marked(stepsWith(TIMES.etcd), {
-      asks: "the time to restore etcd",
+    marked(stepsWith(TIMES.etcd), PLACEHOLDERS.etcd, {
       text: `${TIMES.etcd} to restore etcd`,
-      field: "actors[].do[forceNewCluster].duration",
       value: TIMES.etcd,
     }),
-    marked(stepsWith(TIMES.promote), {
-      asks: "the time for each promotion or forced quorum",
+    marked(stepsWith(TIMES.promote), PLACEHOLDERS.promote, {
       text: `${TIMES.promote} to promote a store`,
       field: `actors[].do[${promotion}].duration`,
       value: TIMES.promote,

@@ -14,6 +14,7 @@ import type { ApplicationSettings, ApplicationsInput } from "../../schema/applic
 import type { ClusterFacts } from "../facts.js";
 import { type Contribution, combined } from "../part.js";
 import { itemPaths, marked } from "./placeholder.js";
+import { PLACEHOLDERS } from "./placeholder-table.js";
 import { centresOf, type Site } from "./sites.js";
 
 type Rule = NonNullable<ApplicationsInput["rules"]>[number];
@@ -25,6 +26,7 @@ export interface Store {
   readonly replicas: number;
   /** It is undefined if the store has no primary, or no replica. */
   readonly replication: ApplicationSettings["replication"];
+  readonly isModeGuessed?: boolean;
   readonly isCache: boolean;
   /** False for a database with one pod that declares no storage. With a backup, a move would lose its data. */
   readonly mayHaveBackup: boolean;
@@ -102,14 +104,22 @@ export function storesOf(model: Model, facts: ClusterFacts, sites: readonly Site
     const stated = found && settingsOf(found).settings.replication;
     // Real manifests show the mode, also by saying nothing. A table's row or a guessed profile does not.
     const isUnknown = found === undefined || facts.table?.some(({ key }) => of === `statefulset/${key}`);
-    const mode = isUnknown && !isAsyncOnly ? usualMode(replicas, sites) : "async";
-    const usual = {
-      mode: application.replication.confirmations === "majority" ? "majority" : mode,
-      lag: LAG,
-    } as const;
+    const isMajority = application.replication.confirmations === "majority";
+    const isModeGuessed = isUnknown === true && !isAsyncOnly && !isMajority && stated?.mode === undefined;
+    const mode = isModeGuessed ? usualMode(replicas, sites) : "async";
+    const usual = { mode: isMajority ? "majority" : mode, lag: LAG } as const;
     const replication = serves === "primary" && replicas > 1 ? { ...usual, ...stated } : undefined;
     const isCache = profile?.startsWith("redis") === true;
-    return { of, application, replicas, replication, isCache, mayHaveBackup: true, hasClaims: hasClaims(of) };
+    return {
+      of,
+      application,
+      replicas,
+      replication,
+      isModeGuessed,
+      isCache,
+      mayHaveBackup: true,
+      hasClaims: hasClaims(of),
+    };
   });
   return [...replicated, ...singles];
 }
@@ -142,12 +152,26 @@ export function storeRules(
           "check each product and mode: async, sync (the nearest replica confirms) or semiSync (sync with a timeout)",
       },
     },
+    ...stores.flatMap(({ of, replication, isModeGuessed }) =>
+      isModeGuessed && replication?.mode
+        ? marked(
+            itemPaths("applications.rules", rules, (rule) => rule.of === of),
+            PLACEHOLDERS.mode,
+            {
+              asks: "the mode",
+              text: `${replication.mode} replication of ${nameText(of)}`,
+              field: `applications.rules[${of}].replication.mode`,
+              value: replication.mode,
+            },
+          )
+        : [],
+    ),
     marked(
       itemPaths("applications.rules", rules, ({ replication }) => replication?.lag === LAG),
+      PLACEHOLDERS.lag,
       {
-        asks: "how far a replica that confirms no writes is behind",
+        asks: `the mode, and ${PLACEHOLDERS.lag.help}`,
         text: `a replication lag of ${LAG}`,
-        field: "applications.rules[].replication.lag",
         value: LAG,
         key: "replication.lag",
         anchor: "lag",
@@ -177,6 +201,7 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
       ...(location && { backup: { ...BACKUP, in: location } }),
     };
   });
+  const withBackup = itemPaths("data", data, ({ backup }) => backup);
   const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
   return combined([
     {
@@ -187,21 +212,21 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
     },
     marked(
       itemPaths("data", data, ({ size }) => size),
+      PLACEHOLDERS.size,
       {
-        asks: "the size of one member's data, and how fast it is copied",
+        asks: `${PLACEHOLDERS.size.help}, and how fast it is copied`,
         text: `${COPY.size} of data in each member`,
-        field: "data[].size",
         value: COPY.size,
       },
     ),
-    marked(
-      itemPaths("data", data, ({ backup }) => backup),
-      {
-        asks: "the size, the backup's interval, and the time to restore it",
-        text: `${BACKUP.restore} to restore a backup`,
-        field: "data[].backup.restore",
-        value: BACKUP.restore,
-      },
-    ),
+    marked(withBackup, PLACEHOLDERS.backupInterval, {
+      text: `a backup every ${BACKUP.every}`,
+      value: BACKUP.every,
+    }),
+    marked(withBackup, PLACEHOLDERS.restore, {
+      asks: "the size, the backup's interval, and the time to restore it",
+      text: `${BACKUP.restore} to restore a backup`,
+      value: BACKUP.restore,
+    }),
   ]);
 }

@@ -10,6 +10,7 @@ import { type Contribution, combined } from "../part.js";
 import { entryPointsPart } from "../parts/entry-points.js";
 import { DEFAULT_RATE } from "../parts/traffic.js";
 import { itemPaths, marked } from "./placeholder.js";
+import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
 
 const TTL = "45s";
@@ -50,10 +51,9 @@ function entryPoints(facts: ClusterFacts, service: string): Contribution {
   } as const;
   return combined([
     { spec: { network: { entryPoints: [dns, ...inner] } }, assumptions: detected.assumptions ?? [] },
-    marked(["network.entryPoints[0]"], {
+    marked(["network.entryPoints[0]"], PLACEHOLDERS.ttl, {
       asks: "the TTL and the health check",
       text: `a DNS TTL of ${TTL}`,
-      field: "network.entryPoints[].ttl",
       value: TTL,
     }),
   ]);
@@ -64,12 +64,7 @@ function load({ table }: ClusterFacts): Contribution {
   if (table?.every(({ busyPercent, profile }) => busyPercent !== undefined || profile !== "")) return {};
   return combined([
     { spec: { workload: { load: [{ busy: BUSY }] } } },
-    marked(["workload.load[0]"], {
-      asks: "the part of their CPU requests that the pods use",
-      text: `pods are ${BUSY} busy`,
-      field: "workload.load[].busy",
-      value: BUSY,
-    }),
+    marked(["workload.load[0]"], PLACEHOLDERS.busy, { text: `pods are ${BUSY} busy`, value: BUSY }),
   ]);
 }
 

@@ -1,0 +1,225 @@
+/** The values of a study that only the user can know. `init` marks them in the file, and the web page asks for them. */
+import type { Guess } from "../part.js";
+
+export const PLACEHOLDER_GROUPS = ["Objectives", "Sites", "Data", "People"] as const;
+
+/** The unit of a plain number, and the suffix that it then gets in the file. Without one, it stays a number. */
+export const UNITS = {
+  minutes: "m",
+  seconds: "s",
+  ms: "ms",
+  cores: "",
+  GiB: "Gi",
+  GB: "GB",
+  "Gbit/s": "Gbit/s",
+  "%": "%",
+  nodes: undefined,
+  times: undefined,
+  "per hour": undefined,
+} as const;
+
+export interface Placeholder {
+  readonly group: (typeof PLACEHOLDER_GROUPS)[number];
+  readonly label: string;
+  /** A list holds the possible values. */
+  readonly unit: keyof typeof UNITS | readonly string[];
+  /** What the user should enter. It is the comment in the file, and the help in the form. */
+  readonly help: string;
+  /** Patterns as in `spec.assumptions`. */
+  readonly fields: readonly [Field, ...Field[]];
+  /** Selects among the mappings that have the field. */
+  readonly isIn?: (parent: Readonly<Record<string, unknown>>) => boolean;
+}
+
+type Field = NonNullable<Guess["field"]>;
+
+const POOL = "topology.sites[].centres[].nodePools[]";
+
+export const PLACEHOLDERS = {
+  rto: {
+    ...objective("rto", false),
+    label: "RTO",
+    unit: "minutes",
+    help: "how long requests may fail",
+  },
+  rpo: {
+    ...objective("rpo", false),
+    label: "RPO",
+    unit: "seconds",
+    help: "the writes that may be lost",
+  },
+  disasterRto: {
+    ...objective("rto", true),
+    label: "Disaster RTO",
+    unit: "minutes",
+    help: "how long requests may fail in a disaster",
+  },
+  disasterRpo: {
+    ...objective("rpo", true),
+    label: "Disaster RPO",
+    unit: "seconds",
+    help: "the writes that a disaster may lose",
+  },
+  nodes: {
+    group: "Sites",
+    label: "Nodes",
+    unit: "nodes",
+    help: "the worker nodes in each centre",
+    fields: [`${POOL}.count`],
+  },
+  cpu: {
+    group: "Sites",
+    label: "CPU",
+    unit: "cores",
+    help: "what one node can give to pods",
+    fields: [`${POOL}.allocatable.cpu`],
+  },
+  memory: {
+    group: "Sites",
+    label: "Memory",
+    unit: "GiB",
+    help: "what one node can give to pods",
+    fields: [`${POOL}.allocatable.memory`],
+  },
+  price: {
+    group: "Sites",
+    label: "Price",
+    unit: "per hour",
+    help: "one node, in your currency",
+    fields: [`${POOL}.price`],
+  },
+  delay: {
+    group: "Sites",
+    label: "Delay",
+    unit: "ms",
+    help: "half the ping time; about 1ms for 130 km",
+    fields: ["topology.links[].oneWay"],
+  },
+  bfdInterval: {
+    group: "Sites",
+    label: "BFD interval",
+    unit: "ms",
+    help: "how often the routers check a link; without BFD, their hello interval",
+    fields: ["topology.routing.bfd.interval"],
+  },
+  bfdMultiplier: {
+    group: "Sites",
+    label: "BFD multiplier",
+    unit: "times",
+    help: "the missed checks after which they reroute",
+    fields: ["topology.routing.bfd.multiplier"],
+  },
+  ttl: {
+    group: "Sites",
+    label: "DNS TTL",
+    unit: "seconds",
+    help: "how long users keep the address of a failed centre",
+    fields: ["network.entryPoints[].ttl"],
+  },
+  checkInterval: {
+    group: "Sites",
+    label: "DNS health check interval",
+    unit: "seconds",
+    help: "how often global DNS checks each centre",
+    fields: ["network.entryPoints[ttl].check.every"],
+  },
+  checkFailures: {
+    group: "Sites",
+    label: "DNS failure threshold",
+    unit: "times",
+    help: "the failed checks after which it removes the centre",
+    fields: ["network.entryPoints[ttl].check.failures"],
+  },
+  controlPlanePrice: {
+    group: "Sites",
+    label: "Price of a control plane node",
+    unit: "per hour",
+    help: "the hourly price of a machine with etcd and an API server",
+    fields: ["controlPlane.price"],
+  },
+  busy: {
+    group: "Sites",
+    label: "CPU utilisation",
+    unit: "%",
+    help: "the part of their CPU requests that the pods use",
+    fields: ["workload.load[].busy"],
+    isIn: ({ of }) => of === undefined,
+  },
+  mode: {
+    group: "Data",
+    label: "Replication",
+    unit: ["async", "semiSync", "sync"],
+    help: "with sync, the nearest replica confirms each write; semiSync is sync with a timeout",
+    fields: ["applications.rules[].replication.mode"],
+  },
+  lag: {
+    group: "Data",
+    label: "Replication lag",
+    unit: "seconds",
+    help: "how far a replica that confirms no writes is behind",
+    fields: ["applications.rules[].replication.lag"],
+  },
+  size: {
+    group: "Data",
+    label: "Size",
+    unit: "GB",
+    help: "the size of one member's data",
+    fields: ["data[].size"],
+  },
+  copyRate: {
+    group: "Data",
+    label: "Copy rate",
+    unit: "Gbit/s",
+    help: "how fast the data is copied to a new member",
+    fields: ["data[].copyRate"],
+  },
+  backupInterval: {
+    group: "Data",
+    label: "Backup interval",
+    unit: "minutes",
+    help: "the time between two backups, or two archived logs",
+    fields: ["data[].backup.every"],
+  },
+  restore: {
+    group: "Data",
+    label: "Time to restore",
+    unit: "minutes",
+    help: "the time to restore a backup",
+    fields: ["data[].backup.restore"],
+  },
+  decide: {
+    group: "People",
+    label: "Time to decide",
+    unit: "minutes",
+    help: "the time from the failure until people declare a disaster",
+    fields: ["actors[].after"],
+  },
+  fence: {
+    group: "People",
+    label: "Time to fence",
+    unit: "minutes",
+    help: "the time to fence etcd or one store",
+    fields: ["actors[].do[fence].duration"],
+  },
+  etcd: {
+    group: "People",
+    label: "Time to restore etcd",
+    unit: "minutes",
+    help: "the time to restore etcd from a surviving member",
+    fields: ["actors[].do[forceNewCluster].duration"],
+  },
+  promote: {
+    group: "People",
+    label: "Time to promote a store",
+    unit: "minutes",
+    help: "the time for each promotion or forced quorum",
+    fields: ["actors[].do[promoteReplica].duration", "actors[].do[forceQuorum].duration"],
+  },
+} as const satisfies Readonly<Record<string, Placeholder>>;
+
+/** In a study, a disaster is whatever the objectives for the loss of a node leave out. */
+function objective(metric: string, isDisaster: boolean) {
+  const isIn: NonNullable<Placeholder["isIn"]> = (one) =>
+    one.metric === metric && Array.isArray(one.under) && one.under.includes("anyNode") !== isDisaster;
+  return { group: "Objectives", fields: ["objectives[].atMost"], isIn } as const;
+}
