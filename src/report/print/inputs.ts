@@ -192,7 +192,7 @@ function network({ spec, model, add }: Context): void {
     const index = spec.topology?.links?.findLastIndex(({ between, ...ends }) =>
       names.every((one) => (between ?? [ends.from, ends.to]).includes(one)),
     );
-    add("Delay of a link, one way", names.join("–"), delayText(mean(oneWayUs)), [
+    add("Delay of a link, one way", names.join(" to "), delayText(mean(oneWayUs)), [
       "topology",
       "links",
       index ?? -1,
@@ -229,19 +229,24 @@ function pods({ spec, add }: Context): void {
       add("Use of the CPU requests", name, percentText(fractionOf(busy)), [...at, "busy"]);
     if (cpu !== undefined) add("CPU time of a request", name, String(cpu), [...at, "cpu"]);
   }
-  for (const [index, timing] of (spec.workload?.timings ?? []).entries())
-    for (const [key, label] of Object.entries(POD_TIMES)) {
-      const value = valueAt(timing, [key]);
-      const text = typeof value === "string" ? value : "a distribution";
-      if (value !== undefined) add(label, nameText(timing.of), text, ["workload", "timings", index, key]);
+  for (const [field, label] of Object.entries(WRITTEN_TIMES))
+    for (const path of matchingPaths(spec, field)) {
+      const [value, of] = [valueAt(spec, path), valueAt(spec, path.with(-1, "of"))];
+      const text = typeof value === "object" ? "a distribution" : String(value);
+      if (value !== undefined) add(label, typeof of === "string" ? nameText(of) : "", text, path);
     }
 }
 
-const POD_TIMES = {
-  start: "Time until a pod has started",
-  listen: "Time until a pod listens",
-  ready: "Time until a pod is Ready",
-  stop: "Time until a pod has stopped",
+/** Their defaults are among the assumptions of the summary if they have decided an outage. */
+const WRITTEN_TIMES = {
+  "workload.timings[].start": "Time until a pod has started",
+  "workload.timings[].listen": "Time until a pod listens",
+  "workload.timings[].ready": "Time until a pod is Ready",
+  "workload.timings[].stop": "Time until a pod has stopped",
+  "controlPlane.apiServer.defaultUnreachableTolerationSeconds":
+    "Seconds until a lost node's pods are evicted",
+  "controlPlane.controllerManager.attach": "Time to attach a volume",
+  "autoscaling.nodes.provisioning": "Time until a new node arrives",
 };
 
 function timeText(us: Micros): string {

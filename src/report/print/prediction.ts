@@ -6,6 +6,9 @@ import type { Brief } from "../data/run-brief.js";
 import { objectiveRow } from "../data/run-brief.js";
 import { type Course, coursesOf, stageCourses } from "../data/run-courses.js";
 import type { FailureResults } from "../data/run-failures.js";
+import { aftermathSentences } from "../disaster-text.js";
+import { tableRemarks } from "../summary/prose.js";
+import { uncoveredText } from "../uncovered-text.js";
 import type { SourcedInputs } from "./inputs.js";
 import { type LoadRow, loadRows } from "./load.js";
 import { type SystemDrawing, systemOf } from "./system.js";
@@ -16,6 +19,9 @@ export interface Prediction {
   readonly reasons: string;
   readonly objectives: Brief["objectives"];
   readonly system: SystemDrawing;
+  /** Names the failures, for a report that has no table of them. */
+  readonly incident: string;
+  readonly remarks: readonly string[];
   readonly untried: readonly string[];
   readonly load: readonly LoadRow[];
   readonly courses: readonly Course[];
@@ -41,10 +47,15 @@ export function predictionOf(
   const { rows = [], placeholders = [] } = sourcedInputs ?? {};
   const flags = [summary.improvements && "--try-fixes", summary.margins && "--margins"];
   return {
-    reasons: summary.opening.reasons.join(" "),
+    reasons: [...summary.opening.reasons, ...summary.opening.notes].join(" "),
     objectives: summary.objectives.map(objectiveRow),
     system: systemOf(model, runs[0]),
-    untried: untriedSentences(model, input, failures),
+    incident: summary.incident || "No failure was simulated.",
+    remarks: tableRemarks(summary),
+    untried: [
+      uncoveredText(summary.recovery, summary.terms) || [],
+      untriedSentences(model, input, failures),
+    ].flat(),
     load: loadRows(model, failures),
     courses: printedCourses(failures, byFailure, deciding),
     hasMargins: summary.margins !== undefined,
@@ -64,9 +75,15 @@ function printedCourses(
   deciding: string | undefined,
 ): Course[] {
   const runbooks = coursesOf(failures, ROWS_MAX);
-  const all = [...runbooks, ...stageCourses(byFailure)];
+  const endless = failures
+    .filter(({ rto }) => rto?.censored)
+    .map((one): Course => {
+      const text = `Under ${one.failure}, requests still fail when the run ends, and no runbook has performed a step.`;
+      return { failure: one.failure, tables: [], notes: [text, ...aftermathSentences(one)] };
+    });
+  const all = [...runbooks, ...endless, ...stageCourses(byFailure)];
   const disasters = failures.flatMap((one) => (one.class === "anySite" ? one.failure : []));
-  return [...new Set([deciding, ...disasters, runbooks[0]?.failure])]
+  return [...new Set([disasters[0], deciding, runbooks[0]?.failure, ...disasters])]
     .flatMap((name) => all.find(({ failure }) => failure === name) ?? [])
     .slice(0, COURSES_MAX);
 }

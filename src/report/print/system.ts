@@ -67,7 +67,7 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
     links: links.slice(0, LINKS_MAX).map(({ from, to, oneWayUs, bytesPerSecond }) => ({
       from: columnOf(from),
       to: columnOf(to),
-      text: `${order[columnOf(from)]}–${order[columnOf(to)]}: ${delayText(mean(oneWayUs))}${bytesPerSecond ? `, ${amountText(bytesPerSecond / 125e6, "")} Gbit/s` : ""}`,
+      text: `${order[columnOf(from)]} to ${order[columnOf(to)]}: ${delayText(mean(oneWayUs))}${bytesPerSecond ? `, ${amountText(bytesPerSecond / 125e6, "")} Gbit/s` : ""}`,
     })),
     caption: [
       traffic.length > 0 &&

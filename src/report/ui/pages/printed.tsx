@@ -1,6 +1,7 @@
 /** The report of a run on paper: one document for a reviewer who has neither the files nor the program. */
 import "./printed.css";
 import type { ComponentChildren } from "preact";
+import type { RecoveryCell, RecoveryData } from "../../data/recovery.js";
 import type { RunReport } from "../../data/run.js";
 import type { SystemDrawing } from "../../print/system.js";
 import { Prose } from "../common/prose.js";
@@ -75,20 +76,10 @@ export function PrintedReport({ data, command }: PrintedProps) {
       <Section title="How to repeat this prediction">
         <Identity data={data} command={command} />
       </Section>
-      {recovery && (
-        <Section title="The failures that were simulated">
-          <Table
-            header={[`Failure${recovery.scope && ` (${recovery.scope})`}`, ...recovery.columns]}
-            rows={recovery.shown.map(({ label, cells }) => [
-              label,
-              ...cells.map(({ text, note }) => (note ? `${text} (${note})` : text)),
-            ])}
-          />
-          <Texts
-            texts={[[recovery.hidden, ...recovery.notes].join(" "), ...recovery.remarks, recovery.yearly]}
-          />
-        </Section>
-      )}
+      <Section title="The failures that were simulated">
+        {recovery ? <Failures {...recovery} /> : <p>{printed.incident}</p>}
+        <Texts texts={printed.remarks} />
+      </Section>
       <Section title="What is not covered">
         <List
           items={[
@@ -120,7 +111,7 @@ export function PrintedReport({ data, command }: PrintedProps) {
           ))}
         </Section>
       )}
-      {objectives.length > 0 && <Margins data={data} />}
+      {(printed.hasMargins || (recovery && objectives.length > 0)) && <Margins data={data} />}
       <Section title="The inputs">
         <p>
           <b>Stated:</b> written in the scenario's files. <b>Measured:</b> taken from a drill or a snapshot of
@@ -136,6 +127,17 @@ export function PrintedReport({ data, command }: PrintedProps) {
         )}
       </Section>
     </article>
+  );
+}
+
+function Failures({ scope, columns, shown, hidden, notes, yearly }: RecoveryData) {
+  const textOf = ({ text, note }: RecoveryCell): string => (note ? `${text} (${note})` : text);
+  const rows = shown.map(({ label, cells }) => [label, ...cells.map(textOf)]);
+  return (
+    <>
+      <Table header={[scope ? `Failure (${scope})` : "Failure", ...columns]} rows={rows} />
+      <Texts texts={[[hidden, ...notes].join(" "), yearly]} />
+    </>
   );
 }
 
