@@ -47,9 +47,10 @@ function mixed(value: number, first: number, second: number, shift: number): num
 }
 
 /** The first 32 bits of the fractional part of a root. */
-function rootFraction(prime: number, degree: bigint): number {
+function rootFraction(prime: number, degree: 2n | 3n): number {
+  const power = (base: bigint): bigint => base * base * (degree === 3n ? base : 1n);
   let root = 0n;
   for (let bit = 1n << 36n; bit > 0n; bit >>= 1n)
-    if ((root | bit) ** degree <= BigInt(prime) << (32n * degree)) root |= bit;
+    if (power(root | bit) <= BigInt(prime) << (32n * degree)) root |= bit;
   return Number(BigInt.asIntN(32, root));
 }
