@@ -92,10 +92,9 @@ describe("the record of a drill", () => {
   async function recordOf(folder: string, began: string): Promise<string> {
     const rows = [
       `begin/city-lost,${began}`,
-      "trigger/disaster,0s",
       "decision/disaster,40m",
-      "step/disaster/0,30s",
-      "step/disaster/1,3m",
+      "step/disaster#1,30s",
+      "step/disaster#2,3m",
     ];
     const measured = join(
       workspace.folder,

@@ -73,13 +73,6 @@ export function PrintedReport({ data, command }: PrintedProps) {
       <Section title="The system">
         <Drawing {...printed.system} />
       </Section>
-      <Section title="How to repeat this prediction">
-        <Identity data={data} command={command} />
-      </Section>
-      <Section title="The failures that were simulated">
-        {recovery ? <Failures {...recovery} /> : <p>{printed.incident}</p>}
-        <Texts texts={printed.remarks} />
-      </Section>
       <Section title="What is not covered">
         <List
           items={[
@@ -90,6 +83,13 @@ export function PrintedReport({ data, command }: PrintedProps) {
               : []),
           ]}
         />
+      </Section>
+      <Section title="How to repeat this prediction">
+        <Identity data={data} command={command} />
+      </Section>
+      <Section title="The failures that were simulated">
+        {recovery ? <Failures {...recovery} /> : <p>{printed.incident}</p>}
+        <Texts texts={printed.remarks} />
       </Section>
       {load.length > 0 && (
         <Section title="Do the survivors carry the load?">
@@ -211,7 +211,7 @@ function Identity({ data: { printed, sections }, command }: PrintedProps) {
     ["Command", command],
     [
       "Simulation",
-      facts.map(([label, value]) => `${label === "Measured" ? "Length" : label}: ${value}`).join(" · "),
+      facts.map(([label, value]) => `${label === "Measured" ? "Length" : label}:\u00a0${value}`).join(" · "),
     ],
   ];
   return (
