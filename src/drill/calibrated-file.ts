@@ -1,6 +1,6 @@
 /** Writes calibrated.yaml, which has only its differences from the scenario. */
 import { sumOf } from "../base/units/lists.js";
-import { mappingAt, valueAt } from "../base/units/plain-data.js";
+import { mappingAt, valueAt, withValue } from "../base/units/plain-data.js";
 import { formatDuration, MINUTE, type Micros } from "../base/units/time.js";
 import { formatPath } from "../kube/read/field.js";
 import { scenarioText } from "../scenario/init/text.js";
@@ -10,8 +10,6 @@ import type { Calibration } from "./calibrate.js";
 export const CALIBRATED_FILE = "calibrated.yaml";
 /** Leaves room for the suffix in a name of 63 characters. */
 const NAME_LENGTH_MAX = 52;
-
-type Keys = readonly (string | number)[];
 
 /** `base` is the scenario's path as seen from the new file. Every run of it repeats the last two lists, and fails for a miss. */
 export function calibratedText(
@@ -72,11 +70,4 @@ function itemIndex(list: unknown, fields: Readonly<Record<string, unknown>>): nu
   return [...(Array.isArray(list) ? list : []), fields].findIndex((item) =>
     Object.entries(fields).every(([key, value]) => valueAt(item, [key]) === value),
   );
-}
-
-function withValue(data: unknown, [key, ...rest]: Keys, value: unknown): unknown {
-  if (key === undefined) return value;
-  const member = withValue(valueAt(data, [key]), rest, value);
-  if (typeof key === "string") return { ...mappingAt(data), [key]: member };
-  return (Array.isArray(data) ? data : []).toSpliced(key, 1, member);
 }

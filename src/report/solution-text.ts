@@ -82,7 +82,9 @@ export function remainingSentences({ solution, obstacles }: Improvements): strin
 }
 
 /** The solution as the paragraphs of a page. */
-export function solutionParts(improvements: Improvements | undefined): { label: string; text: string }[] {
+export function solutionParts(
+  improvements: Improvements | undefined,
+): { label: string; text: string; needsFolder: boolean }[] {
   const { solution, helpful: [best] = [] } = improvements ?? {};
   if (improvements === undefined || solution === undefined || best === undefined) return [];
   const changes = solution.changes.map((one) => `${one.text} (${placeText(one)})`);
@@ -98,7 +100,7 @@ export function solutionParts(improvements: Improvements | undefined): { label: 
     ],
   };
   return Object.entries(parts).flatMap(([label, texts]) =>
-    texts.length > 0 ? { label, text: texts.join(" ").trim() } : [],
+    texts.length > 0 ? { label, text: texts.join(" ").trim(), needsFolder: label === "Files" } : [],
   );
 }
 

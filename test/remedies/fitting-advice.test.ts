@@ -39,7 +39,7 @@ function losing(seconds: number, causes: readonly CauseRow[] = [], of = DB): Run
 function changesFor(...parts: Parameters<typeof inputOf>): string[] {
   const input = inputOf(...parts);
   const summary = summaryOf(input);
-  return adviceOf(summary, resultsByFailure(input, summary)).items.map(({ change }) => change);
+  return adviceOf(summary, resultsByFailure(input, summary), true).items.map(({ change }) => change);
 }
 
 function scenarioOf(objects: readonly string[], more = "") {

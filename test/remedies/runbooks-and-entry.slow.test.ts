@@ -1,6 +1,6 @@
 /** `--try-fixes` on small companies with one mistake in a runbook or an entry point. */
 import { afterAll, expect, it } from "vitest";
-import { withValue } from "../../src/remedies/manifests/edits.js";
+import { withValue } from "../../src/base/units/plain-data.js";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
 import {

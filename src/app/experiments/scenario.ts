@@ -65,6 +65,8 @@ export interface ScenarioDetails {
   readonly skippedPolicies: number;
   /** Whether `seatrial run` accepts `--try-fixes` for the same input. */
   readonly hasTryFixes: boolean;
+  /** The text of fixes.patch, without its comment. */
+  readonly fixPatch?: string | undefined;
 }
 
 export interface Setup {
@@ -126,6 +128,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
         scenario.policies.length === 1 &&
         repeat.variantOf === undefined &&
         (model.failures.length > 0 || setup.assessed !== undefined || setup.objectives.length > 0),
+      fixPatch: setup.fixFiles?.patch,
     };
     return {
       details,

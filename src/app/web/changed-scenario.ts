@@ -5,19 +5,26 @@ import { parseDuration, SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { changedYaml, readFullYaml, writeYaml, type YamlChange } from "../../kube/read/yaml.js";
+import { patchedFiles } from "../../remedies/patch/unified-diff.js";
 import { DIRECTIVE } from "../../scenario/extends/merge.js";
 import { parseScenario } from "../../scenario/scenario.js";
 import { type Change, TIMERS } from "./changes.js";
 import type { Folder } from "./messages.js";
 
 type Edit = Extract<Change, { readonly kind: "edit" }>;
-export type ScenarioChange = Exclude<Change, Edit>;
+export type ScenarioChange = Exclude<Change, { readonly kind: "edit" | "patch" }>;
 
 /** Applies the changes in order. Each one sees the files as the earlier ones left them. */
 export function changedFolder(folder: Folder, changes: readonly Change[]): Folder {
   const texts = new Map(folder.files.map(({ path, text }) => [path, text]));
   const files = () => [...texts].map(([path, text]) => ({ path, text }));
   for (const change of changes) {
+    if (change.kind === "patch") {
+      const patched = patchedFiles(change.diff, texts);
+      if (patched === undefined) throw new BadInput(["expected the files for which the change was made"]);
+      for (const { path, text } of patched) texts.set(path, text);
+      continue;
+    }
     const path = change.kind === "edit" ? change.path : folder.path;
     const text = texts.get(path);
     if (text === undefined) throw new BadInput([`expected a file to change, got "${path}"`]);

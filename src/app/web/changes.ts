@@ -63,7 +63,11 @@ export type ChangeBody =
       readonly line: number;
       readonly removed: number;
       readonly added: readonly string[];
-    };
+    }
+  /** Applies a unified diff, which can change several files. */
+  | { readonly kind: "patch"; readonly source: keyof typeof PATCH_SOURCES; readonly diff: string };
+
+export const PATCH_SOURCES = { values: "your values were entered", fixes: "the fixes were applied" } as const;
 
 export const REPAIR_FIELDS = ["for", "timeToRepair"] as const;
 export type RepairField = (typeof REPAIR_FIELDS)[number];
@@ -102,7 +106,7 @@ const SCOPE_TEXTS: Readonly<Record<string, string>> = {
 
 /** The simulated time at which a change takes effect, or null if it applies from the start. */
 export function timeOf(change: Change): number | null {
-  return change.kind === "edit" ? null : change.atSeconds;
+  return change.kind === "edit" || change.kind === "patch" ? null : change.atSeconds;
 }
 
 /** Returns the edit that turns `before` into `after`, or undefined if they have the same lines. */
@@ -146,6 +150,8 @@ export function changeText(change: Change): string {
       return `${TIMERS[change.timer].text} was set to ${secondsText(change.seconds)}${where}${at}`;
     case "edit":
       return `${change.path} was edited at line ${change.line}`;
+    case "patch":
+      return PATCH_SOURCES[change.source];
   }
 }
 

@@ -6,7 +6,7 @@ import { ALL_POLICIES, type RunChoice } from "./messages.js";
 
 /** `files` are the arguments that name the scenario, the study or the layouts. */
 export function commandOf(kind: ExperimentHead["kind"], files: readonly string[], choice: RunChoice): string {
-  const { policies, horizon, runs, variant, eachFailure } = choice;
+  const { policies, horizon, runs, variant, eachFailure, search } = choice;
   const named = policies.filter((policy) => policy !== ALL_POLICIES);
   const option = (name: string, value: string): string[] => (value === "" ? [] : [name, value]);
   const comparesPolicies = variant === "" && (policies.length > 1 || policies.includes(ALL_POLICIES));
@@ -20,6 +20,7 @@ export function commandOf(kind: ExperimentHead["kind"], files: readonly string[]
     verbs[kind],
     ...files,
     ...(eachFailure === true ? ["--each-failure"] : []),
+    ...(search === null ? [] : [search === "fixes" ? "--try-fixes" : "--margins"]),
     ...option("--variant", variant),
     ...named.flatMap((policy) => ["--policy", policy]),
     ...option("--replications", runs),

@@ -20,6 +20,7 @@ import {
 } from "./shims/pool.js";
 import { currentFiles, setUserFiles } from "./shims/user-files.js";
 import { sortedFiles } from "./tables.js";
+import { enterValues } from "./values/enter.js";
 
 /**
  * The first message that the page sends to this worker. It carries the worker's own script, so that the
@@ -92,6 +93,8 @@ function dispatch(request: EngineRequest): EngineReply | Promise<EngineReply> {
       return checkManifests(request.files, options);
     case "run":
       return runFolder(request, options);
+    case "enterValues":
+      return enterValues(request.folder, request.entries);
     case "explain":
       return explainAt(request.run, request.atSeconds);
     case "nodeViews":

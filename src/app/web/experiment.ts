@@ -1,11 +1,13 @@
 /** Opens and runs an experiment with the code of the command line, and keeps the latest results. */
 
+import { counted } from "../../base/text-table.js";
 import { parseDuration } from "../../base/units/time.js";
 import { evaluateInMemory } from "../../experiments/execution/in-memory.js";
-import type { Evaluation, Experiment } from "../../experiments/execution/kind.js";
+import type { Evaluation, Experiment, FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { RunProgress } from "../../experiments/runner/runner.js";
 import { type ExperimentDetails, openExperiment } from "../experiments/open.js";
+import { PENDING } from "../experiments/pending.js";
 import { changedFolder } from "./changed-scenario.js";
 import type { Change } from "./changes.js";
 import { choiceErrors } from "./choice-errors.js";
@@ -20,6 +22,12 @@ export interface Evaluated extends Omit<Evaluation<ExperimentDetails>, "write"> 
 
 /** Enough for Undo and Back to be immediate. More would take much memory, because each result has all its runs. */
 const RESULTS_KEPT = 4;
+
+const PART_TEXTS: Readonly<Record<string, string>> = {
+  [PENDING.placements]: "Trying other placements",
+  [PENDING.fixes]: "Searching for fixes",
+  [PENDING.margins]: "Searching for margins",
+};
 
 /** The least recently used result comes first. */
 const results = new Map<string, Evaluated>();
@@ -45,7 +53,7 @@ export function openFolder(
   choice: RunChoice,
 ): Promise<Experiment<ExperimentDetails>> {
   setUserFiles(files);
-  const { policies, horizon, runs, variant, eachFailure } = choice;
+  const { policies, horizon, runs, variant, eachFailure, search } = choice;
   const horizonUs = parseDuration(horizon) || undefined;
   const errors = Object.values(choiceErrors(choice));
   if (errors.length > 0) throw new BadInput(errors);
@@ -59,6 +67,8 @@ export function openFolder(
     ...(runs !== "" && { replications: Number(runs) }),
     ...(variant !== "" && { variant: Number(variant) }),
     ...(eachFailure === true && { eachFailure }),
+    ...(search === "fixes" && { tryFixes: true }),
+    ...(search === "margins" && { margins: true }),
   });
 }
 
@@ -78,14 +88,39 @@ async function run(
   const evaluation = await evaluateInMemory(experiment, {
     workers,
     onProgress: report,
-    progressOf: () => {
-      onProgress("Trying other placements", 1);
-      return () => {};
-    },
+    ...followUpProgress(onProgress),
   });
   const read = new Set(experiment.source.files.map((path) => normalize(path)));
   return {
     ...evaluation,
     folder: { ...folder, files: folder.files.filter(({ path }) => read.has(path)) },
+  };
+}
+
+/** A search does not know its length, so it counts the runs that have ended. */
+function followUpProgress(
+  onProgress: EngineOptions["onProgress"],
+): Pick<FollowUpOptions, "onPending" | "progressOf"> {
+  let [part, runs] = ["", 0];
+  const show = (): void =>
+    onProgress(
+      `${PART_TEXTS[part] ?? `Simulating ${part}`}${runs > 0 ? `: ${counted(runs, "run")} finished` : ""}`,
+      0,
+    );
+  return {
+    onPending: ([first]) => {
+      if (first === undefined || first === part) return;
+      [part, runs] = [first, 0];
+      show();
+    },
+    progressOf: () => {
+      let reported = 0;
+      return ({ finished }) => {
+        if (finished <= reported) return;
+        runs += finished - reported;
+        reported = finished;
+        show();
+      };
+    },
   };
 }

@@ -10,6 +10,7 @@ import type { ShownRun } from "../../report/data/run-screen.js";
 import type { Lane, RunId, TimelineData } from "../../report/data/timeline-types.js";
 import type { Changeable } from "./changeable.js";
 import type { Change } from "./changes.js";
+import type { ValueField } from "./values/fields.js";
 
 /** A scenario, a study or a folder of layouts, with all the files that it refers to. */
 export interface Folder {
@@ -45,7 +46,14 @@ export interface RunChoice {
   readonly variant: string;
   /** Whether the standard failures replace the file's own. With null, they do in an outage study. */
   readonly eachFailure: boolean | null;
+  /** What `--try-fixes` or `--margins` would search for. */
+  readonly search: (typeof SEARCHES)[number] | null;
 }
+
+export const SEARCHES = ["fixes", "margins"] as const;
+
+/** The text of each field that the user has changed or confirmed, by its identifier. */
+export type ValueEntries = Readonly<Record<string, string>>;
 
 export interface RunRequest {
   readonly kind: "run";
@@ -70,6 +78,7 @@ export type EngineRequest =
   | { readonly kind: "generate"; readonly files: readonly TextFile[]; readonly sites: readonly string[] }
   | { readonly kind: "findTables"; readonly files: readonly TextFile[] }
   | { readonly kind: "check"; readonly files: readonly TextFile[] }
+  | { readonly kind: "enterValues"; readonly folder: Folder; readonly entries: ValueEntries }
   /** Asks why pods are Pending at the given time. */
   | { readonly kind: "explain"; readonly run: RunReference; readonly atSeconds: number }
   /** Asks how each component sees a node. */
@@ -109,6 +118,22 @@ export interface Checked {
   readonly fixed: RepeatedTrials;
 }
 
+export interface Entered {
+  readonly kind: "entered";
+  /** It is "" if a value is invalid. */
+  readonly patch: string;
+  /** By the identifier of the field. */
+  readonly errors: Readonly<Record<string, string>>;
+  /** The errors that only several values together cause. */
+  readonly otherErrors: readonly string[];
+}
+
+export interface FoundFixes {
+  readonly title: string;
+  /** It is "" if the changes must be made by hand. */
+  readonly patch: string;
+}
+
 export interface RunResult {
   readonly kind: "ran";
   readonly report: ReportData;
@@ -128,6 +153,11 @@ export interface RunResult {
   readonly variants: readonly string[];
   /** Only a Scenario file can be changed by the page's controls. */
   readonly changeable: Changeable | undefined;
+  /** The form of the user's own scenario. */
+  readonly fields: readonly ValueField[];
+  /** The searches that the scenario allows. */
+  readonly searches: readonly (typeof SEARCHES)[number][];
+  readonly fixes: FoundFixes | undefined;
   /** It is set for a scenario under one policy. */
   readonly replay: Replay | undefined;
 }
@@ -156,6 +186,7 @@ export type EngineReply =
   | Tables
   | Generated
   | Checked
+  | Entered
   | RunResult
   /** `text` is what `seatrial explain` prints. */
   | { readonly kind: "explained"; readonly text: string }

@@ -17,16 +17,17 @@ export function openingRequest(shipped: readonly TextFile[]): RunRequest {
     kind: "run",
     folder: { id: "", path: `${MAIN_EXAMPLE}/scenario.yaml`, files: shipped },
     changes: [],
-    choice: { policies: [], horizon: "", runs: OPENING_RUNS, variant: "", eachFailure: null },
+    choice: { policies: [], horizon: "", runs: OPENING_RUNS, variant: "", eachFailure: null, search: null },
     replication: null,
     baseline: undefined,
   };
 }
 
 export function isOpening(request: RunRequest): boolean {
-  return keyOf(request) === keyOf(openingRequest([]));
+  return requestKey(request) === requestKey(openingRequest([]));
 }
 
-function keyOf({ folder, ...rest }: RunRequest): string {
-  return JSON.stringify([folder.id, folder.path, rest]);
+/** The identifier of a folder stands for its files. */
+export function requestKey({ folder, baseline, ...rest }: RunRequest): string {
+  return JSON.stringify([folder.id, folder.path, folder.layouts, baseline?.path, rest]);
 }

@@ -9,8 +9,9 @@ import { etcdReport } from "../../report/data/etcd.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { ReportData } from "../../report/data/report.js";
 import { studyReport } from "../../report/data/study.js";
+import { solutionTitle } from "../../report/solution-text.js";
 import { parseScenario } from "../../scenario/scenario.js";
-import { scenarioReport } from "../experiments/scenario.js";
+import { type ScenarioDetails, scenarioReport } from "../experiments/scenario.js";
 import { type Changeable, changeableOf } from "./changeable.js";
 import { changedFolder } from "./changed-scenario.js";
 import { changeText } from "./changes.js";
@@ -20,6 +21,7 @@ import type { EngineOptions, RunRequest, RunResult } from "./messages.js";
 import { isOutageStudy } from "./outage-study.js";
 import { replayOf } from "./replay.js";
 import { setUserFiles } from "./shims/user-files.js";
+import { fieldsOfFolder } from "./values/enter.js";
 
 export async function runFolder(request: RunRequest, options: EngineOptions): Promise<RunResult> {
   const { changes, replication } = request;
@@ -33,6 +35,8 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
   const scenario = details.kind === "Scenario" ? details : undefined;
   const isReplayed = scenario !== undefined && report.kind === "run";
   const before = isReplayed ? (await evaluateBefore({ ...request, choice }, options))?.details : undefined;
+  const solution = scenario?.answer.improvements?.solution;
+  const from = withTexts(NO_FILES, "", folder.files);
   return {
     kind: "ran",
     report,
@@ -47,6 +51,9 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     ),
     variants: await variantsOf(evaluated, request),
     changeable: changeableIn(evaluated),
+    fields: folder.id !== "" && kindOfFile(folder.path, from) === "Scenario" ? fieldsOfFolder(folder) : [],
+    searches: scenario ? searchesOf(scenario) : [],
+    fixes: solution && { title: solutionTitle(solution), patch: scenario?.fixPatch ?? "" },
     replay: isReplayed
       ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)
       : undefined,
@@ -66,10 +73,20 @@ function usesEachFailure({ folder, changes, choice }: RunRequest): boolean {
   return choice.eachFailure ?? (replaced.length === 0 && isOutageStudy(changedFolder(folder, changes)));
 }
 
+function searchesOf({ hasTryFixes, answer, model }: ScenarioDetails): RunResult["searches"] {
+  if (!hasTryFixes) return [];
+  const hasMargins = answer.objectives.length > 0 && model.failures.length > 0;
+  return [
+    ...(answer.verdict.status === "pass" ? [] : (["fixes"] as const)),
+    ...(hasMargins ? (["margins"] as const) : []),
+  ];
+}
+
 function reportOf({ details, verdicts }: Evaluated): ReportData {
   switch (details.kind) {
     case "Scenario":
-      return scenarioReport(details);
+      // The page has a button in place of the flag.
+      return scenarioReport({ ...details, hasTryFixes: false });
     case "Study":
       return studyReport(details);
     case "EtcdStudy":
@@ -84,6 +101,8 @@ async function evaluateBefore(
   { folder, changes, choice, baseline }: RunRequest,
   { workers, onProgress }: EngineOptions,
 ): Promise<Evaluated | undefined> {
+  // New values and fixes make another study, whose verdict matters more than its difference.
+  if (choice.search !== null || changes.at(-1)?.kind === "patch") return undefined;
   const options = {
     workers,
     onProgress: (text: string, fraction: number) => onProgress(`Without the change. ${text}`, fraction),

@@ -48,3 +48,15 @@ export function mappingAt(
   const value = valueAt(data, path);
   return isMapping(value) ? value : {};
 }
+
+/** Returns a copy of `data` with the value at the path. Missing parents are created. */
+export function withValue(
+  data: unknown,
+  [step, ...rest]: readonly (string | number)[],
+  value: unknown,
+): unknown {
+  if (step === undefined) return value;
+  const member = withValue(valueAt(data, [step]), rest, value);
+  if (typeof step === "string") return { ...(isMapping(data) ? data : {}), [step]: member };
+  return (Array.isArray(data) ? data : []).toSpliced(step, 1, member);
+}

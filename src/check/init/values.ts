@@ -1,7 +1,6 @@
 /** Finds the values without which a chart cannot be rendered, by giving them placeholders one after another. */
-import { mappingAt } from "../../base/units/plain-data.js";
+import { mappingAt, withValue } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
-import { withValue } from "../../remedies/manifests/edits.js";
 import { mayDecideFindings, PLACEHOLDER } from "../repository/render/placeholders.js";
 import type { ChartSource, Render, Rendered } from "../repository/types.js";
 

@@ -5,7 +5,7 @@
 import { assert } from "../../base/assert.js";
 import type { Location } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, valueAt, withValue } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { groupOf } from "../../kube/read/unmodelled.js";
 import type { YamlDocument, YamlPath } from "../../kube/read/yaml-document.js";
@@ -161,13 +161,6 @@ function applyEdit(manifest: unknown, edit: Edit): unknown {
       assert(manifest === undefined, `${edit.object} already exists`);
       return edit.manifest;
   }
-}
-
-export function withValue(data: unknown, [step, ...rest]: YamlPath, value: unknown): unknown {
-  if (step === undefined) return value;
-  const member = withValue(valueAt(data, [step]), rest, value);
-  if (typeof step === "string") return { ...(isMapping(data) ? data : {}), [step]: member };
-  return (Array.isArray(data) ? data : []).toSpliced(step, 1, member);
 }
 
 /** Returns undefined if nothing is left of `data`. */

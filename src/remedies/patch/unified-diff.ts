@@ -2,8 +2,9 @@
  * Writes a diff for `git apply`. It has no `diff --git` line, because Git would then resolve its paths from the root of
  * the repository, and silently skip them in a subfolder. Without that line, they start at the working folder.
  */
-import { diffArrays } from "diff";
+import { applyPatch, createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY, parsePatch } from "diff";
 import { decodeText } from "../../base/units/text.js";
+import type { TextFile } from "../../kube/read/texts.js";
 import type { PrivateLines } from "../manifests/credentials.js";
 
 export interface Patch {
@@ -99,4 +100,28 @@ function headerName(path: string): string {
     : path.includes(" ")
       ? `${path}\t`
       : path;
+}
+
+/** Returns the shortest diff that {@link patchedFiles} applies, or "" if the texts are equal. */
+export function textDiff(path: string, before: string, after: string): string {
+  const options = { context: 0, headerOptions: FILE_HEADERS_ONLY };
+  return before === after
+    ? ""
+    : createTwoFilesPatch(`a/${path}`, `b/${path}`, before, after, undefined, undefined, options);
+}
+
+/** Returns the files that the diff changes, or undefined if it is not one of these `texts`. */
+export function patchedFiles(diff: string, texts: ReadonlyMap<string, string>): TextFile[] | undefined {
+  try {
+    const files = parsePatch(diff).map((patch) => {
+      const path = patch.oldFileName?.replace(/^a\//, "") ?? "";
+      const before = texts.get(path);
+      const text = before !== undefined && applyPatch(before, patch);
+      return text === false ? undefined : { path, text };
+    });
+    return files.every((file) => file !== undefined) ? files : undefined;
+  } catch {
+    // The parser throws for a diff that was cut off, as in a shortened link.
+    return undefined;
+  }
 }

@@ -41,6 +41,7 @@ const ITEMS_MAX = 4;
 export function adviceOf(
   { improvements, recovery, objectives, judgement }: Summary,
   all: readonly FailureResults[],
+  hasTryFixes: boolean,
 ): Advice {
   const missing = (recovery?.failures ?? []).flatMap(({ failure, missed }) =>
     missed.length > 0 ? failure : [],
@@ -51,7 +52,7 @@ export function adviceOf(
   if (improvements === undefined) {
     const areMet =
       !fails(judgement) && objectives.length > 0 && objectives.every(({ status }) => status === "pass");
-    const note = `${areMet ? "No objective requires a change. " : ""}These remedies were not simulated. "seatrial run --try-fixes" tries them.`;
+    const note = `${areMet ? "No objective requires a change. " : ""}These remedies were not simulated.${hasTryFixes ? ' "seatrial run --try-fixes" tries them.' : ""}`;
     return { note, isTried: false, items: remedies(byFailure) };
   }
   const helpful = helpfulChanges(improvements);

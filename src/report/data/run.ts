@@ -48,6 +48,8 @@ export interface RunReport extends ReportBase {
 export interface ExplanationPart {
   readonly label: string;
   readonly text: string;
+  /** Set if it refers to files beside the report, which the web page does not have. */
+  readonly needsFolder?: boolean;
 }
 
 /** What follows the first screen. */
@@ -138,7 +140,7 @@ export function runReportOf(parts: RunReportInput): RunReport {
     recovery,
     courses,
     risks: riskNotes(summary, parts.hasTryFixes),
-    advice: adviceOf(summary, byFailure),
+    advice: adviceOf(summary, byFailure, parts.hasTryFixes === true),
     brief: briefOf(summary, byFailure),
     screen: runScreenOf(parts, byFailure),
     sections: {
@@ -161,7 +163,13 @@ function explanationParts(summary: Summary, hasTryFixes: boolean): ExplanationPa
     ...stepTexts(summary, hasTryFixes),
     ...solutionParts(summary.improvements),
     ...(witness
-      ? [{ label: "See it fail", text: `${witnessCommand(witness)}, in the folder of this report` }]
+      ? [
+          {
+            label: "See it fail",
+            text: `${witnessCommand(witness)}, in the folder of this report`,
+            needsFolder: true,
+          },
+        ]
       : []),
   ];
 }

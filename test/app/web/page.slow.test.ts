@@ -22,14 +22,12 @@ import {
   useBrowser,
 } from "../../report/browser.js";
 import { deployment, ROOT, Workspace } from "../cli/harness.js";
+import { button, dropFile, IDLE, navigating, PAGE, press, settled } from "./page-driver.js";
 
 /** `npm run nightly` sets SEATRIAL_SCENARIOS=all to run all shipped scenarios, and the first screen's command. */
 const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";
 /** The digest of `cascade` depends on the last bit of `Math.exp`. */
 const SCENARIOS = IS_NIGHTLY ? shippedScenarios(ROOT) : ["cascade"];
-const PAGE = join(ROOT, "dist/seatrial.html");
-/** With files that have not been opened, the page starts no simulation. */
-const IDLE = "#files=none";
 
 const expected = JSON.parse(readFileSync(join(ROOT, "test/digests.json"), "utf8")) as Record<
   string,
@@ -41,16 +39,7 @@ describe.skipIf(NO_BROWSER)("seatrial.html", { timeout: 300_000 }, () => {
   const workspace = new Workspace();
   afterAll(() => workspace.remove());
 
-  /** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. */
-  async function drop(page: Page, path: string): Promise<void> {
-    await settled(page);
-    const session = await page.context().newCDPSession(page);
-    const data = { items: [], files: [join(workspace.folder, path)], dragOperationsMask: 1 };
-    await navigating(page, async () => {
-      for (const type of ["dragEnter", "dragOver", "drop"] as const)
-        await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
-    });
-  }
+  const drop = (page: Page, path: string) => dropFile(page, join(workspace.folder, path));
 
   /** Saves the files that the page offers into the workspace, and runs the printed command on them. */
   async function repeat(page: Page, folder: string, ...options: string[]) {
@@ -354,10 +343,6 @@ interface Output {
 }
 
 /** `getByRole` would compute the role and the name of every element, which is slow on a page of this size. */
-function button(page: Page, name: string) {
-  return page.locator(`button:is([aria-label="${name}"], :text-is("${name}")):visible`);
-}
-
 function timeline(page: Page) {
   return page.locator("[role=slider]");
 }
@@ -369,10 +354,6 @@ async function expectOneScreen(page: Page): Promise<void> {
   }
 }
 
-function press(page: Page, name: string): Promise<void> {
-  return navigating(page, () => button(page, name).click());
-}
-
 function chooseFailures(page: Page, label: string): Promise<void> {
   return navigating(page, () => page.locator(".top-bar select", { hasText: label }).selectOption({ label }));
 }
@@ -380,18 +361,6 @@ function chooseFailures(page: Page, label: string): Promise<void> {
 /** Replaces the selection, the time and the zoom in the address. */
 function goTo(page: Page, parameters: string): Promise<void> {
   return navigating(page, () => page.goto(page.url().replace(/&(?:select|t|zoom)=[^&]*/g, "") + parameters));
-}
-
-/** Does something that loads another view, and waits for that view. */
-async function navigating(page: Page, action: () => Promise<unknown>): Promise<void> {
-  const old = await page.locator(".view").first().elementHandle();
-  await action();
-  await old?.waitForElementState("hidden");
-  await settled(page);
-}
-
-async function settled(page: Page): Promise<void> {
-  await page.waitForSelector(":is(#reproduce, .failure, .sites):not([inert] *)", { timeout: 300_000 });
 }
 
 /** Returns the digest (a hash of the first run) that the page shows for each policy. */

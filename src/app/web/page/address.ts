@@ -4,8 +4,8 @@
  */
 import { FAILURE_KIND_NAMES, recordedKind } from "../../../base/failures/failure-kinds.js";
 import type { TimeRange } from "../../../report/data/timeline-types.js";
-import { type Change, type ChangeBody, REPAIR_FIELDS, TIMERS } from "../changes.js";
-import type { RunChoice } from "../messages.js";
+import { type Change, type ChangeBody, PATCH_SOURCES, REPAIR_FIELDS, TIMERS } from "../changes.js";
+import { type RunChoice, SEARCHES } from "../messages.js";
 
 export interface Address extends RunChoice {
   /** The name of an example, or "". */
@@ -42,6 +42,7 @@ export const HOME: Address = {
   fix: false,
   variant: "",
   eachFailure: null,
+  search: null,
   policies: [],
   horizon: "",
   runs: "",
@@ -69,6 +70,7 @@ const PARAMETERS: readonly string[] = [
   "layout",
   "site",
   "each-failure",
+  "find",
   "fix",
   "policy",
   "change",
@@ -78,13 +80,14 @@ const PARAMETERS: readonly string[] = [
 ];
 
 export function formatAddress(address: Address): string {
-  const { layouts, sites, eachFailure, fix, policies, changes, run, seconds, zoom } = address;
+  const { layouts, sites, eachFailure, search, fix, policies, changes, run, seconds, zoom } = address;
   const texts = Object.entries(TEXTS).map(([field, name]) => [name, address[field as keyof typeof TEXTS]]);
   const parameters = [
     ...texts.map(([name, text]) => [name, escaped(text ?? "")]),
     ...layouts.map((path) => ["layout", escaped(path)]),
     ...sites.map((site) => ["site", escaped(site)]),
     ["each-failure", eachFailure === null ? "" : FLAG.format(eachFailure)],
+    ["find", search ?? ""],
     ["fix", fix ? "1" : ""],
     ...policies.map((policy) => ["policy", escaped(policy)]),
     ...changes.map((change) => ["change", formatChange(change)]),
@@ -120,6 +123,7 @@ export function parseAddress(fragment: string): { readonly address: Address; rea
     layouts: all("layout", "text", unescaped),
     sites: all("site", "text", unescaped),
     eachFailure: all("each-failure", "1 or 0", FLAG.parse)[0] ?? null,
+    search: all("find", SEARCHES.join(" or "), oneOf(SEARCHES).parse)[0] ?? null,
     fix: all("fix", "1 or 0", FLAG.parse)[0] ?? false,
     policies: all("policy", "text", unescaped),
     changes: all("change", "a change that was made on this page", parseChange),
@@ -190,6 +194,7 @@ const CHANGE_FIELDS: { readonly [One in ChangeBody as One["kind"]]: Fields<One> 
     atSeconds: NUMBER_OR_NULL,
   },
   edit: { path: TEXT, line: matching(/^[1-9]\d{0,11}$/), removed: WHOLE, added: LIST },
+  patch: { source: oneOf(Object.keys(PATCH_SOURCES) as (keyof typeof PATCH_SOURCES)[]), diff: TEXT },
 };
 
 function fieldsOf(kind: string): [string, Codec<unknown>][] {

@@ -26,10 +26,11 @@ import { SitesForm } from "./sites-form.js";
 import { type Cursor, useAddress, writeCursor } from "./use-address.js";
 import { useDroppedFiles } from "./use-dropped-files.js";
 import { type Shown, useView } from "./use-view.js";
+import { ValuesDialog } from "./values-dialog.js";
 import { ViewChoices } from "./view-choices.js";
 
 type OpenDialog =
-  | { readonly kind: "examples" | "settings" | "layouts" | "sites" }
+  | { readonly kind: "examples" | "settings" | "layouts" | "sites" | "values" }
   | { readonly kind: "open"; readonly error?: string }
   | { readonly kind: "files"; readonly of: View; readonly position?: FilePosition | undefined };
 
@@ -89,7 +90,12 @@ export function App({ session }: { readonly session: Session }) {
   const progressCard = progress && (
     <ProgressCard
       progress={queuedReplay ? { ...progress, text: `${progress.text} before the replay` } : progress}
-      onStop={() => session.stop()}
+      onStop={() =>
+        // The result from which a search was started still holds.
+        location.address.search !== null && view?.kind === "experiment" && shown
+          ? navigate(shown.address)
+          : session.stop()
+      }
     />
   );
   const close = (): void => setDialog(undefined);
@@ -129,6 +135,7 @@ export function App({ session }: { readonly session: Session }) {
           <AssumptionsControl.Provider value={assumptionsControl}>
             <ShownView
               {...{ session, shown, navigation, onEdit, onFiles }}
+              onValues={() => setDialog({ kind: "values" })}
               isPaused={progress !== undefined || dialog !== undefined}
             />
           </AssumptionsControl.Provider>
@@ -200,6 +207,14 @@ export function App({ session }: { readonly session: Session }) {
           <SitesForm initial={sites} onSubmit={(chosen) => navigation.open({ sites: chosen })} />
         </Dialog>
       )}
+      {dialog?.kind === "values" && view?.kind === "experiment" && navigation && (
+        <ValuesDialog
+          fields={view.result.fields}
+          enter={(entries) => session.enterValues(view.result.folder, entries)}
+          onPatch={(diff) => navigation.change({ kind: "patch", source: "values", diff })}
+          onClose={close}
+        />
+      )}
       {dialog?.kind === "files" && navigation && (
         <FilesDialog
           {...editableOf(dialog.of, dialog.position)}
@@ -218,6 +233,7 @@ export interface ViewProps {
   /** True while the view is covered, so that its time must not move. */
   readonly isPaused: boolean;
   readonly onEdit: (position?: FilePosition) => void;
+  readonly onValues: () => void;
   readonly onFiles: (reading: Reading) => void;
 }
 

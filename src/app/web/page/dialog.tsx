@@ -6,17 +6,19 @@ import { Button } from "../../../report/ui/common/controls.js";
 interface DialogProps {
   readonly title: string;
   readonly isWide?: boolean;
+  /** If set, a click beside the dialog does not discard what the user has typed. */
+  readonly holdsInput?: boolean;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
 }
 
 /** A modal dialog that is open for as long as it is rendered. */
-export function Dialog({ title, isWide = false, onClose, children }: DialogProps) {
+export function Dialog({ title, isWide = false, holdsInput = false, onClose, children }: DialogProps) {
   const ref = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const dialog = ref.current;
     if (dialog === null) return;
-    dialog.setAttribute("closedby", "any");
+    dialog.setAttribute("closedby", holdsInput ? "closerequest" : "any");
     dialog.showModal();
   }, []);
   return (

@@ -1,6 +1,5 @@
 /** The results of a scenario or a study: the replay of one run or else the report, and how to repeat them. */
 
-import { countText } from "../../../base/words.js";
 import type { ReportData } from "../../../report/data/report.js";
 import { Difference } from "../../../report/ui/charts/difference.js";
 import { IsEmbedded } from "../../../report/ui/common/page.js";
@@ -10,9 +9,10 @@ import { ReportPage } from "../../../report/ui/pages/pages.js";
 import { detailsUnder, RunSections } from "../../../report/ui/pages/run-sections.js";
 import type { ViewProps } from "./app.js";
 import { InteractiveScreen } from "./interactive-screen.js";
+import { NextSteps } from "./next-steps.js";
 import { ReplayScreen } from "./replay-screen.js";
 import { Reproduce } from "./reproduce.js";
-import { type Origin, shownPlayback, type ExperimentView as View } from "./session.js";
+import { filesOf, type Origin, shownPlayback, trialOf, type ExperimentView as View } from "./session.js";
 import { ChangeList } from "./what-if.js";
 
 export function ExperimentView(props: ViewProps & { readonly view: View }) {
@@ -20,21 +20,17 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
   const { report, replay, folder, command, digests } = view.result;
   const { warnings } = view;
   const { changes } = shown.address;
-  const placeholders = view.result.assumptions.filter(({ isPlaceholder }) => isPlaceholder).length;
+  // An example opens with its answer. The trial of a finding has its own fix.
+  const steps = !trialOf(view) && <NextSteps {...props} />;
+  const areStepsFirst = view.origin.kind !== "example" || view.choice.search !== null;
   return (
     <IsEmbedded.Provider value={true}>
-      {placeholders > 0 && (
-        <p class="card">
-          These results rest on {countText(placeholders, "placeholder")}.{" "}
-          <button type="button" class="link no-print" onClick={() => props.onEdit()}>
-            Enter your own values
-          </button>
-        </p>
-      )}
+      {areStepsFirst && steps}
       {report.kind === "run" && replay !== undefined ? (
         <>
           <ReplayScreen {...props} report={report} replay={replay} />
           {replay.whatIf && <Difference data={replay.whatIf.difference} />}
+          {!areStepsFirst && steps}
           <RunSections
             data={{ ...report.sections, warnings }}
             details={detailsUnder(report.sections, replay.run.failure)}
@@ -56,12 +52,7 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
       {(report.kind === "etcd" || report.kind === "layouts") && (
         <NotesCard title="Warnings about the input" notes={warnings.map((text) => ({ text }))} />
       )}
-      <Reproduce
-        name={report.name}
-        command={command}
-        files={[...folder.files, ...(view.alternatives ?? [])]}
-        mainPath={folder.path}
-      >
+      <Reproduce name={report.name} command={command} files={filesOf(view)} mainPath={folder.path}>
         {digests.length > 0 && (
           <p class="muted">
             Digest of the first run, as in manifest.json:

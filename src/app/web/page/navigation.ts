@@ -37,27 +37,27 @@ export function navigationOf(
   const { runs } = view.kind === "experiment" ? view.choice : address;
   const go = (patch: Partial<Address>): void =>
     navigate({ ...address, scenario, runs, ...(playback && cursor.current), ...patch });
+  const replay = view.kind === "experiment" ? view.result.replay : undefined;
+  const shownRun = replay?.run.playback.replication ?? address.run;
   // The worst run may be another one after a change, but the user wants to see this one continue differently. Without a
   // selection, the side panel shows the difference.
   const addChanges = (added: readonly Change[], seconds: number | null = null): void =>
     go({
       changes: [...address.changes, ...added],
+      search: null,
       seconds,
       zoom: null,
       select: "",
-      run:
-        view.kind === "experiment" && view.result.replay
-          ? view.result.replay.run.playback.replication
-          : address.run,
+      run: added.some(({ kind }) => kind === "patch") ? null : shownRun,
     });
   return {
     cursor,
     go,
     open: (patch) => navigate({ ...HOME, scenario, files, ...patch }),
     change: (change) => addChanges([change], timeOf(change)),
-    undo: () => go({ changes: address.changes.slice(0, -1) }),
+    undo: () => go({ changes: address.changes.slice(0, -1), search: null }),
     choose: ({ policies, horizon, runs }) =>
-      go({ policies, horizon, runs, run: null, seconds: null, zoom: null }),
+      go({ policies, horizon, runs, search: null, run: null, seconds: null, zoom: null }),
     edit(of, edited) {
       if (of.kind === "check" || of.kind === "sites" || (of.kind === "failed" && of.isOfInput)) {
         const kept = of.files.filter((file) => !edited.some(({ path }) => path === file.path));

@@ -18,11 +18,7 @@ interface ReproduceProps {
 
 export function Reproduce({ name, command, files, mainPath, children }: ReproduceProps) {
   const main = files.find(({ path }) => path === mainPath);
-  const [only] = files.length === 1 ? files.filter(({ path }) => !path.includes("/")) : [];
-  const save = (): void =>
-    only === undefined
-      ? download(`${name}.zip`, zipOf(files), "application/zip")
-      : download(only.path, only.text, "text/yaml");
+  const only = onlyFileOf(files);
   const where = command.includes("./")
     ? `Save the files${only ? "" : ", unpack them"} and run this command in their folder. `
     : "";
@@ -34,7 +30,7 @@ export function Reproduce({ name, command, files, mainPath, children }: Reproduc
       actions={
         <>
           {main && <CopyButton text={main.text} label={`Copy ${main.path.split("/").at(-1)}`} />}
-          <Button onClick={save}>Save the files</Button>
+          <Button onClick={() => saveFiles(name, files)}>Save the files</Button>
         </>
       }
     >
@@ -42,4 +38,15 @@ export function Reproduce({ name, command, files, mainPath, children }: Reproduc
       {children}
     </Card>
   );
+}
+
+export function saveFiles(name: string, files: readonly TextFile[]): void {
+  const only = onlyFileOf(files);
+  if (only === undefined) download(`${name}.zip`, zipOf(files), "application/zip");
+  else download(only.path, only.text, "text/yaml");
+}
+
+/** Returns the file that needs no archive. */
+function onlyFileOf(files: readonly TextFile[]): TextFile | undefined {
+  return files.length === 1 ? files.find(({ path }) => !path.includes("/")) : undefined;
 }

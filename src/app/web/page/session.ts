@@ -13,8 +13,9 @@ import {
   type RunChoice,
   type RunResult,
   type Tables,
+  type ValueEntries,
 } from "../messages.js";
-import { isOpening, MAIN_EXAMPLE, OPENING_RUNS } from "../opening.js";
+import { isOpening, MAIN_EXAMPLE, OPENING_RUNS, requestKey } from "../opening.js";
 import type { Address } from "./address.js";
 import { Engine, type FinalReply, type OnProgress } from "./engine-client.js";
 import { type Example, type Theme, themesOf } from "./examples.js";
@@ -107,6 +108,8 @@ export class Session {
   readonly #shipped: readonly TextFile[];
   readonly #opening: RunResult | undefined;
   readonly #inputs = new Map<string, Input>();
+  /** Stopping a search ends the engine with its results, but returns to this one. */
+  #last: { readonly key: string; readonly result: RunResult } | undefined;
 
   /**
    * `script` returns the text of the engine's script, `shipped` holds all files in scenarios/, and `opening` is the
@@ -155,6 +158,10 @@ export class Session {
 
   stop(): void {
     this.#engine.stop();
+  }
+
+  enterValues(folder: Folder, entries: ValueEntries): Promise<FinalReply> {
+    return this.#engine.request({ kind: "enterValues", folder, entries }, () => {});
   }
 
   #example(address: Address, onProgress: OnProgress): Promise<View> {
@@ -242,11 +249,17 @@ export class Session {
     onProgress: OnProgress,
     baseline?: Folder,
   ): Promise<ExperimentView> {
-    const { policies, horizon, runs, variant, eachFailure, changes, run } = address;
-    const choice = { policies, horizon, runs, variant, eachFailure };
+    const { policies, horizon, runs, variant, eachFailure, search, changes, run } = address;
+    const choice = { policies, horizon, runs, variant, eachFailure, search };
     const request = { kind: "run", folder, changes, choice, replication: run, baseline } as const;
-    const known = isOpening(request) ? this.#opening : undefined;
+    const key = requestKey(request);
+    const known = isOpening(request)
+      ? this.#opening
+      : this.#last?.key === key
+        ? this.#last.result
+        : undefined;
     const result = known ?? (await this.#ask(request, "ran", onProgress));
+    this.#last = { key, result };
     const applied = { ...choice, eachFailure: result.isEachFailure };
     return { kind: "experiment", origin, choice: applied, result, warnings: result.warnings };
   }
@@ -277,6 +290,10 @@ function generatedId({ files, sites }: Address): string {
 /** The findings that have a trial to replay. */
 function findingsOf({ report: { review } }: Checked): readonly Finding[] {
   return [...review.findings, ...review.accepted, ...(review.addOns ?? [])].filter(({ replay }) => replay);
+}
+
+export function filesOf({ result, alternatives = [] }: ExperimentView): TextFile[] {
+  return [...result.folder.files, ...alternatives];
 }
 
 export function trialOf(view: View): OpenedFinding | undefined {

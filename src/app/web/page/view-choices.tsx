@@ -96,7 +96,9 @@ function Failures({ view, navigation }: ExperimentProps) {
         { value: false, label: "Failures of the file" },
         { value: true, label: "Each failure" },
       ]}
-      onChange={(eachFailure) => navigation.go({ eachFailure, run: null, seconds: null, zoom: null })}
+      onChange={(eachFailure) =>
+        navigation.go({ eachFailure, search: null, run: null, seconds: null, zoom: null })
+      }
     />
   );
 }
@@ -104,7 +106,7 @@ function Failures({ view, navigation }: ExperimentProps) {
 function Variant({ view, navigation }: ExperimentProps) {
   const { variants } = view.result;
   const open = (variant: string): void =>
-    navigation.go({ variant, policies: [], run: null, seconds: null, zoom: null });
+    navigation.go({ variant, policies: [], search: null, run: null, seconds: null, zoom: null });
   if (variants.length === 0) return null;
   return (
     <Select
@@ -125,7 +127,7 @@ function Policy({ view, navigation }: ExperimentProps) {
   if (names.length < 2) return null;
   const isComparison = policies.length > 1;
   const compared = isComparison && policies.length < names.length ? policies.join(", ") : "All";
-  const choose = (policy: string): void => navigation.go({ policies: [policy], run: null });
+  const choose = (policy: string): void => navigation.go({ policies: [policy], search: null, run: null });
   return (
     <Select
       label="Policy"

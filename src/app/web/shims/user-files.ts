@@ -5,6 +5,7 @@
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { NO_FILES, type TextFile, withTexts } from "../../../kube/read/texts.js";
 import { POLICY_EXTENSIONS } from "../../../policies/policy-files.js";
+import { normalize } from "./path.js";
 
 export { recorded, withTexts } from "../../../kube/read/texts.js";
 export { unavailable as refuseToOverwrite, unavailable as writeFiles } from "./unavailable.js";
@@ -29,7 +30,11 @@ export function isPiped(): boolean {
   return false;
 }
 
-/** The page has no folder in which a patch could be applied. */
-export function fileOnDisk(): undefined {
-  return undefined;
+/** A patch is applied to the page's copy of the files. */
+export function fileOnDisk(
+  from: FileSource,
+  file: string,
+): { readonly path: string; readonly bytes: Uint8Array } | undefined {
+  const text = from.readFile(file);
+  return text === undefined ? undefined : { path: normalize(file), bytes: new TextEncoder().encode(text) };
 }

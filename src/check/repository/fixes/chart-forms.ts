@@ -1,7 +1,7 @@
 /** The forms in which a change can be made in a chart, best first. Only a render shows which one the chart accepts. */
-import { isDeepEqual, isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, mappingAt, valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
-import { type Edit, withValue } from "../../../remedies/manifests/edits.js";
+import type { Edit } from "../../../remedies/manifests/edits.js";
 import type { Change } from "../../../remedies/workloads/candidates.js";
 import { listOf } from "../render/documents.js";
 import { entriesBelow, identityOf } from "./data.js";

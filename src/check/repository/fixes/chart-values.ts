@@ -1,8 +1,7 @@
 /** Reads the values of a release: each layer by itself, and all of them as the templates see them. */
 import { posix } from "node:path";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
-import { withValue } from "../../../remedies/manifests/edits.js";
 import type { ChartSource, Release, Render, Values } from "../types.js";
 import type { ProbedChart } from "./chart-probes.js";
 import type { SourceFiles } from "./source-files.js";

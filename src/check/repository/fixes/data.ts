@@ -1,11 +1,11 @@
 /** Plain data in which a string may hold more YAML, like an inline patch or the `values` of an Application. */
-import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, valueAt, withValue } from "../../../base/units/plain-data.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
 import { spliceYaml } from "../../../kube/read/yaml-splice.js";
-import { withoutValue, withValue } from "../../../remedies/manifests/edits.js";
+import { withoutValue } from "../../../remedies/manifests/edits.js";
 
 export function parsed(text: string, file = ""): YamlDocument[] {
   return readManifestYaml(text, file, new Problems());

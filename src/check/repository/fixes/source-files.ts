@@ -1,13 +1,13 @@
 /** The files of a repository as things to edit: where a field is written, and what the files hold after some writes. */
 import { posix } from "node:path";
 import { groupedBy } from "../../../base/units/lists.js";
-import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, valueAt, withValue } from "../../../base/units/plain-data.js";
 import { decodeText, encodeLike } from "../../../base/units/text.js";
 import { generatedMarkOf } from "../../../kube/read/generated-text.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
-import { WrittenObjects, withValue } from "../../../remedies/manifests/edits.js";
+import { WrittenObjects } from "../../../remedies/manifests/edits.js";
 import { type EditedFile, editFile } from "../../../remedies/manifests/in-place.js";
 import { generatedText } from "../../fixes/describe.js";
 import { patchOf } from "../../fixes/patches.js";

@@ -1,13 +1,13 @@
 /** The verdict, the recovery table and the advice. {@link Opening} places them above the map of the web page. */
 import "./recovery.css";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import type { Advice } from "../../data/advice.js";
 import type { RecoveryCell, RecoveryData, RecoveryLines } from "../../data/recovery.js";
 import type { Note, VerdictData } from "../../data/report.js";
 import type { RunReport } from "../../data/run.js";
 import type { Course } from "../../data/run-courses.js";
 import { Badge, HealthIcon } from "../common/badge.js";
-import { Card } from "../common/page.js";
+import { Card, IsEmbedded } from "../common/page.js";
 import { Prose } from "../common/prose.js";
 import { Verdict } from "../verdict/verdict.js";
 import { CourseCard } from "./course.js";
@@ -69,11 +69,14 @@ export function RunVerdict({ verdict, explanation }: Pick<RunReport, "verdict" |
 }
 
 export function ExplanationParts({ explanation }: Pick<RunReport, "explanation">) {
-  return explanation.map(({ label, text }) => (
-    <p key={label} class="verdict-detail">
-      <b>{label}:</b> <Prose text={text} />
-    </p>
-  ));
+  const isEmbedded = useContext(IsEmbedded);
+  return explanation
+    .filter(({ needsFolder }) => !(isEmbedded && needsFolder))
+    .map(({ label, text }) => (
+      <p key={label} class="verdict-detail">
+        <b>{label}:</b> <Prose text={text} />
+      </p>
+    ));
 }
 
 export function RecoveryCard({ data, replayOf }: TableProps & { readonly data: RecoveryData }) {

@@ -86,9 +86,14 @@ function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contrib
   });
   const ofPools = pools.flatMap(({ name, allocatable, price }): Guess[] => {
     const field = `topology.sites[].centres[].nodePools[${name}]` as const;
-    const size = `${allocatable.cpu} cores and ${allocatable.memory} on each ${nodeText(name)}`;
+    const { cpu = "", memory = "" } = allocatable;
     return [
-      { text: size, field: `${field}.allocatable`, placeholder: allocatable },
+      { text: `${cpu} cores on each ${nodeText(name)}`, field: `${field}.allocatable.cpu`, placeholder: cpu },
+      {
+        text: `${memory} on each ${nodeText(name)}`,
+        field: `${field}.allocatable.memory`,
+        placeholder: memory,
+      },
       { text: `${price} an hour for each ${nodeText(name)}`, field: `${field}.price`, placeholder: price },
     ];
   });

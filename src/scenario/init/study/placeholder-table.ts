@@ -50,13 +50,13 @@ export const PLACEHOLDERS = {
   },
   disasterRto: {
     ...objective("rto", true),
-    label: "Disaster RTO",
+    label: "RTO",
     unit: "minutes",
     help: "how long requests may fail in a disaster",
   },
   disasterRpo: {
     ...objective("rpo", true),
-    label: "Disaster RPO",
+    label: "RPO",
     unit: "seconds",
     help: "the writes that a disaster may lose",
   },
@@ -220,6 +220,6 @@ export const PLACEHOLDERS = {
 /** In a study, a disaster is whatever the objectives for the loss of a node leave out. */
 function objective(metric: string, isDisaster: boolean) {
   const isIn: NonNullable<Placeholder["isIn"]> = (one) =>
-    one.metric === metric && Array.isArray(one.under) && one.under.includes("anyNode") !== isDisaster;
+    one.metric === metric && one.under !== undefined && [one.under].flat().includes("anyNode") !== isDisaster;
   return { group: "Objectives", fields: ["objectives[].atMost"], isIn } as const;
 }

@@ -2,6 +2,9 @@
 import type { Contribution, Guess } from "../part.js";
 import type { Placeholder } from "./placeholder-table.js";
 
+/** It begins the comment of a line with a placeholder. */
+export const MARK = "REPLACE: ";
+
 interface Mark {
   /** The assumption, for as long as the field has the value. */
   readonly text: string;
@@ -26,7 +29,7 @@ export function marked(
   const isShared = anchor !== undefined;
   return {
     comments: Object.fromEntries(
-      (isShared ? lines.slice(0, 1) : lines).map((line) => [line, `REPLACE: ${asks}`]),
+      (isShared ? lines.slice(0, 1) : lines).map((line) => [line, `${MARK}${asks}`]),
     ),
     formats: isShared
       ? Object.fromEntries(lines.map((line) => [key ? `${line}.${key}` : line, { anchor }]))

@@ -1,0 +1,39 @@
+/** Operates seatrial.html as a user does. */
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { ROOT } from "../cli/harness.js";
+
+export const PAGE = join(ROOT, "dist/seatrial.html");
+/** With files that have not been opened, the page starts no simulation. */
+export const IDLE = "#files=none";
+
+/** Drops a file or folder from disk through the browser's own drag and drop, as a user does with the mouse. */
+export async function dropFile(page: Page, path: string): Promise<void> {
+  await settled(page);
+  const session = await page.context().newCDPSession(page);
+  const data = { items: [], files: [path], dragOperationsMask: 1 };
+  await navigating(page, async () => {
+    for (const type of ["dragEnter", "dragOver", "drop"] as const)
+      await session.send("Input.dispatchDragEvent", { type, x: 100, y: 200, data });
+  });
+}
+
+export function button(page: Page, name: string) {
+  return page.locator(`button:is([aria-label="${name}"], :text-is("${name}")):visible`);
+}
+
+export function press(page: Page, name: string): Promise<void> {
+  return navigating(page, () => button(page, name).click());
+}
+
+/** Does something that loads another view, and waits for that view. */
+export async function navigating(page: Page, action: () => Promise<unknown>): Promise<void> {
+  const old = await page.locator(".view").first().elementHandle();
+  await action();
+  await old?.waitForElementState("hidden");
+  await settled(page);
+}
+
+export async function settled(page: Page): Promise<void> {
+  await page.waitForSelector(":is(#reproduce, .failure, .sites):not([inert] *)", { timeout: 300_000 });
+}
