@@ -1,7 +1,7 @@
 /** Runs the tasks of `seatrial job` as a batch system would, and gives its manifests to a real API server. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
@@ -77,13 +77,20 @@ describe("the tasks of a job", () => {
     });
   });
 
-  it("run the shards under Slurm, and merge them only after the last one", async () => {
+  it("run the shards of a Slurm script and merge them after the last one, also after the results were deleted", async () => {
     const { stdout } = await workspace.seatrial("job", STUDY_FILE, "--parts=2", "--cpus=1", "--on=slurm");
     expect(stdout).toContain("#SBATCH --array=1-2\n");
-    expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: "2" })).code).toBe(0);
-    expect(workspace.has("results/sizes/manifest.json")).toBe(false);
-    expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: "1" })).code).toBe(0);
-    expectMerged("results/sizes");
+    const runInOrder = async (first: string, last: string) => {
+      expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: first })).code).toBe(0);
+      expect(workspace.has("results/sizes/manifest.json")).toBe(false);
+      expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: last })).code).toBe(0);
+      expectMerged("results/sizes");
+    };
+    await runInOrder("2", "1");
+    // `rm -r results/sizes/*` leaves the hidden files.
+    for (const name of workspace.list("results/sizes").filter((name) => !name.startsWith(".")))
+      rmSync(pathOf(`results/sizes/${name}`), { recursive: true });
+    await runInOrder("1", "2");
   });
 });
 

@@ -1,7 +1,7 @@
 /**
  * The shell commands of one task, which are the same for every batch system. A task runs its shard and leaves
  * a marker file. The task that finds the markers of all shards merges them, so no second job has to wait for
- * the first.
+ * the first. Each marker is in the folder of its shard, so that it is deleted together with the shard's results.
  */
 import { createHash } from "node:crypto";
 import { quoted } from "../../../base/shell-word.js";
@@ -37,19 +37,24 @@ export function taskScript(
     "fi",
     `part=${part}`,
     `results=${quoted(resultsFolder)}`,
-    `markers="$results/.job-${id}"`,
-    `${program} ${source.command} ${paths}${eachFailure ? " --each-failure" : ""} --shard "$part/${parts}" --resume --workers ${cpus} --out "$results/shard-$part-of-${parts}" &`,
+    `shard="$results/shard-$part-of-${parts}"`,
+    `marker=.job-${id}`,
+    `merger="$results/.merger-${id}"`,
+    "# If this shard still has to run, what earlier jobs recorded is out of date.",
+    `[ -e "$shard/$marker" ] || rm -f "$merger" "$shard"/.job-*`,
+    `${program} ${source.command} ${paths}${eachFailure ? " --each-failure" : ""} --shard "$part/${parts}" --resume --workers ${cpus} --out "$shard" &`,
     `trap 'kill $!; wait $!; exit 143' TERM`,
     "wait $!",
     "code=$?",
     "trap - TERM",
     "# After exit code 3 the shard is complete, but some of its runs ended in an error.",
     `[ $code = 0 ] || [ $code = 3 ] || exit $code`,
-    `mkdir -p "$markers/done" && : >"$markers/done/$part" || exit 1`,
-    `[ $(ls "$markers/done" | wc -l) -eq ${parts} ] || exit $code`,
+    `touch "$shard/$marker" || exit 1`,
+    `set -- "$results"/shard-*-of-${parts}/"$marker"`,
+    `[ $# -eq ${parts} ] || exit $code`,
     "# If several tasks finish together, the one that creates this file merges.",
-    `(set -C; echo "$part" >"$markers/merger") 2>/dev/null`,
-    `[ "$(cat "$markers/merger")" = "$part" ] || exit $code`,
+    `(set -C; echo "$part" >"$merger") 2>/dev/null`,
+    `[ "$(cat "$merger")" = "$part" ] || exit $code`,
     `${program} merge "$results"/shard-*-of-${parts} --out "$results"`,
     "code=$?",
     "# A missed objective (exit code 1) is a result, and no reason to retry the task.",
