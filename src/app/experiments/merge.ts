@@ -10,7 +10,11 @@ import {
 } from "../../experiments/execution/execute.js";
 import { headDifferences, withCurrentCommand } from "../../experiments/execution/head.js";
 import type { ExperimentHead, ExperimentKind } from "../../experiments/execution/kind.js";
-import { moveIntoSubFolder, shardFolders } from "../../experiments/execution/shard-folders.js";
+import {
+  moveIntoSubFolder,
+  shardFolders,
+  unfinishedShard,
+} from "../../experiments/execution/shard-folders.js";
 import { finishedHead, readFinishedRuns } from "../../experiments/execution/shards.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { makeFolder, withResultsFolder } from "../../experiments/results/results-folder.js";
@@ -29,24 +33,31 @@ const KINDS: Readonly<Record<ExperimentHead["kind"], ExperimentKind<ExperimentDe
   Layouts: LAYOUTS,
 };
 
-interface FinishedShard extends Shard {
+interface FoundShard extends Shard {
   readonly folder: string;
+}
+
+interface FinishedShard extends FoundShard {
   /** The identity of the whole experiment: the shard's head without its `shard` field. */
   readonly head: ExperimentHead;
 }
 
 /**
  * Merges the shards and writes the combined results. Each of `folders` is a shard's folder or contains such
- * folders. Throws {@link BadInput} if a shard is missing, duplicated or from a different experiment.
+ * folders. Throws {@link BadInput} if a shard is missing, unfinished, duplicated or from a different experiment.
  */
 export function mergeShards(
   folders: readonly string[],
   options: Pick<ExecuteOptions, "out" | "onSetAside"> = {},
 ): Execution<ExperimentDetails> {
-  const shards = findShards(folders);
+  const { shards, unfinished } = findShards(folders);
   const [first] = shards;
+  const errors = [
+    ...unfinished.map(unfinishedError),
+    ...(first ? shardErrors(shards, first, unfinished) : []),
+  ];
+  if (errors.length > 0) throw new BadInput(errors);
   if (first === undefined) throw new BadInput(["expected the results of at least one shard"]);
-  checkShards(shards, first);
   const head = withCurrentCommand(first.head);
   const kind = KINDS[head.kind];
   // Result tables have a stable format, so any version can merge them. The format of `runs.bin` is internal,
@@ -81,23 +92,34 @@ export function mergeShards(
   return { ...execution, warnings: [outdated, ...execution.warnings] };
 }
 
-function findShards(folders: readonly string[]): FinishedShard[] {
+function findShards(folders: readonly string[]): { shards: FinishedShard[]; unfinished: FoundShard[] } {
   const errors: string[] = [];
+  const unfinished: FoundShard[] = [];
   const shards = folders.flatMap(shardFolders).flatMap((folder): FinishedShard[] => {
     const found = finishedHead(folder);
     const shard = parseShard(found?.shard ?? "");
     if (found === undefined || shard === undefined || !Object.hasOwn(KINDS, found.kind)) {
-      errors.push(`${folder}: expected the complete results of a shard, or folders named shard-I-of-N`);
+      const started = unfinishedShard(folder);
+      if (started !== undefined) unfinished.push({ ...started, folder });
+      else errors.push(`${folder}: expected the complete results of a shard, or folders named shard-I-of-N`);
       return [];
     }
     const { shard: _, ...head } = found;
     return [{ ...shard, folder, head }];
   });
   if (errors.length > 0) throw new BadInput(errors);
-  return shards;
+  return { shards, unfinished };
 }
 
-function checkShards(shards: readonly FinishedShard[], first: FinishedShard): void {
+function unfinishedError({ folder, index, count }: FoundShard): string {
+  return `${folder}: shard ${index + 1} of ${count} has not finished; if it was stopped, submit it again or repeat its command with --resume`;
+}
+
+function shardErrors(
+  shards: readonly FinishedShard[],
+  first: FinishedShard,
+  unfinished: readonly Shard[],
+): string[] {
   const errors: string[] = [];
   for (const { folder, head, count } of shards) {
     const differences = [
@@ -112,8 +134,9 @@ function checkShards(shards: readonly FinishedShard[], first: FinishedShard): vo
   for (let index = 0; index < first.count; index++) {
     const found = shards.filter((shard) => shard.index === index).map(({ folder }) => folder);
     const name = `shard ${index + 1} of ${first.count}`;
-    if (found.length === 0) errors.push(`${name}: expected its results, but they are missing`);
+    if (found.length === 0 && !unfinished.some((shard) => shard.index === index))
+      errors.push(`${name}: expected its results, but they are missing`);
     if (found.length > 1) errors.push(`${name}: expected one results folder, got ${found.join(", ")}`);
   }
-  if (errors.length > 0) throw new BadInput(errors);
+  return errors;
 }

@@ -44,6 +44,14 @@ export function shardFolders(folder: string): string[] {
   return inside.length === 0 || finishedHead(folder)?.shard !== undefined ? [folder, ...inside] : inside;
 }
 
+/** Returns the shard that has started in `folder` without finishing. One that was stopped early leaves no journal. */
+export function unfinishedShard(folder: string): Shard | undefined {
+  if (!existsSync(folder) || existsSync(join(folder, MANIFEST_FILE))) return undefined;
+  const head = journalHead(folder) as Partial<ExperimentHead> | undefined;
+  const named = /^shard-(\d+)-of-(\d+)$/.exec(basename(folder))?.slice(1).join("/");
+  return parseShard(head?.shard ?? named ?? "");
+}
+
 /** Moves the files of the finished shard in `folder` into its sub-folder, and returns that sub-folder. */
 export function moveIntoSubFolder({ path: folder }: ResultsFolder, shard: Shard): string {
   const subFolder = join(folder, shardFolderName(shard));

@@ -2,7 +2,7 @@
  * Tests that each kind of experiment can be killed and resumed, or split into shards and merged. The result
  * files must be byte-identical to those of an uninterrupted run.
  */
-import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readRecords } from "../../../src/experiments/runner/records.js";
@@ -159,6 +159,27 @@ describe.each([
 });
 
 describe("merge", () => {
+  it("names every shard that has not finished or not started", async () => {
+    await workspace.inFolder(
+      "run",
+      "etcd.yaml",
+      "--replications=1",
+      "--shard=1/4",
+      "--out=left/shard-1-of-4",
+    );
+    // A killed shard leaves its journal, and one that is stopped before its first run leaves an empty folder.
+    workspace.write("killed/unfinished/study.json", JSON.stringify({ seatrial: "1.0.0", shard: "2/4" }));
+    mkdirSync(pathOf("left/shard-3-of-4"));
+    const advice = "if it was stopped, submit it again or repeat its command with --resume";
+    expect(await workspace.inFolder("merge", "killed", "left")).toMatchObject({
+      code: 2,
+      stderr: `killed: shard 2 of 4 has not finished; ${advice}
+left/shard-3-of-4: shard 3 of 4 has not finished; ${advice}
+shard 4 of 4: expected its results, but they are missing
+`,
+    });
+  });
+
   it("refuses a damaged shard, and shards of different inputs", async () => {
     const shard = (index: number, ...more: string[]) =>
       workspace.inProcess(
