@@ -28,7 +28,7 @@ export function resultLines(
   showDetails: boolean,
   { width, program }: Pick<Terminal, "width" | "program">,
 ): Line[] {
-  const { head, details, verdicts, runs, folder, files } = execution;
+  const { head, details, verdicts, folder, files } = execution;
   const report = files.includes(REPORT_FILE) ? `${folder}/${REPORT_FILE}` : undefined;
   const afterVerdict = ({ verdict, placements, judgement }: Answer, tables: VariantTables): Line[] => {
     const layout = { folder, program, width: proseWidth(width), showAll: showDetails };
@@ -42,22 +42,32 @@ export function resultLines(
     return variantOutputLines({ ...tables, verdict, verdicts, risks, report }, width, showDetails);
   };
   switch (details?.kind) {
-    case undefined: {
-      const shards = folderOfAllShards(execution.mainFolder);
-      return [
-        `${head.name}, shard ${head.shard}: ${counted(runs.completed, "run")} in ${folder}`,
-        `When all shards are in ${shards}, combine them: ${withProgram(commandLine(["merge", shards]), program)}`,
-      ];
-    }
+    case undefined:
+      return shardLines(execution, program);
     case "Scenario":
       return reportLines({ ...details, verdicts, details: showDetails, folder, files, width, program });
     case "Study":
-      return afterVerdict(details.answer, studyTables(details, folder, files, width, showDetails));
+      return [
+        // The summary of a shard covers only its own runs, and would otherwise look like that of the whole study.
+        ...(head.shard === undefined ? [] : [...shardLines(execution, program), ""]),
+        ...afterVerdict(details.answer, studyTables(details, folder, files, width, showDetails)),
+      ];
     case "EtcdStudy":
       return afterVerdict(details.answer, etcdTables(details, folder, files, width, showDetails));
     case "Layouts":
       return afterVerdict(details.answer, layoutTables(details.view, width));
   }
+}
+
+function shardLines(
+  { head, runs, folder, mainFolder }: Execution<ExperimentDetails>,
+  program: Terminal["program"],
+): Line[] {
+  const shards = folderOfAllShards(mainFolder);
+  return [
+    `${head.name}, shard ${head.shard}: ${counted(runs.completed, "run")} in ${folder}`,
+    `When all shards are in ${shards}, combine them: ${withProgram(commandLine(["merge", shards]), program)}`,
+  ];
 }
 
 export function jsonDocument({

@@ -69,7 +69,10 @@ describe("a study", () => {
       code: 2,
       stderr: "shard 3 of 3: expected its results, but they are missing\n",
     });
-    expect((await run("--shard=3/3", "--out", "same")).code).toBe(0);
+    expect(await run("--shard=3/3", "--out", "same")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^nodes, shard 3\/3: \d+ runs in .*\nWhen all shards are in .*\n\n/),
+    });
     for (let attempt = 0; attempt < 2; attempt++) {
       expect(await workspace.inProcess("merge", "same", "--out", "same", "--quiet")).toMatchObject({
         code: 0,
