@@ -26,6 +26,12 @@ jobs:
           micromamba create --quiet --yes --prefix "$RUNNER_TEMP/kubernetes" --override-channels --channel conda-forge \
             "kubernetes-server=1.34" kubernetes-helm kustomize
           echo "$RUNNER_TEMP/kubernetes/bin" >> "$GITHUB_PATH"
+      - name: Install Slurm
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends slurmctld slurmd slurm-client munge
+          # Slurm listens on the address of the host name, which must be on loopback.
+          sudo hostname localhost
       - run: npm ci
       - run: npm run nightly
       - name: Keep the inputs that failed

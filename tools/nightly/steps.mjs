@@ -44,6 +44,7 @@ export function nightlySteps(seed) {
       "--known-misses",
       "tools/recordings/control-plane-1.36",
     ),
+    slurm: script("validate:slurm"),
     "brute-force": tests({ SEATRIAL_CASES: "50" }, "capacity/brute-force.slow"),
     "scheduler-verdicts": tests({ SEATRIAL_CASES: "1000" }, "scenario/scheduler-verdicts.slow"),
     months: tests(
