@@ -16,8 +16,6 @@ interface PrintedProps {
   readonly command: string;
 }
 
-/** These point to files beside report.html, which the reader of the paper does not have. */
-const SCREEN_ONLY = ["Files", "See it fail"];
 const WARNINGS_MAX = 8;
 
 /**
@@ -47,7 +45,7 @@ export function PrintedReport({ data, command }: PrintedProps) {
   const { warnings } = sections;
   const stated = data.explanation.map(({ text }) => text.toLowerCase()).join();
   const explanation = [
-    ...data.explanation.filter(({ label }) => !SCREEN_ONLY.includes(label)),
+    ...data.explanation.filter(({ needsFolder }) => !needsFolder),
     ...data.risks.flatMap(({ text, health }) =>
       health && !stated.includes(text.toLowerCase()) ? { label: "Risk", text } : [],
     ),
