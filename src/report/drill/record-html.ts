@@ -25,6 +25,7 @@ interface RecordFacts {
 }
 
 const OWN_STYLE = `<style>
+main { font-size: 9pt; padding-right: 1px }
 td:nth-child(n) { white-space: normal; text-align: left }
 td:empty { height: 2.3em }
 .blank table { table-layout: fixed }
@@ -87,7 +88,9 @@ ${tableHtml(
   totals.map((total) => totalCells(total, comparison)),
 )}\
 ${paragraphs(misses.map((one) => `${missText(one)}.`))}<h2>Stages</h2>
-${tableHtml(["Stage", "Expected", "Measured", "Comparison"], stages.map(stageCells))}${paragraphs(remarks)}${blanks.join("")}</main>
+${tableHtml(["Stage", "Expected", "Measured", "Comparison"], stages.map(stageCells))}${paragraphs(remarks)}${blanks.join("")}\
+<p><small>${escaped([title, dateText(records), hash].filter(Boolean).join(" · "))}</small></p>
+</main>
 </body>
 </html>
 `;

@@ -183,7 +183,7 @@ function Drawing({ sites, links, caption }: SystemDrawing) {
             class="printed-link"
             style={{
               gridArea: `2 / ${2 * from + 2} / ${index + 3} / ${2 * to + 2}`,
-              marginInline: 16 - 8 * (to - from),
+              marginInline: `${16 - 8 * (to - from)}px`,
             }}
           >
             {text}
