@@ -30,7 +30,7 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     await press(page, "Run the study");
     await fillByKeyboard(page);
     expect(await verdict(page)).toMatch(/^FAIL\s+shop does not recover under city-lost/);
-    expect(await page.innerText(".view")).not.toMatch(/placeholder|--try-fixes/);
+    expect(await page.innerText(".view")).not.toMatch(/unchanged placeholder|--try-fixes|in the folder/);
 
     await button(page, "Find fixes").click();
     await page.locator(".progress", { hasText: /Searching for fixes: \d+ runs? finished/ }).waitFor();
