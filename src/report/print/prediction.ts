@@ -7,6 +7,7 @@ import { objectiveRow } from "../data/run-brief.js";
 import { type Course, coursesOf, stageCourses } from "../data/run-courses.js";
 import type { FailureResults } from "../data/run-failures.js";
 import { aftermathSentences } from "../disaster-text.js";
+import { assumedSentences } from "../summary/closing-text.js";
 import { tableRemarks } from "../summary/prose.js";
 import { uncoveredText } from "../uncovered-text.js";
 import type { SourcedInputs } from "./inputs.js";
@@ -15,8 +16,8 @@ import { type SystemDrawing, systemOf } from "./system.js";
 import { untriedSentences } from "./untried.js";
 
 export interface Prediction {
-  /** The sentences that explain the verdict, and that the first screen has no room for. */
-  readonly reasons: string;
+  /** All that follows the headline of the verdict, including the sentences for which the screen has no room. */
+  readonly detail: string;
   readonly objectives: Brief["objectives"];
   readonly system: SystemDrawing;
   /** Names the failures, for a report that has no table of them. */
@@ -45,9 +46,11 @@ export function predictionOf(
   const { summary, model, input, runs, sourcedInputs, hash } = parts;
   const failures = summary.recovery?.failures ?? [];
   const { rows = [], placeholders = [] } = sourcedInputs ?? {};
+  const { sentences, reasons, notes } = summary.opening;
+  const caveats = [summary.unchallenged ?? [], assumedSentences(summary, 0)].flat();
   const flags = [summary.improvements && "--try-fixes", summary.margins && "--margins"];
   return {
-    reasons: [...summary.opening.reasons, ...summary.opening.notes].join(" "),
+    detail: [...new Set([...sentences.slice(1), ...reasons, ...notes, ...caveats])].join(" "),
     objectives: summary.objectives.map(objectiveRow),
     system: systemOf(model, runs[0]),
     incident: summary.incident || "No failure was simulated.",

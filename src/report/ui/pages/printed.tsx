@@ -55,7 +55,7 @@ export function PrintedReport({ data, command }: PrintedProps) {
       {heading}
       <Verdict
         {...verdict}
-        detail={`${verdict.detail} ${printed.reasons}`.trim()}
+        detail={printed.detail}
         numbers={recovery ? [] : verdict.numbers}
         assumptions={[]}
       />
@@ -103,7 +103,7 @@ export function PrintedReport({ data, command }: PrintedProps) {
         </Section>
       )}
       {courses.length > 0 && (
-        <Section title="The recovery, minute by minute">
+        <Section title="The recovery, minute by minute from the failure">
           {courses.map((course) => (
             <CourseCard key={course.failure} {...course} />
           ))}
