@@ -11,6 +11,8 @@ import { tradeOffChart } from "../../src/report/data/compare-trade-off.js";
 import { withPolicy } from "../../src/report/summary/prose.js";
 import { rankingSentences } from "../../src/report/summary/ranking-text.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
+import { twoClusters } from "../cluster/cluster-set/support.js";
+import { compiledOf } from "../cluster/scenarios.js";
 import { inputOf, RTO, type Run, runOf } from "./hand-made-runs.js";
 
 /** Each policy has one run for each of its recovery times. A recovery of over five minutes is a total outage. */
@@ -89,7 +91,10 @@ describe("a comparison in which a policy has no finished run", () => {
     const series = { intervalUs: MINUTE, columns: [], rows: [] };
     const runs = input.runs.map((run) => ({ ...run, series, seed: "1", digest: "", steps: 0 }));
     const parts = { input, summary: summaryOf(input), runs, warnings: [], files: [], command: () => "" };
-    expect(compareReportOf(parts).verdict).toMatchObject({
+    const { model } = compiledOf(JSON.stringify(twoClusters({})));
+    expect(
+      compareReportOf({ ...parts, model, hash: undefined, sourcedInputs: undefined }).verdict,
+    ).toMatchObject({
       status: "fail",
       headline: "Avoid b, which misses an objective in 6 of 6 runs.",
     });
