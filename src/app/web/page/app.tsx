@@ -209,6 +209,7 @@ export function App({ session }: { readonly session: Session }) {
       )}
       {dialog?.kind === "values" && view?.kind === "experiment" && navigation && (
         <ValuesDialog
+          file={view.result.folder.path}
           fields={view.result.fields}
           enter={(entries) => session.enterValues(view.result.folder, entries)}
           onPatch={(diff) => navigation.change({ kind: "patch", source: "values", diff })}

@@ -12,13 +12,14 @@ import { Dialog } from "./dialog.js";
 import type { FinalReply } from "./engine-client.js";
 
 interface ValuesProps {
+  readonly file: string;
   readonly fields: readonly ValueField[];
   readonly enter: (entries: ValueEntries) => Promise<FinalReply>;
   readonly onPatch: (diff: string) => void;
   readonly onClose: () => void;
 }
 
-export function ValuesDialog({ fields, enter, onPatch, onClose }: ValuesProps) {
+export function ValuesDialog({ file, fields, enter, onPatch, onClose }: ValuesProps) {
   const [entries, setEntries] = useState<ValueEntries>({});
   const [failed, setFailed] = useState<Pick<Entered, "errors" | "otherErrors">>();
   const form = useRef<HTMLFormElement>(null);
@@ -41,7 +42,7 @@ export function ValuesDialog({ fields, enter, onPatch, onClose }: ValuesProps) {
   };
   const left = fields.filter(({ id, isPlaceholder }) => isPlaceholder && entries[id] === undefined);
   return (
-    <Dialog title="Your values" isWide holdsInput onClose={onClose}>
+    <Dialog title={`Your values in ${file}`} isWide holdsInput onClose={onClose}>
       <form class="values" ref={form} onSubmit={submit}>
         <p class="muted">
           A highlighted value is a placeholder: change it, or confirm that it is right. You can also type
