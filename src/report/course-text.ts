@@ -36,6 +36,8 @@ interface Entry extends Pick<CourseRow, "kind"> {
   readonly relation?: string;
 }
 
+const UNTIL_FIRST_STEP = "until the first step begins";
+
 /** Returns the failures under which a runbook performed a step. Those that it ended come first, the slowest in front. */
 export function withCourses(failures: readonly FailureOutcome[]): FailureOutcome[] {
   const secondsOf = ({ timeline }: FailureOutcome): number => lengthOfStages(timeline?.stages ?? []);
@@ -52,7 +54,11 @@ export function recoveryCourse(outcome: FailureOutcome, max = Infinity): CourseT
   if (timeline === undefined || timeline.steps.length === 0) return undefined;
   const { stages, steps } = timeline;
   const hasSeveral = new Set(steps.map(({ runbook }) => runbook)).size > 1;
-  const entries = [
+  const waitedSeconds = stages.length > 0 ? 0 : (steps[0]?.fromSeconds ?? 0);
+  const entries: Entry[] = [
+    ...(waitedSeconds >= 1
+      ? [{ kind: "wait", from: 0, to: waitedSeconds, text: UNTIL_FIRST_STEP } as const]
+      : []),
     ...stages.map((stage) => stageEntry(stage, hasSeveral)),
     ...steps.flatMap((step) => (stages.length > 0 ? asideEntries(step, stages) : stepEntry(step, "step"))),
   ];
@@ -64,7 +70,7 @@ export function wayBackCourse({ timeline }: FailureOutcome, max = Infinity): Cou
   const { repairedSeconds, steps } = timeline.wayBack;
   const firstSeconds = Math.max(repairedSeconds, steps[0]?.fromSeconds ?? 0);
   const entries: Entry[] = [
-    { kind: "wait", from: repairedSeconds, to: firstSeconds, text: "until the first step begins" },
+    { kind: "wait", from: repairedSeconds, to: firstSeconds, text: UNTIL_FIRST_STEP },
     ...steps.map((step) =>
       stepEntry({ ...step, fromSeconds: Math.max(step.fromSeconds, repairedSeconds) }, "step"),
     ),

@@ -129,7 +129,7 @@ function waitingSentences({ timeline }: FailureOutcome): string[] {
   return waiting === undefined
     ? []
     : [
-        `The run ends at the step "${waiting.step}"; to see the way back, run this failure alone and repair it (for).`,
+        `The run ends at the step "${waiting.step}". To see the way back, give the failure an end with the field "for".`,
       ];
 }
 

@@ -260,6 +260,8 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   "node:module": ["kube/read/lazy-dependencies.ts", "app/cli/user-cache.ts"],
   // Bundled into the web page, so they are not dependencies of the package.
   fflate: ["app/web"],
+  "@noble/hashes/sha2.js": ["app/web/shims/sha256.ts"],
+  "@noble/hashes/utils.js": ["app/web/shims/sha256.ts"],
   "@stdlib/math-base-special-exp": ["app/web/shims/math.ts"],
   "@stdlib/math-base-special-expm1": ["app/web/shims/math.ts"],
   "@stdlib/math-base-special-ln": ["app/web/shims/math.ts"],

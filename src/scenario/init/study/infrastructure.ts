@@ -110,9 +110,7 @@ function links(sites: readonly Site[]): Contribution {
     }),
   );
   if (all.length === 0) return {};
-  const [value, ends] = sites.length > 1 ? [ONE_WAY.between, "sites"] : [ONE_WAY.within, "centres"];
-  return combined([
-    { spec: { topology: { links: all } } },
+  const mark = (value: string, ends: string, anchor: string): Contribution =>
     marked(
       itemPaths("topology.links", all, ({ oneWay }) => oneWay === value),
       PLACEHOLDERS.delay,
@@ -121,9 +119,15 @@ function links(sites: readonly Site[]): Contribution {
         text: `${value} between the ${ends}`,
         value,
         key: "oneWay",
-        anchor: "delay",
+        anchor,
       },
-    ),
+    );
+  return combined([
+    { spec: { topology: { links: all } } },
+    mark(ONE_WAY.between, "sites", "delay"),
+    sites.length > 1
+      ? mark(ONE_WAY.within, "centres of a site", "local-delay")
+      : mark(ONE_WAY.within, "centres", "delay"),
   ]);
 }
 

@@ -113,6 +113,7 @@ export function objectives(sites: readonly Site[], stores: readonly Store[]): Co
     { spec: { objectives: all } },
     onOneLine(...itemPaths("objectives", all)),
     mark(PLACEHOLDERS.rto, BOUNDS.ordinary.rto, "an RTO objective"),
+    mark(PLACEHOLDERS.rpo, BOUNDS.ordinary.rpo, "an RPO objective"),
     mark(PLACEHOLDERS.disasterRto, BOUNDS.disaster.rto, "a disaster RTO objective"),
     mark(PLACEHOLDERS.disasterRpo, BOUNDS.disaster.rpo, "a disaster RPO objective"),
   ]);

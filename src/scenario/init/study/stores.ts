@@ -202,6 +202,7 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
     };
   });
   const withBackup = itemPaths("data", data, ({ backup }) => backup);
+  const withSize = itemPaths("data", data, ({ size }) => size);
   const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
   return combined([
     {
@@ -210,15 +211,15 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
       assumptions:
         caches.length === 0 ? [] : [{ text: `${listText(caches)} may lose data, as a cache`, field: "data" }],
     },
-    marked(
-      itemPaths("data", data, ({ size }) => size),
-      PLACEHOLDERS.size,
-      {
-        asks: `${PLACEHOLDERS.size.help}, and how fast it is copied`,
-        text: `${COPY.size} of data in each member`,
-        value: COPY.size,
-      },
-    ),
+    marked(withSize, PLACEHOLDERS.copyRate, {
+      text: `data is copied at ${COPY.copyRate}`,
+      value: COPY.copyRate,
+    }),
+    marked(withSize, PLACEHOLDERS.size, {
+      asks: `${PLACEHOLDERS.size.help}, and how fast it is copied`,
+      text: `${COPY.size} of data in each member`,
+      value: COPY.size,
+    }),
     marked(withBackup, PLACEHOLDERS.backupInterval, {
       text: `a backup every ${BACKUP.every}`,
       value: BACKUP.every,

@@ -14,6 +14,7 @@ import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
 
 const TTL = "45s";
+const CHECK = { every: "10s", failures: 3 } as const;
 const BUSY = "30%";
 
 /** `model` has the default traffic, which this replaces: its clients are mostly pods, which no DNS failover helps. */
@@ -47,11 +48,20 @@ function entryPoints(facts: ClusterFacts, service: string): Contribution {
     name: "global-dns",
     kind: "dns",
     ttl: TTL,
-    check: { every: "10s", failures: 3, service },
+    check: { ...CHECK, service },
   } as const;
+  const line = ["network.entryPoints[0]"];
   return combined([
     { spec: { network: { entryPoints: [dns, ...inner] } }, assumptions: detected.assumptions ?? [] },
-    marked(["network.entryPoints[0]"], PLACEHOLDERS.ttl, {
+    marked(line, PLACEHOLDERS.checkInterval, {
+      text: `a DNS health check every ${CHECK.every}`,
+      value: CHECK.every,
+    }),
+    marked(line, PLACEHOLDERS.checkFailures, {
+      text: `DNS removes a centre after ${CHECK.failures} failed checks`,
+      value: CHECK.failures,
+    }),
+    marked(line, PLACEHOLDERS.ttl, {
       asks: "the TTL and the health check",
       text: `a DNS TTL of ${TTL}`,
       value: TTL,
