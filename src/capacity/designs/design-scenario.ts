@@ -5,6 +5,15 @@ import type { Model } from "../../cluster/model/model.js";
 import { compileAndValidate } from "../../experiments/input/open-scenario.js";
 import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { STANDALONE } from "../../scenario/applications/single-stores.js";
+import {
+  clustersPerCentre,
+  equalWeights,
+  globalServicesOf,
+  type PlacedReplicas,
+  running,
+  storesIn,
+  WARM_FRACTION,
+} from "../../scenario/cluster-layouts.js";
 import { ETCD_DEFAULTS } from "../../scenario/defaults.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
@@ -19,7 +28,7 @@ import { withRequirements } from "./design-requirements.js";
 import { withFixes } from "./fixes.js";
 import { type Goal, recoversHome } from "./goal.js";
 import { acrossClustersOf, movedPrimary, replicationOf } from "./replication.js";
-import { actorsOf, runbooksOf, standbyName, WARM_FRACTION } from "./runbooks.js";
+import { actorsOf, runbooksOf, standbyName } from "./runbooks.js";
 import { isRecoveryRunbook } from "./times.js";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
@@ -132,31 +141,17 @@ function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | 
   const { layout, etcd, stores } = design;
   const { home, remote, homeSite, model } = basis;
   if (hasOneCluster(design)) return undefined;
-  // The manifests may spread a store over more zones than a cluster has, so each cluster gets rules of its own.
-  const storesIn = (own: readonly string[], isPrimary: boolean): Pick<ClusterInput, "workload"> => {
-    const overrides = stores.flatMap((choice): OverrideInput | [] => {
-      const { store, centres, replicas } = choice;
-      if (centres === undefined) return [];
-      if (isPrimary) return { of: store.of, centres: [...centres] };
-      const reduced = acrossClustersOf(choice, design, basis)?.standbyReplicas ?? replicas;
-      return {
-        of: store.of,
-        centres: own.slice(0, Math.max(1, reduced)),
-        ...(reduced !== replicas && { replicas: reduced }),
-      };
-    });
-    return overrides.length > 0 ? { workload: { overrides } } : {};
-  };
+  const placed = stores.flatMap((choice): PlacedReplicas | [] => {
+    const { store, centres, replicas } = choice;
+    const standbyReplicas = acrossClustersOf(choice, design, basis)?.standbyReplicas ?? replicas;
+    return centres === undefined ? [] : { of: store.of, centres, replicas, standbyReplicas };
+  });
   if (layout === "clusterPerCentre") {
-    const centres = [...home, ...remote];
-    // The other clusters carry the load when one is lost, and the remote ones when the home site is.
+    // The remote clusters carry the load when the home site is lost.
     const ofHomeSite = recoversHome(basis, goal) ? goal.capacity / remote.length : 0;
-    return centres.map((name, index) => ({
-      name,
-      centres: [name],
-      ...running(Math.max(1 / (centres.length - 1), remote.includes(name) ? ofHomeSite : 0)),
-      ...storesIn([name], index === 0),
-    }));
+    return clustersPerCentre([...home, ...remote], placed, (name) =>
+      remote.includes(name) ? ofHomeSite : 0,
+    );
   }
   const kinds = new Set(model.objects.filter(isScalable).map((one) => `${subjectOf(one).split("/")[0]}/*`));
   const fraction = layout === "coldStandby" ? 0 : layout === "warmStandby" ? WARM_FRACTION : goal.capacity;
@@ -165,7 +160,7 @@ function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | 
       name: homeSite,
       centres: [homeSite],
       ...(etcd && { controlPlane: { etcd: { members: etcd } } }),
-      ...storesIn(home, true),
+      ...storesIn(placed),
     },
     {
       name: standbyName(basis),
@@ -174,14 +169,9 @@ function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | 
         ? { replicas: Object.fromEntries([...kinds].map((kind) => [kind, 0])) }
         : running(fraction)),
       ...(isBuiltLater(design) && { controlPlane: { price: 0 } }),
-      ...storesIn(remote, false),
+      ...storesIn(placed, remote),
     },
   ];
-}
-
-function running(fraction: number): Pick<ClusterInput, "replicas"> {
-  const percent = Math.ceil(Number((100 * fraction).toFixed(6)));
-  return percent < 100 ? { replicas: `${percent}%` } : {};
 }
 
 /** Global DNS can send users to every centre that has nodes. With a standby, it prefers the home site. */
@@ -211,9 +201,8 @@ function networkOf(design: Design, basis: Basis): ScenarioSpec["network"] {
       ...dns
     } = { in: undefined, prefer: undefined, weights: undefined, ...entry };
     if (isAtHome) return { ...dns, in: [homeSite] };
-    // Each of these clusters is sized for an equal part of the users.
     if (design.layout === "clusterPerCentre")
-      return { ...dns, weights: Object.fromEntries(model.topology.centres.map(({ name }) => [name, 1])) };
+      return { ...dns, weights: equalWeights(model.topology.centres.map(({ name }) => name)) };
     if (!hasOneCluster(design)) return { ...dns, prefer: [homeSite] };
     return {
       ...dns,
@@ -221,12 +210,11 @@ function networkOf(design: Design, basis: Basis): ScenarioSpec["network"] {
       ...(weights && Object.keys(weights).every(isPlace) && { weights }),
     };
   });
-  const shared = stores.flatMap(({ application }) => (application.isCache ? [] : application.services));
   return {
     ...network,
     ...(entries.length > 0 && { entryPoints: entries }),
     ...(design.layout === "clusterPerCentre" &&
-      shared.length > 0 && { globalServices: shared.map(({ namespace, name }) => `${namespace}/${name}`) }),
+      globalServicesOf(stores.map(({ application }) => application))),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { formatDuration } from "../../base/units/time.js";
 import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
+import { type Following, hasSingleStandby } from "../../scenario/cluster-layouts.js";
 import type { ApplicationSettings } from "../../scenario/schema/applications.js";
 import type { Basis } from "./basis.js";
 import { type Design, hasOneCluster } from "./design.js";
@@ -15,12 +16,6 @@ interface Replication {
   readonly promoteAsync: boolean;
   /** It is undefined if the scenario's own setting stays. */
   readonly setting: ApplicationSettings["replication"];
-}
-
-interface AcrossClusters {
-  readonly mode: "async" | "sync" | "none";
-  readonly promoteAfter: string | undefined;
-  readonly standbyReplicas: number;
 }
 
 /** The replication within one cluster. */
@@ -86,15 +81,14 @@ export function acrossClustersOf(
   choice: StoreChoice,
   design: Design,
   { times }: Basis,
-): AcrossClusters | undefined {
-  const { application, votes, isPlaced } = choice.store;
+): Following | undefined {
+  const { application, isPlaced } = choice.store;
   if (hasOneCluster(design) || application.isCache) return undefined;
   const follows = hasLiveStandby(choice.store, design);
   const isHot = design.layout === "hotStandby" || design.layout === "clusterPerCentre";
   const promoteAfter = isHot && follows ? times.promoteAfter : undefined;
   const mode = !follows ? "none" : isSyncAcross(choice, design) ? "sync" : "async";
-  // One replica is enough for a standby that confirms nothing and that people promote.
-  const isSingle = mode === "async" && isPlaced && !votes && promoteAfter === undefined;
+  const isSingle = isPlaced && hasSingleStandby(application, { mode, promoteAfter });
   return {
     mode,
     promoteAfter,

@@ -17,6 +17,7 @@ import {
   type RunbookPart,
   withNewPods,
 } from "../../scenario/applications/runbook-steps.js";
+import { isReduced, lossOfCluster, standbyNameOf, WARM_FRACTION } from "../../scenario/cluster-layouts.js";
 import { hasRenewableClaims } from "../../scenario/compile/actors.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
 import type { Basis } from "./basis.js";
@@ -34,13 +35,8 @@ export interface Runbook extends RunbookPart {
   readonly survivor: string;
 }
 
-/** The part of each Deployment that a warm standby runs. */
-export const WARM_FRACTION = 0.25;
-
-/** The name of the cluster that has all remote centres. A cluster may have a site's name only if it is that site. */
 export function standbyName({ model: { topology }, homeSite }: Basis): string {
-  const [only, second] = topology.sites.filter(({ name }) => name !== homeSite);
-  return only !== undefined && second === undefined ? only.name : "standby";
+  return standbyNameOf(topology.sites.filter(({ name }) => name !== homeSite));
 }
 
 export function runbooksOf(design: Design, basis: Basis, goal: Goal): Runbook[] {
@@ -242,16 +238,12 @@ export function scaleSteps({ layout }: Design, basis: Basis, { capacity }: Goal)
   if (layout !== "backups" && layout !== "coldStandby" && layout !== "warmStandby") return [];
   if (capacity === 1) return [{ scaleUp: cluster }];
   if (layout === "warmStandby" && capacity <= WARM_FRACTION) return [];
-  const ofStores = stores.flatMap(({ application }) => [
-    ...application.members.map(({ workload }) => workload),
-    ...application.operators,
-  ]);
+  const applications = stores.map(({ application }) => application);
   return model.objects.filter(isScalable).flatMap((one): StepInput | [] => {
     const of = subjectOf(one);
-    const isReduced =
-      one.kind === "Deployment" && one.metadata.namespace !== "kube-system" && !ofStores.includes(of);
-    const replicas = Math.ceil((isReduced ? capacity : 1) * (basis.sizes.get(of) ?? 0));
-    return isReduced || layout === "backups" ? { scale: { of, replicas }, cluster } : [];
+    const isPartial = isReduced(one, applications);
+    const replicas = Math.ceil((isPartial ? capacity : 1) * (basis.sizes.get(of) ?? 0));
+    return isPartial || layout === "backups" ? { scale: { of, replicas }, cluster } : [];
   });
 }
 
@@ -261,11 +253,7 @@ function takeoverParts(design: Design, loss: Runbook["loss"], survivor: string, 
   return design.stores.flatMap((choice) => {
     const across = acrossClustersOf(choice, design, basis);
     if (across === undefined || across.promoteAfter !== undefined) return [];
-    const blocks = replicationOf(choice, design, basis).blocks && across.standbyReplicas === 1;
-    const damage: StoreLoss =
-      across.mode === "none"
-        ? { lacks: "data" }
-        : { lacks: "cluster", writes: blocks ? "blocked" : undefined };
+    const damage = lossOfCluster(across, replicationOf(choice, design, basis).blocks);
     return recoveryPart(choice.store.application, damage, loss, target, basis) ?? [];
   });
 }

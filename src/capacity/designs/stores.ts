@@ -5,8 +5,8 @@ import { type ApplicationModel, ROLES } from "../../cluster/applications/rules/m
 import { evenSpread, majorityOf } from "../../cluster/applications/rules/quorum.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Problems } from "../../kube/read/problems.js";
-import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { STANDALONE } from "../../scenario/applications/single-stores.js";
+import { isPlaceable, needsOwnQuorum } from "../../scenario/cluster-layouts.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { LayoutsInput, ReplicationChoice } from "../../scenario/schema/layouts.js";
 import { addProblem, addUnknown, type Place } from "../../scenario/shape.js";
@@ -46,13 +46,11 @@ export function storesOf(
   problems: Problems,
 ): Store[] {
   const centres = model.topology.centres.map(({ name }) => name);
-  // A Deployment replaces a lost pod elsewhere, which a required spread would prevent.
-  const scalable = model.objects.filter((one) => isScalable(one) && one.kind !== "Deployment").map(subjectOf);
   // No step of a runbook acts on the shards of Redis Cluster.
   const stores = (model.applications ?? [])
     .filter(({ shards }) => shards === undefined)
     .map((application): Store => {
-      const { name: of, serves, election, isAsyncOnly, replication, recovery } = application;
+      const { name: of, serves, isAsyncOnly, replication, recovery } = application;
       const members = application.members.filter(({ role }) => ROLES[role].votes || ROLES[role].holdsData);
       const isStandalone = application.profile === STANDALONE.name;
       return {
@@ -60,8 +58,8 @@ export function storesOf(
         isStandalone,
         of,
         replicas: members.reduce((sum, { replicas }) => sum + replicas, 0),
-        isPlaced: !isStandalone && members.length === 1 && scalable.includes(of),
-        votes: serves !== "primary" || election === "members",
+        isPlaced: isPlaceable(application, model.objects),
+        votes: needsOwnQuorum(application),
         choosesSync: serves === "primary" && !isAsyncOnly && replication.confirmations !== "majority",
         backupIn: recovery?.backup?.centres.flatMap((id) => centres[id] ?? []) ?? [],
         fixed: fixed.find((one) =>
