@@ -209,6 +209,44 @@ describe("a scenario that extends another", () => {
     expect([...read]).toEqual(["alt/s.yaml", "base/s.yaml"]);
   });
 
+  it.each(["{ centre: a }", "{ site: null, centre: a }"])("replaces a choice of one key with %s", (scope) => {
+    const { failures } = specOf(DISASTER, `failures: [{ name: city-lost, scope: ${scope} }]`) ?? {};
+    expect(failures?.[0]?.scope).toEqual({ centre: "a" });
+  });
+
+  it.each(["../base", "../base/", "shop"])("finds the scenario.yaml of %s", (base) => {
+    const files = {
+      "base/scenario.yaml": DISASTER,
+      "/shipped/shop/scenario.yaml": DISASTER,
+      "alt/s.yaml": extending(base),
+    };
+    const from = { ...memory(files), shippedFolder: "/shipped" };
+    expect(parseScenario("alt/s.yaml", from).scenario?.scenario.spec.actors).toHaveLength(1);
+  });
+
+  it("inherits the longest time for the same store, or else for any, and the lowest bound", () => {
+    const promote = (of: string, duration: string) =>
+      `{ promoteReplica: { of: statefulset/shop/${of}, in: far }, duration: ${duration} }`;
+    const relax = "relaxReplication: { of: statefulset/shop/pg }";
+    const actor = (name: string, after: string, ...steps: string[]) =>
+      `{ name: ${name}, when: { unreachable: { location: city, for: 1m } }, after: ${after}, do: [${steps.join(", ")}] }`;
+    const rto = (atMost: string, under: string) =>
+      `{ metric: rto, of: "*", atMost: ${atMost}, under: [${under}] }`;
+    const base = `${HEADER}spec:
+  horizon: 1h
+  actors: [${actor("one", "9m", promote("pg", "2m"), promote("mq", "5m"), `{ ${relax} }`)}]
+  objectives: [${rto("1h", "anySite")}, ${rto("3m", "anyNode")}]`;
+    const steps = [promote("pg", "inherit"), promote("new", "inherit"), `{ ${relax}, duration: inherit }`];
+    const spec = specOf(
+      base,
+      `actors: [${actor("two", "inherit", ...steps)}]`,
+      `objectives: [${rto("inherit", "anySite")}, ${rto("inherit", "anyLink")}]`,
+    );
+    expect(spec?.actors?.[1]?.after).toBe("9m");
+    expect(spec?.actors?.[1]?.do.map(({ duration }) => duration)).toEqual(["2m", "5m", undefined]);
+    expect(spec?.objectives?.map(({ atMost }) => atMost)).toEqual(["1h", "3m"]);
+  });
+
   it("locates each setting in the file that has it", () => {
     const { settingLines = {} } = load(DISASTER, portal("{ replicas: 4 }"));
     expect([
@@ -247,6 +285,10 @@ describe("the errors of a scenario that extends another", () => {
     ["actors: [{ name: disastr, $patch: delete }]", 'did you mean "disaster"?'],
     ["controlPlane: { etcd: { members: { fra: null } } }", "expected an inherited key to remove (a, b, far)"],
     ["actors: [{ name: disaster, $patch: remove }]", "expected a directive (merge, replace, delete)"],
+    [
+      "objectives: [{ metric: cost, atMost: inherit }, { $patch: merge }]",
+      "has no objective on cost of cluster",
+    ],
     ["topology: { $retainKeys: [sites] }", "the only supported directive"],
     ["topology: { sites: [{ name: city }], regions: [] }", "they are the same field"],
   ])("include %s", (field, message) => {
@@ -269,6 +311,7 @@ describe("the errors of a scenario that extends another", () => {
     ],
     [extending("gone.yaml"), /^base\/s.yaml:5:.*can be read, got "gone.yaml"/],
     [extending("[a, b]"), /^base\/s.yaml:5:.*one scenario file/],
+    [extending(""), /^base\/s.yaml:5:.*one scenario file/],
     ["kind: Study", /^alt\/s.yaml:5:.*kind Scenario/],
     [`${SMALL_SCENARIO}actors: []`, /^base\/s.yaml:37:.*unknown field/],
   ])("include a base that cannot be used (%#)", (base, message) => {

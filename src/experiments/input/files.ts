@@ -8,6 +8,7 @@ import { decompressedText } from "../import/streams.js";
 import { isSystemError, unlessSystemError } from "../results/system-errors.js";
 import { writeTogether } from "../results/write-together.js";
 import { BadInput } from "./bad-input.js";
+import { SHIPPED_FOLDER } from "./shipped.js";
 
 export { recorded, type TextFile, withTexts } from "../../kube/read/texts.js";
 
@@ -24,6 +25,7 @@ export function userFiles(base = "."): FileSource {
   }
   return {
     folder: base,
+    shippedFolder: withSlashes(SHIPPED_FOLDER),
     list: (folder) => (folder === STDIN ? undefined : from.list(folder)),
     readFile: (path) => {
       if (path !== STDIN) return from.readFile(path);

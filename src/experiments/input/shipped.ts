@@ -6,15 +6,15 @@ import { closestOf } from "../../base/spelling.js";
 import { type FileSource, fileSource } from "../../kube/read/files.js";
 import { BadInput } from "./bad-input.js";
 
-const FOLDER = fileURLToPath(packageFile("scenarios"));
+export const SHIPPED_FOLDER = fileURLToPath(packageFile("scenarios"));
 
 /** Names of the shipped scenarios and studies, in bytewise order. */
 export function shippedScenarios(): string[] {
-  const found = fileSource(FOLDER).list("") ?? [];
+  const found = fileSource(SHIPPED_FOLDER).list("") ?? [];
   return found
     .filter((name) => name.endsWith("/"))
     .map((name) => name.slice(0, -1))
-    .filter((name) => fileSource(FOLDER).list(name)?.includes("scenario.yaml"))
+    .filter((name) => fileSource(SHIPPED_FOLDER).list(name)?.includes("scenario.yaml"))
     .sort((a, b) => (a < b ? -1 : 1));
 }
 
@@ -24,7 +24,7 @@ export function shippedScenarios(): string[] {
  */
 export function layoutFiles(written: readonly string[], from: FileSource): string[] {
   return written.flatMap((name) => {
-    const folder = [name, `${FOLDER}/${name}`].find((path) => from.list(path) !== undefined);
+    const folder = [name, `${SHIPPED_FOLDER}/${name}`].find((path) => from.list(path) !== undefined);
     const names = folder === undefined ? [] : (from.list(folder) ?? []);
     if (folder === undefined || names.includes("scenario.yaml")) return [name];
     const files = names.filter((one) => /\.ya?ml$/.test(one)).sort((a, b) => (a < b ? -1 : 1));
@@ -46,7 +46,7 @@ export function scenarioFile(written: string, from: FileSource): string {
   const names = shippedScenarios();
   const name = written.replaceAll("\\", "/").replace(/^(?:\.\/)?scenarios\/|\/(?:scenario\.yaml)?$/g, "");
   if (names.includes(name)) {
-    const path = `${FOLDER}/${name}/scenario.yaml`;
+    const path = `${SHIPPED_FOLDER}/${name}/scenario.yaml`;
     const near = relative(".", path);
     return near.startsWith("..") || isAbsolute(near) ? path : near;
   }

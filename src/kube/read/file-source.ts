@@ -17,6 +17,8 @@ export interface FileSource {
   readChunks?(path: string, range?: ByteRange): Iterable<Uint8Array> | undefined;
   /** The folder on the disk at which relative paths start. Files in memory have none, so no program can read them. */
   readonly folder?: string;
+  /** The folder of the scenarios that ship with Seatrial, if this source can read it. */
+  readonly shippedFolder?: string | undefined;
   /** Code that reads the disk without this source calls it before it reads a file or lists a folder. */
   readonly onRead?: ((kind: "file" | "folder", path: string) => void) | undefined;
   /** Whether this source has a text for the path that is yet to be written to the disk. */

@@ -16,6 +16,7 @@ export function withTexts(from: FileSource, folder: string, files: readonly Text
   const texts = new Map(files.map(({ path, text }) => [posix.join(folder, path), text]));
   const textOf = (path: string): string | undefined => texts.get(posix.normalize(path));
   return {
+    shippedFolder: from.shippedFolder,
     readFile: (path) => textOf(path) ?? from.readFile(path),
     readChunks: (path, range) => {
       const text = textOf(path) ?? (from.readChunks === undefined ? from.readFile(path) : undefined);
@@ -49,6 +50,7 @@ export function recorded(from: FileSource): {
   const recording: FileSource = {
     ...(from.folder !== undefined && { folder: from.folder }),
     isUnwritten: from.isUnwritten,
+    shippedFolder: from.shippedFolder,
     list: (folder) => from.list(folder),
     readFile: (path) => record(path, from.readFile(path)),
     ...(readChunks === undefined

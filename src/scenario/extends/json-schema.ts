@@ -1,6 +1,7 @@
 /** Makes the JSON Schema accept a scenario that has only its differences from another. */
 import { mappingAt } from "../../base/units/plain-data.js";
 import { type JsonSchema, mapSchemas } from "../json-schema-aliases.js";
+import { INHERIT } from "./inherited-times.js";
 import { DIRECTIVE, DIRECTIVES } from "./merge.js";
 
 /** The names and types of fields are always checked. Their presence is checked only without `extends`. */
@@ -31,7 +32,7 @@ const directive = {
   description: "With `spec.extends`: what happens to the inherited value.",
 };
 
-/** Lets a value be incomplete or null, and have a directive. */
+/** Lets a value be incomplete, null or inherited, and have a directive. */
 function partial(node: JsonSchema): JsonSchema {
   const { const: only, ...rest } = Object.fromEntries(
     Object.entries(node).filter(([key]) => !PRESENCE_RULES.includes(key)),
@@ -41,6 +42,7 @@ function partial(node: JsonSchema): JsonSchema {
   const hasPlainItems = node.items !== undefined && !("properties" in mappingAt(node, "items"));
   return {
     ...rest,
+    ...(node.title === "duration" && { pattern: `${node.pattern}|^${INHERIT}$` }),
     ...(node.prefixItems !== undefined && { minItems: node.minItems }),
     ...(node.type !== undefined && { type: [node.type, "null"].flat() }),
     ...(Array.isArray(values) && { enum: [...values, null] }),

@@ -6,6 +6,7 @@
  * And it is an error to remove what does not exist, because a typo would otherwise simulate the unchanged design.
  */
 
+import { z } from "zod";
 import { groupedBy } from "../../base/units/lists.js";
 import { mappingAt } from "../../base/units/plain-data.js";
 import { countText } from "../../base/words.js";
@@ -14,7 +15,7 @@ import { fieldsOf, type Schemas, schemasBelow } from "../schema-walk.js";
 import { addProblem, addUnknown } from "../shape.js";
 import { storedKey } from "../spellings.js";
 import { hasOtherKeys, keyOf, nameOf } from "./item-keys.js";
-import { dataOf, type ListTree, type MappingTree, type Tree } from "./tree.js";
+import { dataOf, type ListTree, type MappingTree, subtree, type Tree } from "./tree.js";
 
 export const DIRECTIVE = "$patch";
 export const DIRECTIVES: readonly string[] = ["merge", "replace", "delete"];
@@ -27,10 +28,19 @@ export function merged(base: Tree | undefined, patch: Tree, schemas: Schemas, pr
     case "list":
       return mergedList(base?.type === "list" ? base.items : [], patch, schemas, problems);
     case "mapping": {
-      const inherits = base?.type === "mapping" && directiveOf(patch) !== "replace";
+      const inherits =
+        base?.type === "mapping" && directiveOf(patch) !== "replace" && !choosesAnother(base, patch, schemas);
       return mergedMapping(inherits ? base.members : new Map(), patch, schemas, problems);
     }
   }
+}
+
+/** A mapping that has exactly one key, such as a failure's `scope`, cannot keep the inherited one beside a new one. */
+function choosesAnother(base: MappingTree, patch: MappingTree, schemas: Schemas): boolean {
+  return (
+    schemas.some((schema) => z.globalRegistry.get(schema)?.maxProperties === 1) &&
+    [...patch.members].some(([key, member]) => key !== DIRECTIVE && !isRemoval(member) && !subtree(base, key))
+  );
 }
 
 function mergedMapping(

@@ -3,6 +3,7 @@
  * so no later step has to know about the bases. Only its positions name the other files.
  */
 import { z } from "zod";
+import { NAME_PATTERN } from "../../base/name-pattern.js";
 import { mappingAt, valueAt } from "../../base/units/plain-data.js";
 import { type FileSource, withSlashes } from "../../kube/read/files.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -12,6 +13,7 @@ import { mapPaths, pathBeside } from "../paths.js";
 import { scenarioSchema } from "../schema/scenario.js";
 import { addProblem, checkShape } from "../shape.js";
 import { withCurrentAssumptions } from "./inherited-assumptions.js";
+import { withInheritedTimes } from "./inherited-times.js";
 import { merged } from "./merge.js";
 import { dataOf, positionIn, type Tree, treeOf, withMember } from "./tree.js";
 
@@ -64,9 +66,21 @@ function mergedSpec(document: YamlDocument, route: string, reading: Reading): Tr
     : fields;
   const own = treeOf(rebased, { document, at: ["spec"] });
   if (!extendsAnother(document)) return own;
-  const next = readBase(document, name, reading);
-  const base = next && mergedSpec(next, pathBeside(route, withSlashes(String(name))), reading);
-  return base && withCurrentAssumptions(base, merged(base, own, [schema], reading.problems));
+  const path = typeof name === "string" ? basePath(document, withSlashes(name), reading.from) : name;
+  const next = readBase(document, path, reading);
+  const base = next && mergedSpec(next, pathBeside(route, String(path)), reading);
+  if (base === undefined) return undefined;
+  const patch = withInheritedTimes(base, own, reading.problems);
+  return withCurrentAssumptions(base, merged(base, patch, [schema], reading.problems));
+}
+
+/** Like `seatrial run`, it takes a file, a folder with scenario.yaml, or the name of a shipped scenario. */
+function basePath({ file }: YamlDocument, written: string, from: FileSource): string {
+  if (written === "" || from.readFile(pathBeside(file, written)) !== undefined) return written;
+  const shipped =
+    from.shippedFolder && NAME_PATTERN.test(written) ? [`${from.shippedFolder}/${written}`] : [];
+  const inFolders = [written.replace(/\/+$/, ""), ...shipped].map((folder) => `${folder}/scenario.yaml`);
+  return inFolders.find((path) => from.readFile(pathBeside(file, path)) !== undefined) ?? written;
 }
 
 function readBase(
@@ -79,7 +93,7 @@ function readBase(
   };
   if (typeof value !== "string" || value === "" || value === "-")
     return refuse("expected the path of one scenario file, relative to this file");
-  const file = pathBeside(document.file, withSlashes(value));
+  const file = pathBeside(document.file, value);
   const files = chain.map((one) => pathBeside("", one.file));
   if (files.includes(file))
     return refuse(`expected a file that does not form a cycle (${[...files, file].join(" extends ")})`);
@@ -96,6 +110,8 @@ function readBase(
 /** The `spec` of a base is validated after the merge. */
 const baseHeader = scenarioSchema.extend({ spec: z.looseObject({}) });
 
+/** An empty `extends` is an error only if the scenario is incomplete without a base. */
 function extendsAnother({ data }: YamlDocument): boolean {
-  return (valueAt(data, EXTENDS) ?? undefined) !== undefined;
+  const { extends: base, horizon } = mappingAt(data, "spec");
+  return base !== undefined && (base !== null || horizon === undefined);
 }

@@ -290,7 +290,7 @@ const DATE = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2})?Z$/;
 const spec = z.strictObject({
   extends: optional(
     path,
-    "A scenario file whose `spec` this one inherits. Mappings merge, and named items merge by name. `null` removes a key, and `$patch: delete` an item.",
+    "A scenario whose `spec` this one inherits: a file, a folder with scenario.yaml, or the name of a shipped scenario. Mappings merge, and named items merge by name. `null` removes a key, and `$patch: delete` an item.",
   ),
   kubernetesVersion: optional(
     z
