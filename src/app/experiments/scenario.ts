@@ -140,10 +140,10 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           ...unmeasuredWarnings(scenario.declaredMetrics ?? [], result.summary),
         ]),
       ],
-      write: (folder) =>
+      write: (folder, isStopped) =>
         writeResult(
           folder,
-          result,
+          isStopped ? { ...result, complete: false } : result,
           {
             version: VERSION,
             events: eventsOf !== undefined,

@@ -226,7 +226,8 @@ export function finishExperiment<Details, Setup, Result>(
       ...writeCollectingErrors(folder.path, () => writeShard(folder, head, setup, ended, failed)),
     };
   }
-  const { write, ...evaluation } = kind.evaluate(setup, outcomes, head);
+  const { write: writeInto, ...evaluation } = kind.evaluate(setup, outcomes, head);
+  const write = (target: ResultsFolder) => writeInto(target, isFollowUpStopped);
   if (!isReadBack && runs.completed === 0) return { ...unwritten, ...evaluation };
   const isPartial = isFollowUpStopped || (!isReadBack && runs.completed < runs.planned);
   if (!isPartial || !holdsCompleteResults(folder.path))

@@ -123,7 +123,7 @@ export interface Evaluation<Details> {
    * Writes the result files and returns their names. If some cannot be written, it still tries the rest and
    * then throws `UnwrittenFilesError`.
    */
-  write(folder: ResultsFolder): readonly string[];
+  write(folder: ResultsFolder, isFollowUpStopped?: boolean): readonly string[];
 }
 
 export interface VariantVerdict extends Verdict {

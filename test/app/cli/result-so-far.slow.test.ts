@@ -92,6 +92,7 @@ it("says what Ctrl-C has left out", async () => {
   expect(await eventsOf(["run", risky, "--margins"], "late", /margin of/)).toMatch(
     /^err: Stopped .*, before finishing margins;/m,
   );
+  expect(JSON.parse(workspace.read("late/manifest.json"))).toMatchObject({ complete: false });
 });
 
 it("measures early repairs after the verdict, with the same files as within the runs", async () => {
