@@ -11,16 +11,23 @@ describe("The sites of a study", () => {
     ]);
   });
 
+  it("are converted like the names in a table", () => {
+    expect(parseSites(["City=DC1,Data Centre 2,eu.west", "Москва=Южный"])).toEqual([
+      { name: "city", centres: ["dc1", "data-centre-2", "eu.west"] },
+      { name: "moskva", centres: ["iuzhnyi"] },
+    ]);
+  });
+
   it("are refused with all errors at once", () => {
     const errors = [
       "such as city=a,b",
       "such as city=a,b",
-      'in place of "A"',
+      'in place of "a!"',
       '"b" occurs twice',
       '"z" occurs twice',
       "at most 9",
     ];
-    expect(parseSites(["a,b", "v=a,w=b", "x=A,b", "y=b", "z=z,c", "n=1,2,3,4,5"])).toEqual({
+    expect(parseSites(["a,b", "v=a,w=b", "x=A!,b", "y=b", "z=z,c", "n=1,2,3,4,5"])).toEqual({
       errors: errors.map((text) => expect.stringContaining(text)),
     });
   });

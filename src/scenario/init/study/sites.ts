@@ -1,5 +1,6 @@
 /** The sites of an outage study, as the user names them. */
 import { NAME_PATTERN } from "../../../base/name-pattern.js";
+import { kubernetesName } from "../name.js";
 
 export interface Site {
   readonly name: string;
@@ -17,7 +18,7 @@ export function parseSites(texts: readonly string[]): Site[] | { readonly errors
   const errors: string[] = [];
   for (const text of texts.length === 0 ? [""] : texts) {
     const [name = "", list = "", ...rest] = text.split("=").map((part) => part.trim());
-    const site = { name, centres: list.split(",").map((centre) => centre.trim()) };
+    const site = { name: siteName(name), centres: list.split(",").map((centre) => siteName(centre)) };
     const isSite = name !== "" && list !== "" && rest.length === 0;
     const expected = isSite ? expectedOf(site, sites) : ["one site and its centres, such as city=a,b"];
     errors.push(...expected.map((what) => `${JSON.stringify(text)}: expected ${what}`));
@@ -28,6 +29,11 @@ export function parseSites(texts: readonly string[]): Site[] | { readonly errors
 
 export function centresOf(sites: readonly Site[]): string[] {
   return sites.flatMap(({ centres }) => centres);
+}
+
+/** `DC 1` becomes `dc-1`, like a name in a table of services. */
+function siteName(text: string): string {
+  return NAME_PATTERN.test(text.trim()) ? text.trim() : kubernetesName(text.trim());
 }
 
 function expectedOf({ name, centres }: Site, earlier: readonly Site[]): string[] {

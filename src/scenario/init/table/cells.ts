@@ -19,17 +19,6 @@ export function textsOf(cells: CsvRow): string[] {
   return cells.header.names.map((_, index) => cells.textAt(index)).filter((text) => text !== "");
 }
 
-/** "Payment Service (EU)" becomes `payment-service-eu`. Other symbols stay, so that `#REF!` is no valid name. */
-export function kubernetesName(text: string): string {
-  const plain = text
-    .toLowerCase()
-    .normalize("NFKD")
-    .replace(/[\p{M}'’]/gu, "")
-    .replaceAll("ß", "ss");
-  const words = plain.split(/(?:\s-\s|[\s_()[\]{}.,:/&+*`–—])+/);
-  return words.filter((word) => word !== "").join("-") || text;
-}
-
 /** A column with such a header can also hold cores, or a text such as "production". */
 const VAGUE_HEADER = /usage|^(?:target|threshold)$/i;
 

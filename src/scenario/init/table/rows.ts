@@ -6,7 +6,8 @@ import { DNS_LABEL } from "../../../kube/read/api-rules/names.js";
 import { type CsvRow, csvRows } from "../../../kube/read/csv.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { BUILT_IN_PROFILES } from "../../applications/registry.js";
-import { given, headerOf, kubernetesName, percentIn, type WarnOfRow } from "./cells.js";
+import { kubernetesName } from "../name.js";
+import { given, headerOf, percentIn, type WarnOfRow } from "./cells.js";
 import { COLUMNS, type ColumnName, columnNames, REQUEST_AND_LIMIT, unitIn } from "./columns.js";
 import { headingsAmong } from "./headings.js";
 import { type Replicas, replicasIn } from "./replicas.js";
@@ -133,7 +134,11 @@ function readRow(cells: CsvRow, warn: WarnOfRow): ServiceRow {
 
 function nameIn(cells: CsvRow, column: ColumnName): string {
   const name = kubernetesName(given(cells, column));
-  if (name !== "" && !DNS_LABEL.fits(name)) cells.problem(column, `expected ${DNS_LABEL.expected}`);
+  if (name !== "" && !DNS_LABEL.fits(name))
+    cells.problem(
+      column,
+      `expected ${DNS_LABEL.expected}${/(?![a-z])\p{L}/u.test(name) ? ", in Latin or Cyrillic letters" : ""}`,
+    );
   return name;
 }
 

@@ -9,7 +9,7 @@ import { refuseWorkbook } from "../../../kube/read/workbooks.js";
 import { isWorkload } from "../../../kube/rules/workload-kinds.js";
 import { LABEL_POOL } from "../../../topology/topology.js";
 import { nameOf } from "../../evidence/service-graph.js";
-import { kubernetesName } from "./cells.js";
+import { kubernetesName } from "../name.js";
 import { columnNames } from "./columns.js";
 import { REQUIRED_COLUMNS, readRows, type ServiceRow } from "./rows.js";
 
