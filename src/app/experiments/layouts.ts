@@ -149,7 +149,9 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
         (one) => one.combinesFailures && judged.some(({ name }) => name === one.header.name),
       );
     const gap = omission ?? (isSplit ? { kind: "splitFailures" } : undefined);
-    const caveats = setup.layouts.flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
+    // A layout can have placeholders of its own, and those of the recommended one matter most.
+    const best = setup.layouts.filter(({ header }) => header.name === ranking.ranked[0]?.name);
+    const caveats = [...best, ...setup.layouts].flatMap(({ placeholders }) => placeholders ?? []).slice(0, 1);
     const answer = {
       ...withLabel(withUnmodelled(layoutsAnswer(view, judgement, caveats), [...unmodelled.values()]), gap),
       ...(evidence && { placements: reportedFindings(evidence.findings) }),
@@ -159,8 +161,8 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
       details,
       verdicts,
       warnings: [],
-      write: (folder) =>
-        writeLayoutResults(folder, all, complete, verdicts, [
+      write: (folder, isStopped) =>
+        writeLayoutResults(folder, all, complete && !isStopped, verdicts, [
           reportFile(layoutsReport(details)),
           ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
         ]),

@@ -27,11 +27,19 @@ export function courseSection(failures: readonly FailureOutcome[], width: number
   const [outcome] = failures.length === 1 ? withCourses(failures) : [];
   if (outcome === undefined) return [];
   return FORMS.map(({ rank, rows, rowsBack }) => {
-    const wayBack = wayBackCourse(outcome, rowsBack);
-    const brief = wayBack ? wrapped(`${wayBack.title}.`, width, "  ") : [];
-    const back = rowsBack === undefined ? brief : tableLines(wayBack, width);
+    const back =
+      rowsBack === undefined
+        ? wayBackLines(failures, width)
+        : tableLines(wayBackCourse(outcome, rowsBack), width);
     return { rank, lines: [...tableLines(recoveryCourse(outcome, rows), width), ...back] };
   });
+}
+
+/** For a screen that has no room for the timeline. */
+export function wayBackLines(failures: readonly FailureOutcome[], width: number): Line[] {
+  const [only, second] = failures;
+  const wayBack = only && second === undefined ? wayBackCourse(only) : undefined;
+  return wayBack ? wrapped(`${wayBack.title}.`, width, "  ") : [];
 }
 
 /** The timelines of all failures, and what each leaves behind. */

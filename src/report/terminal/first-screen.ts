@@ -12,7 +12,7 @@ import { unstated, verdictOf } from "../summary/prose.js";
 import { isHarmed } from "../summary/services.js";
 import type { Summary } from "../summary/types.js";
 import { uncoveredText } from "../uncovered-text.js";
-import { courseSection } from "./course.js";
+import { courseSection, wayBackLines } from "./course.js";
 import { improvementLines } from "./improvements.js";
 import { marginSection } from "./margins.js";
 import { objectiveSection } from "./objectives.js";
@@ -108,7 +108,13 @@ function tableSections(summary: Summary, width: number, isolation: readonly Line
       );
   const incident = styledLines(wrapped(unstated(summary).incident, line), "dim");
   const others = isShown(recovery) || plain.length === 0 ? [] : whole(1, [...plain, ...incident]);
-  return [bounds, isRepeated ? [] : recovery, course, rules, others].filter(isShown).slice(0, TABLES_MAX);
+  const shown = [bounds, isRepeated ? [] : recovery, course, rules, others]
+    .filter(isShown)
+    .slice(0, TABLES_MAX);
+  const wayBack = shown.includes(course) ? [] : wayBackLines(table?.failures ?? [], line);
+  return shown.map((section) =>
+    section === recovery ? section.map((form) => ({ ...form, lines: [...form.lines, ...wayBack] })) : section,
+  );
 }
 
 function isShown(section: Section): boolean {

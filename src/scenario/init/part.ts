@@ -14,7 +14,7 @@ export interface Guess {
     | keyof ScenarioFields
     | `workload.${keyof NonNullable<ScenarioFields["workload"]>}`
     | `${"applications" | "autoscaling" | "controlPlane" | "network" | "topology"}.${string}`
-    | `${"actors" | "data" | "objectives" | "workload.load"}[${string}`;
+    | `${"actors" | "data" | "failures" | "objectives" | "workload.load" | "workload.traffic"}[${string}`;
   /** The value of `field` that the user must replace. */
   readonly placeholder?: string | number | Readonly<Record<string, unknown>>;
 }

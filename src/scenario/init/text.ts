@@ -148,6 +148,6 @@ export function inline(
     return members.length === 0 ? "{}" : `{ ${members.join(", ")} }`;
   }
   const isPlain =
-    typeof value === "string" && /^[A-Za-z0-9][\w./-]*$/.test(value) && resolvePlain(value) === value;
+    typeof value === "string" && /^[A-Za-z0-9$][\w./-]*$/.test(value) && resolvePlain(value) === value;
   return isPlain ? value : JSON.stringify(value);
 }

@@ -89,7 +89,8 @@ describe("A generated study", () => {
 
   it("suggests a comparison only if it has alternatives", () => {
     expect(three.text).toContain("seatrial compare scenario.yaml etcd-2-2-1.yaml etcd-2-1-0.yaml");
-    expect(two.text).not.toContain("seatrial compare");
+    expect(two.text).toContain("seatrial compare scenario.yaml cluster-per-centre.yaml\n");
+    expect(one.text).not.toContain("seatrial compare");
   });
 
   it("keeps the replication of manifests, guesses a product from its name, and sends no users to a store", () => {

@@ -1,6 +1,5 @@
 /** Derives the parts of an outage study from hand-made stores. */
 import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { ClusterFacts } from "../../../src/scenario/init/facts.js";
 import { etcdAlternatives } from "../../../src/scenario/init/study/alternatives.js";
@@ -181,12 +180,15 @@ describe("The runbooks of a study", () => {
 
   it("are deleted from an alternative that lacks their etcd member", () => {
     expect(
-      etcdAlternatives(sitesOf("ab c"), all).map(({ path, text }) => [path, parse(text).spec.actors]),
+      etcdAlternatives({ sites: sitesOf("ab c"), runbooks: all }).map(({ name, patch }) => [
+        name,
+        patch?.actors,
+      ]),
     ).toEqual([
-      ["etcd-2-2-1.yaml", undefined],
-      ["etcd-2-1-0.yaml", [{ name: "recover-AB", $patch: "delete" }]],
+      ["etcd-2-2-1", undefined],
+      ["etcd-2-1-0", [{ name: "recover-AB", $patch: "delete" }]],
     ]);
-    expect(etcdAlternatives(sitesOf("ab"), [])).toEqual([]);
+    expect(etcdAlternatives({ sites: sitesOf("ab"), runbooks: [] })).toEqual([]);
   });
 });
 

@@ -23,8 +23,9 @@ import {
   storePart,
   withNewPods,
 } from "../../applications/runbook-steps.js";
+import { INHERIT } from "../../extends/inherited-times.js";
 import { variateUs } from "../../scalars.js";
-import type { ActorInput } from "../../schema/actors.js";
+import type { ActorInput, StepInput } from "../../schema/actors.js";
 import { type Contribution, combined } from "../part.js";
 import { inline } from "../text.js";
 import type { EtcdMembers } from "./infrastructure.js";
@@ -46,10 +47,13 @@ export interface Runbook extends RunbookPart {
   readonly loss: Loss;
   /** The stores that stop, and whose products document no way out. */
   readonly stuck: readonly Store[];
+  /** With several clusters: the one that the steps use. */
+  readonly cluster?: string;
 }
 
 /** The placeholders for the times that people need. */
 export const TIMES = { decide: "25m", etcd: "12m", promote: "4m" } as const;
+const WAITS: Readonly<Record<"for" | "after", string>> = { for: "0s", after: TIMES.decide };
 
 export function runbooksOf(sites: readonly Site[], etcd: EtcdMembers, stores: readonly Store[]): Runbook[] {
   const losses = lossesOf(sites);
@@ -82,14 +86,18 @@ export function runbooksOf(sites: readonly Site[], etcd: EtcdMembers, stores: re
     );
     return {
       loss,
-      steps: steps.map((step) => (step.fence ? { ...step, duration: FENCE_TIME } : step)),
+      steps: withFenceTimes(steps),
       wayBack,
       stuck: ofStores.flatMap(({ store, part }) => (part ? [] : store)),
     };
   });
 }
 
-function lossesOf(sites: readonly Site[]): Loss[] {
+export function withFenceTimes(steps: readonly StepInput[]): StepInput[] {
+  return steps.map((step) => (step.fence ? { ...step, duration: FENCE_TIME } : step));
+}
+
+export function lossesOf(sites: readonly Site[]): Loss[] {
   const [primary = ""] = centresOf(sites);
   return sites.flatMap((site) => {
     const others = sites.filter((other) => other !== site);
@@ -152,14 +160,24 @@ export function runbookUs({ steps }: Runbook): Micros {
 }
 
 export function actorOf(
-  runbook: RunbookPart & { readonly loss: Pick<Loss, "name" | "successor"> },
+  runbook: RunbookPart & Pick<Runbook, "cluster"> & { readonly loss: Pick<Loss, "name" | "successor"> },
+  waits = WAITS,
 ): ActorInput {
-  const { name, successor } = runbook.loss;
-  const unreachable = { location: name, unless: successor, for: "0s" };
-  return { name: `recover-${name}`, when: { unreachable }, after: TIMES.decide, do: allSteps(runbook, name) };
+  const {
+    loss: { name, successor },
+    cluster,
+  } = runbook;
+  const when = { unreachable: { location: name, unless: successor, for: waits.for } };
+  return {
+    name: `recover-${name}`,
+    ...(cluster && { cluster }),
+    when,
+    after: waits.after,
+    do: allSteps(runbook, name),
+  };
 }
 
-export function actors(all: readonly Runbook[]): Contribution {
+export function actors(all: readonly Runbook[], waits = WAITS): Contribution {
   const runbooks = all.filter(({ steps }) => steps.length > 0);
   if (runbooks.length === 0) return {};
   const paths = itemPaths("actors", runbooks);
@@ -172,19 +190,14 @@ export function actors(all: readonly Runbook[]): Contribution {
     : "forceQuorum";
   return combined([
     {
-      spec: { actors: runbooks.map(actorOf) },
+      spec: { actors: runbooks.map((one) => actorOf(one, waits)) },
       comments: {
         actors: "the runbooks; one team performs the steps in turn",
         ...Object.fromEntries(
           runbooks.flatMap(({ steps, wayBack }, index) =>
             wayBack.length === 0
               ? []
-              : [
-                  [
-                    `actors[${index}].do[${steps.length}]`,
-                    "the way back; to try it, give the failure an end with `for`",
-                  ],
-                ],
+              : [[`actors[${index}].do[${steps.length}]`, "the way back, which way-back.yaml tries"]],
           ),
         ),
       },
@@ -196,15 +209,11 @@ export function actors(all: readonly Runbook[]): Contribution {
       ),
     },
     onOneLine(...paths.map((path) => `${path}.when`)),
-    marked(
-      paths.map((path) => `${path}.after`),
-      PLACEHOLDERS.decide,
-      {
-        text: `${TIMES.decide} to decide`,
-        value: TIMES.decide,
-        ...(paths.length > 1 && { anchor: "decide" }),
-      },
-    ),
+    marked(waits.after === TIMES.decide ? paths.map((path) => `${path}.after`) : [], PLACEHOLDERS.decide, {
+      text: `${TIMES.decide} to decide`,
+      value: TIMES.decide,
+      ...(paths.length > 1 && { anchor: "decide" }),
+    }),
     marked(stepsWith(FENCE_TIME), PLACEHOLDERS.fence, {
       text: `${FENCE_TIME} to fence`,
       value: FENCE_TIME,
@@ -253,7 +262,9 @@ function stuckReason(store: Store["application"], lost: string): string {
 
 /** Offers the step for a procedure of the user's own, unless the product rules it out. */
 function stuckNotes({ stuck, loss, steps }: Runbook): string[] {
-  const duration = steps.some((step) => step.duration === TIMES.promote) ? "*promote" : TIMES.promote;
+  const isUsed = (time: string): boolean => steps.some(({ duration }) => duration === time);
+  const timeText = (time: string, anchor: string): string =>
+    isUsed(time) ? `*${anchor}` : isUsed(INHERIT) ? INHERIT : time;
   return stuck.flatMap((store) => {
     const { of, application } = store;
     const reason = `${stuckText(store, loss)}.`;
@@ -267,8 +278,8 @@ function stuckNotes({ stuck, loss, steps }: Runbook): string[] {
     return [
       reason,
       "If you have rehearsed one, uncomment these steps:",
-      `- { fence: ${inline({ of, in: loss.name })}, duration: ${steps.some(({ fence }) => fence) ? "*fence" : FENCE_TIME} }`,
-      `- { ${step}: ${inline({ of, in: loss.successor })}, duration: ${duration} }`,
+      `- { fence: ${inline({ of, in: loss.name })}, duration: ${timeText(FENCE_TIME, "fence")} }`,
+      `- { ${step}: ${inline({ of, in: loss.successor })}, duration: ${timeText(TIMES.promote, "promote")} }`,
     ];
   });
 }

@@ -34,7 +34,7 @@ export interface Store {
   readonly hasClaims: boolean;
 }
 
-const LAG = "2s";
+export const LAG = "2s";
 const WRITES = "100/s";
 const COPY = { size: "10GB", copyRate: "1Gbit/s" };
 export const BACKUP = { every: "1h", restore: "30m" };
@@ -188,7 +188,7 @@ export function hasWriteLog({ application }: Store): boolean {
 /** A store gets a backup if one of the runbooks' `steps` restores it, and a size if one rebuilds it. */
 export function storeData(stores: readonly Store[], steps: readonly StepInput[]): Contribution {
   if (stores.length === 0) {
-    const text = "no workload replicates data, because none has a profile";
+    const text = "a workload without a profile replicates no data";
     return { assumptions: [{ text, field: "applications", decidesResult: true }] };
   }
   const data = stores.filter(hasWriteLog).map(({ of, isCache }) => {
@@ -201,7 +201,6 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
       ...(location && { backup: { ...BACKUP, in: location } }),
     };
   });
-  const withBackup = itemPaths("data", data, ({ backup }) => backup);
   const caches = stores.filter(({ isCache }) => isCache).map(({ of }) => nameText(of));
   return combined([
     {
@@ -219,6 +218,12 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
         value: COPY.size,
       },
     ),
+    backupMarks(itemPaths("data", data, ({ backup }) => backup)),
+  ]);
+}
+
+export function backupMarks(withBackup: readonly string[]): Contribution {
+  return combined([
     marked(withBackup, PLACEHOLDERS.backupInterval, {
       text: `a backup every ${BACKUP.every}`,
       value: BACKUP.every,

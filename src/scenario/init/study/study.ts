@@ -23,7 +23,7 @@ import {
   starterScenario,
 } from "../starter.js";
 import { TRIAL_US } from "../trial.js";
-import { etcdAlternatives } from "./alternatives.js";
+import { furtherQuestions, type Question } from "./alternatives.js";
 import { infrastructure, otherZoneWarnings, spreadMembers } from "./infrastructure.js";
 import { failures, objectives } from "./questions.js";
 import { actors, runbooksOf, runbookUs, runbookWarnings } from "./runbooks.js";
@@ -80,7 +80,6 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   const runbooks = runbooksOf(sites, spreadMembers(sites), stores);
   const { rules = [], ...applications } = cluster.spec.applications ?? {};
   const { defaultTraffic: _, ...workload } = cluster.spec.workload ?? {};
-  const alternatives = etcdAlternatives(sites, runbooks);
   const study = combined([
     users(facts, model, sites),
     {
@@ -103,14 +102,15 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
       },
     },
   ]);
+  const questions = furtherQuestions({ spec: study.spec, sites, stores, runbooks, objects: model.objects });
   const isPlain = ({ placeholder }: Guess): number => Number(placeholder === undefined);
   return {
     ...study,
     assumptions: study.assumptions.toSorted((a, b) => isPlain(a) - isPlain(b)),
     name,
     facts,
-    alternatives,
-    heading: headingOf(alternatives.map(({ path }) => path)),
+    alternatives: questions.flatMap(({ files }) => files),
+    heading: headingOf(questions),
     order: ORDER,
     warnings: [
       ...otherZoneWarnings(facts),
@@ -121,7 +121,7 @@ export function studyScenario(source: Source, sites: readonly Site[]): StarterSc
   };
 }
 
-function headingOf(alternatives: readonly string[]): string[] {
+function headingOf(questions: readonly Question[]): string[] {
   const command = (purpose: string, words: string): string => `  ${purpose.padEnd(34)} seatrial ${words}`;
   return [
     "Question: what are the RTO and RPO if a node, a link, a centre or a site fails?",
@@ -130,14 +130,7 @@ function headingOf(alternatives: readonly string[]): string[] {
     "If a marked value is already right, delete its line under `assumptions`, at the end.",
     command("RTO and RPO on one placement:", `run ${SCENARIO_FILE}`),
     command("Every node, and other placements:", `run ${SCENARIO_FILE} --each-failure`),
-    ...(alternatives.length > 0
-      ? [
-          command(
-            "Where etcd's members go:",
-            `compare ${SCENARIO_FILE} ${alternatives.join(" ")} --each-failure`,
-          ),
-        ]
-      : []),
+    ...questions.map((one) => command(one.title, one.command)),
   ];
 }
 

@@ -13,6 +13,7 @@ import { itemPaths, marked } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import type { Site } from "./sites.js";
 
+export const DNS_NAME = "global-dns";
 const TTL = "45s";
 const BUSY = "30%";
 
@@ -44,7 +45,7 @@ function entryPoints(facts: ClusterFacts, service: string): Contribution {
   if (facts.zones.length === 1) return detected;
   const inner = detected.spec?.network?.entryPoints?.filter(({ kind }) => kind !== "dns") ?? [];
   const dns = {
-    name: "global-dns",
+    name: DNS_NAME,
     kind: "dns",
     ttl: TTL,
     check: { every: "10s", failures: 3, service },

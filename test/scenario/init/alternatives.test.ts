@@ -1,0 +1,72 @@
+import { describe, expect, it } from "vitest";
+import { formatProblem } from "../../../src/kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { parseScenario } from "../../../src/scenario/scenario.js";
+import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
+
+const FURTHER = ["slow-centre", "way-back", "standby", "cluster-per-centre"];
+const STUDY = studyOf(THREE_CENTRES, tableWith("patroni", "kafka", "redis-sentinel"));
+
+function opened({ files, text }: typeof STUDY, name: string, edit = (own: string) => own) {
+  const from = withTexts(NO_FILES, "", [...files, { path: "scenario.yaml", text: edit(text) }]);
+  const { compiled, problems } = loadScenario(`${name}.yaml`, from);
+  return {
+    spec: parseScenario(`${name}.yaml`, from).scenario?.scenario.spec,
+    messages: problems.list().map(formatProblem),
+    placeholders: compiled?.assumptions?.flatMap(({ isPlaceholder, text }) => (isPlaceholder ? text : [])),
+  };
+}
+
+const withOwnValues = (text: string): string =>
+  text.replace(/.*REPLACE/g, (line) => line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`));
+
+describe("The alternatives of a study", () => {
+  it.each([
+    [THREE_CENTRES, tableWith(), FURTHER],
+    ["city=a,b,c", tableWith("mongodb"), ["slow-centre", "cluster-per-centre"]],
+    [
+      "main=a dr=b",
+      "name,replicas,cpu,memory,calls,profile\nweb,1,1,1Gi,db,\ndb,1,1,1Gi,,patroni\n",
+      FURTHER,
+    ],
+    ["dc=dc", tableWith("patroni"), []],
+  ])("of %s are valid (%#)", (shape, table, expected) => {
+    const study = studyOf(shape, table);
+    expect(FURTHER.filter((name) => study.text.includes(` ${name}.yaml`))).toEqual(expected);
+    for (const name of expected) expect(opened(study, name).messages, name).toEqual([]);
+  });
+
+  it("take the runbook's times and the objectives from the edited study", () => {
+    for (const name of ["standby", "cluster-per-centre"]) {
+      const [actor] = opened(STUDY, name, withOwnValues).spec?.actors ?? [];
+      expect(actor?.after).toBe("26m");
+      expect(actor?.do.flatMap(({ duration }) => duration ?? [])).toEqual(["2m", "2m", "5m", "5m"]);
+    }
+    const bounds = (name: string) =>
+      opened(STUDY, name, withOwnValues).spec?.objectives?.map(({ atMost }) => atMost);
+    expect([bounds("slow-centre"), bounds("way-back")]).toEqual([
+      ["5m", "0s"],
+      ["91m", "46s"],
+    ]);
+  });
+
+  it("report each value of their own as a placeholder", () => {
+    const shared = opened(STUDY, "scenario", withOwnValues).placeholders;
+    const own = (name: string) =>
+      opened(STUDY, name, withOwnValues).placeholders?.filter((one) => !shared?.includes(one));
+    expect(FURTHER.map(own)).toEqual([
+      ["a slow centre has 100 times the usual delay", "users give up after 3s"],
+      ["city is repaired after 1h40m"],
+      ["a lag of 2s between the clusters"],
+      ["a lag of 2s between the clusters"],
+    ]);
+    expect(opened(STUDY, "standby").placeholders).toContain("4m to promote a store");
+  });
+
+  it("have times of their own if the study has no runbook", () => {
+    expect(opened(studyOf("city=a,b,c", tableWith("patroni")), "cluster-per-centre").placeholders).toEqual(
+      expect.arrayContaining(["25m to decide", "1m to fence", "4m to promote a store"]),
+    );
+  });
+});
