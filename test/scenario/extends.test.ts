@@ -286,8 +286,8 @@ describe("the errors of a scenario that extends another", () => {
     ["controlPlane: { etcd: { members: { fra: null } } }", "expected an inherited key to remove (a, b, far)"],
     ["actors: [{ name: disaster, $patch: remove }]", "expected a directive (merge, replace, delete)"],
     [
-      "objectives: [{ metric: cost, atMost: inherit }, { $patch: merge }]",
-      "has no objective on cost of cluster",
+      'objectives: [{ metric: rto, of: "*", atMost: inherit }, { $patch: merge }]',
+      "has no objective on rto of *",
     ],
     ["topology: { $retainKeys: [sites] }", "the only supported directive"],
     ["topology: { sites: [{ name: city }], regions: [] }", "they are the same field"],
