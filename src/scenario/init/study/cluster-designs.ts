@@ -1,4 +1,5 @@
 /** Divides a study's centres and nodes among several clusters: one with a warm standby, or one in each centre. */
+import { present } from "../../../base/assert.js";
 import { canPerform, recoverySteps } from "../../../cluster/applications/rules/recovery-steps.js";
 import { isScalable } from "../../../kube/rules/workload-kinds.js";
 import { joinedParts, storePart } from "../../applications/runbook-steps.js";
@@ -23,6 +24,7 @@ import type { StepInput } from "../../schema/actors.js";
 import type { DataInput } from "../../schema/data.js";
 import type { ScenarioFields } from "../../schema/scenario.js";
 import { type Contribution, combined } from "../part.js";
+import { inline } from "../text.js";
 import type { Alternative, Study } from "./alternatives.js";
 import { spreadMembers } from "./infrastructure.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
@@ -145,6 +147,7 @@ function design(
   runbooks: readonly Runbook[],
   study: Study,
 ): Pick<Alternative, "parts" | "patch"> {
+  const { name, centres } = present(study.sites[0], "a study has a site");
   const own = study.spec.actors ?? [];
   const timed = new Set(own.flatMap((actor) => actor.do.map((step) => timedAs(actionOf(step)))));
   const inheriting = (step: StepInput): StepInput =>
@@ -171,7 +174,12 @@ function design(
   return {
     parts: [
       { spec: { ...spec, ...(rules.length > 0 && { applications: { rules } }) } },
-      { comments: { controlPlane: "each cluster has three etcd members in its own centres" } },
+      {
+        comments: {
+          controlPlane: "each cluster has three etcd members in its own centres",
+          clusters: `if pods stay Pending, add nodes here, as in topology: ${inline({ sites: [{ name, centres: [{ name: centres[0], nodePools: [{ name: "POOL", count: 9 }] }] }] })}`,
+        },
+      },
       onOneLine("controlPlane"),
       dataOf(stores, runbooks, study),
       people,
