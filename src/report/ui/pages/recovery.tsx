@@ -73,7 +73,7 @@ export function ExplanationParts({ explanation }: Pick<RunReport, "explanation">
   return explanation
     .filter(({ needsFolder }) => !(isEmbedded && needsFolder))
     .map(({ label, text }) => (
-      <p key={label} class="verdict-detail">
+      <p key={label + text} class="verdict-detail">
         <b>{label}:</b> <Prose text={text} />
       </p>
     ));
