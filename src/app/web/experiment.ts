@@ -16,7 +16,7 @@ import { normalize } from "./shims/path.js";
 import { setUserFiles } from "./shims/user-files.js";
 
 export interface Evaluated extends Omit<Evaluation<ExperimentDetails>, "write"> {
-  /** The files that were read, with the changes applied. */
+  /** The files that were read or changed, with the changes applied. */
   readonly folder: Folder;
 }
 
@@ -40,7 +40,7 @@ export async function evaluate(
   options: EngineOptions,
 ): Promise<Evaluated> {
   const key = JSON.stringify([folder.id, folder.path, folder.layouts, changes, choice]);
-  const result = results.get(key) ?? (await run(changedFolder(folder, changes), choice, options));
+  const result = results.get(key) ?? (await run(folder, changes, choice, options));
   results.delete(key);
   results.set(key, result);
   for (const old of [...results.keys()].slice(0, -RESULTS_KEPT)) results.delete(old);
@@ -73,10 +73,12 @@ export function openFolder(
 }
 
 async function run(
-  folder: Folder,
+  original: Folder,
+  changes: readonly Change[],
   choice: RunChoice,
   { workers, onProgress }: EngineOptions,
 ): Promise<Evaluated> {
+  const folder = changedFolder(original, changes);
   const experiment = await openFolder(folder, choice);
   const step = choice.eachFailure === true ? "Simulating each failure" : "Simulating";
   onProgress(step, 0);
@@ -91,10 +93,9 @@ async function run(
     ...followUpProgress(onProgress),
   });
   const read = new Set(experiment.source.files.map((path) => normalize(path)));
-  return {
-    ...evaluation,
-    folder: { ...folder, files: folder.files.filter(({ path }) => read.has(path)) },
-  };
+  const before = new Map(original.files.map(({ path, text }) => [path, text]));
+  const files = folder.files.filter(({ path, text }) => read.has(path) || text !== before.get(path));
+  return { ...evaluation, folder: { ...folder, files } };
 }
 
 /** A search does not know its length, so it counts the runs that have ended. */

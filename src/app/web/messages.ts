@@ -137,7 +137,7 @@ export interface FoundFixes {
 export interface RunResult {
   readonly kind: "ran";
   readonly report: ReportData;
-  /** The files that were read, with the changes applied. */
+  /** The files that were read or changed, with the changes applied. */
   readonly folder: Folder;
   /** Whether the standard failures ran instead of the file's own. */
   readonly isEachFailure: boolean;

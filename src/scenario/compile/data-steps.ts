@@ -220,7 +220,7 @@ export function unmetNeed(
     case "restoreReplication":
       return (serves === "primary" && replication.confirmations !== 0) || acrossClusters?.mode === "sync"
         ? undefined
-        : "an application with a primary and synchronous replication";
+        : "an application with a primary and synchronous replication; any other needs no such step";
     case "forceQuorum":
       // On a managed database, it gets a warning if it acts.
       return quorumOf(application) || (application.isPlaced && !isDocumented(application, kind))

@@ -59,6 +59,20 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     expect(passed.replace(/\s+/g, " ")).toBe(`${status.toUpperCase()} ${headline}`);
   });
 
+  it("runs another scenario of the study with the user's values", async () => {
+    workspace.write("two/services.csv", "name,replicas,cpu,memory\nweb,4,500m,1Gi\n");
+    const page = await open(PAGE, { hash: IDLE });
+    await dropFile(page, join(workspace.folder, "two/services.csv"));
+    await page.getByLabel("Centres").first().fill("a");
+    await press(page, "Run the study");
+    await button(page, "Enter your own values").click();
+    await page.getByRole("group", { name: "For any node" }).getByLabel("RTO", { exact: true }).fill("7");
+    await press(page, "Apply and run");
+    await navigating(page, () => page.getByLabel("Scenario").selectOption({ label: "slow-centre.yaml" }));
+    expect(await page.innerText("#reproduce pre")).toBe("seatrial run ./slow-centre.yaml");
+    expect(await page.innerText(".view")).toContain("at most 7m");
+  });
+
   it("finds the margins of a small study", async () => {
     workspace.write("small/services.csv", "name,replicas,cpu,memory\nweb,4,500m,1Gi\n");
     const page = await open(PAGE, { hash: IDLE, width: 390 });

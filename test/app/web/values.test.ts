@@ -3,7 +3,9 @@ import { parse } from "yaml";
 import { changedFolder } from "../../../src/app/web/changed-scenario.js";
 import type { Folder } from "../../../src/app/web/messages.js";
 import { enterValues, fieldsOfFolder } from "../../../src/app/web/values/enter.js";
+import { ScenarioText } from "../../../src/app/web/values/scenario-text.js";
 import { shownText, writtenValue } from "../../../src/app/web/values/units.js";
+import { HOUR, parseDuration } from "../../../src/base/units/time.js";
 import { placeholderPath } from "../../../src/scenario/assumptions.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
 import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.js";
@@ -84,6 +86,8 @@ describe("the form of a study", { timeout: 60_000 }, () => {
       "Store patroni: Replication sync",
       "Store redis-sentinel: Replication lag 2",
       "Store redis-sentinel: Size 10",
+      "Store patroni: Copy rate 1",
+      "Store redis-sentinel: Copy rate 1",
     ]);
   });
 
@@ -118,6 +122,25 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     expect(textOf(async)).not.toMatch(/relaxReplication|restoreReplication/);
     const again = entered(async, { "Store patroni: Replication": "sync" }).folder;
     expect(specOf(again).actors).toEqual(specOf(study).actors);
+  });
+
+  it("keeps the other scenarios valid, and gives each a field for its own placeholders", () => {
+    const { folder } = entered(study, { "Store patroni: Replication": "async" });
+    const others = folder.files.slice(2).map(({ path }) => ({ ...folder, path }));
+    expect(others.flatMap((one) => new ScenarioText(one).compiled().errors)).toEqual([]);
+    const labels = others.map((one) => [one.path, fieldsOfFolder(one).map(({ label }) => label)]);
+    expect(Object.fromEntries(labels)).toMatchObject({
+      "slow-centre.yaml": ["Timeout", "Slowdown"],
+      "way-back.yaml": ["Time until the repair"],
+      "standby.yaml": [],
+    });
+    const late = entered(
+      { ...folder, path: "way-back.yaml" },
+      { "Failure city-lost: Time until the repair": "24h" },
+    );
+    const { spec } = parse(new ScenarioText(late.folder).text);
+    expect([spec.failures[1].for, spec.assumptions]).toEqual(["24h", undefined]);
+    expect(parseDuration(spec.horizon)).toBeGreaterThan(24.5 * HOUR);
   });
 
   it("edits a file with Windows line ends, and refuses a patch of other files", () => {

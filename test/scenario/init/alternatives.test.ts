@@ -46,7 +46,7 @@ describe("The alternatives of a study", () => {
     const bounds = (name: string) =>
       opened(STUDY, name, withOwnValues).spec?.objectives?.map(({ atMost }) => atMost);
     expect([bounds("slow-centre"), bounds("way-back")]).toEqual([
-      ["5m", "0s"],
+      ["5m", "1s"],
       ["91m", "46s"],
     ]);
   });

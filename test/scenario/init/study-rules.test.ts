@@ -240,7 +240,9 @@ describe("The stores of a study", () => {
     ]);
     expect(assumptions?.map(({ text }) => text)).toEqual([
       "redis may lose data, as a cache",
+      "data is copied at 1Gbit/s",
       "10GB of data in each member",
+      "a backup every 1h",
       "30m to restore a backup",
     ]);
     const withoutLog = storeData([store(FORCED)], []);
@@ -273,7 +275,7 @@ describe("The objectives of a study", () => {
     expect(spec?.objectives?.map(({ under }) => under)).toEqual(expected);
   });
 
-  it("bound the data loss of a store, and only the RPO of 0s is no placeholder", () => {
+  it("bound the data loss of a store, and are all placeholders", () => {
     const { spec, comments = {} } = objectives(sitesOf("ab"), [store(FORCED), store(OPERATED)]);
     expect(spec?.objectives?.map(({ metric, atMost }) => `${metric} ${atMost}`)).toEqual([
       "rto 4m",
@@ -281,6 +283,6 @@ describe("The objectives of a study", () => {
       "rto 90m",
       "rpo 45s",
     ]);
-    expect(Object.keys(comments)).toEqual(["objectives[0]", "objectives[2]", "objectives[3]"]);
+    expect(Object.keys(comments)).toEqual([0, 1, 2, 3].map((index) => `objectives[${index}]`));
   });
 });

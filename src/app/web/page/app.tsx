@@ -20,7 +20,7 @@ import { type Reading, RejectedFiles } from "./input-files.js";
 import { LayoutsDialog } from "./layouts-dialog.js";
 import { addressOfFiles, addressOfLayouts, type Navigation, navigationOf, titleOf } from "./navigation.js";
 import { Problems } from "./problems.js";
-import { type FailedView, type Session, trialOf, type View } from "./session.js";
+import { type FailedView, filesOf, type Session, trialOf, type View } from "./session.js";
 import { SettingsDialog } from "./settings-dialog.js";
 import { SitesForm } from "./sites-form.js";
 import { type Cursor, useAddress, writeCursor } from "./use-address.js";
@@ -211,7 +211,7 @@ export function App({ session }: { readonly session: Session }) {
         <ValuesDialog
           file={view.result.folder.path}
           fields={view.result.fields}
-          enter={(entries) => session.enterValues(view.result.folder, entries)}
+          enter={(entries) => session.enterValues({ ...view.result.folder, files: filesOf(view) }, entries)}
           onPatch={(diff) => navigation.change({ kind: "patch", source: "values", diff })}
           onClose={close}
         />

@@ -60,6 +60,8 @@ export interface ExperimentView {
   readonly result: RunResult;
   /** The generated scenarios that have not run. They are saved with the study, whose comments name them. */
   readonly alternatives?: readonly TextFile[];
+  /** The paths of all scenarios of a generated study. */
+  readonly generated?: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -209,7 +211,12 @@ export class Session {
     input.generated.set(id, { ...generated, scenarios });
     const view = await this.#run(
       origin,
-      { id, path: GENERATED_FILE, files: generated.files, ...(layouts.length > 0 && { layouts }) },
+      {
+        id,
+        path: address.file || GENERATED_FILE,
+        files: generated.files,
+        ...(layouts.length > 0 && { layouts }),
+      },
       address,
       onProgress,
     );
@@ -217,7 +224,12 @@ export class Session {
     const alternatives = generated.files.filter(
       ({ path }) => scenarios.includes(path) && !read.includes(path),
     );
-    return { ...view, alternatives, warnings: [...new Set([...generated.warnings, ...view.warnings])] };
+    return {
+      ...view,
+      alternatives,
+      ...(sites.length > 0 && { generated: scenarios }),
+      warnings: [...new Set([...generated.warnings, ...view.warnings])],
+    };
   }
 
   async #check(input: Input, address: Address, onProgress: OnProgress): Promise<View> {

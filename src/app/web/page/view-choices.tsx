@@ -29,6 +29,7 @@ export function ViewChoices({
       <Subject {...props} origin={view.origin} />
       {view.kind === "experiment" && (
         <>
+          <Question {...props} view={view} />
           <Failures {...props} view={view} />
           <Variant {...props} view={view} />
           <Policy {...props} view={view} />
@@ -43,7 +44,8 @@ function Subject({ address, navigation, origin }: ChoiceProps & { readonly origi
   const subjects = subjectsOf(origin, address);
   if (subjects.length < 2) return null;
   const current = subjects.find(
-    ({ file = "", finding = "" }) => file === address.file && finding === address.finding,
+    ({ file = "", finding = "" }) =>
+      address.sites.length === 0 && file === address.file && finding === address.finding,
   );
   return (
     <Select
@@ -81,6 +83,22 @@ function subjectsOf(
         { file: GENERATED_FILE, label: "Whole cluster: each zone fails" },
       ];
   }
+}
+
+/** The scenarios of a generated study extend the first, so they keep the user's edits. */
+function Question({ view: { generated = [] }, address, navigation }: ExperimentProps) {
+  if (generated.length < 2) return null;
+  const changes = address.changes.filter(({ kind }) => kind === "edit" || kind === "patch");
+  const compared = address.layouts.length > 0 ? [{ value: "", label: "Layouts, compared" }] : [];
+  return (
+    <Select
+      label="Scenario"
+      hideLabel
+      value={compared.length > 0 ? "" : address.file || GENERATED_FILE}
+      options={[...compared, ...generated.map((file) => ({ value: file, label: file }))]}
+      onChange={(file) => navigation.open({ file, sites: address.sites, changes })}
+    />
+  );
 }
 
 function Failures({ view, navigation }: ExperimentProps) {

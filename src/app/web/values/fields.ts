@@ -8,6 +8,7 @@ import { listText, nameText } from "../../../base/words.js";
 import type { ApplicationModel } from "../../../cluster/applications/rules/model.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
 import { matchingPaths } from "../../../scenario/assumptions.js";
+import { INHERIT } from "../../../scenario/extends/inherited-times.js";
 import { PLACEHOLDERS, type Placeholder } from "../../../scenario/init/study/placeholder-table.js";
 import { selectorsOf } from "../../../scenario/objectives.js";
 import { fullReference } from "../../../scenario/scalars.js";
@@ -33,8 +34,9 @@ export function valueFields(spec: ScenarioSpec, stores: readonly ApplicationMode
   return Object.entries<Placeholder>(PLACEHOLDERS).flatMap(([key, row]) => {
     const { group, label, unit, help, fields, isIn } = row;
     const found = fields
-      .flatMap((field) => matchingPaths(spec, field))
+      .flatMap((field) => matchingPaths(spec, field).filter((path) => isSpelledAs(field, path)))
       .filter((path) => ["string", "number"].includes(typeof valueAt(spec, path)))
+      .filter((path) => valueAt(spec, path) !== INHERIT)
       .filter((path) => isIn?.(mappingAt(valueAt(spec, path.slice(0, -1)))) ?? true)
       .filter((path) => row !== PLACEHOLDERS.mode || mayChooseMode(spec, path, stores));
     return [...groupedBy(found, (path) => subjectOf(spec, path))].flatMap(([subject, own]) => {
@@ -60,6 +62,11 @@ export function unchangedPaths(spec: object, { field = "", placeholder }: Assump
 
 export function isWithin(path: YamlPath, outer: YamlPath): boolean {
   return outer.every((step, index) => step === path[index]);
+}
+
+/** Only a file that extends another can have another spelling here, such as `zones`. */
+function isSpelledAs(field: string, path: YamlPath): boolean {
+  return path.every((step) => typeof step === "number" || field.includes(step));
 }
 
 /** A form that offered synchronous replication for Redis would promise an RPO that it cannot have. */
@@ -91,8 +98,10 @@ function subjectOf(spec: ScenarioSpec, path: YamlPath): string {
       return storeText(spec.data?.[first]?.of);
     case "actors":
       return "Runbooks";
+    case "failures":
+      return `Failure ${spec.failures?.[first]?.name ?? first + 1}`;
     default:
-      return "Cluster";
+      return path[1] === "traffic" ? "Users" : "Cluster";
   }
 }
 
@@ -120,6 +129,7 @@ function ownerOf(spec: ScenarioSpec, path: YamlPath): string {
   const parent = mappingAt(valueAt(spec, path.slice(0, -1)));
   if (Array.isArray(parent.between)) return parent.between.join("–");
   const store = Object.values(parent).flatMap((step) => valueAt(step, ["of"]) ?? [])[0];
-  const item = valueAt(spec, [...path.slice(0, 2), "name"]) ?? `entry ${Number(path[1]) + 1}`;
-  return store === undefined ? String(item) : nameText(String(store));
+  const item =
+    valueAt(spec, [...path.slice(0, 2), "name"]) ?? `entry ${Number(path.find(Number.isInteger)) + 1}`;
+  return nameText(String(store ?? parent.service ?? item));
 }

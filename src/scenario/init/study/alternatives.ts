@@ -15,7 +15,8 @@ import { SCENARIO_FILE } from "../starter.js";
 import { scenarioText } from "../text.js";
 import { clusterDesigns } from "./cluster-designs.js";
 import { type EtcdMembers, spreadMembers } from "./infrastructure.js";
-import { itemPaths, onOneLine } from "./placeholder.js";
+import { itemPaths, marked, onOneLine } from "./placeholder.js";
+import { PLACEHOLDERS } from "./placeholder-table.js";
 import { actorOf, etcdSurvivor, type Runbook } from "./runbooks.js";
 import { centresOf, type Site } from "./sites.js";
 import type { Store } from "./stores.js";
@@ -88,28 +89,26 @@ function slowCentre({ spec, sites }: Study): Alternative[] {
     ...(spec.workload?.traffic ?? []).map(({ service }) => ({ service, timeout: TIMEOUT })),
   ];
   const timeouts = itemPaths("workload.traffic", traffic).slice(1);
-  const part: Contribution = {
-    spec: { horizon: formatDuration(durationUs(at) + SLOW_US) },
-    comments: {
-      "failures[1]": "REPLACE: how many times longer its links take; or `loss: 20%` for lost packets",
-      "workload.traffic[1]": "REPLACE: the time after which users give up",
-    },
-    formats: Object.fromEntries(timeouts.map((path) => [`${path}.timeout`, { anchor: "timeout" }])),
-    assumptions: [
-      {
-        text: `a slow centre has ${SLOWDOWN} times the usual delay`,
-        field: "failures[].latency",
-        placeholder: SLOWDOWN,
-      },
-      { text: `users give up after ${TIMEOUT}`, field: "workload.traffic[].timeout", placeholder: TIMEOUT },
-    ],
-  };
+  const parts = [
+    { spec: { horizon: formatDuration(durationUs(at) + SLOW_US) } },
+    marked(["failures[1]"], PLACEHOLDERS.slowdown, {
+      asks: "how many times longer its links take; or `loss: 20%` for lost packets",
+      text: `a slow centre has ${SLOWDOWN} times the usual delay`,
+      value: SLOWDOWN,
+    }),
+    marked(timeouts, PLACEHOLDERS.timeout, {
+      text: `users give up after ${TIMEOUT}`,
+      value: TIMEOUT,
+      key: "timeout",
+      anchor: "timeout",
+    }),
+  ];
   const patch = {
     workload: { traffic },
     failures: [REPLACE_LIST, { ...failure, separateRuns: true }],
     objectives: inheritedObjectives(spec, "anyNode", failure.name),
   };
-  return [{ name: "slow-centre", subject: "a centre that is slow instead of dead", parts: [part], patch }];
+  return [{ name: "slow-centre", subject: "a centre that is slow instead of dead", parts, patch }];
 }
 
 /** The first runbook with a way back is that of the largest loss, because sites come before their centres. */
@@ -128,18 +127,19 @@ function wayBack({ spec, runbooks }: Study): Alternative[] {
     spec: { horizon: formatDuration(horizonUs + WAY_BACK_US), ...(data.length > 0 && { data }) },
     comments: {
       data: "the old members copy all data again; set `rewind: true` if they keep theirs, as with pg_rewind",
-      "failures[1]": "REPLACE: `for` is the time until the repair; it must be longer than the RTO objective",
     },
-    assumptions: [
-      { text: `${name} is repaired after ${outage}`, field: "failures[].for", placeholder: outage },
-    ],
   };
+  const repair = marked(["failures[1]"], PLACEHOLDERS.repair, {
+    asks: `\`for\` is ${PLACEHOLDERS.repair.help}`,
+    text: `${name} is repaired after ${outage}`,
+    value: outage,
+  });
   const covering = "site" in scope ? scope : "anyCentre";
   const patch = {
     failures: [REPLACE_LIST, failure],
     objectives: inheritedObjectives(spec, covering),
   };
-  return [{ name: "way-back", subject: `the loss of ${name}, and its return`, parts: [part], patch }];
+  return [{ name: "way-back", subject: `the loss of ${name}, and its return`, parts: [part, repair], patch }];
 }
 
 function timesOf({ failures, horizon }: ScenarioFields): { at: string; horizonUs: Micros } {

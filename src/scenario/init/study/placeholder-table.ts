@@ -60,6 +60,27 @@ export const PLACEHOLDERS = {
     unit: "seconds",
     help: "the writes that a disaster may lose",
   },
+  timeout: {
+    group: "Objectives",
+    label: "Timeout",
+    unit: "seconds",
+    help: "the time after which users give up",
+    fields: ["workload.traffic[].timeout"],
+  },
+  slowdown: {
+    group: "Objectives",
+    label: "Slowdown",
+    unit: "times",
+    help: "how many times longer the links of a slow centre take",
+    fields: ["failures[].latency"],
+  },
+  repair: {
+    group: "Objectives",
+    label: "Time until the repair",
+    unit: "minutes",
+    help: "how long the failure lasts; it must be longer than the RTO objective",
+    fields: ["failures[].for"],
+  },
   nodes: {
     group: "Sites",
     label: "Nodes",

@@ -1,0 +1,62 @@
+/** What must change together with a value, although the form has no field for it. */
+
+import { formatDuration } from "../../../base/units/time.js";
+import type { Model } from "../../../cluster/model/model.js";
+import { longestUs, settlingUs } from "../../../outages/settling.js";
+import type { StepInput } from "../../../scenario/schema/actors.js";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
+
+/** For each store that has changed between asynchronous and synchronous replication: whether it now waits for a replica. */
+export type ChangedModes = ReadonlyMap<string, boolean>;
+
+export function changedModes(before: ScenarioSpec, after: ScenarioSpec): ChangedModes {
+  return new Map(
+    (before.applications?.rules ?? []).flatMap(({ of, replication }, index) => {
+      const waits = after.applications?.rules?.[index]?.replication?.mode !== "async";
+      if (replication?.mode === undefined || waits === (replication.mode !== "async")) return [];
+      return [of].flat().map((store) => [store, waits] as const);
+    }),
+  );
+}
+
+/** A runbook lets a promoted primary write alone only if it would otherwise wait for a replica. */
+export function withStepsFor(modes: ChangedModes, spec: ScenarioSpec): ScenarioSpec {
+  if (modes.size === 0 || spec.actors === undefined) return spec;
+  const stepsFor = (step: StepInput): StepInput[] => {
+    const { promoteReplica, switchover, relaxReplication, restoreReplication } = step;
+    const { of = "" } = promoteReplica ?? switchover ?? relaxReplication ?? restoreReplication ?? {};
+    const waits = modes.get(of);
+    if (relaxReplication || restoreReplication) return waits === false ? [] : [step];
+    if (waits !== true) return [step];
+    return [step, promoteReplica ? { relaxReplication: { of } } : { restoreReplication: { of } }];
+  };
+  // An entry that only patches an inherited actor has no steps.
+  const actors = spec.actors.map((actor) =>
+    actor.do ? { ...actor, do: actor.do.flatMap(stepsFor) } : actor,
+  );
+  return { ...spec, actors };
+}
+
+/** A run that ends before a slower runbook would decide nothing. */
+export function withTimeToRecover(spec: ScenarioSpec, before: Model, after: Model): ScenarioSpec {
+  const [oldUs, neededUs] = [endUs(before), endUs(after)];
+  return neededUs > Math.max(oldUs, after.horizonUs) ? { ...spec, horizon: formatDuration(neededUs) } : spec;
+}
+
+/** The time at which all is over that the failures cause. */
+function endUs(model: Model): number {
+  const ends = model.failures.flatMap(({ occurrence, repairUs }) =>
+    occurrence.kind === "at" ? occurrence.timesUs.map((us) => us + longestUs(repairUs)) : [],
+  );
+  const isRepaired = model.failures.some(({ repairUs }) => repairUs !== undefined);
+  return ends.length === 0 ? 0 : Math.max(...ends) + settlingUs(isRepaired ? model : withoutWayBack(model));
+}
+
+/** After a permanent failure, a runbook never gets beyond its wait for the lost site. */
+function withoutWayBack(model: Model): Model {
+  const actors = model.actors.map((actor) => {
+    const end = actor.steps.findIndex((step) => step.kind === "waitUntil" && step.state.kind === "reachable");
+    return end < 0 ? actor : { ...actor, steps: actor.steps.slice(0, end) };
+  });
+  return { ...model, actors };
+}

@@ -1,0 +1,68 @@
+/** One scenario file of a folder, without what it inherits, for reading and editing. */
+
+import { assert, present } from "../../../base/assert.js";
+import { valueAt, withValue } from "../../../base/units/plain-data.js";
+import type { Model } from "../../../cluster/model/model.js";
+import { type Problem, Problems, showValue } from "../../../kube/read/problems.js";
+import { NO_FILES, withTexts } from "../../../kube/read/texts.js";
+import { spliceYaml } from "../../../kube/read/yaml-splice.js";
+import { compile } from "../../../scenario/compile/compile.js";
+import { readOnlyDocument } from "../../../scenario/only-document.js";
+import { parseScenario } from "../../../scenario/scenario.js";
+import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
+import type { Folder } from "../messages.js";
+
+export class ScenarioText {
+  readonly folder: Folder;
+  readonly text: string;
+  readonly #data: unknown;
+
+  constructor(folder: Folder) {
+    const file = folder.files.find(({ path }) => path === folder.path);
+    this.folder = folder;
+    this.text = present(file, "a folder has its scenario").text;
+    this.#data = readOnlyDocument(folder.path, "scenario", this.#from(), new Problems())?.data;
+  }
+
+  /** In the file's own spelling. */
+  get written(): ScenarioSpec {
+    return valueAt(this.#data, ["spec"]) as ScenarioSpec;
+  }
+
+  /** The file must be valid. One that extends another is valid only after the merge, so it keeps its spelling. */
+  spec(): ScenarioSpec {
+    const { document, scenario } = present(this.parsed().scenario, "the scenario is valid");
+    return document.baseFiles ? this.written : scenario.spec;
+  }
+
+  parsed() {
+    return parseScenario(this.folder.path, this.#from());
+  }
+
+  compiled(): { readonly model: Model | undefined; readonly errors: string[] } {
+    const { scenario, problems } = this.parsed();
+    const result = scenario && compile(scenario, this.#from());
+    const errors = (result?.problems ?? problems).list().filter(({ severity }) => severity === "error");
+    assert(result?.compiled !== undefined || errors.length > 0, "an invalid scenario has an error");
+    return { model: result?.compiled?.model, errors: errors.map(errorText) };
+  }
+
+  /** Comments, anchors and all unchanged lines stay as they are. */
+  withSpec(spec: ScenarioSpec): ScenarioText {
+    const { folder, text: old } = this;
+    const newline = old.includes("\r\n") ? "\r\n" : "\n";
+    const whole = old.endsWith("\n") ? old : old + newline;
+    const after = withValue(this.#data, ["spec"], spec);
+    const { text } = spliceYaml(whole, this.#data, after, newline, { expandsAliases: true });
+    const files = folder.files.map((file) => (file.path === folder.path ? { ...file, text } : file));
+    return new ScenarioText({ ...folder, files });
+  }
+
+  #from() {
+    return withTexts(NO_FILES, "", this.folder.files);
+  }
+}
+
+function errorText({ message, value }: Problem): string {
+  return value === undefined ? message : `${message}, got ${showValue(value)}`;
+}
