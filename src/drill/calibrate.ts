@@ -4,6 +4,7 @@
  */
 
 import { groupedBy, sumOf } from "../base/units/lists.js";
+import { valueAt } from "../base/units/plain-data.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
 import { storeOf, storeRulesOf } from "../cluster/applications/rules/places.js";
@@ -60,6 +61,27 @@ export function calibrationsOf(sources: CalibrationSources): Calibration[] {
   ]
     .map((one) => ({ ...one, valueUs: Math.max(0, Math.round(one.valueUs / SECOND)) * SECOND }))
     .filter(({ beforeUs, valueUs }) => Math.abs(valueUs - beforeUs) >= SECOND);
+}
+
+/** Returns the fixed times of runbooks that the drill has measured and found right. They keep their values. */
+export function confirmationsOf(sources: CalibrationSources): Calibration[] {
+  const isFixed = ({ path: [, actor, ...below] }: Calibration): boolean => {
+    const written = sources.spec.actors?.find(({ name }) => name === valueAt(actor, ["name"]));
+    return (
+      typeof valueAt(
+        written,
+        below.filter((step) => typeof step !== "object"),
+      ) === "string"
+    );
+  };
+  return sources.rows
+    .filter(
+      ({ stage, isWithinResolution }) => ["decision", "step"].includes(stage.kind) && !isWithinResolution,
+    )
+    .filter(isAsPrinted)
+    .flatMap((row) => manualTime(row, sources))
+    .filter(isFixed)
+    .map((one) => ({ ...one, valueUs: one.beforeUs }));
 }
 
 /** The sheet rounds its expected times, and one that was confirmed must not replace a distribution. */

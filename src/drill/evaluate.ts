@@ -12,7 +12,7 @@ import type { Reason } from "../outages/judgement/reasons.js";
 import { judgeResults } from "../outages/judgement/results.js";
 import { areObjectivesAssumed } from "../outages/scenario-results.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { type Calibration, calibrationsOf } from "./calibrate.js";
+import { type Calibration, calibrationsOf, confirmationsOf } from "./calibrate.js";
 import { type ComparedStage, compareStages, differences } from "./compare.js";
 import { firstSignUs, type Incident, incidentIn } from "./evidence/incident.js";
 import { exerciseFor, hasNodes, NO_NODE_NOTE, withObservedEnd } from "./evidence/replay.js";
@@ -66,16 +66,8 @@ export async function evaluateDrill(
   const compare = (one: Prediction) => comparedWith(one, observations, situation, undo);
   const { rows, unexpected } = compare(prediction);
 
-  const proposed = calibrationsOf({
-    spec,
-    model,
-    exercise,
-    expectation,
-    rows,
-    evidence,
-    incident,
-    known,
-  });
+  const sources = { spec, model, exercise, expectation, rows, evidence, incident, known };
+  const proposed = calibrationsOf(sources);
   const { calibrations, calibrated } = await confirmed(proposed, async (chosen) => {
     const isSame = chosen.length === 0 && (!sheet || asHeld === exercise);
     return compare(isSame ? prediction : await predict(await calibratedWith(chosen), asHeld, options));
@@ -121,6 +113,7 @@ export async function evaluateDrill(
       .filter(isMissed)
       .map((one) => ({ ...one, isReproduced: reproduces(calibrated.prediction, one, model) })),
     calibrations,
+    confirmations: confirmationsOf(sources),
     calibrated,
     notes,
     judgement,

@@ -37,6 +37,8 @@ export interface DrillComparison {
   /** The objectives that the drill missed, and whether the calibrated study misses them too. */
   readonly misses: readonly (Measurement & { readonly isReproduced: boolean })[];
   readonly calibrations: readonly Calibration[];
+  /** The inputs that were measured, and need no change. */
+  readonly confirmations: readonly Calibration[];
   /** The same observations, compared with runs of calibrated.yaml. */
   readonly calibrated: Pick<DrillComparison, "prediction" | "rows" | "unexpected">;
   /** Sentences about how the evidence was read. */

@@ -111,7 +111,7 @@ describe("the record of a drill", () => {
     return workspace.read(`${folder}/record.html`);
   }
 
-  it("has the date, the prediction's hash and the three values, and calibrates only what it measured", async () => {
+  it("has the date, the prediction's hash and the three values, and marks what it measured", async () => {
     const record = await recordOf("dated", "2027-03-01T23:15:00+01:00");
     expect(record).toContain("<td>2027-03-01 22:15:00 UTC</td>");
     expect(record).toContain(`<td>${await hashOf(study)}</td>`);
@@ -121,7 +121,7 @@ describe("the record of a drill", () => {
     expect(record).toMatch(/Participants.*Deficiencies and actions.*Approval/s);
     expect((await open("dated/calibrated.yaml")).setup.sourcedInputs?.rows.slice(0, 3)).toEqual([
       ["Time to decide", "40m", "measured"],
-      ["Time to fence db in city", "30s", "stated"],
+      ["Time to fence db in city", "30s", "measured"],
       ["Time to promote db in c", expect.stringMatching(/^[23]m/), "measured"],
     ]);
   });

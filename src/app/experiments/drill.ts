@@ -122,7 +122,7 @@ export async function compareDrill(
   const text = calibratedText(
     scenario,
     place,
-    comparison.calibrations,
+    [...comparison.calibrations, ...comparison.confirmations],
     unexplained,
     unreproducedTexts(comparison),
   );

@@ -65,7 +65,13 @@ export type ChangeBody =
       readonly added: readonly string[];
     }
   /** Applies a unified diff, which can change several files. */
-  | { readonly kind: "patch"; readonly source: keyof typeof PATCH_SOURCES; readonly diff: string };
+  | {
+      readonly kind: "patch";
+      readonly source: keyof typeof PATCH_SOURCES;
+      /** Describes each fix. */
+      readonly items: readonly string[];
+      readonly diff: string;
+    };
 
 export const PATCH_SOURCES = { values: "your values were entered", fixes: "the fixes were applied" } as const;
 
@@ -151,7 +157,7 @@ export function changeText(change: Change): string {
     case "edit":
       return `${change.path} was edited at line ${change.line}`;
     case "patch":
-      return PATCH_SOURCES[change.source];
+      return `${PATCH_SOURCES[change.source]}${change.items.length > 0 ? ` (${change.items.join("; ")})` : ""}`;
   }
 }
 

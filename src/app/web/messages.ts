@@ -130,6 +130,7 @@ export interface Entered {
 
 export interface FoundFixes {
   readonly title: string;
+  readonly items: readonly string[];
   /** It is "" if the changes must be made by hand. */
   readonly patch: string;
 }

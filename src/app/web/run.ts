@@ -53,7 +53,13 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
     changeable: changeableIn(evaluated),
     fields: folder.id !== "" && kindOfFile(folder.path, from) === "Scenario" ? fieldsOfFolder(folder) : [],
     searches: scenario ? searchesOf(scenario) : [],
-    fixes: solution && { title: solutionTitle(solution), patch: scenario?.fixPatch ?? "" },
+    fixes: solution && {
+      title: solutionTitle(solution),
+      items: solution.changes.map(({ text, assumes }) =>
+        assumes ? `${text}, assuming that ${assumes}` : text,
+      ),
+      patch: scenario?.fixPatch ?? "",
+    },
     replay: isReplayed
       ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)
       : undefined,

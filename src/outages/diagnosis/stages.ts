@@ -156,9 +156,10 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
   const milestones = recovery.users.flatMap(({ stage, ...span }) => {
     const [startUs, endUs] = [recovery.atUs + span.fromUs, recovery.atUs + span.toUs];
     const within = steps.filter(({ atUs }) => atUs > startUs && atUs < endUs);
-    // A load balancer that has lost all its pods can only switch to their replacements.
+    // A load balancer or a health check that has lost all its pods can only switch to their replacements.
+    const isChecked = stage === "balancer" || stage === "checks";
     const waitsForPods =
-      stage === "podsReady" || (stage === "balancer" && within.some((one) => one.stage === "evicted"));
+      stage === "podsReady" || (isChecked && within.some((one) => one.stage === "evicted"));
     return [
       ...inOrder(within.filter((one) => waitsForPods || one.stage === "clusterUp")),
       { stage, atUs: endUs },

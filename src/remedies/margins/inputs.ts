@@ -64,9 +64,11 @@ export function inputsOf(sources: InputSources): Input[] {
   const { spec } = sources;
   const guessed = (spec.assumptions ?? []).flatMap(({ field, placeholder }) => {
     if (field === undefined || placeholder === undefined) return field ?? [];
-    // One input can stand for a whole list, such as the times of all actors.
+    // One input can stand for several fields, such as the times of all actors.
     return placeholderPath(spec, field, placeholder)
-      ? field.replace(/^(actors|workload\.load)\[.*/, "$1")
+      ? field
+          .replace(/^(actors|workload\.load|topology\.routing)[.[].*/, "$1")
+          .replace(/\[ttl\]\.check\..*/, "[].check")
       : [];
   });
   return TABLE.flatMap((row) => row(sources))

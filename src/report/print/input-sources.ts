@@ -6,8 +6,8 @@ import { locationOf, matchingPaths } from "../../scenario/assumptions.js";
 
 export type Source = "stated" | "measured" | "assumed";
 
-/** The assumptions that `init` attaches to these lists say how it read a table, and doubt none of their values. */
-const READINGS = ["data", "workload.load"];
+/** The assumptions that `init` attaches to these lists are about what they lack, and doubt none of their values. */
+const READINGS = ["data", "workload.load", "workload.timings"];
 
 export class InputSources {
   /** The texts of the placeholders that `of` has come across. */

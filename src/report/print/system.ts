@@ -1,4 +1,5 @@
 /** Describes the simulated system for its drawing: what each centre holds, and the links between the centres. */
+
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy, sumOf } from "../../base/units/lists.js";
@@ -7,6 +8,7 @@ import { countText, listText, nameText } from "../../base/words.js";
 import { storeRulesOf } from "../../cluster/applications/rules/places.js";
 import type { Model } from "../../cluster/model/model.js";
 import { mean } from "../../engine/variates.js";
+import { isScalable, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { firstFailureUs } from "../../outages/recovery-time.js";
 import { sketchOf } from "../layout-sketch.js";
 import { delayText } from "./inputs.js";
@@ -23,6 +25,7 @@ export interface SystemDrawing {
 
 /** Those of five centres. The table of inputs has all. */
 const LINKS_MAX = 10;
+const WORKLOADS_MAX = 24;
 
 /** The members of the stores are where `run` had them before its failure. */
 export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawing {
@@ -31,6 +34,10 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
   const order = sites.flatMap(({ centres }) => centres.map(({ name }) => name));
   const columnOf = (id: number): number => order.indexOf(topology.centres[id]?.name ?? "");
   const copies = copiesOf(model, run);
+  // Each of several clusters has its own numbers.
+  const workloads = (clusters.length > 1 ? [] : model.objects)
+    .filter(isScalable)
+    .map((one) => `${nameText(subjectOf(one))} (${one.replicas})`);
   const hasEtcd = clusters.some(({ voters }) => voters > 0);
   const links = topology.links
     .filter(({ from, to }) => columnOf(from) < columnOf(to))
@@ -72,6 +79,7 @@ export function systemOf(model: Model, run: CompactRun | undefined): SystemDrawi
     caption: [
       traffic.length > 0 &&
         `Users call ${listText([...new Set(traffic.map((one) => nameText(`service/${one.namespace}/${one.service}`)))], 8)}.`,
+      workloads.length > 0 && `The workloads and their replicas are ${listText(workloads, WORKLOADS_MAX)}.`,
       clusters.length === 1 && order.length > 1 && "There is one cluster.",
       !hasEtcd && "Its etcd is not simulated, and is assumed to keep working.",
       copies.some(({ role }) => role === "member") &&

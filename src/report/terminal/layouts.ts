@@ -115,7 +115,8 @@ export function layoutTables(view: LayoutsView, width: number): VariantTables {
     );
     const shown = Math.min(rowsMax, fitting);
     // The failures that the verdict names must fit. If they do not, the layouts stand side by side, or the cells get shorter.
-    const needed = Math.max(1, decidingFailures(ranking).length);
+    // Several clusters are meant for a disaster, which follows those failures.
+    const needed = Math.max(1, decidingFailures(ranking).length + Number(hasClusters(ranked)));
     const forms = [
       byLayout(columns),
       { shown, lines: [...rowsOf(narrow, shown), ...hidden(more(failures.length, shown, "failure"))] },

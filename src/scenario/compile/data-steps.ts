@@ -218,9 +218,11 @@ export function unmetNeed(
       return serves === "quorum" ? "an application with a primary or a leader" : lacksReplica;
     case "relaxReplication":
     case "restoreReplication":
-      return (serves === "primary" && replication.confirmations !== 0) || acrossClusters?.mode === "sync"
+      // They change nothing if the replication is asynchronous, so a runbook stays valid when the user tries that mode.
+      return (serves === "primary" && (replication.confirmations !== 0 || !application.isAsyncOnly)) ||
+        acrossClusters?.mode === "sync"
         ? undefined
-        : "an application with a primary and synchronous replication; any other needs no such step";
+        : "an application with a primary that can replicate synchronously";
     case "forceQuorum":
       // On a managed database, it gets a warning if it acts.
       return quorumOf(application) || (application.isPlaced && !isDocumented(application, kind))

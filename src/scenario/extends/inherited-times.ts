@@ -27,7 +27,7 @@ interface Slot {
 export function withInheritedTimes(base: Tree, own: Tree, problems: Problems): Tree {
   const offered = slotsOf(base);
   const inherited = new Map<Tree, Tree>();
-  for (const { value, purpose, subjects, isBound } of slotsOf(own)) {
+  for (const { value, purpose, subjects, isBound } of [...slotsOf(own), ...repairSlotsOf(own)]) {
     if (value === undefined || dataOf(value) !== INHERIT) continue;
     const similar = offered.filter((one) => one.purpose === purpose);
     const same = similar.filter((one) => one.subjects.some((a) => subjects.some((b) => isDeepEqual(a, b))));
@@ -64,6 +64,15 @@ function slotsOf(spec: Tree): Slot[] {
     ];
   });
   return [...ofObjectives, ...ofActors];
+}
+
+/** An earlier repair would end the outage in time, whatever the runbook does. */
+function repairSlotsOf(spec: Tree): Slot[] {
+  return itemsOf(spec, "failures").map((failure) => ({
+    value: subtree(failure, "for"),
+    purpose: "objective on rto of *",
+    subjects: [dataOf(subtree(failure, "scope"))],
+  }));
 }
 
 export function actionOf(step: object): string {

@@ -28,7 +28,7 @@ export const dataSteps = {
     "Makes the most up-to-date replica in a location the primary (patronictl failover). The writes that it lacks are lost. In a standby cluster, it makes that cluster the primary one.",
   ),
   relaxReplication: application.describe(
-    "Makes an application's replication asynchronous, so that its primary accepts writes without a replica.",
+    "Makes an application's replication asynchronous, so that its primary accepts writes without a replica. If it already is, nothing changes.",
   ),
   restoreReplication: application.describe("Undoes `relaxReplication`."),
   forceQuorum: located.describe(

@@ -44,7 +44,12 @@ describe("the address of the web page", () => {
         { kind: "edit", path: odd, line: 3, removed: 1, added: [] },
         { kind: "edit", path: odd, line: 3, removed: 0, added: [""] },
         { kind: "edit", path: odd, line: 3, removed: 0, added: ["$", "", odd] },
-        { kind: "patch", source: "fixes", diff: `--- a/x\n+++ b/x\n@@ -1 +1 @@\n-a@b\n+${odd}@c` },
+        {
+          kind: "patch",
+          source: "fixes",
+          items: [odd],
+          diff: `--- a/x\n+++ b/x\n@@ -1 +1 @@\n-a@b\n+${odd}@c`,
+        },
       ],
       run: 0,
       seconds: 0.25,

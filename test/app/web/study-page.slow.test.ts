@@ -43,6 +43,11 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     await press(page, "Apply the fixes");
     const passed = await verdict(page);
     expect(passed).toMatch(/^PASS/);
+    await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+    expect(await page.textContent(".printed")).toMatch(
+      /proposed changes.*centre far: 3 -> \d+ nodes.*shop \(6\)/,
+    );
+    await page.evaluate("dispatchEvent(new Event('afterprint'))");
 
     const [download] = await Promise.all([
       page.waitForEvent("download"),

@@ -5,7 +5,6 @@ import type { Folder } from "../../../src/app/web/messages.js";
 import { enterValues, fieldsOfFolder } from "../../../src/app/web/values/enter.js";
 import { ScenarioText } from "../../../src/app/web/values/scenario-text.js";
 import { shownText, writtenValue } from "../../../src/app/web/values/units.js";
-import { HOUR, parseDuration } from "../../../src/base/units/time.js";
 import { placeholderPath } from "../../../src/scenario/assumptions.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
 import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.js";
@@ -31,7 +30,10 @@ function entered(folder: Folder, values: Readonly<Record<string, string>>) {
   const entries = Object.fromEntries(Object.entries(values).map(([name, text]) => [ids.get(name), text]));
   const { patch, errors } = enterValues(folder, entries);
   return {
-    folder: changedFolder(folder, patch === "" ? [] : [{ kind: "patch", source: "values", diff: patch }]),
+    folder: changedFolder(
+      folder,
+      patch === "" ? [] : [{ kind: "patch", source: "values", items: [], diff: patch }],
+    ),
     errors: Object.fromEntries([...ids].flatMap(([name, id]) => (errors[id] ? [[name, errors[id]]] : []))),
   };
 }
@@ -91,6 +93,11 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     ]);
   });
 
+  it("keeps the BFD interval a placeholder if only the multiplier is confirmed", () => {
+    const left = placeholdersOf(entered(study, { "Routing: BFD multiplier": "3" }).folder);
+    expect(left.filter((text) => text.includes("BFD"))).toEqual(["BGP with BFD every 1s"]);
+  });
+
   it("gives each invalid value its own error, and writes nothing", () => {
     const { folder, errors } = entered(study, {
       "Runbooks: Time to decide": "soon, after: 1m } # x",
@@ -118,10 +125,12 @@ describe("the form of a study", { timeout: 60_000 }, () => {
   });
 
   it("gives the runbook the steps of the chosen mode of replication", () => {
-    const async = entered(study, { "Store patroni: Replication": "async" }).folder;
+    const times = { "Runbooks: Time to fence": "30s", "Runbooks: Time to restore etcd": "10" };
+    const async = entered(study, { "Store patroni: Replication": "async", ...times }).folder;
+    expect(textOf(async)).toMatch(/forceNewCluster: etcd-far-0, duration: 10m } # the time to restore etcd/);
     expect(textOf(async)).not.toMatch(/relaxReplication|restoreReplication/);
     const again = entered(async, { "Store patroni: Replication": "sync" }).folder;
-    expect(specOf(again).actors).toEqual(specOf(study).actors);
+    expect(specOf(again).actors).toEqual(specOf(entered(study, times).folder).actors);
   });
 
   it("keeps the other scenarios valid, and gives each a field for its own placeholders", () => {
@@ -131,16 +140,18 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     const labels = others.map((one) => [one.path, fieldsOfFolder(one).map(({ label }) => label)]);
     expect(Object.fromEntries(labels)).toMatchObject({
       "slow-centre.yaml": ["Timeout", "Slowdown"],
-      "way-back.yaml": ["Time until the repair"],
       "standby.yaml": [],
     });
-    const late = entered(
-      { ...folder, path: "way-back.yaml" },
-      { "Failure city-lost: Time until the repair": "24h" },
+    const slow = entered(
+      { ...folder, path: "slow-centre.yaml" },
+      { "Users: Timeout": "30", "Failure slow: Slowdown": "20" },
     );
-    const { spec } = parse(new ScenarioText(late.folder).text);
-    expect([spec.failures[1].for, spec.assumptions]).toEqual(["24h", undefined]);
-    expect(parseDuration(spec.horizon)).toBeGreaterThan(24.5 * HOUR);
+    const { spec } = parse(new ScenarioText(slow.folder).text);
+    expect([spec.workload.traffic[1].timeout, spec.failures[1].latency, spec.assumptions]).toEqual([
+      "30s",
+      20,
+      undefined,
+    ]);
   });
 
   it("edits a file with Windows line ends, and refuses a patch of other files", () => {
@@ -149,7 +160,7 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     const { folder } = entered({ ...study, files }, values);
     expect(textOf(folder)).toBe(textOf(entered(study, values).folder).replaceAll("\n", "\r\n"));
     const diff = "--- a/scenario.yaml\n+++ b/scenario.yaml\n@@ -1 +1 @@\n-other\n+text\n";
-    expect(() => changedFolder(study, [{ kind: "patch", source: "fixes", diff }])).toThrow(
+    expect(() => changedFolder(study, [{ kind: "patch", source: "fixes", items: [], diff }])).toThrow(
       /expected the files/,
     );
   });
@@ -172,7 +183,11 @@ describe("the unit of a field", () => {
     ["64 GiB", "GiB", "64Gi"],
     ["8", "cores", "8"],
     ["0.35", "per hour", 0.35],
-    ["1,5", "per hour", "1,5"],
+    ["0,45", "per hour", 0.45],
+    ["1,500", "GB", "1,500"],
+    ["2 mins", "seconds", "2m"],
+    ["3 hours", "minutes", "3h"],
+    ["32 GB", "GiB", "32Gi"],
   ] as const)("writes %s in %s as %s", (typed, unit, written) => {
     expect(writtenValue(typed, unit)).toBe(written);
   });

@@ -35,7 +35,12 @@ describe("a step on data is an input error", () => {
       inZone("switchover", "c"),
       { data: null },
     ],
-    ["an application with a primary and synchronous replication", PRIMARY, RELAX],
+    [
+      "an application with a primary that can replicate synchronously",
+      { serves: "quorum" },
+      RELAX,
+      { data: null },
+    ],
     ["an application that a step relaxReplication names", SYNC, UNRELAX],
     ["an application with a backup", PRIMARY, inZone("restoreData", "c")],
     ["an application with a size", PRIMARY, inZone("rebuildReplica", "c")],

@@ -44,3 +44,20 @@ it.each([
   const { stdout } = await run(file, "--failure", "city-lost", "--horizon", "25m");
   expect(stdout).toMatch(/web recovers in [56]m( \d+s)? by runbook "recover-city"/);
 });
+
+it("completes the runbook and the way back of a store that the user has made asynchronous", async () => {
+  const rule = "{ of: statefulset/default/patroni, replication: { mode: async, lag: 2s } }";
+  const text = workspace
+    .read("way-back.yaml")
+    .replace("  horizon:", `  applications: { rules: [${rule}] }\n  horizon:`);
+  workspace.write("async.yaml", text);
+  const { stdout } = await run("async.yaml", "--horizon", "3h");
+  expect(stdout).toMatch(/^MET .*The way back to normal operation takes 1h 0\dm/s);
+});
+
+it("blames the eviction of a callee's only pod, and not the health checks that wait for it", async () => {
+  workspace.write("one/t.csv", "name,replicas,cpu,memory,calls\nweb,6,1,1Gi,pay\npay,1,1,1Gi,\n");
+  await workspace.inProcess("init", "one/t.csv", "--sites", "city=a,b,c", "--out", "one");
+  const { stdout } = await run("one/scenario.yaml");
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/The recovery waits 5m[^.]* until the lost pods are evicted/);
+});

@@ -51,15 +51,34 @@ describe("The alternatives of a study", () => {
     ]);
   });
 
+  it("repair the lost site only when the RTO objective has run out", () => {
+    const lenient = (text: string): string => text.replace("atMost: 90m", "atMost: 4h");
+    expect(opened(STUDY, "way-back", lenient).spec?.failures?.[0]?.for).toBe("4h");
+  });
+
+  it("stay valid with asynchronous replication", () => {
+    const asynchronous = (text: string): string => text.replace("mode: sync", "mode: async");
+    expect(asynchronous(STUDY.text)).not.toBe(STUDY.text);
+    for (const name of ["scenario", ...FURTHER])
+      expect(opened(STUDY, name, asynchronous).messages, name).toEqual([]);
+  });
+
   it("report each value of their own as a placeholder", () => {
     const shared = opened(STUDY, "scenario", withOwnValues).placeholders;
     const own = (name: string) =>
       opened(STUDY, name, withOwnValues).placeholders?.filter((one) => !shared?.includes(one));
     expect(FURTHER.map(own)).toEqual([
       ["a slow centre has 100 times the usual delay", "users give up after 3s"],
-      ["city is repaired after 1h40m"],
+      [],
       ["a lag of 2s between the clusters"],
-      ["a lag of 2s between the clusters"],
+      [
+        "2 stores nodes in each centre of city",
+        "2 stores nodes in far",
+        "4 cores on each stores node",
+        "16Gi on each stores node",
+        "0.2 an hour for each stores node",
+        "a lag of 2s between the clusters",
+      ],
     ]);
     expect(opened(STUDY, "standby").placeholders).toContain("4m to promote a store");
   });

@@ -71,6 +71,7 @@ describe("A generated study", () => {
   it("writes a repeated value once, and lists the placeholders before the other assumptions", () => {
     expect(three.text.match(/(?<=: )&[\w-]+/g)).toEqual([
       "&city-pools",
+      "&local-delay",
       "&delay",
       "&lag",
       "&fence",

@@ -240,6 +240,7 @@ describe("The stores of a study", () => {
     ]);
     expect(assumptions?.map(({ text }) => text)).toEqual([
       "redis may lose data, as a cache",
+      "each store gets writes at 100/s",
       "data is copied at 1Gbit/s",
       "10GB of data in each member",
       "a backup every 1h",

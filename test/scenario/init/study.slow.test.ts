@@ -33,7 +33,7 @@ describe("A generated study", () => {
     const marked = new Set(
       text.split("\n").flatMap((line, index) => (line.includes("REPLACE") ? index + 1 : [])),
     );
-    expect(marked.size).toBe(16);
+    expect(marked.size).toBe(19);
     expect(linesOf(edited(text))).toEqual(marked);
     const changed = text.replace(/.*REPLACE/g, (line) =>
       line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`),
@@ -42,7 +42,9 @@ describe("A generated study", () => {
     const alternative = (path: string) => loadScenario(path, withTexts(NO_FILES, "", files)).compiled;
     expect(linesOf(alternative("etcd-2-2-1.yaml"))).toEqual(marked);
     expect(alternative("etcd-2-1-0.yaml")?.model.actors).toEqual([]);
-    expect(() => edited(text.replace("field: topology.routing, ", ""))).toThrow("expected the field");
+    expect(() => edited(text.replace("field: topology.routing.bfd.interval, ", ""))).toThrow(
+      "expected the field",
+    );
   });
 
   it("gives each product only steps from its procedures, and names those that have none", () => {

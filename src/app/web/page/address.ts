@@ -194,7 +194,11 @@ const CHANGE_FIELDS: { readonly [One in ChangeBody as One["kind"]]: Fields<One> 
     atSeconds: NUMBER_OR_NULL,
   },
   edit: { path: TEXT, line: matching(/^[1-9]\d{0,11}$/), removed: WHOLE, added: LIST },
-  patch: { source: oneOf(Object.keys(PATCH_SOURCES) as (keyof typeof PATCH_SOURCES)[]), diff: TEXT },
+  patch: {
+    source: oneOf(Object.keys(PATCH_SOURCES) as (keyof typeof PATCH_SOURCES)[]),
+    items: LIST,
+    diff: TEXT,
+  },
 };
 
 function fieldsOf(kind: string): [string, Codec<unknown>][] {

@@ -212,7 +212,7 @@ export function App({ session }: { readonly session: Session }) {
           file={view.result.folder.path}
           fields={view.result.fields}
           enter={(entries) => session.enterValues({ ...view.result.folder, files: filesOf(view) }, entries)}
-          onPatch={(diff) => navigation.change({ kind: "patch", source: "values", diff })}
+          onPatch={(diff) => navigation.change({ kind: "patch", source: "values", items: [], diff })}
           onClose={close}
         />
       )}

@@ -26,7 +26,13 @@ export function ExperimentView(props: ViewProps & { readonly view: View }) {
   const areStepsFirst = view.origin.kind !== "example" || view.choice.search !== null;
   return (
     <IsEmbedded.Provider value={true}>
-      {report.kind === "run" && <PrintedReport data={report} command={command} />}
+      {report.kind === "run" && (
+        <PrintedReport
+          fixes={changes.flatMap((one) => (one.kind === "patch" ? one.items : []))}
+          data={report}
+          command={command}
+        />
+      )}
       {areStepsFirst && steps}
       {report.kind === "run" && replay !== undefined ? (
         <>

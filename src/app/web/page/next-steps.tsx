@@ -30,7 +30,9 @@ export function NextSteps(props: ViewProps & { readonly view: ExperimentView }) 
         {fixes?.patch && (
           <Button
             primary
-            onClick={() => navigation.change({ kind: "patch", source: "fixes", diff: fixes.patch })}
+            onClick={() =>
+              navigation.change({ kind: "patch", source: "fixes", items: fixes.items, diff: fixes.patch })
+            }
           >
             Apply the fixes
           </Button>

@@ -80,7 +80,7 @@ export function ValuesDialog({ file, fields, enter, onPatch, onClose }: ValuesPr
             Apply and run
           </Button>
           <span class="muted">
-            {left.length > 0 && `${countText(left.length, "value")} not yet changed or confirmed.`}
+            {left.length > 0 && `Still highlighted: ${countText(left.length, "field")}.`}
           </span>
           {failed?.otherErrors.map((error) => (
             <p key={error} class="values-error" role="alert">

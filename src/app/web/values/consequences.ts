@@ -2,7 +2,7 @@
 
 import { formatDuration } from "../../../base/units/time.js";
 import type { Model } from "../../../cluster/model/model.js";
-import { longestUs, settlingUs } from "../../../outages/settling.js";
+import { settlingUs } from "../../../outages/settling.js";
 import type { StepInput } from "../../../scenario/schema/actors.js";
 import type { ScenarioSpec } from "../../../scenario/schema/scenario.js";
 
@@ -22,18 +22,19 @@ export function changedModes(before: ScenarioSpec, after: ScenarioSpec): Changed
 /** A runbook lets a promoted primary write alone only if it would otherwise wait for a replica. */
 export function withStepsFor(modes: ChangedModes, spec: ScenarioSpec): ScenarioSpec {
   if (modes.size === 0 || spec.actors === undefined) return spec;
-  const stepsFor = (step: StepInput): StepInput[] => {
+  const stepsFor = (step: StepInput, _: number, all: readonly StepInput[]): StepInput[] => {
     const { promoteReplica, switchover, relaxReplication, restoreReplication } = step;
     const { of = "" } = promoteReplica ?? switchover ?? relaxReplication ?? restoreReplication ?? {};
     const waits = modes.get(of);
     if (relaxReplication || restoreReplication) return waits === false ? [] : [step];
-    if (waits !== true) return [step];
+    if (waits !== true || all.some((one) => one.relaxReplication?.of === of)) return [step];
     return [step, promoteReplica ? { relaxReplication: { of } } : { restoreReplication: { of } }];
   };
-  // An entry that only patches an inherited actor has no steps.
-  const actors = spec.actors.map((actor) =>
-    actor.do ? { ...actor, do: actor.do.flatMap(stepsFor) } : actor,
-  );
+  // An entry that only patches an inherited actor has no steps. An actor keeps its last step, which then changes nothing.
+  const actors = spec.actors.map((actor) => {
+    const steps = actor.do?.flatMap(stepsFor) ?? [];
+    return steps.length > 0 ? { ...actor, do: steps } : actor;
+  });
   return { ...spec, actors };
 }
 
@@ -45,11 +46,10 @@ export function withTimeToRecover(spec: ScenarioSpec, before: Model, after: Mode
 
 /** The time at which all is over that the failures cause. */
 function endUs(model: Model): number {
-  const ends = model.failures.flatMap(({ occurrence, repairUs }) =>
-    occurrence.kind === "at" ? occurrence.timesUs.map((us) => us + longestUs(repairUs)) : [],
+  const timesUs = model.failures.flatMap(({ occurrence }) =>
+    occurrence.kind === "at" ? occurrence.timesUs : [],
   );
-  const isRepaired = model.failures.some(({ repairUs }) => repairUs !== undefined);
-  return ends.length === 0 ? 0 : Math.max(...ends) + settlingUs(isRepaired ? model : withoutWayBack(model));
+  return timesUs.length === 0 ? 0 : Math.max(...timesUs) + settlingUs(withoutWayBack(model));
 }
 
 /** After a permanent failure, a runbook never gets beyond its wait for the lost site. */

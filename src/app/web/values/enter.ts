@@ -31,8 +31,10 @@ export function enterValues(folder: Folder, entries: ValueEntries): Entered {
   const { model, errors } = edited.compiled();
   if (model !== undefined) {
     const before = present(file.compiled().model, "the scenario has run");
-    const text = withoutOldMarks(file.withSpec(withTimeToRecover(edited.written, before, model)));
-    const others = extendingDiffs(folder, changedModes(file.written, edited.written));
+    const modes = changedModes(file.written, edited.written);
+    // Comments stay with their steps only if no step changes while others are added or removed.
+    const whole = edited.withSpec(withStepsFor(modes, withTimeToRecover(edited.written, before, model)));
+    const [text, others] = [withoutOldMarks(whole), extendingDiffs(folder, modes)];
     return {
       kind: "entered",
       patch: textDiff(folder.path, file.text, text) + others,
@@ -69,7 +71,7 @@ function specWith(file: ScenarioText, fields: readonly ValueField[], entries: Va
     return left.length === paths.length ? one : left.map((path) => ({ ...one, field: fieldText(path) }));
   });
   // In a file that extends another, an empty list would remove the inherited assumptions.
-  const { assumptions: _, ...others } = withStepsFor(changedModes(file.written, spec), spec);
+  const { assumptions: _, ...others } = spec;
   return assumptions?.length ? { ...others, assumptions } : others;
 }
 

@@ -18,7 +18,13 @@ export function shownText(written: string, unit: Placeholder["unit"]): string {
 /** A number may be followed by the field's unit, or by another one such as in `2 TB`. The schema checks the result. */
 export function writtenValue(typed: string, unit: Placeholder["unit"]): string | number {
   if (typeof unit !== "string") return typed;
-  const text = typed.trim();
+  const text = typed
+    .trim()
+    // A comma before three digits may separate thousands.
+    .replace(/^(\d+),(\d{1,2})(?![\d,])/, "$1.$2")
+    .replace(/(?<=\d)\s*(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)(?:ou)?r)s?$/, "$1$2$3")
+    // As in a table of services, GB of memory are GiB.
+    .replace(/GB$/, unit === "GiB" ? unit : "GB");
   const number = text.endsWith(unit) ? text.slice(0, -unit.length).trimEnd() : text;
   const suffix = UNITS[unit];
   if (PLAIN_NUMBER.test(number)) return suffix === undefined ? Number(number) : `${Number(number)}${suffix}`;

@@ -14,6 +14,8 @@ interface PrintedProps {
   readonly data: RunReport;
   /** Repeats the results in the scenario's folder. */
   readonly command: string;
+  /** The fixes that were applied only to the web page's copy of the files. */
+  readonly fixes?: readonly string[];
 }
 
 const WARNINGS_MAX = 8;
@@ -22,7 +24,7 @@ const WARNINGS_MAX = 8;
  * It exists only while the browser prints, and then hides the rest of the page, wherever it is placed. A scenario without
  * objectives and failures is about its charts, so only a heading is put above them.
  */
-export function PrintedReport({ data, command }: PrintedProps) {
+export function PrintedReport({ data, command, fixes = [] }: PrintedProps) {
   if (!useIsPrinting()) return null;
   const { name, verdict, brief, recovery, printed, sections } = data;
   const heading = (
@@ -32,6 +34,12 @@ export function PrintedReport({ data, command }: PrintedProps) {
         This is a prediction by simulation, and not the record of a test. It holds only as far as its inputs
         describe the real system.
       </p>
+      {fixes.length > 0 && (
+        <p>
+          <b>The inputs include these proposed changes, which the real system may not have yet:</b>{" "}
+          {fixes.join("; ")}.
+        </p>
+      )}
     </header>
   );
   if (brief === null)
@@ -145,7 +153,7 @@ function Margins({ data: { brief, printed } }: Pick<PrintedProps, "data">) {
     <Section title="How wrong the inputs may be">
       <p>
         {printed.hasMargins
-          ? "Each input was made worse, one at a time, until an objective was missed. An objective that is missed already has no margin. A star marks a default or a guess."
+          ? "Each input was made worse, one at a time, until an objective was missed. Timers have other phases in other runs, which can move a limit by some seconds. An objective that is missed already has no margin. A star marks a default or a guess."
           : "The values at which the verdict turns were not searched for. Adding --margins to the command above finds them."}
       </p>
       {groups.map(({ label, margins }) => (

@@ -4,7 +4,7 @@
  */
 import { assert } from "../../../base/assert.js";
 import { isDeepEqual } from "../../../base/units/plain-data.js";
-import { formatDuration, HOUR, MINUTE, type Micros } from "../../../base/units/time.js";
+import { formatDuration, MINUTE } from "../../../base/units/time.js";
 import type { KubernetesObject } from "../../../kube/api/objects.js";
 import type { TextFile } from "../../../kube/read/texts.js";
 import { INHERIT } from "../../extends/inherited-times.js";
@@ -50,8 +50,8 @@ const REPLACE_LIST = { $patch: "replace" };
 const SLOWDOWN = 100;
 const TIMEOUT = "3s";
 const SLOW_US = 20 * MINUTE;
-/** The time after the repair. It is enough to copy 4 TB at 1 Gbit/s. */
-const WAY_BACK_US = 10 * HOUR;
+/** It is enough for an outage of a day, and to copy 6 TB at 300 Mbit/s. A run skips the time in which nothing happens. */
+const WAY_BACK_HORIZON = "3d";
 
 export function furtherQuestions(study: Study): Question[] {
   const compare = `compare ${SCENARIO_FILE}`;
@@ -82,7 +82,7 @@ function fileOf({ name, subject, parts, patch }: Alternative): TextFile {
 /** A slow centre is no disaster, so it gets the strictest objectives. */
 function slowCentre({ spec, sites }: Study): Alternative[] {
   if (centresOf(sites).length < 2) return [];
-  const { at } = timesOf(spec);
+  const at = failureTimeOf(spec);
   const failure = { name: "slow", kind: "slow", latency: SLOWDOWN, scope: { eachCentre: true }, at };
   const traffic = [
     { $patch: "merge" },
@@ -117,35 +117,30 @@ function wayBack({ spec, runbooks }: Study): Alternative[] {
   if (runbook === undefined) return [];
   const { name, centres } = runbook.loss;
   const scope = centres.length > 1 ? { site: name } : { centre: centres[0] };
-  const { at, horizonUs } = timesOf(spec);
-  const outage = formatDuration(horizonUs - durationUs(at));
-  const failure = { name: `${name}-lost`, kind: "power", scope, at, for: outage };
+  const at = failureTimeOf(spec);
+  const failure = { name: `${name}-lost`, kind: "power", scope, at, for: INHERIT };
   const data = runbook.wayBack.flatMap(({ rebuildReplica: step }) =>
     step ? { of: step.of, rewind: false } : [],
   );
   const part: Contribution = {
-    spec: { horizon: formatDuration(horizonUs + WAY_BACK_US), ...(data.length > 0 && { data }) },
+    spec: { horizon: WAY_BACK_HORIZON, ...(data.length > 0 && { data }) },
     comments: {
       data: "the old members copy all data again; set `rewind: true` if they keep theirs, as with pg_rewind",
+      "failures[1]": "it lasts as long as the RTO objective, so that only the runbook can meet that",
     },
   };
-  const repair = marked(["failures[1]"], PLACEHOLDERS.repair, {
-    asks: `\`for\` is ${PLACEHOLDERS.repair.help}`,
-    text: `${name} is repaired after ${outage}`,
-    value: outage,
-  });
   const covering = "site" in scope ? scope : "anyCentre";
   const patch = {
     failures: [REPLACE_LIST, failure],
     objectives: inheritedObjectives(spec, covering),
   };
-  return [{ name: "way-back", subject: `the loss of ${name}, and its return`, parts: [part, repair], patch }];
+  return [{ name: "way-back", subject: `the loss of ${name}, and its return`, parts: [part], patch }];
 }
 
-function timesOf({ failures, horizon }: ScenarioFields): { at: string; horizonUs: Micros } {
+function failureTimeOf({ failures }: ScenarioFields): string {
   const at = failures?.[0]?.at;
-  assert(typeof at === "string" && horizon !== undefined, "a study has failures at one time");
-  return { at, horizonUs: durationUs(horizon) };
+  assert(typeof at === "string", "a study has failures at one time");
+  return at;
 }
 
 /** Keeps the objectives that cover `selector`, for the failures in `under`. The others would count as not tested. */

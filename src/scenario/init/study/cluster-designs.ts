@@ -1,7 +1,8 @@
 /** Divides a study's centres and nodes among several clusters: one with a warm standby, or one in each centre. */
+
 import { present } from "../../../base/assert.js";
 import { canPerform, recoverySteps } from "../../../cluster/applications/rules/recovery-steps.js";
-import { isScalable } from "../../../kube/rules/workload-kinds.js";
+import { isScalable, subjectOf } from "../../../kube/rules/workload-kinds.js";
 import { joinedParts, storePart } from "../../applications/runbook-steps.js";
 import { STANDALONE } from "../../applications/single-stores.js";
 import {
@@ -23,10 +24,11 @@ import { actionOf, INHERIT, timedAs } from "../../extends/inherited-times.js";
 import type { StepInput } from "../../schema/actors.js";
 import type { DataInput } from "../../schema/data.js";
 import type { ScenarioFields } from "../../schema/scenario.js";
+import { estimateLayout } from "../nodes.js";
 import { type Contribution, combined } from "../part.js";
 import { inline } from "../text.js";
 import type { Alternative, Study } from "./alternatives.js";
-import { spreadMembers } from "./infrastructure.js";
+import { nodePools, spreadMembers } from "./infrastructure.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
 import { PLACEHOLDERS } from "./placeholder-table.js";
 import { actors, lossesOf, type Runbook, runbooksOf, TIMES, withFenceTimes } from "./runbooks.js";
@@ -70,9 +72,8 @@ function clusterPerCentre(study: Study, home: Site): Alternative {
   const centres = centresOf(study.sites);
   // Writes wait only for a cluster in the same site, and only if another can take its place.
   const stores = followers(study, home.centres.length > 1 && centres.length > 2);
-  const clusters = clustersPerCentre(centres, placedIn(centres.slice(0, 1), stores, study), () =>
-    isReducible(study) ? 0 : 1,
-  );
+  const placed = placedIn(centres.slice(0, 1), stores, study);
+  const clusters = clustersPerCentre(centres, placed, () => (isReducible(study) ? 0 : 1));
   const runbooks = lossesOf(study.sites)
     .filter(({ hasPrimary }) => hasPrimary)
     .map((loss) => {
@@ -84,11 +85,41 @@ function clusterPerCentre(study: Study, home: Site): Alternative {
     entryPoints: [{ name: DNS_NAME, kind: "dns" as const, weights: equalWeights(centres) }],
     ...globalServicesOf(shared),
   };
+  const { parts, ...rest } = design({ clusters, network }, stores, runbooks, study);
   return {
     name: "cluster-per-centre",
     subject: "a cluster in each centre",
-    ...design({ clusters, network }, stores, runbooks, study),
+    parts: [nodesForStores(placed, study), ...parts],
+    ...rest,
   };
+}
+
+/**
+ * A centre of the study has nodes for its part of a store after the loss of another centre, but here it has all members.
+ * The further nodes are pools of their own, so that the study's counts still apply.
+ */
+function nodesForStores(placed: readonly PlacedReplicas[], { objects, sites }: Study): Contribution {
+  const centres = centresOf(sites);
+  const furtherOf = (members: number, { replicas }: PlacedReplicas): number =>
+    members - Math.floor(replicas / (centres.length - 1));
+  const further = objects.filter(isScalable).flatMap((one) => {
+    const store = placed.find(({ of }) => of === subjectOf(one));
+    const replicas = store && store.replicas > 1 ? furtherOf(store.replicas, store) : 0;
+    return replicas > 0 ? { ...one, replicas } : [];
+  });
+  if (further.length === 0) return {};
+  const pools = estimateLayout(further, 1, { zones: centres.slice(0, 1) }).pools;
+  const areAllFull = placed.some((one) => one.replicas > 1 && furtherOf(one.standbyReplicas, one) > 0);
+  const first = sites.slice(0, 1).map(({ name }) => ({ name, centres: centres.slice(0, 1) }));
+  return combined([
+    nodePools(
+      pools.map((pool, index) => ({ ...pool, name: index === 0 ? "stores" : `stores-${index + 1}` })),
+      areAllFull ? sites : first,
+    ),
+    {
+      comments: { topology: "further nodes, because a cluster has all members of its stores in one centre" },
+    },
+  ]);
 }
 
 /** Whether a cluster can run less than the whole workload. */

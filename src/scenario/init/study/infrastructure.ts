@@ -4,7 +4,7 @@ import { counted } from "../../../base/text-table.js";
 import { listText } from "../../../base/words.js";
 import { LABEL_ZONE } from "../../../kube/api/well-known.js";
 import type { ClusterFacts } from "../facts.js";
-import { layoutTopology, namedValues } from "../nodes.js";
+import { layoutTopology, type NodePool, namedValues } from "../nodes.js";
 import { type Contribution, combined, type Guess } from "../part.js";
 import { selectorGuesses } from "../parts/topology.js";
 import { itemPaths, marked, onOneLine } from "./placeholder.js";
@@ -59,11 +59,16 @@ export function otherZoneWarnings({ objects, zones }: ClusterFacts): string[] {
 
 function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contribution {
   assert(layout !== undefined, "a study estimates its nodes");
-  const pools = layout.pools.map((pool) => ({
+  return combined([nodePools(layout.pools, sites), { assumptions: selectorGuesses(layout.pools, table) }]);
+}
+
+/** Gives each centre the pools, with a price. Their counts, sizes and prices are placeholders. */
+export function nodePools(estimated: readonly NodePool[], sites: readonly Site[]): Contribution {
+  const pools = estimated.map((pool) => ({
     ...pool,
     price: Number(pool.allocatable.cpu) / CORES_PER_PRICE_UNIT,
   }));
-  const nodeText = (name: string): string => (name === pools[0]?.name ? "node" : `${name} node`);
+  const nodeText = (name: string): string => (name === "nodes" ? "node" : `${name} node`);
   const ofSites = sites.flatMap(({ name, centres }, index): Contribution[] => {
     const lists = itemPaths(`topology.sites[${index}].centres`, centres).map((path) => `${path}.nodePools`);
     const format = centres.length > 1 ? { anchor: `${name.replaceAll(".", "_")}-pools` } : {};
@@ -97,7 +102,7 @@ function nodes({ layout, table }: ClusterFacts, sites: readonly Site[]): Contrib
       { text: `${price} an hour for each ${nodeText(name)}`, field: `${field}.price`, placeholder: price },
     ];
   });
-  return combined([...ofSites, { assumptions: [...ofPools, ...selectorGuesses(layout.pools, table)] }]);
+  return combined([...ofSites, { assumptions: ofPools }]);
 }
 
 function links(sites: readonly Site[]): Contribution {
@@ -136,11 +141,14 @@ function routing(): Contribution {
   return combined([
     { spec: { topology: { routing: ROUTING } } },
     onOneLine(field),
+    marked([field], PLACEHOLDERS.bfdMultiplier, {
+      text: `BFD gives up after ${ROUTING.bfd.multiplier} missed checks`,
+      value: ROUTING.bfd.multiplier,
+    }),
     marked([field], PLACEHOLDERS.bfdInterval, {
       asks: "what reroutes a failed link; or { protocol: ospf, dead: 40s }",
       text: `BGP with BFD every ${ROUTING.bfd.interval}`,
-      field,
-      value: ROUTING,
+      value: ROUTING.bfd.interval,
     }),
   ]);
 }

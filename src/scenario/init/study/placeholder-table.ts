@@ -74,13 +74,6 @@ export const PLACEHOLDERS = {
     help: "how many times longer the links of a slow centre take",
     fields: ["failures[].latency"],
   },
-  repair: {
-    group: "Objectives",
-    label: "Time until the repair",
-    unit: "minutes",
-    help: "how long the failure lasts; it must be longer than the RTO objective",
-    fields: ["failures[].for"],
-  },
   nodes: {
     group: "Sites",
     label: "Nodes",
@@ -235,6 +228,13 @@ export const PLACEHOLDERS = {
     unit: "minutes",
     help: "the time for each promotion or forced quorum",
     fields: ["actors[].do[promoteReplica].duration", "actors[].do[forceQuorum].duration"],
+  },
+  relax: {
+    group: "People",
+    label: "Time to relax replication",
+    unit: "minutes",
+    help: "the time to let a promoted primary write without a replica",
+    fields: ["actors[].do[relaxReplication].duration"],
   },
 } as const satisfies Readonly<Record<string, Placeholder>>;
 

@@ -147,6 +147,9 @@ export function storeRules(
   return combined([
     {
       spec: { applications: { rules } },
+      assumptions: stores.some(({ replication }) => replication)
+        ? [{ text: "the primaries run in the main site", field: "applications.rules[].primaryIn" }]
+        : [],
       comments: {
         "applications.rules":
           "check each product and mode: async, sync (the nearest replica confirms) or semiSync (sync with a timeout)",
@@ -207,8 +210,10 @@ export function storeData(stores: readonly Store[], steps: readonly StepInput[])
     {
       spec: data.length === 0 ? {} : { data },
       comments: { data: "the rates give the number of lost writes; a cache is exempt from the RPO" },
-      assumptions:
-        caches.length === 0 ? [] : [{ text: `${listText(caches)} may lose data, as a cache`, field: "data" }],
+      assumptions: [
+        ...(caches.length === 0 ? [] : [`${listText(caches)} may lose data, as a cache`]),
+        ...(data.length === 0 ? [] : [`each store gets writes at ${WRITES}`]),
+      ].map((text) => ({ text, field: "data" })),
     },
     marked(withSize, PLACEHOLDERS.copyRate, {
       text: `data is copied at ${COPY.copyRate}`,

@@ -30,11 +30,14 @@ export function users(facts: ClusterFacts, model: Model, sites: readonly Site[])
     {
       spec: { workload: { traffic: services.map((service) => ({ service, from })) } },
       comments: {
-        "workload.traffic": "the users near each site; add `timeout: 3s` if they give up on slow responses",
+        "workload.traffic": `the users near each site; add \`timeout: 3s\` if they give up on slow responses${facts.zones.length > 1 ? ", as slow-centre.yaml does with its own value" : ""}`,
       },
       formats: Object.fromEntries(shared.map((path) => [`${path}.from`, { anchor: "users" }])),
       assumptions: [
-        { text: "users call the Services that are exposed or have no caller", field: "workload.traffic" },
+        {
+          text: `users call the Services that are exposed or have no caller, at ${DEFAULT_RATE} from each site`,
+          field: "workload.traffic",
+        },
       ],
     },
   ]);
