@@ -129,7 +129,7 @@ spec:
     expect(await init("city=a,b,c")).toMatchObject({ code: 0 });
     const short = ["--horizon", "8m", "--out"];
     const run = await workspace.inProcess("run", "sites/scenario.yaml", ...short, "sites/run");
-    expect(run.stdout).toMatch(/^PASS .*\nThis rests on 6 unchanged placeholders/s);
+    expect(run.stdout).toMatch(/^PASS .*\nThis rests on 13 unchanged placeholders/s);
     const both = await workspace.inProcess(
       "compare",
       "sites/scenario.yaml",
@@ -137,7 +137,7 @@ spec:
       ...short,
       "sites/both",
     );
-    expect(both.stdout).toContain("This rests on 6 unchanged placeholders");
+    expect(both.stdout).toContain("This rests on 13 unchanged placeholders");
   });
 
   it("creates a sample shop if there are no manifests", async () => {
