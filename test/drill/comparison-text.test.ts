@@ -42,6 +42,7 @@ function comparison(fields: Partial<DrillComparison>): DrillComparison {
     skipsRunbook: false,
     misses: [],
     calibrations: [],
+    confirmations: [],
     notes: [],
     judgement: { result: "met", reasons: [] },
     ...fields,
