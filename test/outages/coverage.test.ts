@@ -120,6 +120,16 @@ describe("pods that wait for their centre", () => {
     expect(judgement.reasons[0]).toMatchObject({ kind: "noRunningPod", of: "deployment/default/batch" });
   });
 
+  it.each([
+    ["default/batch-*", "pass"],
+    ["default/other-*", "fail"],
+  ])("are no harm if allowPending names them: %s gives %s", async (pattern, status) => {
+    const [batch = {}] = pinned("batch", "a");
+    const more = { failures: [CENTRE], requirements: { allowPending: ["default/web-*", pattern] } };
+    const { verdict } = await answerOf(more, [...app("web", 3, { pod: STRICT }), batch]);
+    expect(verdict.status).toBe(status);
+  });
+
   it("are harm if the only pod of a StatefulSet is never replaced", async () => {
     const [queue = {}] = app("queue", 1, { kind: "StatefulSet", pod: { nodeSelector: { [ZONE]: "a" } } });
     const { opening, explanation } = await answerOf({ failures: [CENTRE] }, [

@@ -86,6 +86,11 @@ export function secondsUntilCapacity(outcome: Outcome, recovery: RequiredRecover
   return Math.max(0, ...(times ?? []));
 }
 
+/** The patterns match the names of pods, so the workload is represented by its first pod. */
+export function mayStayPending(workload: string, { allowPending }: RequiredRecovery): boolean {
+  return allowPending.some((pattern) => namePattern(pattern).test(`${qualifiedName(workload)}-0`));
+}
+
 /** Returns the part of the harm that is not allowed. */
 function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Harm | undefined {
   const capacity = capacityUnder(outcome, recovery);
@@ -100,8 +105,7 @@ function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Har
       return names.length > 0 ? { ...harm, names, pods: names.length } : undefined;
     }
     case "unreplaced":
-      // The patterns match the names of pods, and a pod that was never created has none.
-      return mayWait(`${qualifiedName(harm.of)}-0`) ? undefined : harm;
+      return outcome.failure !== undefined && mayStayPending(harm.of, recovery) ? undefined : harm;
     case "capacity":
       return harm.fraction < (capacity ?? 0) - ROUNDING ? harm : undefined;
     case "growth": {

@@ -14,16 +14,20 @@ import { dependentsOf } from "../simplifications/row.js";
 import { NO_FACTS } from "../simplifications/table.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { Reason } from "./reasons.js";
+import { mayStayPending } from "./shortfalls.js";
 
 export function stateDoubts(
   run: OutageRun,
-  { horizonUs, placeholders = [], simplifications }: TrialFacts,
+  { horizonUs, placeholders = [], simplifications, recovery }: TrialFacts,
 ): Reason[] {
   const isRelevant = ({ facts }: ConditionRow): boolean => facts?.isClusterLost !== true;
   const endUs = run.endUs ?? horizonUs;
-  const states = diagnoseStates(run, endUs).filter(
-    (one) => isRelevant(one.row) && !placeholders.includes(one.object) && needsAttention(one, endUs),
-  );
+  // The user has accepted that these pods wait. What too few pods mean for a Service is still in doubt.
+  const isAccepted = (of: string): boolean =>
+    recovery !== undefined && mayStayPending(of, recovery) && !isServing(of, run, simplifications);
+  const states = diagnoseStates(run, endUs)
+    .filter((one) => isRelevant(one.row) && !placeholders.includes(one.object) && needsAttention(one, endUs))
+    .filter(({ isCaused, row }) => !(isCaused && row.condition === "unscheduled" && isAccepted(row.of)));
   const obstacles = (run.conditions ?? []).filter((row) => isRelevant(row) && isObstacle(row));
   const caused = states.flatMap(({ isCaused, row }) =>
     isCaused && WAITS.includes(row.condition) ? row : [],
@@ -40,7 +44,10 @@ export function stateDoubts(
   // The RTO shows what becomes of a workload with traffic.
   const stopped = [...new Set(stuck.map(({ of }) => of))].filter(
     (of) =>
-      !served.includes(of) && !placeholders.includes(of) && runningFraction(of, run, simplifications) === 0,
+      !served.includes(of) &&
+      !placeholders.includes(of) &&
+      !isAccepted(of) &&
+      runningFraction(of, run, simplifications) === 0,
   );
   const detailsOf = (row: ConditionRow) => ({
     condition: row.condition,
@@ -59,8 +66,11 @@ const WAITS: readonly ConditionName[] = ["unscheduled", "volume"];
 /** A load model and the rules of a store simulate what too few pods mean. Without them, a Service needs half of its pods. */
 function hasEnoughPods(of: string, run: OutageRun, facts = NO_FACTS): boolean {
   const fraction = runningFraction(of, run, facts) ?? 0;
-  const isServing = dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
-  return fraction > 0 && (fraction >= CAPACITY_MIN || !isServing || !isUnlimited(of, facts));
+  return fraction > 0 && (fraction >= CAPACITY_MIN || !isServing(of, run, facts) || !isUnlimited(of, facts));
+}
+
+function isServing(of: string, run: OutageRun, facts = NO_FACTS): boolean {
+  return dependentsOf([of], run, facts).some((one) => run.backends?.[one]);
 }
 
 /**
