@@ -1,6 +1,7 @@
 /** Applies `--each-failure`, which replaces a scenario's failures with the standard ones of its topology. */
 
-import { distinctFailureName } from "../base/failures/occurrence-names.js";
+import { present } from "../base/assert.js";
+import { distinctFailureName, partsOfName, standardName } from "../base/failures/occurrence-names.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { durationText } from "../base/units/duration-text.js";
 import { groupedBy, sortTexts } from "../base/units/lists.js";
@@ -60,8 +61,15 @@ export async function withEachFailure(
     return { ...one, occurrence: { kind: "at", timesUs: [atUs] }, separateRuns: true, ...withRates(rates) };
   });
   const listed = new Set(own.failures.map(keyOf));
+  const asked = [
+    ...valid.objectives.flatMap(({ under = [] }) => under),
+    ...(own.requirements?.recoverFrom ?? []),
+  ];
+  const drains = asked.includes("anyDrain") ? drainsLike(standard) : [];
   const failures = [
-    ...standard.map((one): FailureModel => (listed.has(keyOf(one)) ? one : { ...one, isUnlisted: true })),
+    ...[...standard, ...drains].map(
+      (one): FailureModel => (listed.has(keyOf(one)) ? one : { ...one, isUnlisted: true }),
+    ),
     ...further,
   ];
   const isRepeated = (one: FailureModel): boolean =>
@@ -97,6 +105,15 @@ export async function withEachFailure(
       ...(notes.length > 0 ? [`${parsed.file}: warning: --each-failure ${notes.join(", and ")}`] : []),
     ],
   };
+}
+
+/** Drains the nodes that the standard failures lose. A drain does not have the rates of a loss. */
+function drainsLike(standard: readonly FailureModel[]): FailureModel[] {
+  return standard.flatMap(({ expected: _rates, repairUs: _repair, ...loss }): FailureModel | [] => {
+    if (loss.targets[0]?.kind !== "node") return [];
+    const parts = present(partsOfName(loss.name), "a standard failure has a standard name");
+    return { ...loss, kind: "drain", name: standardName({ ...parts, state: "drained" }) };
+  });
 }
 
 /** The file's first failure shows when its author expects the cluster to be settled, and its manual actions follow it. */

@@ -53,7 +53,24 @@ const random = (name: string, scope: object, fields: object = {}) => ({
 });
 const STANDARD = ["centre a lost", "node a-web-0 lost"];
 
+const DRAINED = [...STANDARD, "node a-web-0 drained"];
+
 describe("--each-failure", () => {
+  it.each([
+    ["an objective", { objectives: [{ metric: "podsPendingAtEnd", atMost: 0, under: "anyDrain" }] }],
+    ["a requirement", { requirements: { recoverFrom: ["anyDrain"] } }],
+  ])("also drains each node if %s names anyDrain", async (_, spec) => {
+    expect((await eachFailure(spec)).names).toEqual(DRAINED);
+  });
+
+  it("does not give a drain the rates of the node's loss", async () => {
+    const { names } = await eachFailure({
+      requirements: { recoverFrom: ["anyDrain"] },
+      failures: [random("power", { node: "a-web-0" })],
+    });
+    expect(names).toEqual(["centre a lost", "node a-web-0 lost (rates)", "node a-web-0 drained"]);
+  });
+
   it.each<[string, object, ScenarioOptions, object]>([
     [
       "injects 2m after the warm-up, and extends the run until the cluster has settled",

@@ -21,7 +21,7 @@ export function failureNameOf(occurrence: string): string {
 /** The name of a standard failure, such as `site city lost` or `idle a node lost (3)`. */
 export interface StandardName {
   readonly subject: string;
-  readonly state: "lost" | "isolated" | "down";
+  readonly state: "lost" | "isolated" | "down" | "drained";
   /** What tells it apart from similar failures, with a leading space. */
   readonly suffix?: string;
 }
@@ -33,6 +33,6 @@ export function standardName({ subject, state, suffix = "" }: StandardName): str
 /** The inverse of `standardName`. It is undefined for a name from a file, which has no spaces. */
 export function partsOfName(name: string): Required<StandardName> | undefined {
   const [, subject, state, suffix = ""] =
-    /^(.+) (lost|isolated|down)((?: \(.+\))?(?: #\d+)?)$/.exec(name) ?? [];
+    /^(.+) (lost|isolated|down|drained)((?: \(.+\))?(?: #\d+)?)$/.exec(name) ?? [];
   return subject === undefined ? undefined : { subject, state: state as StandardName["state"], suffix };
 }
