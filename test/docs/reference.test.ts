@@ -72,6 +72,18 @@ describe("the reference", () => {
     expect(text).not.toMatch(/--literal-scan|--cell|--most|--share|believe/);
   });
 
+  it("describes a shared option once, and names it under the other commands", async () => {
+    const text = await cliReference();
+    expect(text.split("| `--warm-up <duration>` |")).toHaveLength(2);
+    expect(text).toMatch(/`--warm-up`.* \| As for \[`seatrial run`\]/);
+  });
+
+  it("links to the scenario's page for shared fields, but not for an object that differs", () => {
+    const text = etcdStudyReference();
+    expect(text).toMatch(/`preVote`.*As in .*\(scenario\.md#speccontrolplaneetcd\)/);
+    expect(text).toContain("| `metrics` | [object](#specmetrics) |");
+  });
+
   it("explains every exit code", () => {
     for (const code of Object.values(EXIT)) expect(readPage("cli.md")).toContain(`\n| ${code} | `);
   });

@@ -195,5 +195,5 @@ function profileFields(): string {
   const { properties }: Schema = documentedJsonSchema(applicationProfile);
   const spec = present(properties?.spec, "the spec of a profile");
   const { rule: _rule, overrides: _overrides, ...own } = spec.properties ?? {};
-  return referenceOf({ ...spec, properties: own });
+  return referenceOf({ ...spec, properties: own }, "built-in-models.md");
 }

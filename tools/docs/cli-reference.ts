@@ -2,17 +2,21 @@
 import { type Argument, Command, Help, type Option } from "commander";
 import { addCommands } from "../../src/app/cli/program.js";
 import { code, escaped, headingLink, markdownTable } from "./markdown.js";
+import { type NamedRow, SharedRows } from "./shared-rows.js";
 
 const help = new Help();
 
 export async function cliReference(): Promise<string> {
   const program = new Command("seatrial");
   await addCommands(program, async () => {});
-  return [commandTable(program), ...program.commands.flatMap((command) => sections(command, 2))].join("\n");
+  const shared = new SharedRows<Command>();
+  return [commandTable(program), ...program.commands.flatMap((command) => sections(command, 2, shared))].join(
+    "\n",
+  );
 }
 
 /** Returns the Markdown blocks that document a command, followed by the blocks for its subcommands. */
-function sections(command: Command, level: number): string[] {
+function sections(command: Command, level: number, shared: SharedRows<Command>): string[] {
   const options = command.options.filter(({ hidden }) => !hidden);
   const examples = textAfterHelp(command);
   return [
@@ -20,10 +24,10 @@ function sections(command: Command, level: number): string[] {
     `${escaped(command.description())}\n`,
     textBlock(help.commandUsage(command)),
     ...table("Argument", command.registeredArguments.map(argumentRow)),
-    ...table("Option", options.map(optionRow)),
+    ...table("Option", shared.cellsOf(command, options.map(optionRow), linkRow)),
     ...(command.commands.length === 0 ? [] : [commandTable(command)]),
     ...(examples === "" ? [] : [textBlock(examples)]),
-    ...command.commands.flatMap((subcommand) => sections(subcommand, level + 1)),
+    ...command.commands.flatMap((subcommand) => sections(subcommand, level + 1, shared)),
   ];
 }
 
@@ -41,11 +45,17 @@ function argumentRow(argument: Argument): string[] {
   return [code(argument.name()), sentence(help.argumentDescription(argument))];
 }
 
-function optionRow(option: Option): string[] {
-  return [
-    code(option.flags),
-    `${option.mandatory ? "**Required.** " : ""}${sentence(help.optionDescription(option))}`,
-  ];
+function optionRow(option: Option): NamedRow {
+  const description = `${option.mandatory ? "**Required.** " : ""}${sentence(help.optionDescription(option))}`;
+  return {
+    name: code(option.long ?? option.flags),
+    cells: [code(option.flags), description],
+    isAlwaysPrinted: option.mandatory,
+  };
+}
+
+function linkRow(options: string, earlier: Command): string[] {
+  return [options, `As for ${headingLink(code(fullName(earlier)), fullName(earlier))}.`];
 }
 
 /**
@@ -65,7 +75,7 @@ function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }
 
-function table(subject: string, rows: readonly string[][]): string[] {
+function table(subject: string, rows: readonly (readonly string[])[]): string[] {
   return rows.length === 0 ? [] : [markdownTable([subject, "Description"], rows)];
 }
 

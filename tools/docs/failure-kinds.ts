@@ -5,13 +5,22 @@ import { code, markdownTable } from "./markdown.js";
 
 export function failureKindsReference(): string {
   const keys = (names: readonly string[]): string => names.map(code).join(", ");
-  return markdownTable(
+  const machines = FAILURE_KINDS.power.scopes;
+  const scopesText = (scopes: readonly string[]): string =>
+    machines.every((scope) => scopes.includes(scope))
+      ? [
+          "machines",
+          ...scopes.filter((scope) => !machines.some((machine) => machine === scope)).map(code),
+        ].join(", ")
+      : keys(scopes);
+  const table = markdownTable(
     ["Kind", "Effect", "Scopes", "Parameters"],
     Object.entries(FAILURE_KINDS).map(([name, { scopes, parameters, description }]) => [
       code(name),
       description,
-      keys(scopes),
+      scopesText(scopes),
       parameters === undefined ? "" : keys(PARAMETER_GROUPS[parameters].fields),
     ]),
   );
+  return `In the table, *machines* stands for the scopes ${keys(machines)}.\n\n${table}`;
 }

@@ -6,6 +6,7 @@ import { CLUSTER_FIELDS } from "../../src/scenario/schema/check.js";
 import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import { studySchema } from "../../src/scenario/schema/study.js";
 import { code, escaped, headingLink, markdownTable } from "./markdown.js";
+import { type NamedRow, SharedRows } from "./shared-rows.js";
 
 /** The JSON Schema keywords that the generators read. */
 export interface Schema {
@@ -27,21 +28,28 @@ export interface Schema {
   readonly anyOf?: readonly Schema[];
 }
 
-export function scenarioReference(): string {
-  return referenceOf(documentedJsonSchema(scenarioSchema));
+/** A section of a page. */
+interface Section {
+  readonly page: string;
+  readonly heading: string;
+}
+
+/** What earlier sections have printed. Later sections link to it. */
+interface Printed {
+  readonly sectionsByFields: Map<string, Section>;
+  readonly rows: SharedRows<Section>;
+}
+
+export function scenarioReference(printed = nothingPrinted()): string {
+  return referenceOf(documentedJsonSchema(scenarioSchema), "scenario.md", printed);
 }
 
 export function studyReference(): string {
-  return referenceOf(documentedJsonSchema(studySchema));
+  return referenceOf(documentedJsonSchema(studySchema), "study.md", printedForScenario());
 }
 
-/**
- * Returns the field tables for an EtcdStudy. The table for probability distributions is left out, because the
- * Scenario reference has it.
- */
 export function etcdStudyReference(): string {
-  const { $defs: _, ...schema } = documentedJsonSchema(etcdStudySchema);
-  return referenceOf(schema);
+  return referenceOf(documentedJsonSchema(etcdStudySchema), "etcd-study.md", printedForScenario());
 }
 
 /** Returns the field tables for seatrial.yaml, without the fields that the Scenario reference describes. */
@@ -49,35 +57,43 @@ export function checkReference(): string {
   const { $defs: _, ...schema }: Schema = documentedJsonSchema(checkSchema);
   const spec = schema.properties?.spec;
   const own = Object.entries(spec?.properties ?? {}).filter(([name]) => !(name in CLUSTER_FIELDS));
-  return referenceOf({
-    ...schema,
-    properties: { ...schema.properties, spec: { ...spec, properties: Object.fromEntries(own) } },
-  });
+  const properties = { ...schema.properties, spec: { ...spec, properties: Object.fromEntries(own) } };
+  return referenceOf({ ...schema, properties }, "check.md");
+}
+
+function nothingPrinted(): Printed {
+  return { sectionsByFields: new Map(), rows: new SharedRows() };
+}
+
+function printedForScenario(): Printed {
+  const printed = nothingPrinted();
+  scenarioReference(printed);
+  return printed;
 }
 
 /**
  * Returns Markdown with one section for each object in the schema. If several objects have identical fields,
- * only the first gets a section and the others link to it.
+ * only the first gets a section and the others link to it. If they share some fields, only the first describes
+ * those.
  */
-export function referenceOf(root: Schema): string {
-  const sections: string[] = [];
-  const headingsByFields = new Map<string, string>();
+export function referenceOf(root: Schema, page: string, printed = nothingPrinted()): string {
+  const rowsBySection = new Map<Section, NamedRow[]>();
   /**
-   * Adds a section for an object, unless an identical one exists, and returns the section's heading. Returns
-   * undefined if the schema has no fields.
+   * Adds a section for an object, unless an identical one exists, and returns the section. Returns undefined if
+   * the schema has no fields.
    */
-  const addSection = (schema: Schema, path: string): string | undefined => {
+  const addSection = (schema: Schema, path: string): Section | undefined => {
     const { properties, required = [] } =
       alternativesOf(schema).find((option) => option.properties !== undefined) ?? {};
     if (properties === undefined) return undefined;
     const fields = JSON.stringify([properties, required]);
-    const existing = headingsByFields.get(fields);
+    const existing = printed.sectionsByFields.get(fields);
     if (existing !== undefined) return existing;
-    const heading = path === "" ? "Top level" : code(path);
-    headingsByFields.set(fields, heading);
+    const section = { page, heading: path === "" ? "Top level" : code(path) };
+    printed.sectionsByFields.set(fields, section);
     // Reserve this section's position first. Building its rows adds the sections of nested objects, which
     // must come after it.
-    const position = sections.push("") - 1;
+    rowsBySection.set(section, []);
     const rows = Object.entries(properties).map(([name, field]) => {
       const fieldPath = path === "" ? name : `${path}.${name}`;
       // A field can be a list, or a union with a list as one alternative.
@@ -85,22 +101,46 @@ export function referenceOf(root: Schema): string {
       const nested =
         addSection(field, fieldPath) ??
         (typeof items === "object" ? addSection(items, `${fieldPath}[]`) : undefined);
-      const type = escaped(typeText(field));
-      return [
-        code(name),
-        nested === undefined ? type : headingLink(type, nested),
-        escaped(field.description ?? ""),
-        required.includes(name) ? "required" : defaultText(field.default),
-      ];
+      return fieldRow(name, field, required.includes(name), nested);
     });
-    sections[position] =
-      `### ${heading}\n\n${markdownTable(["Field", "Type", "Description", "Default"], rows)}`;
-    return heading;
+    rowsBySection.set(section, rows);
+    return section;
   };
   addSection(root, "");
   const distribution = root.$defs?.Distribution;
   if (distribution !== undefined) addSection(distribution, "distribution");
-  return sections.join("\n");
+  const linkRow = (names: string, earlier: Section): string[] => {
+    const where = earlier.page === page ? "" : " of a scenario";
+    return [names, "", `As in ${link(earlier.heading, earlier)}${where}.`, ""];
+  };
+  const sections = [...rowsBySection].map(
+    ([section, rows]) =>
+      `### ${section.heading}\n\n${fieldTable(printed.rows.cellsOf(section, rows, linkRow))}`,
+  );
+  return sections.join("\n").replaceAll(`](${page}#`, "](#");
+}
+
+function fieldRow(name: string, field: Schema, isRequired: boolean, nested: Section | undefined): NamedRow {
+  const type = escaped(typeText(field));
+  const cells = [
+    code(name),
+    nested === undefined ? type : link(type, nested),
+    escaped(field.description ?? ""),
+    isRequired ? "required" : defaultText(field.default),
+  ];
+  return { name: code(name), cells, isAlwaysPrinted: isRequired };
+}
+
+/** The link names its page, so that rows which lead to sections of different pages never count as the same. */
+function link(text: string, { page, heading }: Section): string {
+  return headingLink(text, heading, page);
+}
+
+/** A column that is empty in every row is left out. */
+function fieldTable(rows: readonly (readonly string[])[]): string {
+  const filled = (cells: readonly string[]): string[] =>
+    cells.filter((_, column) => rows.some((row) => row[column] !== ""));
+  return markdownTable(filled(["Field", "Type", "Description", "Default"]), rows.map(filled));
 }
 
 function alternativesOf(schema: Schema): Schema[] {

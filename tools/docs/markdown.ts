@@ -16,13 +16,13 @@ export function escaped(text: string): string {
   return text.replace(/`[^`]*`|[<*]/g, (match) => (match.length === 1 ? `\\${match}` : match));
 }
 
-/** Returns a link to a heading on the same page, with the anchor that GitHub derives from it. */
-export function headingLink(text: string, heading: string): string {
+/** Returns a link to a heading, by default on the same page, with the anchor that GitHub derives from it. */
+export function headingLink(text: string, heading: string, page = ""): string {
   const anchor = heading
     .toLowerCase()
     .replace(/[^\w -]/g, "")
     .replaceAll(" ", "-");
-  return `[${text}](#${anchor})`;
+  return `[${text}](${page}#${anchor})`;
 }
 
 /** Replaces the text between the lines `<!-- generated: NAME -->` and `<!-- end -->` of a page. */

@@ -1,20 +1,56 @@
 /** Generates the tables of docs/reference/metrics.md from the metric definitions in the code. */
+import { wholeRunMetric } from "../../src/base/metrics/before-failure.js";
 import { SUBJECT_FORMS } from "../../src/base/metrics/metric-definition.js";
 import type { MetricTable } from "../../src/base/metrics/metric-table.js";
 import { BOUND_FORMATS } from "../../src/scenario/objectives.js";
-import { markdownTable } from "./markdown.js";
+import { code, markdownTable } from "./markdown.js";
+
+type Metric = MetricTable["all"][number];
+
+/** Metrics that are defined alike. Each family has its own table, and what they all have in common precedes it. */
+const FAMILIES = [
+  {
+    heading: "Stages of the recovery",
+    has: ({ name }: Metric) => name.startsWith("rto."),
+    introduction: "Each of these metrics is measured for a workload in seconds, and lower is better.",
+  },
+  {
+    heading: "Values before a failure",
+    has: ({ name }: Metric) => wholeRunMetric(name) !== name,
+    introduction:
+      "Each of these metrics has the subjects, the unit and the better direction of the one that it is named after.",
+  },
+];
 
 export function metricReference({ all }: MetricTable): string {
-  return markdownTable(
+  const others = all.filter((metric) => !FAMILIES.some(({ has }) => has(metric)));
+  const table = markdownTable(
     ["Metric", "Of", "Unit", "Better", "Description"],
-    all.map(({ name, subjects, unit, better, label, description }) => [
-      `\`${name}\``,
-      subjects.map((kind) => `\`${SUBJECT_FORMS[kind]}\``).join(", "),
+    others.map(({ name, subjects, unit, better, label, description }) => [
+      code(name),
+      subjects.map((kind) => code(SUBJECT_FORMS[kind])).join(", "),
       unit,
       better === "neither" ? "" : better,
       `**${label}.** ${description}`,
     ]),
   );
+  const families = FAMILIES.filter(({ has }) => all.some(has)).map(({ heading, has, introduction }) =>
+    familySection(heading, introduction, all.filter(has)),
+  );
+  return [table, ...families].join("\n");
+}
+
+function familySection(heading: string, introduction: string, metrics: readonly Metric[]): string {
+  const sentencesOf = ({ description }: Metric): string[] => description.split(/(?<=\.) (?=[A-Z])/);
+  const isCommon = (sentence: string): boolean =>
+    metrics.every((metric) => sentencesOf(metric).includes(sentence));
+  const common = new Set(metrics.flatMap(sentencesOf).filter(isCommon));
+  const rows = metrics.map((metric) => [
+    code(metric.name),
+    [`**${metric.label}.**`, ...sentencesOf(metric).filter((sentence) => !common.has(sentence))].join(" "),
+  ]);
+  const opening = [introduction, ...common].join(" ");
+  return `### ${heading}\n\n${opening}\n\n${markdownTable(["Metric", "Description"], rows)}`;
 }
 
 /**

@@ -22,13 +22,18 @@ export function outputReference(): Record<string, string> {
         setting,
       ]),
     ),
-    events: markdownTable(
-      ["Kind", "What happened", "Subject", "Detail"],
-      Object.entries<EventKindDefinition>(EVENT_KINDS).map(
-        ([kind, { description, subject, detail = "" }]) => [code(kind), description, subject, detail],
-      ),
-    ),
+    events: eventTable(),
   };
+}
+
+function eventTable(): string {
+  const kinds = Object.entries<EventKindDefinition>(EVENT_KINDS);
+  const rows = kinds.map(([kind, { description, subject, detail = "" }], index) => {
+    const previous = kinds[index - 1]?.[1];
+    const isRepeated = previous?.subject === subject && previous.detail === detail;
+    return [code(kind), description, ...(isRepeated ? ["As above", "As above"] : [subject, detail])];
+  });
+  return markdownTable(["Kind", "What happened", "Subject", "Detail"], rows);
 }
 
 function valueTable(header: readonly string[], descriptions: Readonly<Record<string, string>>): string {

@@ -3,7 +3,8 @@ import { PROCEDURE_NAMES } from "../../src/cluster/applications/rules/procedures
 import { BUILT_IN_PROFILES } from "../../src/scenario/applications/registry.js";
 import { EXTERNAL_PRESETS } from "../../src/scenario/external/presets.js";
 import type { ProcedureRow } from "../../src/scenario/schema/procedures.js";
-import { code, escaped, markdownTable } from "./markdown.js";
+import { code, escaped, headingLink, markdownTable } from "./markdown.js";
+import { SharedRows } from "./shared-rows.js";
 
 const PRODUCTS = [
   ...BUILT_IN_PROFILES,
@@ -17,21 +18,28 @@ const PRODUCTS = [
 export function proceduresReference(): string {
   const tables = new Set(PRODUCTS.map(({ procedures = [] }) => procedures));
   const without = BUILT_IN_PROFILES.filter(({ procedures = [] }) => procedures.length === 0);
+  const shared = new SharedRows<string>();
   return [
     `These profiles have no rows: ${without.map(({ name }) => code(name)).join(", ")}.\n`,
-    ...[...tables].filter((table) => table.length > 0).map(section),
+    ...[...tables].filter((table) => table.length > 0).map((table) => section(table, shared)),
   ].join("\n");
 }
 
-function section(table: readonly ProcedureRow[]): string {
+function section(table: readonly ProcedureRow[], shared: SharedRows<string>): string {
   const titles = PRODUCTS.flatMap(({ title, procedures }) => (procedures === table ? title : []));
-  const rows = PROCEDURE_NAMES.flatMap((name) => table.filter(({ step }) => step === name)).map((row) => [
-    code(row.step),
-    escaped(commandText(row)),
-    behaviourText(row),
-    sourceText(row.source),
+  const rows = PROCEDURE_NAMES.flatMap((name) => table.filter(({ step }) => step === name)).map((row) => ({
+    name: code(row.step),
+    cells: [code(row.step), escaped(commandText(row)), behaviourText(row), sourceText(row.source)],
+    isAlwaysPrinted: false,
+  }));
+  const heading = titles.join(", ");
+  const cells = shared.cellsOf(heading, rows, (steps, earlier) => [
+    steps,
+    `As under ${headingLink(earlier, earlier)}`,
+    "",
+    "",
   ]);
-  return `## ${titles.join(", ")}\n\n${markdownTable(["Step", "Command", "Behaviour", "Source"], rows)}`;
+  return `## ${heading}\n\n${markdownTable(["Step", "Command", "Behaviour", "Source"], cells)}`;
 }
 
 function commandText({ command = "", refused, risk }: ProcedureRow): string {
