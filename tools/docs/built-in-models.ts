@@ -122,21 +122,24 @@ function presetTable(): string {
 }
 
 function containerNetworkTable(): string {
-  const rows = CONTAINER_NETWORKS.flatMap(({ name, modes, defaultMode, ipam, policies }) =>
+  const rows = CONTAINER_NETWORKS.flatMap(({ name, modes, defaultMode }) =>
     Object.entries(modes).map(([mode, { overheadBytes, hopUs, convergence }]) => [
       code(name),
       `${code(mode)}${mode === defaultMode ? " (default)" : ""}`,
       `${overheadBytes} bytes`,
       `${hopUs} µs`,
       convergenceText(convergence),
-      ipamText(ipam),
-      policies === undefined ? "Ignored" : "Enforced",
     ]),
   );
-  return markdownTable(
-    ["`plugin`", "`mode`", "Overhead", "Latency per hop", "Routes", "Pod addresses", "NetworkPolicy"],
-    rows,
-  );
+  const plugins = CONTAINER_NETWORKS.map(({ name, ipam, policies }) => [
+    code(name),
+    ipamText(ipam),
+    policies === undefined ? "Ignored" : "Enforced",
+  ]);
+  return [
+    markdownTable(["`plugin`", "Pod addresses", "NetworkPolicy"], plugins),
+    markdownTable(["`plugin`", "`mode`", "Overhead", "Latency per hop", "Routes"], rows),
+  ].join("\n");
 }
 
 function convergenceText(convergence: Convergence): string {

@@ -44,12 +44,16 @@ export function scenarioReference(printed = nothingPrinted()): string {
   return referenceOf(documentedJsonSchema(scenarioSchema), "scenario.md", printed);
 }
 
-export function studyReference(): string {
-  return referenceOf(documentedJsonSchema(studySchema), "study.md", printedForScenario());
+export function studyReference(printed = printedBy(scenarioReference)): string {
+  return referenceOf(documentedJsonSchema(studySchema), "study.md", printed);
 }
 
 export function etcdStudyReference(): string {
-  return referenceOf(documentedJsonSchema(etcdStudySchema), "etcd-study.md", printedForScenario());
+  return referenceOf(
+    documentedJsonSchema(etcdStudySchema),
+    "etcd-study.md",
+    printedBy(scenarioReference, studyReference),
+  );
 }
 
 /** Returns the field tables for seatrial.yaml, without the fields that the Scenario reference describes. */
@@ -65,9 +69,9 @@ function nothingPrinted(): Printed {
   return { sectionsByFields: new Map(), rows: new SharedRows() };
 }
 
-function printedForScenario(): Printed {
+function printedBy(...pages: ((printed: Printed) => string)[]): Printed {
   const printed = nothingPrinted();
-  scenarioReference(printed);
+  for (const page of pages) page(printed);
   return printed;
 }
 
@@ -110,7 +114,7 @@ export function referenceOf(root: Schema, page: string, printed = nothingPrinted
   const distribution = root.$defs?.Distribution;
   if (distribution !== undefined) addSection(distribution, "distribution");
   const linkRow = (names: string, earlier: Section): string[] => {
-    const where = earlier.page === page ? "" : " of a scenario";
+    const where = earlier.page === page ? "" : ` of a ${earlier.page === "study.md" ? "Study" : "Scenario"}`;
     return [names, "", `As in ${link(earlier.heading, earlier)}${where}.`, ""];
   };
   const sections = [...rowsBySection].map(
@@ -152,7 +156,7 @@ function typeText(schema: Schema): string {
   if (schema.title !== undefined) return schema.title;
   if (schema.const !== undefined) return code(String(schema.const));
   if (schema.enum !== undefined) return schema.enum.map((value) => code(String(value))).join(", ");
-  if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(typeText))].join(" or ");
+  if (schema.anyOf !== undefined) return unionText(schema.anyOf);
   switch (schema.type) {
     case "array":
       return listText(schema);
@@ -166,6 +170,14 @@ function typeText(schema: Schema): string {
     default:
       return "string";
   }
+}
+
+/** Where a field takes one item or a list, a long type is not repeated. */
+function unionText(options: readonly Schema[]): string {
+  const texts = [...new Set(options.map(typeText))];
+  const item = texts.slice(0, -1).join(" or ");
+  const isRepeated = item.includes(", ") && texts.at(-1) === `list of ${plural(item)}`;
+  return isRepeated ? `${item}, or a list of these` : texts.join(" or ");
 }
 
 function listText({ items, prefixItems }: Schema): string {

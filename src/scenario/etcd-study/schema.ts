@@ -257,7 +257,7 @@ const event = withExactlyOneOf(
   z.strictObject({
     name: optional(name, "A unique name, used in results. Default: `<kind>-<target>`."),
     kind: oneOf(EVENT_KINDS).describe(
-      "What happens. `crash` kills a process. `power` cuts a host's power. `isolate` partitions a member from the other members, or a centre from the rest. `linkDown` takes a link down. `slow` slows a link or the members' disks. `start` starts a stopped process. `moveLeader` makes the member the leader. `addMember`, `promote` and `removeMember` change the membership. `forceNewCluster` forms a new cluster from the member's data. `backup` copies the member's database. `restore` forms a new cluster of the members from a backup. `deleteKeys` deletes live data. `compact` compacts up to the current revision. `defragment` releases the free pages of members, which answer no request meanwhile. `disarm` clears the NOSPACE alarm.",
+      "What happens. `docs/reference/etcd-study.md` describes each kind under Events.",
     ),
     scope: optional(
       scope,
