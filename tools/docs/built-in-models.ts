@@ -122,21 +122,24 @@ function presetTable(): string {
 }
 
 function containerNetworkTable(): string {
-  const rows = CONTAINER_NETWORKS.flatMap(({ name, modes, defaultMode, ipam, policies }) =>
+  const rows = CONTAINER_NETWORKS.flatMap(({ name, modes, defaultMode }) =>
     Object.entries(modes).map(([mode, { overheadBytes, hopUs, convergence }]) => [
       code(name),
       `${code(mode)}${mode === defaultMode ? " (default)" : ""}`,
       `${overheadBytes} bytes`,
       `${hopUs} µs`,
       convergenceText(convergence),
-      ipamText(ipam),
-      policies === undefined ? "Ignored" : "Enforced",
     ]),
   );
-  return markdownTable(
-    ["`plugin`", "`mode`", "Overhead", "Latency per hop", "Routes", "Pod addresses", "NetworkPolicy"],
-    rows,
-  );
+  const plugins = CONTAINER_NETWORKS.map(({ name, ipam, policies }) => [
+    code(name),
+    ipamText(ipam),
+    policies === undefined ? "Ignored" : "Enforced",
+  ]);
+  return [
+    markdownTable(["`plugin`", "Pod addresses", "NetworkPolicy"], plugins),
+    markdownTable(["`plugin`", "`mode`", "Overhead", "Latency per hop", "Routes"], rows),
+  ].join("\n");
 }
 
 function convergenceText(convergence: Convergence): string {
@@ -195,5 +198,5 @@ function profileFields(): string {
   const { properties }: Schema = documentedJsonSchema(applicationProfile);
   const spec = present(properties?.spec, "the spec of a profile");
   const { rule: _rule, overrides: _overrides, ...own } = spec.properties ?? {};
-  return referenceOf({ ...spec, properties: own });
+  return referenceOf({ ...spec, properties: own }, "built-in-models.md");
 }
