@@ -2,8 +2,8 @@ apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: zone-outage }
 spec:
-  replications: 9    # three runs for each zone, with different random timing
-  warmUp: 2m         # time for the pods to start, which is not measured
+  replications: 9
+  warmUp: 2m # time for the pods to start
   horizon: 15m
   topology:
     regions:
@@ -11,19 +11,15 @@ spec:
         zones:
           - name: a
             nodePools: &pools
-              - { name: apps, count: 2, price: 0.20, allocatable: { cpu: "4", memory: 16Gi } }
+              - { name: apps, count: 2, price: 0.20, allocatable: { cpu: 4, memory: 16Gi } }
           - { name: b, nodePools: *pools }
           - { name: c, nodePools: *pools }
   controlPlane: { managed: true }
   workload:
     manifests: [webshop]
-    overrides:
-      - { of: deployment/shop/cart, replicas: 1 }
-    traffic:
-      - { service: shop/frontend, from: { europe: 100/s }, inCluster: true, retries: 0 }
-    calls:
-      - { from: deployment/shop/frontend, to: shop/cart, retries: 0 }
+    traffic: [{ service: shop/frontend, from: { europe: 100/s }, inCluster: true }]
+    calls: [{ from: deployment/shop/frontend, to: shop/cart }]
   failures:
-    - { kind: power, scope: { eachZone: true }, at: 5m, for: 8m, separateRuns: true }
+    - { name: outage, kind: power, scope: { eachZone: true }, at: 5m, for: 8m, separateRuns: true }
   objectives:
-    - { metric: availability, of: service/shop/frontend, atLeast: 99% }
+    - { metric: rto, of: deployment/shop/frontend, atMost: 90s, over: worst }

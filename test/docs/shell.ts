@@ -11,7 +11,7 @@ import { delimiter, join } from "node:path";
 import { expect, vi } from "vitest";
 import { type CommandResult, Workspace } from "../app/cli/harness.js";
 import { WORKER_COMMANDS } from "../worker-commands.js";
-import { ROOT } from "./pages.js";
+import { ROOT, readPage } from "./pages.js";
 
 const PLAIN_COMMAND = /^seatrial( [\w./%=,:-]+)+$/;
 const LINKED_FOLDERS = ["docs", "scenarios"];
@@ -47,6 +47,7 @@ exec '${join(ROOT, "dist/cli/main.js")}' "$@"
 
   /** Like `run`, but a command that another page has quoted is not repeated, and then writes no files. */
   async outputOf(command: string, exitCode: number): Promise<string> {
+    if (command === "npm start") return this.outputOf(startCommand(), exitCode);
     if (!this.#readsOnlyRepository(command)) return this.run(command, exitCode);
     const result = quotedResults.get(command) ?? (await this.#execute(command));
     quotedResults.set(command, result);
@@ -96,6 +97,12 @@ exec '${join(ROOT, "dist/cli/main.js")}' "$@"
     });
     return { code: status ?? -1, stdout, stderr };
   }
+}
+
+/** The page's folder is not a package, so the command behind `npm start` runs without npm. */
+function startCommand(): string {
+  const { scripts } = JSON.parse(readPage("package.json")) as { scripts: { start: string } };
+  return scripts.start.replace("node dist/cli/main.js", "seatrial");
 }
 
 function checkedOutput(script: string, { code, stdout, stderr }: CommandResult, exitCode: number): string {
