@@ -22,7 +22,7 @@ import type { TriedPolicy } from "../outages/choices/loss-trials.js";
 import { coversAny } from "../outages/judgement/coverage.js";
 import { requirementsOf } from "../outages/judgement/requirements.js";
 import type { LossKind } from "../outages/loss-kinds.js";
-import type { ChosenRun, Omission, PlacementFindings } from "../outages/risks.js";
+import type { ChallengeOmission, ChosenRun, PlacementFindings } from "../outages/risks.js";
 import { doubtsAbout } from "../outages/simplifications/readings.js";
 import { trialFactsOf } from "../outages/trial-facts.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
@@ -31,7 +31,7 @@ import { policyErrorOf } from "./policy-errors.js";
 import { type WitnessBases, witnessBases } from "./witnesses.js";
 
 /** What is assessed: the files, compiled with their failures, under one of their policies. */
-export interface Subject extends Version {
+export interface AssessedScenario extends Version {
   readonly opened: OpenedScenario<ExperimentInputOptions>;
   /** The default is the first. */
   readonly policy?: string;
@@ -46,7 +46,7 @@ export interface Assessment {
   readonly chosenRuns: readonly ChosenRun[];
   readonly bases: WitnessBases;
   /** Set if some of the challenge was not possible. */
-  readonly omission?: Omission;
+  readonly omission?: ChallengeOmission;
 }
 
 const DEPTHS = {
@@ -79,7 +79,7 @@ export type AssessOptions = FollowUpOptions &
 
 /** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
 export async function assess(
-  subject: Subject,
+  subject: AssessedScenario,
   depth: Depth,
   { progressOf, ...runner }: AssessOptions,
 ): Promise<Assessment | undefined> {
@@ -128,7 +128,7 @@ export async function assess(
 
 /** Moves the scenario's failures to every other place of their kinds. Returns undefined if it was interrupted. */
 export async function assessUnderOtherLosses(
-  subject: Subject,
+  subject: AssessedScenario,
   kinds: readonly LossKind[],
   { progressOf, ...runner }: AssessOptions,
   name?: string,
@@ -186,7 +186,7 @@ export function coverageOf({ compiled: { model }, objectives }: Version): (failu
     );
 }
 
-function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: Subject) {
+function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: AssessedScenario) {
   const index = compiled.policies.findIndex((one) => one.name === (name ?? one.name));
   const policy = present(compiled.policies[index], "a subject names one of its policies");
   const own = new Map(outcomes.flatMap((one) => (one.policyIndex === index ? [[one.replication, one]] : [])));

@@ -8,7 +8,7 @@ import type { Assessment } from "./assess.js";
 
 export { WITNESS_FOLDER };
 
-export type Evidence = Omit<Assessment, "policy">;
+export type CandidateEvidence = Omit<Assessment, "policy">;
 
 export function joinedFindings(all: readonly PlacementFindings[]): PlacementFindings {
   const files = new Set<string>();
@@ -29,9 +29,9 @@ export function joinedFindings(all: readonly PlacementFindings[]): PlacementFind
 }
 
 /** Returns undefined if there is none. */
-export function joined<Part extends Omit<Evidence, "chosenRuns">>(
+export function joined<Part extends Omit<CandidateEvidence, "chosenRuns">>(
   all: readonly Part[],
-): Omit<Evidence, "chosenRuns"> | undefined {
+): Omit<CandidateEvidence, "chosenRuns"> | undefined {
   if (all.length === 0) return undefined;
   const omission = all.find((one) => one.omission !== undefined)?.omission;
   return {
@@ -42,7 +42,7 @@ export function joined<Part extends Omit<Evidence, "chosenRuns">>(
 }
 
 /** Marks the risks, and the scenario of their witnesses, as those of a layout, variant or month. It has one policy. */
-export function asCandidate<Part extends Pick<Evidence, "findings" | "bases">>(
+export function asCandidate<Part extends Pick<CandidateEvidence, "findings" | "bases">>(
   part: Part,
   candidate: string,
   filePrefix: string,

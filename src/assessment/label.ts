@@ -1,12 +1,12 @@
 /** Makes the label of every answer about a scenario or a plan. Only one that had its whole challenge is a PASS. */
 
-import { type Judgement, type Status, statusOf } from "../outages/judgement/judge.js";
+import { type Judgement, statusOf, type VerdictStatus } from "../outages/judgement/judge.js";
 import type { ReasonKind } from "../outages/judgement/reasons.js";
-import type { Omission } from "../outages/risks.js";
+import type { ChallengeOmission } from "../outages/risks.js";
 
 export interface Label {
   /** Without the challenge, it is that of the scenario's own runs. */
-  readonly status: Status;
+  readonly status: VerdictStatus;
   /** Replaces the status where it is shown. */
   readonly label?: string;
   /** False if a placement that was not tried could change the status. */
@@ -15,7 +15,10 @@ export interface Label {
 
 const MET = "MET";
 
-export function labelOf(judgement: Pick<Judgement, "result">, omission: Omission | undefined): Label {
+export function labelOf(
+  judgement: Pick<Judgement, "result">,
+  omission: ChallengeOmission | undefined,
+): Label {
   const status = statusOf(judgement);
   const challenged = omission === undefined;
   return { status, ...(status === "pass" && !challenged && { label: MET }), challenged };

@@ -11,20 +11,20 @@ import { type LossKind, lossKindsOf } from "../outages/loss-kinds.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { Survival } from "../outages/survivals.js";
 import {
+  type AssessedScenario,
   type Assessment,
   type AssessOptions,
   assess,
   assessUnderOtherLosses,
   coverageOf,
-  type Subject,
 } from "./assess.js";
-import { type Evidence, joined } from "./candidates.js";
+import { type CandidateEvidence, joined } from "./candidates.js";
 import { type Contenders, choose, chooseFrom } from "./choose.js";
 
-type Policies = Subject & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
+type Policies = AssessedScenario & { readonly outcomes: readonly RunOutcome<CompactRun>[] };
 
 /** Judges the scenario's runs together with some evidence. A shard has too few runs for that. */
-type ResultsWith = (evidence: Evidence | undefined) => ScenarioResults;
+type ResultsWith = (evidence: CandidateEvidence | undefined) => ScenarioResults;
 
 export async function assessPolicies(
   subject: Policies,
@@ -46,7 +46,7 @@ export function evidenceOf(
   names: readonly string[],
   stored: readonly Assessment[],
   resultsWith: ResultsWith,
-): { readonly evidence: Evidence | undefined; readonly isComplete: boolean } {
+): { readonly evidence: CandidateEvidence | undefined; readonly isComplete: boolean } {
   const { assessed, isComplete } = chooseFrom(contendersAmong(names, resultsWith), (name) =>
     stored.find(({ policy }) => policy === name),
   );
@@ -70,7 +70,7 @@ function contendersAmong(names: readonly string[], resultsWith: ResultsWith): Co
 function joinedPolicies(
   names: readonly string[],
   assessed: ReadonlyMap<string, Assessment>,
-): Evidence | undefined {
+): CandidateEvidence | undefined {
   const all = names.flatMap((name) => assessed.get(name) ?? []);
   const whole = joined(all);
   return whole && { ...whole, chosenRuns: all.flatMap(({ chosenRuns }) => chosenRuns) };

@@ -19,7 +19,7 @@ import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanJournal } from "./plan-journal.js";
-import { type PlanExecution, PlanStopped, poolOf } from "./plan-options.js";
+import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface EvaluatedRuns {
   readonly result: ExperimentResult;
@@ -35,8 +35,8 @@ export interface EvaluatedRuns {
  */
 const REPLICATIONS_MAX = 5_000;
 
-export interface Batch extends Pick<ExperimentOptions, "repeatCommand"> {
-  readonly execution: PlanExecution;
+export interface RunBatch extends Pick<ExperimentOptions, "repeatCommand"> {
+  readonly execution: PlanHooks;
   /** The plan's results folder. */
   readonly folder: string;
   readonly journal: PlanJournal<Replication>;
@@ -51,7 +51,7 @@ export interface Batch extends Pick<ExperimentOptions, "repeatCommand"> {
 export async function simulateCounts(
   scenario: ScenarioModel,
   objectives: readonly Objective[],
-  { execution, folder, journal, label, until, save, ...repeat }: Batch,
+  { execution, folder, journal, label, until, save, ...repeat }: RunBatch,
 ): Promise<EvaluatedRuns> {
   const onProgress = execution.onSimulating?.(label);
   const runs = await runUntilDecided(scenario, objectives, until, journal.nextBatch(), {

@@ -7,10 +7,10 @@
  */
 import type { Counts } from "../placement/pools/counts.js";
 import type { ExcusableHarm } from "./findings.js";
-import type { Case, LossSimulator, TrialLoss, TriedNodes } from "./loss-simulator.js";
+import type { LossCase, LossSimulator, TrialLoss, TriedNodes } from "./loss-simulator.js";
 import type { PlanTask } from "./plan.js";
 
-export class Baseline {
+export class PlanBaseline {
   readonly #simulator: Pick<LossSimulator, "losses" | "findings">;
   readonly #task: Pick<PlanTask, "now" | "pools">;
   readonly #accepted: Set<string>;
@@ -27,7 +27,7 @@ export class Baseline {
   }
 
   /** `seeds` is the number of other seeds that can be afforded. */
-  async accepts(harm: ExcusableHarm, one: Case, seeds: number): Promise<boolean> {
+  async accepts(harm: ExcusableHarm, one: LossCase, seeds: number): Promise<boolean> {
     const { loss, seed } = one;
     // What is accepted for the scenario's own seed, or without a loss, needs no second examination.
     const keys = [false, seed > 0].map((isOther) => `${harm.key} ${isOther}`);
@@ -45,7 +45,7 @@ export class Baseline {
     return true;
   }
 
-  async #isAsToday(harm: ExcusableHarm, one: Case, today: TriedNodes, seeds: number): Promise<boolean> {
+  async #isAsToday(harm: ExcusableHarm, one: LossCase, today: TriedNodes, seeds: number): Promise<boolean> {
     const { loss } = one;
     if (await this.#has(harm, today, loss)) return true;
     const elsewhere = await this.#lossesWith(harm, today, loss);
@@ -62,7 +62,7 @@ export class Baseline {
 
   async #doMoreNodesHelp(
     harm: ExcusableHarm,
-    { counts, seed: own, loss }: Case,
+    { counts, seed: own, loss }: LossCase,
     seeds: number,
   ): Promise<boolean> {
     for (let seed = 0; seed <= (own === 0 ? 0 : seeds); seed++) {
@@ -98,7 +98,7 @@ export class Baseline {
     return count;
   }
 
-  async #shows({ key }: ExcusableHarm, one: Case): Promise<boolean> {
+  async #shows({ key }: ExcusableHarm, one: LossCase): Promise<boolean> {
     return (await this.#simulator.findings(one)).harms.some((harm) => harm.key === key);
   }
 }

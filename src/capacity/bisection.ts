@@ -70,9 +70,9 @@ export async function findCapacity<Check extends CountCheck>(
   };
 }
 
-type Passes = (count: number) => Promise<boolean>;
+type CountPasses = (count: number) => Promise<boolean>;
 
-async function bisectAndProbe(min: number, max: number, passes: Passes): Promise<number | null> {
+async function bisectAndProbe(min: number, max: number, passes: CountPasses): Promise<number | null> {
   let kept = await firstPassing([max, min, Math.floor((min + max) / 2)], passes);
   if (kept === null) return null;
   for (;;) {
@@ -96,7 +96,7 @@ async function bisectAndProbe(min: number, max: number, passes: Passes): Promise
  * Returns `min` if it passes. Otherwise bisects between `min` and `kept`, which is known to pass, and returns
  * a count that passes while the count just below it fails.
  */
-async function bisect(min: number, kept: number, passes: Passes): Promise<number> {
+async function bisect(min: number, kept: number, passes: CountPasses): Promise<number> {
   if (await passes(min)) return min;
   let low = min;
   let high = kept;
@@ -108,7 +108,7 @@ async function bisect(min: number, kept: number, passes: Passes): Promise<number
   return high;
 }
 
-async function firstPassing(counts: readonly number[], passes: Passes): Promise<number | null> {
+async function firstPassing(counts: readonly number[], passes: CountPasses): Promise<number | null> {
   for (const count of counts) if (await passes(count)) return count;
   return null;
 }

@@ -4,7 +4,7 @@ import { topControllers } from "../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../kube/rules/workload-kinds.js";
 import { podKey } from "../placement/cluster.js";
 import type { Counts } from "../placement/pools/counts.js";
-import type { PodClass } from "../placement/pools/demand.js";
+import type { DemandClass } from "../placement/pools/demand.js";
 import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { constraintOf } from "../remedies/constraints.js";
@@ -68,7 +68,7 @@ function atLeastAsLarge(pod: string, { parts }: PlanCluster): string[] {
   return parts.flatMap((part) => {
     const { classes } = part.demand();
     const own = classes.find(({ pods }) => pods.includes(pod));
-    const isLarger = ({ requests, slots }: PodClass, than: PodClass): boolean =>
+    const isLarger = ({ requests, slots }: DemandClass, than: DemandClass): boolean =>
       slots.every((count, index) => count === 0 || than.slots[index] !== 0) &&
       [...than.requests].every(([resource, amount]) => (requests.get(resource) ?? 0) >= amount);
     return classes.flatMap((other) => (own && isLarger(other, own) ? other.pods : []));

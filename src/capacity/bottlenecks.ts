@@ -11,7 +11,7 @@ import { runningRequestCores } from "../cluster/model/pod-resources.js";
 import { requestRates } from "../cluster/model/request-rates.js";
 import { isScalable, scaleTargetOf } from "../kube/rules/workload-kinds.js";
 
-export interface Bottleneck {
+export interface ReplicaBottleneck {
   readonly of: string;
   /** If true, the numbers are the `maxReplicas` of its HorizontalPodAutoscaler. */
   readonly isAutoscaled: boolean;
@@ -20,7 +20,7 @@ export interface Bottleneck {
 }
 
 /** Simulates the plan with these replicas, on this multiple of its nodes. */
-type Passes = (replicas: ReadonlyMap<string, number>, nodesFactor: number) => Promise<boolean>;
+type ReplicasCheck = (replicas: ReadonlyMap<string, number>, nodesFactor: number) => Promise<boolean>;
 
 /** Pods that are at most this busy cope with the loss of two in three. */
 const SAFE_UTILISATION = 0.3;
@@ -28,13 +28,13 @@ const SAFE_UTILISATION = 0.3;
 const REPLICAS_FACTOR_MAX = 20;
 
 /** `model` has the plan's load. The result is empty if more nodes are enough, or if more replicas do not help. */
-export async function bottlenecksOf(model: Model, passes: Passes): Promise<Bottleneck[]> {
+export async function bottlenecksOf(model: Model, passes: ReplicasCheck): Promise<ReplicaBottleneck[]> {
   const suspects = suspectsOf(model);
   if (suspects.length === 0) return [];
   const nodesFactor = Math.ceil(Math.max(...suspects.map(({ needed, replicas }) => needed / replicas)));
   const enough = new Map(suspects.map(({ of, needed }) => [of, needed]));
   if ((await passes(new Map(), nodesFactor)) || !(await passes(enough, nodesFactor))) return [];
-  const found: Bottleneck[] = [];
+  const found: ReplicaBottleneck[] = [];
   for (const suspect of suspects) {
     const { of, replicas } = suspect;
     let [tooFew, needed] = [replicas - 1, suspect.needed];
@@ -49,7 +49,7 @@ export async function bottlenecksOf(model: Model, passes: Passes): Promise<Bottl
   return found;
 }
 
-export function bottlenecksText(bottlenecks: readonly Bottleneck[]): string {
+export function bottlenecksText(bottlenecks: readonly ReplicaBottleneck[]): string {
   const texts = bottlenecks.map(({ of, isAutoscaled, replicas, needed }) => {
     const size = isAutoscaled ? `a maxReplicas of ${needed}` : counted(needed, "replica");
     return `${qualifiedName(of)} needs ${size} instead of ${replicas}`;
@@ -58,7 +58,7 @@ export function bottlenecksText(bottlenecks: readonly Bottleneck[]): string {
 }
 
 /** Their `needed` is generous. */
-function suspectsOf(model: Model): Bottleneck[] {
+function suspectsOf(model: Model): ReplicaBottleneck[] {
   const { load, autoscaling: { horizontal } = {} } = model;
   if (load === undefined) return [];
   const rates = requestRates(model, (service) => {

@@ -31,7 +31,7 @@ export type StepName =
   | "headroom"
   | "rest";
 
-export interface Breakdown {
+export interface NodeBreakdown {
   /** The month that needs most, in a plan by month. */
   readonly month?: number;
   /** True if the cluster is too large to schedule its pods for each step. The steps are then lower bounds from sums. */
@@ -44,13 +44,13 @@ export interface SetBreakdown {
   readonly pools: readonly string[];
   readonly nodes: number;
   /** It is undefined if no pod needs these nodes. */
-  readonly division: Division | undefined;
+  readonly division: RequestDivision | undefined;
   /** The nodes that each step adds. Their sum is `nodes`, and a step that adds none is absent. */
   readonly steps: Readonly<Partial<Record<StepName, number>>>;
 }
 
 /** The requests for the resource that takes most nodes, in the units of `Demand`. */
-export interface Division {
+export interface RequestDivision {
   readonly resource: string;
   readonly requested: number;
   /** What the nodes that the plan does not size offer to the same pods. */
@@ -61,7 +61,7 @@ export interface Division {
   readonly nodes: number;
 }
 
-interface Tally extends NodeSet {
+interface StepTally extends NodeSet {
   /** The pool of each planned node, in the order in which the steps take them. */
   readonly order: readonly string[];
   readonly steps: Partial<Record<StepName, number>>;
@@ -76,12 +76,12 @@ export function breakdownOf(
   planner: Planner,
   pools: readonly PlanPool[],
   planned: Counts,
-): Breakdown | undefined {
+): NodeBreakdown | undefined {
   const counts = { ...planner.task.now, ...planned };
   if (planner.cluster.parts[0] !== planner.cluster) return undefined;
-  const divide = (set: Tally, of: "allocatable" | "free") => divisionOf(planner, counts, set, of);
+  const divide = (set: StepTally, of: "allocatable" | "free") => divisionOf(planner, counts, set, of);
   const used = planner.demand.suppliers.map(({ name }) => name).filter((name) => counts[name] !== 0);
-  const talliesOf = (prefersUntainted: boolean): Tally[] =>
+  const talliesOf = (prefersUntainted: boolean): StepTally[] =>
     separateSets(planner.demand, used, prefersUntainted)
       .map((set) => ({ ...set, order: orderOf(pools, set, counts), steps: {}, taken: 0 }))
       .filter(({ order }) => order.length > 0)
@@ -96,7 +96,7 @@ export function breakdownOf(
   }
   measure(planner, sets, counts, isBySums);
   for (const set of sets) take(set, "rest", set.order.length);
-  const resultOf = (set: Tally): SetBreakdown => ({
+  const resultOf = (set: StepTally): SetBreakdown => ({
     pools: [...new Set(set.order)].sort(),
     nodes: set.taken,
     division: divide(set, "allocatable"),
@@ -105,15 +105,15 @@ export function breakdownOf(
   return { isBySums, sets: sets.map(resultOf) };
 }
 
-type Fits = (counts: Counts) => boolean;
+type CountsFit = (counts: Counts) => boolean;
 
 /** Adds the steps that need the scheduler, and the headroom. */
-function measure(planner: Planner, sets: readonly Tally[], planned: Counts, isBySums: boolean): void {
+function measure(planner: Planner, sets: readonly StepTally[], planned: Counts, isBySums: boolean): void {
   const { cluster, demand } = planner;
   const task = { ...planner.task, keepsZones: false };
   const place = (step: StepName, change: Parameters<PlanCluster["with"]>[0]): Planner => {
     const own = new Planner(cluster.with(change), { ...task, utilisation: undefined });
-    const hasSums: Fits = (counts) =>
+    const hasSums: CountsFit = (counts) =>
       own.space.requirements.every((one) => isMet(one, pointOf(task, counts)));
     raise(sets, step, planned, isBySums ? hasSums : (counts) => own.fits(counts));
     return own;
@@ -134,7 +134,7 @@ function measure(planner: Planner, sets: readonly Tally[], planned: Counts, isBy
 }
 
 /** Takes further nodes of one set after another. The sets that come later have all their nodes meanwhile. */
-function raise(sets: readonly Tally[], step: StepName, planned: Counts, fits: Fits): void {
+function raise(sets: readonly StepTally[], step: StepName, planned: Counts, fits: CountsFit): void {
   const open = sets.filter(({ taken, order }) => taken < order.length);
   const soFar = open.flatMap((set) => Object.entries(firstOf(set, set.taken)));
   if (open.length === 0 || fits({ ...planned, ...Object.fromEntries(soFar) })) return;
@@ -153,7 +153,7 @@ function raise(sets: readonly Tally[], step: StepName, planned: Counts, fits: Fi
  * pods over all nodes, and the lost ones must fit into the gaps. If that is why they stay Pending, and not a placement
  * rule, the further nodes are a step of their own.
  */
-function splitLoss(planner: Planner, set: Tally, planned: Counts): void {
+function splitLoss(planner: Planner, set: StepTally, planned: Counts): void {
   const resource = divisionOf(planner, planned, set, "free")?.resource ?? "pods";
   const capacity = (length: number) =>
     capacityOf(planner, { ...planned, ...firstOf(set, length) }, set, resource);
@@ -167,14 +167,14 @@ function splitLoss(planner: Planner, set: Tally, planned: Counts): void {
   set.steps.lossPacking = set.taken - enough;
 }
 
-function firstOf({ order }: Tally, length: number): Counts {
+function firstOf({ order }: StepTally, length: number): Counts {
   const first = order.slice(0, length);
   return Object.fromEntries(
     [...new Set(order)].map((pool) => [pool, first.filter((name) => name === pool).length]),
   );
 }
 
-function take(set: Tally, step: StepName, total: number): void {
+function take(set: StepTally, step: StepName, total: number): void {
   const nodes = Math.min(total, set.order.length) - set.taken;
   if (nodes <= 0) return;
   set.steps[step] = nodes;
@@ -204,9 +204,9 @@ export function orderOf(pools: readonly PlanPool[], set: Pick<NodeSet, "pools">,
 function divisionOf(
   { demand }: Planner,
   counts: Counts,
-  set: Tally,
+  set: StepTally,
   of: "allocatable" | "free",
-): Division | undefined {
+): RequestDivision | undefined {
   const divisions = [...totalRequests(set)].map(([resource, requested]) => {
     const sum = (isSized: boolean): number =>
       demand.suppliers

@@ -6,7 +6,7 @@ import { placeText, type TopologyTerms, termFor } from "../base/topology-terms.j
 import { listText } from "../base/words.js";
 import { placeOfLoss } from "../outages/survivals.js";
 import type { Gathering } from "../placement/pools/gathering.js";
-import type { Kept } from "../placement/pools/replica-rules.js";
+import type { MustKeep } from "../placement/pools/replica-rules.js";
 import type { BlockingWebhook } from "./blocking-webhook.js";
 
 const DETAILS_MAX = 3;
@@ -25,7 +25,7 @@ export function strandedText(stranded: readonly (readonly [workload: string, pod
   return `${counted(total, "lost pod")} of ${listText(workloads)} never replaced`;
 }
 
-const LOSES: Readonly<Record<Exclude<Kept, "spread">, string>> = {
+const LOSES: Readonly<Record<Exclude<MustKeep, "spread">, string>> = {
   quorum: "its quorum",
   copy: "every copy of its data",
   candidate: "every member that could be promoted",

@@ -4,7 +4,7 @@ import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { NO_CONTEXT } from "../experiments/runner/objective-context.js";
 import { untestedVerdicts } from "../experiments/runner/objectives.js";
-import { fails, type Outcome } from "../outages/judgement/judge.js";
+import { fails, type PolicyOutcome } from "../outages/judgement/judge.js";
 import { judgeOutcomes } from "../outages/judgement/outcomes.js";
 import { REASONS, type Reason, ranked } from "../outages/judgement/reasons.js";
 import type { RequiredRecovery } from "../outages/trial-facts.js";
@@ -14,7 +14,10 @@ import { objectiveKey } from "./set-aside.js";
  * Judges the trials as one run of `planned.yaml`. Each trial had only one failure, so it cannot tell alone which
  * objectives were left untested.
  */
-export function doubtsOf(outcomes: readonly Outcome[], recovery: RequiredRecovery | undefined): Reason[] {
+export function doubtsOf(
+  outcomes: readonly PolicyOutcome[],
+  recovery: RequiredRecovery | undefined,
+): Reason[] {
   const all = outcomes.flatMap(({ failure, verdicts }) =>
     verdicts.map((one) => ({ ...one, ...(failure !== undefined && { failure }) })),
   );

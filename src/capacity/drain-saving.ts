@@ -9,10 +9,10 @@ import { namePattern } from "../base/name-pattern.js";
 import { smallestBetween } from "../base/units/bisect.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanClusterOptions } from "../placement/pools/plan-cluster.js";
-import { type Breakdown, orderOf } from "./breakdown.js";
+import { type NodeBreakdown, orderOf } from "./breakdown.js";
 import { withDrainOrders } from "./months/orders.js";
 import type { SupplyPool } from "./months/procurement.js";
-import type { Step } from "./months/schedule.js";
+import type { MonthStep } from "./months/schedule.js";
 import { canArrive, countsBy, heldAfter, isOwned, leftOfToday, minimumOf } from "./months/supply.js";
 import type { Timeline } from "./months/timeline.js";
 import type { MultiPoolReport } from "./multi-pool-report.js";
@@ -35,10 +35,10 @@ interface Planned {
   readonly planner: Planner;
   readonly timeline: Timeline | undefined;
   readonly supply: readonly SupplyPool[];
-  readonly breakdown: Breakdown;
+  readonly breakdown: NodeBreakdown;
 }
 
-type Fits = (counts: Counts, month?: number) => boolean;
+type FitsInMonth = (counts: Counts, month?: number) => boolean;
 
 /** Returns the fields of the report that change. There are none if no node can be saved. */
 export function drainSavingOf(plan: Planned): Pick<MultiPoolReport, "drainSaving" | "byMonth"> {
@@ -49,7 +49,7 @@ export function drainSavingOf(plan: Planned): Pick<MultiPoolReport, "drainSaving
   const steps = byMonth?.months.slice(1) ?? [
     { counts: present(report.plan.search.counts, "there is a plan") },
   ];
-  const totalsOf = (own: readonly Step[]): PlanTotals =>
+  const totalsOf = (own: readonly MonthStep[]): PlanTotals =>
     present(
       byMonth
         ? totalsOfMonths({ pools: supply, length: byMonth.length }, own)
@@ -57,7 +57,7 @@ export function drainSavingOf(plan: Planned): Pick<MultiPoolReport, "drainSaving
       "an alternative has all months of the plan",
     );
   const planned = totalsOf(steps);
-  const savingOf = (own: readonly Step[], allowPendingIfEvicted: readonly string[]) => {
+  const savingOf = (own: readonly MonthStep[], allowPendingIfEvicted: readonly string[]) => {
     const alternative = totalsOf(own);
     return alternative.nodes < planned.nodes && { allowPendingIfEvicted, planned, alternative };
   };
@@ -78,10 +78,14 @@ export function drainSavingOf(plan: Planned): Pick<MultiPoolReport, "drainSaving
 }
 
 /** A plan for today has one step. */
-function reduced(plan: Planned, steps: readonly Step[], change: Partial<PlanClusterOptions>): Step[] {
+function reduced(
+  plan: Planned,
+  steps: readonly MonthStep[],
+  change: Partial<PlanClusterOptions>,
+): MonthStep[] {
   const { planner, timeline, supply, breakdown } = plan;
   const planners = new Map<number, Planner>();
-  const fits: Fits = (counts, month = breakdown.month ?? 0) => {
+  const fits: FitsInMonth = (counts, month = breakdown.month ?? 0) => {
     const cluster = month > 0 && timeline ? timeline.autoscaledIn(month) : planner.cluster;
     const own = planners.get(month) ?? new Planner(cluster.with(change), planner.task);
     planners.set(month, own);
@@ -95,7 +99,7 @@ function reduced(plan: Planned, steps: readonly Step[], change: Partial<PlanClus
 }
 
 /** Each set loses at most its nodes for the drain. In a plan by month, today's owned nodes stay. */
-function fewestNodes({ setup, supply, breakdown }: Planned, planned: Counts, fits: Fits): Counts {
+function fewestNodes({ setup, supply, breakdown }: Planned, planned: Counts, fits: FitsInMonth): Counts {
   const least = {
     ...Object.fromEntries(setup.pools.map(({ name, min }) => [name, min])),
     ...countsBy(supply, (pool) => Math.max(minimumOf(pool), leftOfToday(pool, breakdown.month ?? 0))),
@@ -120,12 +124,12 @@ function fewestNodes({ setup, supply, breakdown }: Planned, planned: Counts, fit
  */
 function reducedMonths(
   pools: readonly SupplyPool[],
-  planned: readonly Step[],
+  planned: readonly MonthStep[],
   peak: Counts,
   fewer: Counts,
-  fits: Fits,
-): Step[] {
-  const steps: Step[] = [];
+  fits: FitsInMonth,
+): MonthStep[] {
+  const steps: MonthStep[] = [];
   for (const [index, step] of planned.entries()) {
     const wanted = countsBy(pools, (pool) => {
       const [count = 0, atPeak = 0, needed = 0] = [step.counts, peak, fewer].map((one) => one[pool.name]);

@@ -7,15 +7,20 @@ import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
 import { harmText } from "../outages/judgement/harm-text.js";
-import { abandonedClustersIn, type Harm, isOutage, lostClustersIn } from "../outages/judgement/harms.js";
-import { fails, type Judgement, judge, type Outcome } from "../outages/judgement/judge.js";
+import {
+  abandonedClustersIn,
+  isOutage,
+  type JudgedHarm,
+  lostClustersIn,
+} from "../outages/judgement/harms.js";
+import { fails, type Judgement, judge, type PolicyOutcome } from "../outages/judgement/judge.js";
 import { outcomesOf } from "../outages/judgement/outcomes.js";
 import { requirementsOf } from "../outages/judgement/requirements.js";
 import { unmodelledDoubts } from "../outages/judgement/results.js";
 import { failsRequirement } from "../outages/judgement/shortfalls.js";
-import type { Outage } from "../outages/survivals.js";
+import type { LastingOutage } from "../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
-import type { Layout } from "../placement/sampling/placer.js";
+import type { PodLayout } from "../placement/sampling/placer.js";
 import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, webhookText } from "./detail-text.js";
@@ -24,11 +29,11 @@ import { objectiveKey, type SetAside } from "./set-aside.js";
 
 /** A harm that today's nodes may have too. `key` identifies it in the runs of other nodes. */
 export type ExcusableHarm = { readonly key: string; readonly replication: number } & (
-  | Outage
+  | LastingOutage
   | ({ readonly kind: "objective"; readonly detail: string } & SetAside)
 );
 
-export interface Findings {
+export interface LossFindings {
   readonly replications: number;
   /** The number of simulation events, as a measure of the time that the runs took. */
   readonly steps: number;
@@ -44,8 +49,8 @@ export interface Findings {
   readonly replication: number | undefined;
   readonly harms: readonly ExcusableHarm[];
   /** Set if too little of the load fits, or too late. */
-  readonly shortage?: Harm<"capacity" | "growth"> | undefined;
-  readonly outcomes: readonly Outcome[];
+  readonly shortage?: JudgedHarm<"capacity" | "growth"> | undefined;
+  readonly outcomes: readonly PolicyOutcome[];
   readonly recovery: RequiredRecovery | undefined;
   /** The results of the objectives that were met. */
   readonly detail: string;
@@ -59,7 +64,7 @@ export interface Findings {
   /** The most pods that each autoscaled workload has in a run, after the warm-up. */
   readonly replicas: ReadonlyMap<string, number>;
   /** Where the pods are at the end of each run without a loss. */
-  readonly layouts: readonly Layout[];
+  readonly layouts: readonly PodLayout[];
   /** The same for layouts that differ only in the names of pods and of the nodes of one pool and rack. */
   readonly arrangement: string;
 }
@@ -68,7 +73,7 @@ export interface Findings {
 export function findingsOf(
   { result, verdicts: all }: Pick<EvaluatedRuns, "result" | "verdicts">,
   scenario: Pick<ScenarioModel, "model" | "unmodelled">,
-): Findings {
+): LossFindings {
   const { model } = scenario;
   const [runs, facts] = [result.replications, trialFactsOf(model)];
   const policy = present(result.header.policies[0], "a plan has a policy");
@@ -122,17 +127,17 @@ export function autoscaledReplicas(runs: readonly Replication[], model: Model): 
   );
 }
 
-export function unmetHarms({ reasons }: Judgement): Harm[] {
+export function unmetHarms({ reasons }: Judgement): JudgedHarm[] {
   return reasons.filter(failsRequirement).map(({ harm }) => harm);
 }
 
 /** Looks up the pods behind the harms, which tell the search where to add nodes. */
 export function missingPods(
-  harms: readonly Harm[],
+  harms: readonly JudgedHarm[],
   runs: readonly Replication[],
   model: Model,
-): Pick<Findings, "left" | "stranded" | "clusters" | "replication" | "cause" | "isHopeless"> {
-  const inFirstRun = <One extends Harm>(some: One[]): One[] =>
+): Pick<LossFindings, "left" | "stranded" | "clusters" | "replication" | "cause" | "isHopeless"> {
+  const inFirstRun = <One extends JudgedHarm>(some: One[]): One[] =>
     some.filter(({ replication }) => replication === some[0]?.replication);
   const pending = inFirstRun(harms.filter((harm) => harm.kind === "pending"));
   const unreplaced = inFirstRun(harms.filter((harm) => harm.kind === "unreplaced"));
@@ -203,13 +208,13 @@ function missesIn(verdicts: readonly Verdict[]): ExcusableHarm[] {
   });
 }
 
-function layoutOf({ pods }: Replication): Layout {
+function layoutOf({ pods }: Replication): PodLayout {
   return pods.flatMap(({ pod, workload, node, endedUs }) =>
     node === "" || endedUs !== null ? [] : { pod: parseNamespacedName(pod).name, workload, node },
   );
 }
 
-function arrangementOf(layout: Layout, { topology }: Model): string {
+function arrangementOf(layout: PodLayout, { topology }: Model): string {
   const podsOn = groupedBy(layout, ({ node }) => node);
   const nodes = topology.nodes.map(({ name, centre, rack, pool }) =>
     [centre, rack, pool, ...sortTexts((podsOn.get(name) ?? []).map(({ workload }) => workload))].join(" "),

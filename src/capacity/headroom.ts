@@ -1,6 +1,6 @@
 /** Sums the capacity that a loss leaves, in order to find the worst drain for it and the headroom after both. */
 import { groupedBy, sumOf } from "../base/units/lists.js";
-import type { Loss } from "../outages/survivals.js";
+import type { NamedLoss } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { Demand } from "../placement/pools/demand.js";
 import { isWorker } from "../placement/pools/drains.js";
@@ -8,7 +8,7 @@ import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { confinedTo, poolsOfClass, separateSets, totalRequests } from "./node-sets.js";
 
 /** The resource of which a loss and a drain leave least. */
-export interface Headroom {
+export interface PlanHeadroom {
   readonly resource: string;
   readonly pools: readonly string[];
   /** What the remaining nodes of these pools offer beside the DaemonSet pods, in the units of `Demand`. */
@@ -19,19 +19,19 @@ export interface Headroom {
 }
 
 /** The names of the nodes of each supplier. */
-type Nodes = ReadonlyMap<string, readonly string[]>;
+type NodesBySupplier = ReadonlyMap<string, readonly string[]>;
 
-interface Need extends Pick<Headroom, "resource" | "pools"> {
-  readonly capacityOf: (nodes: Nodes) => number;
+interface ResourceNeed extends Pick<PlanHeadroom, "resource" | "pools"> {
+  readonly capacityOf: (nodes: NodesBySupplier) => number;
   /** The requests of the pods that need another node after a loss, only after a drain, and never. */
   readonly replaced: number;
   readonly onlyDrained: number;
   readonly notReplaced: number;
 }
 
-export function headroomOf(cluster: PlanCluster, counts: Counts): Headroom | undefined {
+export function headroomOf(cluster: PlanCluster, counts: Counts): PlanHeadroom | undefined {
   const all = cluster.parts.flatMap((part) => {
-    const remaining = new RemainingCapacity(part, counts);
+    const remaining = new HeadroomCalculator(part, counts);
     const losses = part.losses(counts);
     return (losses.length > 0 ? losses : [undefined]).flatMap((loss) => remaining.headroomAfter(loss) ?? []);
   });
@@ -39,10 +39,10 @@ export function headroomOf(cluster: PlanCluster, counts: Counts): Headroom | und
 }
 
 /** It describes one cluster. */
-export class RemainingCapacity {
-  readonly #nodes: Nodes;
+export class HeadroomCalculator {
+  readonly #nodes: NodesBySupplier;
   readonly #drained: number;
-  readonly #needs: readonly Need[];
+  readonly #needs: readonly ResourceNeed[];
   /** The suppliers that can be drained, in sets that share no pods. */
   readonly #sets: readonly (readonly string[])[];
 
@@ -89,7 +89,7 @@ export class RemainingCapacity {
     });
   }
 
-  headroomAfter(loss: Loss | undefined): Headroom | undefined {
+  headroomAfter(loss: NamedLoss | undefined): PlanHeadroom | undefined {
     const lost = loss?.nodes ?? [];
     const uses = this.#uses(this.#without([...lost, ...this.worstDrain(lost)]), this.#without(lost));
     // The pods fit, so the loss has taken more than the average of those that are not replaced if the sum is too high.
@@ -101,13 +101,16 @@ export class RemainingCapacity {
     return worst && { ...worst, lost: loss?.name };
   }
 
-  #without(names: readonly string[]): Nodes {
+  #without(names: readonly string[]): NodesBySupplier {
     const gone = new Set(names);
     return new Map(Array.from(this.#nodes, ([pool, nodes]) => [pool, nodes.filter((one) => !gone.has(one))]));
   }
 
   /** The pods that stay on their nodes are taken to be spread in proportion to the capacity. */
-  #uses(usable: Nodes, powered: Nodes): (Headroom & Pick<Need, "replaced">)[] {
+  #uses(
+    usable: NodesBySupplier,
+    powered: NodesBySupplier,
+  ): (PlanHeadroom & Pick<ResourceNeed, "replaced">)[] {
     return this.#needs.map(({ capacityOf, onlyDrained, notReplaced, ...need }) => {
       const capacity = capacityOf(usable);
       const left =
@@ -117,7 +120,7 @@ export class RemainingCapacity {
   }
 }
 
-function needsOf(demand: Demand): Need[] {
+function needsOf(demand: Demand): ResourceNeed[] {
   const own = demand.classes.map((one) => poolsOfClass(demand, one));
   const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
   return [...groupedBy([...own, ...joined], String).values()].flatMap(([pools = []]) => {
@@ -129,7 +132,7 @@ function needsOf(demand: Demand): Need[] {
     const notReplaced = totalRequests({ classes: others.filter((one) => !one.isReplacedInDrain) });
     return Array.from(
       totalRequests({ classes }).keys(),
-      (resource): Need => ({
+      (resource): ResourceNeed => ({
         resource,
         pools,
         capacityOf: (nodes) =>
@@ -142,11 +145,11 @@ function needsOf(demand: Demand): Need[] {
   });
 }
 
-function fractionOf({ requested, capacity }: Headroom): number {
+function fractionOf({ requested, capacity }: PlanHeadroom): number {
   return requested / Math.max(1, capacity);
 }
 
-function fullest(all: readonly Headroom[]): Headroom | undefined {
+function fullest(all: readonly PlanHeadroom[]): PlanHeadroom | undefined {
   return all.toSorted((a, b) => fractionOf(b) - fractionOf(a))[0];
 }
 

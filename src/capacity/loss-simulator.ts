@@ -14,15 +14,15 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import type { OpenedScenario, ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { scenarioText } from "../experiments/input/scenario-file.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import { type Loss, lossName } from "../outages/survivals.js";
+import { lossName, type NamedLoss } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { PinnedShortage } from "../placement/pools/shortage.js";
 import { simulateCounts } from "./adaptive-runs.js";
-import { type Findings, findingsOf } from "./findings.js";
+import { findingsOf, type LossFindings } from "./findings.js";
 import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
-import type { PlanExecution, PlanOptions } from "./plan-options.js";
+import type { PlanHooks, PlanOptions } from "./plan-options.js";
 import { trialRequirements } from "./plan-requirements.js";
 import { type PlanPromise, promisedScenario } from "./planned.js";
 import { placeOf } from "./planned-drains.js";
@@ -35,7 +35,7 @@ import { lossUs, withScenario } from "./variant.js";
 export interface SimulatorSetup extends Omit<PlanPromise, "cluster">, Pick<PlanSetup, "policy"> {
   readonly folder: PlanFolder;
   readonly journal: PlanJournal<Replication>;
-  readonly execution: PlanExecution;
+  readonly execution: PlanHooks;
   /** If true, no counter-example is saved. */
   readonly isSideQuestion?: boolean;
 }
@@ -53,7 +53,7 @@ export interface TriedNodes {
   readonly isToday?: boolean;
 }
 
-export interface TrialLoss extends Pick<Loss, "name" | "scope"> {
+export interface TrialLoss extends Pick<NamedLoss, "name" | "scope"> {
   readonly failure: FailureModel;
   readonly rounds: number;
   /** The number of losses that are tried with the same nodes. */
@@ -63,7 +63,7 @@ export interface TrialLoss extends Pick<Loss, "name" | "scope"> {
 }
 
 /** One candidate under one loss, or under none. */
-export interface Case extends TriedNodes {
+export interface LossCase extends TriedNodes {
   readonly loss: TrialLoss | undefined;
 }
 
@@ -83,7 +83,7 @@ export class LossSimulator {
   readonly #input: SimulatorInput;
   readonly #losses = new Map<string, Promise<TrialLoss[]>>();
   readonly #scenarios = new Map<string, Promise<PlanPromise["opened"]>>();
-  readonly #findings = new Map<string, Promise<Findings>>();
+  readonly #findings = new Map<string, Promise<LossFindings>>();
   /** Only the last one is kept, because a model can be large. */
   #compiled: { readonly key: string; readonly value: Promise<Compiled> } | undefined;
   #simulations = 0;
@@ -132,7 +132,7 @@ export class LossSimulator {
     });
   }
 
-  findings(one: Case): Promise<Findings> {
+  findings(one: LossCase): Promise<LossFindings> {
     return cached(this.#findings, `${keyOf(one)} ${one.loss?.failure.name}`, async () => {
       const { loss, seed, isToday } = one;
       const { execution, folder, journal } = this.#input;
@@ -156,7 +156,7 @@ export class LossSimulator {
   }
 
   /** Writes the case to the results folder, and returns the command that repeats one of its runs. */
-  async save(one: Case, replication: number): Promise<string> {
+  async save(one: LossCase, replication: number): Promise<string> {
     const { opened, compiled } = await this.#compile(one, one.loss !== undefined);
     const { scenario } = opened.parsed;
     const { spec } = scenario;
@@ -175,7 +175,7 @@ export class LossSimulator {
   async repeat(
     counts: Counts,
     shortage: PinnedShortage,
-  ): Promise<{ findings: Findings; replay?: string } | undefined> {
+  ): Promise<{ findings: LossFindings; replay?: string } | undefined> {
     const { execution, folder, journal, opened: given, isSideQuestion } = this.#input;
     const planned = await this.#compile({ counts, seed: 0 }, shortage.loss !== undefined);
     const scenario = withShortage(

@@ -20,9 +20,10 @@ import { withScenario } from "./variant.js";
 /** A measurement contradicts the scenario if one is more than this multiple of the other. */
 const DIFFERENCE_MAX = 1.25;
 
-type Opened = OpenedScenario<PlanOptions>;
-
-export function withMeasuredLoad(opened: Opened, warn: (line: string) => void): Opened {
+export function withMeasuredLoad(
+  opened: OpenedScenario<PlanOptions>,
+  warn: (line: string) => void,
+): OpenedScenario<PlanOptions> {
   const { usage, busyFromUsage, percentile = 100 } = opened.options;
   const { scenario } = opened.parsed;
   const { load = [] } = scenario.spec.workload ?? {};

@@ -28,7 +28,7 @@ export function loadUsage(paths: readonly string[]): PodUsage[] {
 }
 
 export const RESOURCES = ["cpu", "memory"] as const;
-export type Resource = PodUsage["resource"];
+export type MeasuredResource = PodUsage["resource"];
 
 /** In cores or bytes. */
 interface ResourceChange extends MeasuredUse {
@@ -41,15 +41,15 @@ interface ResourceChange extends MeasuredUse {
 }
 
 /** A resource is absent if it was not measured, and then keeps its request. */
-type Changes = Partial<Record<Resource, ResourceChange>>;
+type ResourceChanges = Partial<Record<MeasuredResource, ResourceChange>>;
 
-export interface WorkloadUsage extends Changes {
+export interface WorkloadUsage extends ResourceChanges {
   /** `namespace/name` */
   readonly workload: string;
   readonly kind: string;
   readonly pods: number;
   /** Of all its pods together. It is negative if they use more than they request. */
-  readonly saving: Readonly<Record<Resource, number>>;
+  readonly saving: Readonly<Record<MeasuredResource, number>>;
 }
 
 export interface UsageReport extends Omit<MeasuredSpecs, "specs" | "changes"> {
@@ -63,7 +63,7 @@ export interface MeasuredSpecs {
   readonly unknownPods: readonly string[];
   /** The changed pod specs, by the `Kind/namespace/name` of their workload. */
   readonly specs: ReadonlyMap<string, PodSpec>;
-  readonly changes: ReadonlyMap<string, Changes>;
+  readonly changes: ReadonlyMap<string, ResourceChanges>;
   /** The `namespace/name` of the workloads without a measurement. */
   readonly unmeasured: readonly string[];
 }
@@ -109,7 +109,7 @@ export function measuredSpecs(
     throw new BadInput([
       `--usage: expected measurements of this cluster's pods, but ${usage[0]?.pod} and the others belong to none of its workloads`,
     ]);
-  const [specs, changes] = [new Map<string, PodSpec>(), new Map<string, Changes>()];
+  const [specs, changes] = [new Map<string, PodSpec>(), new Map<string, ResourceChanges>()];
   for (const [object, own] of measured)
     for (const [resource, ofResource] of groupedBy(own, (one) => one.resource)) {
       const key = keyOf(object);
@@ -147,7 +147,10 @@ export function autoscalersOf(
 }
 
 /** The fraction of its request that a pod can use before more pods are added. */
-function targetUtilisation(spec: HorizontalPodAutoscalerSpec | undefined, resource: Resource): number {
+function targetUtilisation(
+  spec: HorizontalPodAutoscalerSpec | undefined,
+  resource: MeasuredResource,
+): number {
   if (spec === undefined || spec.minReplicas === spec.maxReplicas) return 1;
   const targets = spec.metrics.flatMap((one) =>
     "resource" in one && one.resource === resource && one.target.type === "Utilization"
@@ -182,12 +185,12 @@ function nameOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
 
-export function requestOf(spec: PodSpec, resource: Resource): number {
+export function requestOf(spec: PodSpec, resource: MeasuredResource): number {
   return Number(amountsOf(spec, "requests")[resource] ?? 0n) / 1e9;
 }
 
 /** The scheduler adds up the containers, so the first one gets the pod's whole amount. */
-function withRequest(spec: PodSpec, resource: Resource, amount: number): PodSpec {
+function withRequest(spec: PodSpec, resource: MeasuredResource, amount: number): PodSpec {
   const total =
     resource === "cpu" ? fromMilli(Math.ceil(amount * 1000 - 1e-6)) : fromWhole(Math.ceil(amount));
   const set = <Own extends Pick<Container, "resources">>(own: Own, request: Quantity): Own => {

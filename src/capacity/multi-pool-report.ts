@@ -4,11 +4,11 @@ import type { Reason } from "../outages/judgement/reasons.js";
 import type { RiskPlacement } from "../outages/risks.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
-import type { Bottleneck } from "./bottlenecks.js";
-import type { Breakdown } from "./breakdown.js";
+import type { ReplicaBottleneck } from "./bottlenecks.js";
+import type { NodeBreakdown } from "./breakdown.js";
 import type { DrainSaving } from "./drain-saving.js";
 import type { UnevenZones } from "./equal-zones.js";
-import type { Headroom } from "./headroom.js";
+import type { PlanHeadroom } from "./headroom.js";
 import type { UsageReport } from "./measured-use.js";
 import type { GrowthAnswer } from "./months/growth.js";
 import type { MonthlyPlan } from "./months/plan-months.js";
@@ -18,7 +18,7 @@ import type { Excused } from "./plan-requirements.js";
 import type { PricedPools } from "./pools.js";
 import type { PlanAnswers } from "./questions.js";
 import type { Excess } from "./saving-changes.js";
-import type { Replicas } from "./scaling.js";
+import type { ReplicasByWorkload } from "./scaling.js";
 import type { ChangedFiles, SecondPlan } from "./second-plan.js";
 import type { SetAside } from "./set-aside.js";
 import type { SizeAnswer } from "./sizes.js";
@@ -26,14 +26,14 @@ import type { Autoscaled } from "./sizing.js";
 import type { Proof } from "./verifier.js";
 
 /** The cheapest nodes for a variation of the question, by placement only. */
-export interface Alternative {
+export interface PlanAlternative {
   readonly nodes: number;
   readonly cost: number;
   /** The purchase prices of today's nodes that it gives up, which `cost` lacks. It is absent if there are none. */
   readonly sunkCost?: number;
 }
 
-export interface Verification {
+export interface ReportedVerification {
   readonly proofs: readonly Proof[];
   readonly simulated: boolean;
   /** False if no counts passed the simulation within its limit of attempts. It is true if nothing was simulated. */
@@ -41,11 +41,11 @@ export interface Verification {
   /** Set if simulation found a failure that more nodes would not fix. The text gives the cause. */
   readonly hopeless?: string;
   /** Set if too few replicas are that cause. */
-  readonly bottlenecks?: readonly Bottleneck[];
+  readonly bottlenecks?: readonly ReplicaBottleneck[];
   /** The most replicas that each autoscaled workload had in a simulation. */
-  readonly scaledTo?: Replicas | undefined;
+  readonly scaledTo?: ReplicasByWorkload | undefined;
   /** After the worst loss and drain. In a plan by month, it is that of the peak month. */
-  readonly headroomAfterLoss?: Headroom | undefined;
+  readonly headroomAfterLoss?: PlanHeadroom | undefined;
   /** The number of losses that placement checked for the chosen counts. */
   readonly losses?: number;
   /** The objectives that today's nodes miss, and twice the planned nodes too. */
@@ -60,10 +60,10 @@ export interface Verification {
   /** The number of other seeds with which the simulations were repeated. */
   readonly otherSeeds?: number;
   /** The result of placement alone, if simulation needed more nodes. */
-  readonly byPlacement?: Alternative;
+  readonly byPlacement?: PlanAlternative;
 }
 
-export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification {
+export interface MultiPoolReport extends PricedPools, PlanAnswers, ReportedVerification {
   readonly name: string;
   readonly policy: string;
   readonly survive: readonly Survival[];
@@ -79,10 +79,10 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   readonly obstacle?: string | FitResult;
   readonly sizes?: readonly SizeAnswer[];
   readonly autoscaled: readonly Autoscaled[];
-  readonly withoutLosses?: Alternative;
-  readonly atHpaMax?: Alternative;
+  readonly withoutLosses?: PlanAlternative;
+  readonly atHpaMax?: PlanAlternative;
   /** The nodes that the requests need, if the plan is for measured use. */
-  readonly byRequests?: Alternative;
+  readonly byRequests?: PlanAlternative;
   /** The same for a plan by month, by placement only. */
   readonly monthsByRequests?: MonthlyPlan;
   readonly usage?: UsageReport;
@@ -90,7 +90,7 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, Verification 
   /** The plan of each month, if months were asked for. The other fields describe today's load, by placement only. */
   readonly byMonth?: MonthlyPlan;
   /** The steps from the sum of the requests to the planned nodes. */
-  readonly breakdown?: Breakdown;
+  readonly breakdown?: NodeBreakdown;
   readonly drainSaving?: DrainSaving;
   readonly unevenZones?: UnevenZones;
   /** Set if the plan is far above its lower bound. */

@@ -10,11 +10,11 @@ import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { deliverSignals } from "../experiments/runner/pool.js";
 import { managedBy } from "../kube/rules/workload-kinds.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
-import { type Breakdown, breakdownOf } from "./breakdown.js";
+import { breakdownOf, type NodeBreakdown } from "./breakdown.js";
 import { chosenOf, plannedOf, withRisks } from "./chosen-nodes.js";
 import { drainSavingOf } from "./drain-saving.js";
 import { unevenZonesIn } from "./equal-zones.js";
-import { type Headroom, headroomOf } from "./headroom.js";
+import { headroomOf, type PlanHeadroom } from "./headroom.js";
 import { inputsOf } from "./inputs.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { usageReport } from "./measured-use.js";
@@ -23,17 +23,17 @@ import { type GrowthCase, type MonthlyPlan, planMonths, rangePlanner } from "./m
 import { type SupplyPool, supplyPools } from "./months/procurement.js";
 import { projectionOf } from "./months/projection.js";
 import { Timeline } from "./months/timeline.js";
-import type { Alternative, MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
+import type { MultiPoolPlan, MultiPoolReport, PlanAlternative } from "./multi-pool-report.js";
 import { Planner } from "./plan.js";
 import { assumptionsOf, decidingAssumptionsOf } from "./plan-assumptions.js";
 import type { PlanFolder } from "./plan-folder.js";
-import { isAborted, type PlanExecution, type PlanOptions, PlanStopped, poolOf } from "./plan-options.js";
+import { isAborted, type PlanHooks, type PlanOptions, PlanStopped, poolOf } from "./plan-options.js";
 import { type PlanTotals, totalsOfToday } from "./plan-totals.js";
 import { unlessInvalid } from "./planned.js";
 import { fixedPricesOf, sunkCostOf, workersIn } from "./pools.js";
 import { answerQuestions } from "./questions.js";
-import { afterAutoscaling, type Replicas } from "./scaling.js";
-import type { SearchResult } from "./search/search.js";
+import { afterAutoscaling, type ReplicasByWorkload } from "./scaling.js";
+import type { CountSearchResult } from "./search/search.js";
 import { withSecondPlan } from "./second-plan.js";
 import { type PlanSetup, setUpPlan } from "./setup.js";
 import { sizesOf } from "./sizes.js";
@@ -50,7 +50,7 @@ const CONTEXT_EFFORT = 0.05;
 export async function planMultiPool(
   opened: OpenedScenario<PlanOptions>,
   folder: PlanFolder,
-  execution: PlanExecution,
+  execution: PlanHooks,
   {
     onMainPlan,
     hasSecondPlan,
@@ -67,7 +67,7 @@ export async function planMultiPool(
   const simulator = openSimulator(setup, folder, execution);
   for (const line of setup.warnings) warn(line);
   const isStopped = (): boolean => isAborted(execution);
-  const proceed = async (soFar?: SearchResult): Promise<boolean> => {
+  const proceed = async (soFar?: CountSearchResult): Promise<boolean> => {
     const best = soFar?.counts && {
       nodes: workersIn(setup.pools, soFar.counts),
       cost: soFar.cost,
@@ -186,7 +186,7 @@ export async function planMultiPool(
   return withRange(plan, plan.report.byMonth, planRange, execution);
 }
 
-function withScaledReplicas(one: Autoscaled, scaledTo: Replicas = {}): Autoscaled {
+function withScaledReplicas(one: Autoscaled, scaledTo: ReplicasByWorkload = {}): Autoscaled {
   const [, replicas = 0] = Object.entries(scaledTo).find(([of]) => qualifiedName(of) === one.workload) ?? [];
   return { ...one, replicas: Math.max(one.replicas, replicas) };
 }
@@ -196,7 +196,7 @@ async function withRange(
   plan: MultiPoolPlan,
   byMonth: MonthlyPlan,
   planRange: () => Promise<GrowthCase[]>,
-  execution: PlanExecution,
+  execution: PlanHooks,
 ): Promise<MultiPoolPlan> {
   const { report } = plan;
   execution.onPhase?.("Planning for less and more growth");
@@ -212,7 +212,7 @@ function explained(
   { plan, byMonth, pools }: MultiPoolReport,
   today: Planner,
   timeline: Timeline | undefined,
-): Breakdown | undefined {
+): NodeBreakdown | undefined {
   if (byMonth === undefined || timeline === undefined)
     return breakdownOf(today, pools, plan.search.counts ?? {});
   const month = byMonth.peak;
@@ -226,7 +226,7 @@ function plannedHeadroom(
   { plan, byMonth, now }: MultiPoolReport,
   today: Planner,
   timeline: Timeline | undefined,
-): Headroom | undefined {
+): PlanHeadroom | undefined {
   if (byMonth === undefined || timeline === undefined)
     return headroomOf(today.cluster, { ...now, ...plan.search.counts });
   const peak = byMonth.months.find(({ month }) => month === byMonth.peak);
@@ -248,7 +248,7 @@ function rejectOnlyJobs({ opened, model, pools }: PlanSetup): void {
 function openSimulator(
   { opened, model, policy, pools, sizing, cluster }: PlanSetup,
   folder: PlanFolder,
-  execution: PlanExecution,
+  execution: PlanHooks,
 ): SimulatorSetup | undefined {
   const isIdeal = opened.parsed.scenario.spec.controlPlane?.mode === "ideal";
   if (opened.options.simulate === false || (isIdeal && cluster.survive.length > 0)) return undefined;
@@ -267,7 +267,7 @@ function openSimulator(
 async function overTime(
   timeline: Timeline,
   pools: readonly SupplyPool[],
-  { counts }: SearchResult,
+  { counts }: CountSearchResult,
   setup: PlanSetup,
   input: SimulatorSetup | undefined,
   onPlaced: (totals: PlanTotals) => void,
@@ -294,7 +294,7 @@ const ALTERNATIVE_EFFORT = 0.3;
 
 async function alternativesOf(
   { cluster, task }: Planner,
-  { counts }: SearchResult,
+  { counts }: CountSearchResult,
   { opened, sizing, resized, pools }: PlanSetup,
 ): Promise<Pick<MultiPoolReport, "withoutLosses" | "atHpaMax" | "byRequests">> {
   if (counts === null) return {};
@@ -303,7 +303,7 @@ async function alternativesOf(
   if (sizing.autoscaled.some(({ replicas, maxReplicas }) => replicas < maxReplicas))
     others.push(["atHpaMax", resized({ hpaMax: true })]);
   if (opened.options.usage !== undefined) others.push(["byRequests", resized({ usage: undefined })]);
-  const found: Record<string, Alternative> = {};
+  const found: Record<string, PlanAlternative> = {};
   for (const [key, other] of others) {
     const planner = new Planner(other, task);
     if (!planner.isLarge) planner.fits(counts);

@@ -2,18 +2,18 @@
 
 import { untoleratedTaints } from "../kube/api/tolerations.js";
 import type { Counts } from "../placement/pools/counts.js";
-import type { Demand, PodClass } from "../placement/pools/demand.js";
+import type { Demand, DemandClass } from "../placement/pools/demand.js";
 import type { Planner } from "./plan.js";
 
 /** Some nodes, and the pods that run on them. */
 export interface NodeSet {
   /** The names of the suppliers: `centre/pool`, or a node that belongs to no pool. */
   readonly pools: readonly string[];
-  readonly classes: readonly PodClass[];
+  readonly classes: readonly DemandClass[];
 }
 
 /** A pod that requests a GPU may use only the nodes that have one, even if they are not tainted. */
-export function poolsOfClass({ suppliers }: Demand, { isAllowed, requests }: PodClass): string[] {
+export function poolsOfClass({ suppliers }: Demand, { isAllowed, requests }: DemandClass): string[] {
   return suppliers
     .filter((_, index) => isAllowed[index])
     .filter(({ allocatable }) => [...requests.keys()].every((name) => (allocatable.get(name) ?? 0) > 0))
@@ -22,7 +22,7 @@ export function poolsOfClass({ suppliers }: Demand, { isAllowed, requests }: Pod
 
 /** Returns the pools with the pods that can run nowhere else. */
 export function confinedTo(demand: Demand, pools: readonly string[]): NodeSet {
-  const isConfined = (one: PodClass): boolean =>
+  const isConfined = (one: DemandClass): boolean =>
     poolsOfClass(demand, one).every((name) => pools.includes(name));
   return { pools, classes: demand.classes.filter(isConfined) };
 }

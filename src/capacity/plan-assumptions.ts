@@ -13,13 +13,13 @@ import { strictestDrivers } from "../placement/pools/volume-limits.js";
 import { clusterAssumptions } from "./cluster-assumptions.js";
 import { peakAssumptions } from "./peak-traffic.js";
 import { fixedPricesOf, type PlanPool } from "./pools.js";
-import type { SearchResult } from "./search/search.js";
+import type { CountSearchResult } from "./search/search.js";
 import type { PlanSetup } from "./setup.js";
 import type { Proof } from "./verifier.js";
 
 export function assumptionsOf(
   setup: PlanSetup,
-  { counts }: SearchResult,
+  { counts }: CountSearchResult,
   proofs: readonly Proof[],
 ): string[] {
   const { pools, task, sizing, opened, cluster } = setup;

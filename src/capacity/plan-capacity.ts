@@ -11,13 +11,7 @@ import { withMeasuredLoad } from "./measured-load.js";
 import { planMultiPool } from "./multi-pool.js";
 import type { MultiPoolPlan } from "./multi-pool-report.js";
 import { type PlanFolder, withPlanFolder } from "./plan-folder.js";
-import {
-  ALL_POOLS_OPTIONS,
-  flagOf,
-  omissionIn,
-  type PlanExecution,
-  type PlanOptions,
-} from "./plan-options.js";
+import { ALL_POOLS_OPTIONS, flagOf, omissionIn, type PlanHooks, type PlanOptions } from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
@@ -27,7 +21,7 @@ export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
   readonly stoppedText?: string;
 };
 
-export interface CapacityExecution extends PlanExecution {
+export interface CapacityExecution extends PlanHooks {
   /** With `range`: called with the plan for the given growth, before the others are made and its files are written. */
   readonly onMainPlan?: (plan: CapacityPlan) => void;
   /** Set by a caller that reads only the plan for the manifests as they are. */

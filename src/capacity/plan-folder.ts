@@ -25,7 +25,7 @@ import type { TextFile } from "../kube/read/texts.js";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
 import { pathBeside } from "../scenario/paths.js";
 import { PlanJournal, planHead } from "./plan-journal.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.js";
 import type { PlanRisks } from "./risks.js";
 
 export const PLAN_FILES = {
@@ -45,11 +45,11 @@ export const CONVERTED_FOLDER = "snapshot";
 interface PlanCommand {
   readonly file: string;
   readonly options: PlanOptions;
-  readonly execution: PlanExecution;
+  readonly execution: PlanHooks;
   readonly isOfDesigns?: boolean;
 }
 
-type Write = (folder: ResultsFolder) => void;
+type FolderWrite = (folder: ResultsFolder) => void;
 
 /** Holds the folder from its first claim until `plan` ends, which must call `complete` or `stop` unless it throws. */
 export async function withPlanFolder<Plan>(
@@ -74,7 +74,7 @@ export class PlanFolder {
   readonly from = withUnwritten(this.#converted);
   /** The risks of each candidate for `planned.yaml`, because the search and its answer ask about the same ones. */
   readonly challenged = new Map<string, PlanRisks>();
-  readonly #waiting: Write[] = [];
+  readonly #waiting: FolderWrite[] = [];
   #held: ResultsFolder | undefined;
   #journal: Pick<PlanJournal<unknown>, "canResume" | "close"> | undefined;
   #hasCompleteResults = false;
@@ -169,7 +169,7 @@ export class PlanFolder {
   }
 
   /** Writes results that are of use even if the plan is stopped. */
-  writePartial(write: Write): void {
+  writePartial(write: FolderWrite): void {
     this.#hasPartialResults = true;
     this.#writeOrWait(write);
   }
@@ -189,13 +189,13 @@ export class PlanFolder {
     this.#writeOrWait((folder) => replaceConverted(folder, texts));
   }
 
-  complete(save: Write): void {
+  complete(save: FolderWrite): void {
     for (const write of [...this.#waiting, save]) write(this.#folder);
     this.#isComplete = true;
   }
 
   /** Writes the partial results, and returns their folder with a message for the user. */
-  stop(save?: Write): PlanStopped {
+  stop(save?: FolderWrite): PlanStopped {
     if (save !== undefined) this.writePartial(save);
     const isBeside = this.#hasCompleteResults && this.#hasPartialResults;
     if (isBeside)
@@ -221,7 +221,7 @@ export class PlanFolder {
     return present(this.#held, "the plan has claimed its folder");
   }
 
-  #writeOrWait(write: Write): void {
+  #writeOrWait(write: FolderWrite): void {
     if (this.#hasCompleteResults) this.#waiting.push(write);
     else write(this.#folder);
   }

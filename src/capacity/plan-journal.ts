@@ -13,7 +13,7 @@ import type { FileJournal } from "../experiments/runner/journal.js";
 import { journalCollisions } from "../experiments/runner/journal-folder.js";
 import type { Journal } from "../experiments/runner/runner.js";
 import type { EndedRun } from "../experiments/runner/runs.js";
-import { flagOf, type PlanExecution, type PlanOptions, SEARCH_OPTIONS } from "./plan-options.js";
+import { flagOf, type PlanHooks, type PlanOptions, SEARCH_OPTIONS } from "./plan-options.js";
 
 export class PlanJournal<Result> implements Journal<Result> {
   readonly ended: readonly EndedRun<Result>[];
@@ -28,7 +28,7 @@ export class PlanJournal<Result> implements Journal<Result> {
     folder: string,
     head: ExperimentHead,
     { resume, hasPolicyFile }: { readonly resume: boolean; readonly hasPolicyFile: boolean },
-    { onWarning, onSetAside }: PlanExecution,
+    { onWarning, onSetAside }: PlanHooks,
   ) {
     const [taken] = journalCollisions(folder);
     if (taken === undefined)

@@ -5,7 +5,7 @@ import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
-import type { Omission } from "../outages/risks.js";
+import type { ChallengeOmission } from "../outages/risks.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";
@@ -135,10 +135,10 @@ export interface PlanResult<Kind, Report> {
   readonly planned: PlannedFile | undefined;
   /** What other placements on the planned nodes show. It is undefined if no loss was simulated. */
   readonly placements?: PlanRisks | undefined;
-  readonly omission?: Omission | undefined;
+  readonly omission?: ChallengeOmission | undefined;
 }
 
-export function omissionIn({ simulate, challenge }: PlanOptions): Omission | undefined {
+export function omissionIn({ simulate, challenge }: PlanOptions): ChallengeOmission | undefined {
   if (simulate === false) return { kind: "unsimulated" };
   return challenge === false ? { kind: "declined" } : undefined;
 }
@@ -151,7 +151,7 @@ export interface BestSoFar {
 }
 
 /** How the simulations run, and the callbacks that observe the search. */
-export interface PlanExecution extends PoolOptions {
+export interface PlanHooks extends PoolOptions {
   readonly onWarning?: (line: string) => void;
   /** Called with a message if an earlier result or a journal is set aside. The default is `onWarning`. */
   readonly onSetAside?: (line: string) => void;
@@ -176,7 +176,7 @@ export interface PlanExecution extends PoolOptions {
 }
 
 /** Leaves out the callbacks, some of which mean something else to the runner. */
-export function poolOf({ workers, savesWorkers, workerHeapMiB, signal }: PlanExecution): PoolOptions {
+export function poolOf({ workers, savesWorkers, workerHeapMiB, signal }: PlanHooks): PoolOptions {
   return {
     workers,
     savesWorkers,
@@ -185,7 +185,7 @@ export function poolOf({ workers, savesWorkers, workerHeapMiB, signal }: PlanExe
   };
 }
 
-export function isAborted({ signal }: PlanExecution): boolean {
+export function isAborted({ signal }: PlanHooks): boolean {
   return signal?.aborted === true;
 }
 

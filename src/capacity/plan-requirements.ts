@@ -3,14 +3,14 @@ import { qualifiedName } from "../base/metrics/subject.js";
 import { groupedBy } from "../base/units/lists.js";
 import { OUTAGE_KINDS } from "../cluster/model/requirements.js";
 import { podSpecOf, subjectOf } from "../kube/rules/workload-kinds.js";
-import { type Outage, SURVIVALS, type Survival } from "../outages/survivals.js";
+import { type LastingOutage, SURVIVALS, type Survival } from "../outages/survivals.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { ExceptionInput, RequirementsInput } from "../scenario/schema/requirements.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import type { PlanSetup } from "./setup.js";
 
 /** An outage that the plan does not promise to avoid. Which loss of a class causes it can depend on the seed. */
-export interface Excused extends Outage {
+export interface Excused extends LastingOutage {
   /** It is absent if the outage needs no loss. */
   readonly under?: Survival;
 }

@@ -3,7 +3,7 @@ import { sumOf } from "../base/units/lists.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { costsOf } from "./months/costs.js";
 import { ordersOf } from "./months/orders.js";
-import type { Months, Step } from "./months/schedule.js";
+import type { MonthStep, Months } from "./months/schedule.js";
 import { type PlanPool, workersIn } from "./pools.js";
 import { costOf, pointOf } from "./search/space.js";
 
@@ -27,7 +27,7 @@ export function totalsOfToday(pools: readonly PlanPool[], counts: Counts): PlanT
 /** Returns undefined if no nodes are enough for some month. */
 export function totalsOfMonths(
   { pools, length }: Omit<Months, "timeline">,
-  steps: readonly Step[],
+  steps: readonly MonthStep[],
 ): PlanTotals | undefined {
   const [counts] = steps.map((step) => step.counts).sort((a, b) => workersIn(pools, b) - workersIn(pools, a));
   if (counts === undefined || steps.length < length) return undefined;

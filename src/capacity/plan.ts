@@ -13,19 +13,19 @@ import { constraintOf } from "../remedies/constraints.js";
 import { lossText } from "./detail-text.js";
 import { equalZonesOf, tiedToZone } from "./equal-zones.js";
 import { type BoundInput, repairsOf, requirementsOf } from "./requirements.js";
-import { cheapest, type SearchResult, type SearchTask } from "./search/search.js";
+import { type CountSearchResult, cheapest, type SearchTask } from "./search/search.js";
 import {
   admits,
+  type CountVector,
   comparePoints,
   costOf,
   countsOf,
   groupsOf,
   isMet,
-  type Point,
   pointOf,
-  type Requirement,
   type SearchPool,
   type Space,
+  type SupplyRequirement,
 } from "./search/space.js";
 import { isEven, withZonesSorted } from "./search/zones.js";
 
@@ -61,7 +61,7 @@ export interface CheckedCounts {
 
 export interface StaticPlan {
   readonly now: FitResult;
-  readonly search: SearchResult;
+  readonly search: CountSearchResult;
   readonly oneLess: readonly OneLess[];
   /**
    * The minimum count of each existing pool if all other pools keep their current count; null if even its maximum
@@ -184,7 +184,7 @@ export class Planner {
   search(
     effort = 1,
     change: Partial<Pick<SearchTask, "pools" | "ratios" | "proceed">> = {},
-  ): Promise<SearchResult> {
+  ): Promise<CountSearchResult> {
     const tries = Math.min(TRIES_MAX, Math.max(TRIES_MIN, WORK_MAX / Math.max(1, this.podCount)));
     return cheapest({
       ...this.space,
@@ -232,15 +232,15 @@ export class Planner {
   /** Whether smaller counts that fit would do so only by an accident: they are uneven, or fail with equal zones exchanged. */
   isAccident(before: Counts, after: Counts): boolean {
     const { space } = this;
-    const keyOf = (point: Point): string => withZonesSorted(space, point).join();
+    const keyOf = (point: CountVector): string => withZonesSorted(space, point).join();
     const key = keyOf(pointOf(space, after));
-    const hasFailed = (point: Point): boolean =>
+    const hasFailed = (point: CountVector): boolean =>
       keyOf(point) === key && this.unevenPools(this.answer(countsOf(space, point))).length === 0;
     return !this.staysEven(before, after) || this.#tried(false).some(hasFailed);
   }
 
   /** Returns the result with the best counts that any question has found since, if they are better. */
-  improved(result: SearchResult): SearchResult {
+  improved(result: CountSearchResult): CountSearchResult {
     const { space } = this;
     const [best] = this.#tried(true)
       .filter((point) => admits(space, point))
@@ -258,7 +258,7 @@ export class Planner {
 
   /** Returns the failure of the largest counts tried, where a lack of capacity is least likely to hide the cause. */
   largestFailure(): FitResult {
-    const total = (point: Point): number => point.reduce((sum, count) => sum + count, 0);
+    const total = (point: CountVector): number => point.reduce((sum, count) => sum + count, 0);
     const [largest] = this.#tried(false).sort((a, b) => total(b) - total(a));
     return this.answer(largest === undefined ? {} : countsOf(this.space, largest));
   }
@@ -271,7 +271,7 @@ export class Planner {
     }));
   }
 
-  #tried(fits: boolean): Point[] {
+  #tried(fits: boolean): CountVector[] {
     return [...this.#known]
       .filter(([, answer]) => answer.fits === fits)
       .map(([key]) => key.split(",").map(Number));
@@ -356,7 +356,7 @@ export class Planner {
     );
   }
 
-  #ampleCount(index: number, requirements: readonly Requirement[]): number {
+  #ampleCount(index: number, requirements: readonly SupplyRequirement[]): number {
     const now = this.task.now[this.task.pools[index]?.name ?? ""] ?? 0;
     const alone = requirements.map(({ perNode, need }) =>
       Math.ceil(need / (perNode[index] || Number.POSITIVE_INFINITY)),
@@ -368,7 +368,7 @@ export class Planner {
 const SPARE_NODES = 10;
 
 /** One of several clusters needs a node even if it has no pods. */
-function requirementsOfPart(bounds: PartBounds): Requirement[] {
+function requirementsOfPart(bounds: PartBounds): SupplyRequirement[] {
   const { cluster, isScaledUp, pools, demand } = bounds;
   if (cluster === undefined) return requirementsOf(bounds);
   const perNode = pools.map((pool) => Number(demand.suppliers.some(({ name }) => name === pool.name)));
@@ -381,7 +381,7 @@ function requirementsOfPart(bounds: PartBounds): Requirement[] {
   }));
 }
 
-function zoneRules({ pools, now, keepsZones, terms }: PlanTask): Requirement[] {
+function zoneRules({ pools, now, keepsZones, terms }: PlanTask): SupplyRequirement[] {
   if (keepsZones !== true) return [];
   const inUse = pools.filter(({ name }) => (now[name] ?? 0) > 0);
   return [...groupedBy(inUse, ({ name }) => centreOfPool(name)).keys()].map((zone) => ({

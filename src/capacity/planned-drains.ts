@@ -3,12 +3,12 @@ import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { groupedBy } from "../base/units/lists.js";
 import { nodesOf } from "../cluster/failures/failure-targets.js";
-import type { Loss, Survival } from "../outages/survivals.js";
+import type { NamedLoss, Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
-import { RemainingCapacity } from "./headroom.js";
+import { HeadroomCalculator } from "./headroom.js";
 
 /** Each node has an actor of its own, because a drain that a budget blocks would hold up the next step. */
 export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: Topology): ActorInput[] {
@@ -19,7 +19,7 @@ export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: To
   // The last part of a cluster has the most pods.
   const parts = new Map(cluster.parts.map((one) => [one.part?.cluster, one]));
   return [...parts].flatMap(([name, part]) => {
-    const remaining = new RemainingCapacity(part, counts);
+    const remaining = new HeadroomCalculator(part, counts);
     const actorOf = (node: string): ActorInput => ({
       name: `drain-${node}`,
       ...(name !== undefined && { cluster: name }),
@@ -50,8 +50,11 @@ function targetsOf(kind: Survival, topology: Topology): FailureTarget[] {
   return targets[kind];
 }
 
-export function placeOf(topology: Topology, target: FailureTarget | undefined): Pick<Loss, "scope" | "of"> {
-  const named = (scope: Loss["scope"], place: { readonly name: string } | undefined) => ({
+export function placeOf(
+  topology: Topology,
+  target: FailureTarget | undefined,
+): Pick<NamedLoss, "scope" | "of"> {
+  const named = (scope: NamedLoss["scope"], place: { readonly name: string } | undefined) => ({
     scope,
     of: present(place, "a loss is that of a node, rack, centre, site or cluster").name,
   });

@@ -15,7 +15,7 @@ import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { withPlannedLoad } from "./overrides.js";
 import { PLAN_FILES } from "./plan-folder.js";
-import type { PlanExecution } from "./plan-options.js";
+import type { PlanHooks } from "./plan-options.js";
 import { type Excused, plannedRequirements } from "./plan-requirements.js";
 import { plannedDrains } from "./planned-drains.js";
 import type { RunnableText } from "./risks.js";
@@ -130,7 +130,7 @@ function withoutCountPlaceholders(scenario: Scenario, chosen: readonly string[])
 /** A plan by placement has not compiled its counts, and the scenario may name a node that they lack. */
 export async function unlessInvalid(
   planned: Promise<PlannedFile | undefined>,
-  { onWarning }: PlanExecution,
+  { onWarning }: PlanHooks,
 ): Promise<PlannedFile | undefined> {
   try {
     return await planned;

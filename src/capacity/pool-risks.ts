@@ -2,7 +2,7 @@
 
 import { qualifiedName } from "../base/metrics/subject.js";
 import { BadInput } from "../experiments/input/bad-input.js";
-import type { Miss, Risk } from "../outages/risks.js";
+import type { Risk, SubjectMiss } from "../outages/risks.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { ampleCounts } from "./baseline.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";
@@ -46,7 +46,7 @@ export async function challengePools(
     plannedPools({ ...promise, resize }, { counts: nodes, excused }, context.folder.path);
   const found = await challengePlanned(await fileOf(counts), context);
   if (found === undefined) return undefined;
-  const isSetAside = ({ objective, of }: Miss): boolean =>
+  const isSetAside = ({ objective, of }: SubjectMiss): boolean =>
     objective !== undefined &&
     setAside.some(
       (one) => objectiveKey(one.objective) === objectiveKey(objective) && !one.metBy.includes(of),
@@ -70,7 +70,7 @@ export async function challengePools(
 }
 
 /** The failure is no part of a key, because the placement decides which loss does the harm. */
-function missKeys(risks: readonly Risk[], isWanted: (miss: Miss) => boolean = () => true): string[] {
+function missKeys(risks: readonly Risk[], isWanted: (miss: SubjectMiss) => boolean = () => true): string[] {
   return risks.flatMap((risk) =>
     decidingMisses(risk)
       .filter(isWanted)

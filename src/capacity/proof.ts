@@ -9,11 +9,11 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import { lossName } from "../outages/survivals.js";
 import { type Counts, centreOfPool } from "../placement/pools/counts.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
-import { type Bottleneck, bottlenecksText } from "./bottlenecks.js";
+import { bottlenecksText, type ReplicaBottleneck } from "./bottlenecks.js";
 import type { Planner } from "./plan.js";
 import type { Refute } from "./pool-risks.js";
 import { moved, movesOf } from "./search/candidates.js";
-import type { SearchResult } from "./search/search.js";
+import type { CountSearchResult } from "./search/search.js";
 import { admits, costOf, countsOf, groupsOf, pointOf, supplyOf } from "./search/space.js";
 import type { Proof, Verification, Verifier } from "./verifier.js";
 
@@ -25,7 +25,7 @@ export interface ProofResult extends Verification {
   /** Set if simulation found a failure that no number of nodes would survive. The text names the cause. */
   readonly hopeless?: string;
   /** Set if too few replicas are that cause. */
-  readonly bottlenecks?: readonly Bottleneck[];
+  readonly bottlenecks?: readonly ReplicaBottleneck[];
 }
 
 /** The most sets of counts to simulate before one passes, for each part of the plan. */
@@ -40,7 +40,7 @@ type Checks = Pick<Verifier, "simulator" | "verify" | "bottlenecks" | "witness">
 /** `refute` is slow, so it joins the checks only if it rejects their answer. That answer stays if more nodes do not help. */
 export async function prove(
   answer: Counts,
-  search: Pick<SearchResult, "proven">,
+  search: Pick<CountSearchResult, "proven">,
   planner: Planner,
   verifier: Verifier,
   refute?: Refute,

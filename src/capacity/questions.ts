@@ -11,7 +11,7 @@ import { Planner } from "./plan.js";
 import type { PlanOptions } from "./plan-options.js";
 import { priceOfReplica, type ReplicaPrice } from "./replicas.js";
 import { withoutRules } from "./rules.js";
-import type { SearchResult } from "./search/search.js";
+import type { CountSearchResult } from "./search/search.js";
 
 export interface PlanAnswers {
   readonly headroom?: readonly {
@@ -32,7 +32,7 @@ export interface PlanAnswers {
  */
 export async function answerQuestions(
   planner: Planner,
-  cheapest: SearchResult,
+  cheapest: CountSearchResult,
   { fit, replica, withoutRules: rules }: PlanOptions,
 ): Promise<PlanAnswers> {
   const { cluster, task } = planner;
@@ -49,7 +49,7 @@ export async function answerQuestions(
  */
 async function replicasOf(
   planner: Planner,
-  { counts, cost }: SearchResult,
+  { counts, cost }: CountSearchResult,
   workloads: readonly string[],
 ): Promise<ReplicaPrice[]> {
   if (counts === null) return [];
@@ -71,7 +71,7 @@ async function replicasOf(
  */
 async function rulesOf(
   { cluster, task }: Planner,
-  { counts }: SearchResult,
+  { counts }: CountSearchResult,
   workloads: readonly string[],
 ): Promise<NonNullable<PlanAnswers["rules"]>> {
   const costs: { workload: string; cost: number | null }[] = [];

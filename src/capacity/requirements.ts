@@ -10,14 +10,14 @@
 import { qualifiedName } from "../base/metrics/subject.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
-import { type Loss, lossName, placeOfLoss, type Survival } from "../outages/survivals.js";
+import { lossName, type NamedLoss, placeOfLoss, type Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
-import { copiesIn, type Demand, type PodClass, type Supplier } from "../placement/pools/demand.js";
-import { domainsNeeded, type Exposure } from "../placement/pools/gathering.js";
+import { copiesIn, type Demand, type DemandClass, type Supplier } from "../placement/pools/demand.js";
+import { domainsNeeded, type RuleExposure } from "../placement/pools/gathering.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 import { lossText } from "./detail-text.js";
-import { pointOf, type Requirement, type SearchPool, supplyOf } from "./search/space.js";
+import { pointOf, type SearchPool, type SupplyRequirement, supplyOf } from "./search/space.js";
 
 export interface BoundInput {
   readonly demand: Demand;
@@ -30,7 +30,7 @@ export interface BoundInput {
   /** The number of nodes that are drained when a loss happens. */
   readonly drained?: number;
   /** How today's nodes spread the replicas. */
-  readonly today?: readonly Exposure[];
+  readonly today?: readonly RuleExposure[];
   /** The number of racks of each zone. */
   readonly racks: ReadonlyMap<string, number>;
   /** The largest fraction of the allocatable CPU and memory that pods may request. */
@@ -38,7 +38,7 @@ export interface BoundInput {
   readonly terms?: TopologyTerms | undefined;
 }
 
-interface Measure {
+interface SupplyMeasure {
   readonly text: string;
   /** By supplier. */
   readonly capacities: readonly number[];
@@ -49,7 +49,7 @@ interface Measure {
 }
 
 /** A loss, as the fraction of each supplier's nodes that remains. */
-interface Outage {
+interface SupplyLoss {
   /** The name of the `Loss`, if it stands for a single one. */
   readonly name?: string;
   readonly text: string;
@@ -62,7 +62,7 @@ interface Outage {
 /** The number of pod sizes per resource that get a measure of their own. */
 const SIZES_MAX = 6;
 
-export function requirementsOf(input: BoundInput): Requirement[] {
+export function requirementsOf(input: BoundInput): SupplyRequirement[] {
   // The number of domains that replicas need assumes that each of them can be lost.
   const spread = (input.today ?? []).flatMap((one) =>
     hasExemption(input, one.scope) ? [] : spreadOf(input, one),
@@ -74,7 +74,7 @@ function hasExemption({ exemptLosses = [] }: Pick<BoundInput, "exemptLosses">, s
   return exemptLosses.some((name) => placeOfLoss(name)?.scope === scope);
 }
 
-function capacitiesOf(input: BoundInput, outages: readonly Outage[]): Requirement[] {
+function capacitiesOf(input: BoundInput, outages: readonly SupplyLoss[]): SupplyRequirement[] {
   const measures = measuresOf(input);
   return outages.flatMap((outage) =>
     withoutImplied(measures.map((measure) => requirementOf(input, measure, outage))),
@@ -85,7 +85,7 @@ function capacitiesOf(input: BoundInput, outages: readonly Outage[]): Requiremen
  * Each pool is drained in turn, so the pods that a drain moves must fit without the node that supplies most. That also
  * holds after the loss of a centre or site, whereas a lost rack can contain that node. Only one drained node is counted.
  */
-function drainedOf(input: BoundInput): Requirement[] {
+function drainedOf(input: BoundInput): SupplyRequirement[] {
   const { demand, drained = 0 } = input;
   if (drained === 0) return [];
   const classes = demand.classes.filter(({ isMovedByDrain }) => isMovedByDrain);
@@ -106,7 +106,7 @@ const DOMAIN_SETS_MAX = 40;
  * Replicas that need N failure domains need N nodes that they may use, and one such node outside any N - 1 centres or
  * sites.
  */
-function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
+function spreadOf(input: BoundInput, exposure: RuleExposure): SupplyRequirement[] {
   const { suppliers, classes } = input.demand;
   const { rule, scope, isDrained } = exposure;
   const own = classes.filter(({ workload }) => rule.workloads.map(qualifiedName).includes(workload));
@@ -115,7 +115,7 @@ function spreadOf(input: BoundInput, exposure: Exposure): Requirement[] {
   if (count < 2 || (isDrained && !own.every(({ isMovedByDrain }) => isMovedByDrain))) return [];
   const capacities = suppliers.map((_, index) => Number(own.some(({ slots }) => slots[index] !== 0)));
   const text = `${count} ${termFor(scope, input.terms)}s that keep the replicas of ${qualifiedName(rule.of)} apart${isDrained ? DRAINED : ""}, as today`;
-  const atLeast = (replaced: number, remaining: number[]): Requirement => ({
+  const atLeast = (replaced: number, remaining: number[]): SupplyRequirement => ({
     ...requirementOf(
       input,
       { text, capacities, replaced, notReplaced: 0 },
@@ -148,7 +148,7 @@ export function repairsOf(
   counts: Counts,
   { left, lost, gathering }: FitResult,
   factor: number,
-): Requirement[] {
+): SupplyRequirement[] {
   const { suppliers, classes } = input.demand;
   const gathered = classes.filter(({ workload }) =>
     gathering?.workloads.map(qualifiedName).includes(workload),
@@ -178,12 +178,12 @@ export function repairsOf(
   });
 }
 
-function eligibilityOf({ slots }: PodClass): string {
+function eligibilityOf({ slots }: DemandClass): string {
   return slots.map((count) => Number(count > 0)).join("");
 }
 
-function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput): Measure[] {
-  const weighed = (among: readonly PodClass[], weight: (one: PodClass) => number) => {
+function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput): SupplyMeasure[] {
+  const weighed = (among: readonly DemandClass[], weight: (one: DemandClass) => number) => {
     const sum = (isReplaced: boolean): number =>
       among.reduce(
         (total, one) => total + (one.isReplaced === isReplaced ? weight(one) * one.pods.length : 0),
@@ -191,7 +191,7 @@ function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput)
       );
     return { replaced: sum(true), notReplaced: sum(false) };
   };
-  const measures: Measure[] = classes.map((one) => ({
+  const measures: SupplyMeasure[] = classes.map((one) => ({
     text: `room for the pods of ${one.workload}`,
     capacities: one.slots,
     ...weighed([one], () => 1),
@@ -206,7 +206,7 @@ function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput)
     const perNode = (amount: (supplier: Supplier) => number): number[] =>
       suppliers.map((supplier, index) => (usable[index] === "1" ? amount(supplier) : 0));
     for (const resource of new Set(confined.flatMap(({ requests }) => [...requests.keys()]))) {
-      const requestOf = ({ requests }: PodClass): number => requests.get(resource) ?? 0;
+      const requestOf = ({ requests }: DemandClass): number => requests.get(resource) ?? 0;
       for (const unit of unitsOf(confined, requestOf)) {
         measures.push({
           text: resource === "pods" ? "enough pod slots" : `enough ${resource}`,
@@ -229,7 +229,7 @@ function measuresOf({ demand: { suppliers, classes }, utilisation }: BoundInput)
 }
 
 /** Returns the units in which to count a resource: the common divisor of all requests, and the weightiest sizes. */
-function unitsOf(classes: readonly PodClass[], requestOf: (one: PodClass) => number): Set<number> {
+function unitsOf(classes: readonly DemandClass[], requestOf: (one: DemandClass) => number): Set<number> {
   const totals = [...groupedBy(classes, requestOf)]
     .filter(([size]) => size > 0)
     .map(([size, same]) => ({ size, total: size * same.reduce((sum, { pods }) => sum + pods.length, 0) }))
@@ -246,10 +246,10 @@ function outagesOf({
   exemptLosses = [],
   racks,
   terms,
-}: BoundInput): Outage[] {
+}: BoundInput): SupplyLoss[] {
   const all = suppliers.map(() => 1);
-  const outages: Outage[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
-  const addDomains = (label: string, scope: Loss["scope"], lost: (domain: string) => number): number => {
+  const outages: SupplyLoss[] = [{ text: "", remaining: all, losesNode: false, keeps: 1 }];
+  const addDomains = (label: string, scope: NamedLoss["scope"], lost: (domain: string) => number): number => {
     const domains = suppliers.map(({ node }) => node.metadata.labels[label] ?? "");
     for (const domain of new Set(domains)) {
       const remaining = domains.map((own) => (own === domain ? 1 - lost(domain) : 1));
@@ -266,7 +266,7 @@ function outagesOf({
     }
     return new Set(domains).size;
   };
-  const addWhole = (label: string, scope: Loss["scope"]): void => {
+  const addWhole = (label: string, scope: NamedLoss["scope"]): void => {
     // A pod that is not replaced is lost in only one of these outages, so their average keeps most such pods.
     const keeps = 1 - 1 / addDomains(label, scope, () => 1);
     if (hasExemption({ exemptLosses }, scope)) return;
@@ -287,7 +287,11 @@ function outagesOf({
   return outages;
 }
 
-function requirementOf({ demand, pools, now }: BoundInput, measure: Measure, outage: Outage): Requirement {
+function requirementOf(
+  { demand, pools, now }: BoundInput,
+  measure: SupplyMeasure,
+  outage: SupplyLoss,
+): SupplyRequirement {
   const perNode = pools.map(() => 0);
   let need = measure.replaced + outage.keeps * measure.notReplaced;
   for (const [index, { name }] of demand.suppliers.entries()) {
@@ -301,12 +305,12 @@ function requirementOf({ demand, pools, now }: BoundInput, measure: Measure, out
 }
 
 /** Drops the requirements of one outage that are always met, or that follow from a stricter one. */
-function withoutImplied(requirements: readonly Requirement[]): Requirement[] {
-  const implies = (strict: Requirement, loose: Requirement): boolean =>
+function withoutImplied(requirements: readonly SupplyRequirement[]): SupplyRequirement[] {
+  const implies = (strict: SupplyRequirement, loose: SupplyRequirement): boolean =>
     strict.isRule === loose.isRule &&
     (strict.losesNode || !loose.losesNode) &&
     strict.perNode.every((amount, index) => amount * loose.need <= (loose.perNode[index] ?? 0) * strict.need);
-  let kept: Requirement[] = [];
+  let kept: SupplyRequirement[] = [];
   for (const next of requirements) {
     if (next.need <= 0 || kept.some((one) => implies(one, next))) continue;
     kept = [...kept.filter((one) => !implies(next, one)), next];

@@ -10,10 +10,10 @@ import type { ScenarioOptions } from "../experiments/input/options.js";
 import { withWholeObjects } from "../experiments/input/scenario-file.js";
 import { portableText } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import type { Miss, PlacementFindings, Risk } from "../outages/risks.js";
+import type { PlacementFindings, Risk, SubjectMiss } from "../outages/risks.js";
 import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
-import { type PlanExecution, PlanStopped, poolOf } from "./plan-options.js";
+import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface PlanRisks extends PlacementFindings {
   /**
@@ -36,7 +36,7 @@ export interface ChallengeContext {
   /** The user's scenario. */
   readonly opened: OpenedScenario;
   readonly folder: PlanFolder;
-  readonly execution: PlanExecution;
+  readonly execution: PlanHooks;
   /** The default is `plan`. */
   readonly depth?: Extract<Depth, "plan" | "planWhenNew" | "screening">;
 }
@@ -72,7 +72,7 @@ export async function challengePlanned(
 }
 
 /** The misses for which `run --each-failure` fails. One placement does not decide an objective on the mean. */
-export function decidingMisses({ history, misses }: Risk): Miss[] {
+export function decidingMisses({ history, misses }: Risk): SubjectMiss[] {
   const inNewCluster = misses.filter(({ needsHistory }) => history === "new" && !needsHistory);
   return inNewCluster.filter(({ objective }) => !objective || objective.runsFraction === 1);
 }

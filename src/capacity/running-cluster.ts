@@ -26,8 +26,6 @@ import type { PlanOptions } from "./plan-options.js";
 import { poolsOf } from "./pools.js";
 import { withCounts, withScenario } from "./variant.js";
 
-type Opened = OpenedScenario<PlanOptions>;
-
 /** If `file` is a cluster snapshot, writes a scenario for it into the results folder, and returns its path. */
 export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn): string | undefined {
   const from = userFiles();
@@ -46,7 +44,11 @@ export function scenarioOfSnapshot(file: string, folder: PlanFolder, warn: Warn)
 }
 
 /** Returns undefined if the scenario has node pools of its own, or no Node objects. */
-export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn): Opened | undefined {
+export function withNodesAsPools(
+  opened: OpenedScenario<PlanOptions>,
+  folder: PlanFolder,
+  warn: Warn,
+): OpenedScenario<PlanOptions> | undefined {
   const { parsed, from, read } = opened;
   const { scenario } = parsed;
   if (poolsOf(scenario).length > 0) return undefined;
@@ -73,7 +75,9 @@ export function withNodesAsPools(opened: Opened, folder: PlanFolder, warn: Warn)
  * Extends the warm-up until the pods are Ready, because on the planned nodes they all have to start. Otherwise a
  * simulated loss would hit a cluster that is not running yet. The time after the warm-up stays the same.
  */
-export async function withTimeToStart(opened: Opened): Promise<Opened> {
+export async function withTimeToStart(
+  opened: OpenedScenario<PlanOptions>,
+): Promise<OpenedScenario<PlanOptions>> {
   const { options, parsed } = opened;
   if (options.simulate === false || options.warmUp !== undefined) return opened;
   const { compiled } = await compileWithFailures(withScenario(opened, withCounts(parsed.scenario, {})));

@@ -183,10 +183,14 @@ function withRemedyFor(
   );
 }
 
-type Edited = Pick<Saving, "files" | "changes">;
+type SavingEdits = Pick<Saving, "files" | "changes">;
 
 /** Leaves out the remedies that do not apply, such as one that would weaken an isolation rule. */
-function withRemedies(start: Edited, { model }: PlanSetup, remedies: readonly ChosenRemedy[]): Edited {
+function withRemedies(
+  start: SavingEdits,
+  { model }: PlanSetup,
+  remedies: readonly ChosenRemedy[],
+): SavingEdits {
   return remedies.reduce(({ files, changes }, { of, cause, remedy }) => {
     const change = ofWorkload(remedy)({ files, model, subject: of });
     return change === undefined || "obstacle" in change
@@ -196,7 +200,7 @@ function withRemedies(start: Edited, { model }: PlanSetup, remedies: readonly Ch
 }
 
 /** A preempted pod of a DaemonSet cannot use another node. That takes a rare placement, which sampling can overlook. */
-function withDaemonsProtected(edited: Edited, setup: PlanSetup): Edited {
+function withDaemonsProtected(edited: SavingEdits, setup: PlanSetup): SavingEdits {
   const classes = edited.changes.flatMap(({ of, cause }) => {
     const target = cause === "size" ? edited.files.manifests().target(of) : undefined;
     return (target && classOf(target)) ?? [];

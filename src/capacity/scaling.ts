@@ -2,6 +2,7 @@
 import { withMoreWork } from "../cluster/load/rules/cost.js";
 import type { Model } from "../cluster/model/model.js";
 import { requestRates, workloadsBehind } from "../cluster/model/request-rates.js";
+import type { ResourceRequirements } from "../kube/api/containers.js";
 import type { ResourceList } from "../kube/api/metadata.js";
 import type { KubernetesObject } from "../kube/api/objects.js";
 import type { PodSpec } from "../kube/api/pods.js";
@@ -17,8 +18,6 @@ import {
 } from "../kube/rules/workload-kinds.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 
-type ResourceRequirements = NonNullable<PodSpec["resources"]>;
-
 export type Workloads = Pick<Model, "objects" | "applications" | "unreplicatedStores">;
 
 /**
@@ -29,12 +28,12 @@ export type Workloads = Pick<Model, "objects" | "applications" | "unreplicatedSt
  * - `size`: larger pods, because a database or a quorum does not grow by adding members.
  * - `nodes`: not at all, because a DaemonSet follows the nodes.
  */
-export type Scaling = "autoscaled" | "replicas" | "size" | "nodes";
+export type ScalingMode = "autoscaled" | "replicas" | "size" | "nodes";
 
 /** The components in this namespace serve the cluster and not its users, so they scale only if they are named. */
 export const SYSTEM_NAMESPACE = "kube-system";
 
-export function scalingsOf(model: Workloads): (workload: WorkloadObject) => Scaling {
+export function scalingsOf(model: Workloads): (workload: WorkloadObject) => ScalingMode {
   const autoscaled = new Set(model.objects.map(scaleTargetOf));
   const members = (model.applications ?? []).flatMap((application) => application.members);
   const stateful = new Set([
@@ -50,7 +49,7 @@ export function scalingsOf(model: Workloads): (workload: WorkloadObject) => Scal
 
 export function scaleWorkloads(
   model: Workloads,
-  factorOf: (workload: WorkloadObject, scaling: Scaling) => number,
+  factorOf: (workload: WorkloadObject, scaling: ScalingMode) => number,
 ): KubernetesObject[] {
   const scalingOf = scalingsOf(model);
   return model.objects.map((object) => {
@@ -108,10 +107,10 @@ export function withReplicas(
 }
 
 /** By the workload's `kind/namespace/name`. */
-export type Replicas = Readonly<Record<string, number>>;
+export type ReplicasByWorkload = Readonly<Record<string, number>>;
 
 /** Returns the same cluster if the autoscalers added no pod. */
-export function afterAutoscaling(cluster: PlanCluster, scaledTo: Replicas = {}): PlanCluster {
+export function afterAutoscaling(cluster: PlanCluster, scaledTo: ReplicasByWorkload = {}): PlanCluster {
   const objects = withReplicas(cluster.objects, new Map(Object.entries(scaledTo)));
   return objects.every((one, index) => one === cluster.objects[index]) ? cluster : cluster.with({ objects });
 }
@@ -119,7 +118,7 @@ export function afterAutoscaling(cluster: PlanCluster, scaledTo: Replicas = {}):
 /** Keeps a product such as 10 * 1.1, which is not exact in floating point, from being rounded the wrong way. */
 const TOLERANCE = 1e-6;
 
-function scaleCount(count: number, factor: number, scaling: Scaling): number {
+function scaleCount(count: number, factor: number, scaling: ScalingMode): number {
   const exact = count * factor;
   const whole = scaling === "autoscaled" ? Math.ceil(exact - TOLERANCE) : Math.round(exact + TOLERANCE);
   return count === 0 ? 0 : Math.max(1, whole);

@@ -47,7 +47,7 @@ export interface ChangedFiles {
 }
 
 /** What the first plan was made with. */
-interface Basis {
+interface FirstPlanBasis {
   readonly setup: PlanSetup;
   readonly planner: Planner;
   readonly timeline: Timeline | undefined;
@@ -58,7 +58,7 @@ interface Basis {
 /** A plan by month looks for the changes in its peak. If it is interrupted, the first plan remains, which is complete. */
 export async function withSecondPlan(
   given: MultiPoolPlan,
-  basis: Basis,
+  basis: FirstPlanBasis,
   context: ChallengeContext,
 ): Promise<MultiPoolPlan> {
   const { plan, byMonth } = given.report;
@@ -108,7 +108,7 @@ function timelines(first: Timeline | undefined): (changed: PlanSetup) => Timelin
 async function confirmed(
   first: MultiPoolPlan,
   { setup, planner }: Saving,
-  basis: Basis,
+  basis: FirstPlanBasis,
   given: ChallengeContext,
 ): Promise<MultiPoolPlan | undefined> {
   const { opened, model, sizing } = setup;
@@ -156,7 +156,10 @@ function isWeaker(second: MultiPoolPlan, first: MultiPoolPlan): boolean {
   );
 }
 
-function totalsOf({ plan, byMonth }: MultiPoolReport, { setup, supply }: Basis): PlanTotals | undefined {
+function totalsOf(
+  { plan, byMonth }: MultiPoolReport,
+  { setup, supply }: FirstPlanBasis,
+): PlanTotals | undefined {
   if (byMonth) return totalsOfMonths({ pools: supply, length: byMonth.length }, byMonth.months.slice(1));
   return plan.search.counts === null ? undefined : totalsOfToday(setup.pools, plan.search.counts);
 }

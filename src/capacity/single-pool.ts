@@ -49,13 +49,13 @@ import type { FailureSummaryRow, Undecided } from "./certainty.js";
 import { objectivesText } from "./detail-text.js";
 import { distinctDoubts } from "./doubts.js";
 import { autoscaledReplicas, unmetHarms } from "./findings.js";
-import { type Headroom, headroomOf } from "./headroom.js";
+import { headroomOf, type PlanHeadroom } from "./headroom.js";
 import { inputsOf } from "./inputs.js";
 import { currencyOf, pricesOf } from "./machine-choice.js";
 import { bindingOfRuns } from "./pending.js";
 import type { PlanFolder } from "./plan-folder.js";
 import type { PlanJournal } from "./plan-journal.js";
-import type { PlanExecution, PlanOptions, PlanResult } from "./plan-options.js";
+import type { PlanHooks, PlanOptions, PlanResult } from "./plan-options.js";
 import { plannedPool } from "./planned.js";
 import { poolPlacement } from "./pool-placement.js";
 import { currentCounts, type PricedPools, searchPools } from "./pools.js";
@@ -88,7 +88,7 @@ interface CountVerdict extends CountCheck {
   /** Set if the runs passed, but another placement fails. It is the command that shows this. */
   readonly replay?: string;
   /** It is set only if the count is enough. */
-  readonly headroomAfterLoss?: Headroom | undefined;
+  readonly headroomAfterLoss?: PlanHeadroom | undefined;
 }
 
 export type CountEvaluation = Evaluation & CountVerdict;
@@ -120,14 +120,14 @@ export interface SinglePoolPlan extends PlanResult<"singlePool", SinglePoolRepor
   readonly replayCommand: (evaluation: CountEvaluation) => string;
 }
 
-interface Search {
+interface SinglePoolSearch {
   readonly opened: OpenedScenario<PlanOptions>;
   readonly pool: string;
   readonly planFolder: PlanFolder;
   readonly journal: PlanJournal<Replication>;
   /** What each count writes into its sub-folder. */
   readonly claim: Claim;
-  readonly execution: PlanExecution;
+  readonly execution: PlanHooks;
   readonly results: Map<number, CountResults>;
 }
 
@@ -138,7 +138,7 @@ interface Search {
 export async function planSinglePool(
   opened: OpenedScenario<PlanOptions>,
   planFolder: PlanFolder,
-  execution: PlanExecution,
+  execution: PlanHooks,
 ): Promise<SinglePoolPlan> {
   const base = await compileWithFailures(opened);
   const range = rangeOf(opened, base.plan);
@@ -212,7 +212,7 @@ export async function planSinglePool(
 
 /** Repeats the search without each answer that is refuted. The first stays if about twice its nodes do not help. */
 async function findUnrefuted(
-  { min, max, ...search }: Search & PlanRange,
+  { min, max, ...search }: SinglePoolSearch & PlanRange,
   fileOf: (evaluation: CountEvaluation) => Promise<RunnableText>,
   context: ChallengeContext | undefined,
 ): Promise<{ readonly found: CapacityResult<CountVerdict>; readonly placements: PlanRisks | undefined }> {
@@ -278,7 +278,7 @@ function rangeOf(
 }
 
 async function evaluateCount(
-  { opened, pool, planFolder, journal, claim, execution, results }: Search,
+  { opened, pool, planFolder, journal, claim, execution, results }: SinglePoolSearch,
   count: number,
 ): Promise<CountVerdict> {
   const nodes = [{ pool, count }];

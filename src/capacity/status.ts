@@ -35,10 +35,10 @@ export function judgeDesign(
   ]);
 }
 
-type Challenged = Pick<MultiPoolPlan, "placements">;
+type ChallengedPlan = Pick<MultiPoolPlan, "placements">;
 
 /** Whether a placement makes the plan fail, although it has passed its trials. */
-export function isRefuted({ placements }: Challenged, failOnRisk = false): boolean {
+export function isRefuted({ placements }: ChallengedPlan, failOnRisk = false): boolean {
   return placements?.inNewCluster === "missed" || (failOnRisk && (placements?.risks.length ?? 0) > 0);
 }
 
@@ -47,11 +47,11 @@ function judgementOf(all: readonly Reason[]): Judgement {
   return { result: reasons[0] ? REASONS[reasons[0].kind].result : "met", reasons };
 }
 
-function misses(plan: Challenged, isFeasible: boolean): Reason[] {
+function misses(plan: ChallengedPlan, isFeasible: boolean): Reason[] {
   return isRefuted(plan) ? ofCluster("refuted", true) : ofCluster("infeasible", !isFeasible);
 }
 
-function placementDoubts({ placements }: Challenged): Reason[] {
+function placementDoubts({ placements }: ChallengedPlan): Reason[] {
   const { risks = [], untried = [] } = placements ?? {};
   return [
     ...risks.map((risk): Reason => ({ kind: "atRisk", of: risk.of, placement: placementOf(risk) })),

@@ -18,12 +18,11 @@ import { withDerivedScenario } from "../scenario/scenario.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import type { FailureInput, ScopeInput } from "../scenario/schema/failures.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import type { PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
+import type { ObjectiveInput, PlanInput, Scenario, ScenarioSpec } from "../scenario/schema/scenario.js";
 import { busiestUs } from "./peak-traffic.js";
 
-type ObjectiveInput = NonNullable<ScenarioSpec["objectives"]>[number];
-type Place = Exclude<FailureSelector, { name: string }>;
-type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
+type PlaceSelector = Exclude<FailureSelector, { name: string }>;
+type WrittenCentre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number]["centres"][number];
 
 /**
  * Returns the scenario with these node counts. Machine types from `spec.plan` override the pools' allocatable
@@ -31,7 +30,7 @@ type Centre = NonNullable<NonNullable<ScenarioSpec["topology"]>["sites"]>[number
  */
 export function withCounts(scenario: Scenario, counts: Counts): Scenario {
   const { spec } = scenario;
-  const centreOf = (centre: Centre): Centre => {
+  const centreOf = (centre: WrittenCentre): WrittenCentre => {
     const pools = (centre.nodePools ?? []).map(({ min, max, ...pool }) => {
       const key = `${centre.name}/${pool.name}`;
       const machine = machineOf(spec.plan, key);
@@ -167,7 +166,7 @@ function withHeldPeak(spec: ScenarioSpec, model: Model): ScenarioSpec {
 
 /** Returns the entries of `spec.failures` that inject each failure of a class, or the loss of a place. */
 export function failuresOf(
-  selector: Exclude<Place, "anyDrain">,
+  selector: Exclude<PlaceSelector, "anyDrain">,
   { topology }: Model,
 ): Pick<FailureInput, "name" | "kind" | "scope">[] {
   if (typeof selector === "object")
@@ -192,7 +191,7 @@ export async function withoutFailureNames(opened: OpenedScenario): Promise<Objec
   const { failures, topology } = (await compileAndValidate(opened)).compiled.model;
   // A failure without a key is repaired after a fixed time, unlike a loss.
   const losses = failures.map((one) => classifyFailure(one, topology)).filter(({ key }) => key !== undefined);
-  const placeOf = ({ centre, site, cluster, classes }: ClassifiedFailure): Place[] => {
+  const placeOf = ({ centre, site, cluster, classes }: ClassifiedFailure): PlaceSelector[] => {
     if (centre !== undefined) return [{ centre }];
     if (site !== undefined) return [{ site }];
     return cluster === undefined ? classes.slice(0, 1) : [{ cluster }];

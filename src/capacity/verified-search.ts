@@ -1,12 +1,12 @@
 /** Confirms the counts that a search has found by placement, and states the outcome in the fields of plan.json. */
 import type { SimulatorSetup } from "./loss-simulator.js";
-import type { Verification } from "./multi-pool-report.js";
+import type { ReportedVerification } from "./multi-pool-report.js";
 import type { Planner } from "./plan.js";
 import { isAborted, PlanStopped } from "./plan-options.js";
 import { refuterOf } from "./pool-risks.js";
 import { workersIn } from "./pools.js";
 import { prove } from "./proof.js";
-import type { SearchResult } from "./search/search.js";
+import type { CountSearchResult } from "./search/search.js";
 import { costOf, countsOf, pointOf } from "./search/space.js";
 import { setAsideFields } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
@@ -14,11 +14,11 @@ import { Verifier } from "./verifier.js";
 
 /** `input` is undefined for a plan by placement only. */
 export async function verified(
-  search: SearchResult,
+  search: CountSearchResult,
   planner: Planner,
   setup: PlanSetup,
   input: SimulatorSetup | undefined,
-): Promise<Verification & { readonly search: SearchResult }> {
+): Promise<ReportedVerification & { readonly search: CountSearchResult }> {
   const unverified = { search, proofs: [], simulated: false, settled: true };
   if (input === undefined) {
     const outagesAsToday = search.counts

@@ -7,21 +7,21 @@ import type { Model } from "../cluster/model/model.js";
 import { harmText, outagesText } from "../outages/judgement/harm-text.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import { mustRecover, untriedRecoveries } from "../outages/judgement/shortfalls.js";
-import type { KnownOutage, Outage } from "../outages/survivals.js";
+import type { KnownOutage, LastingOutage } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { type Gathering, gatheringOf } from "../placement/pools/gathering.js";
 import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
-import { ampleCounts, Baseline } from "./baseline.js";
-import { type Bottleneck, bottlenecksOf } from "./bottlenecks.js";
+import { ampleCounts, PlanBaseline } from "./baseline.js";
+import { bottlenecksOf, type ReplicaBottleneck } from "./bottlenecks.js";
 import { gatheringText, lossText, objectivesText, strandedText } from "./detail-text.js";
 import { distinctDoubts, doubtsOf } from "./doubts.js";
-import type { ExcusableHarm, Findings } from "./findings.js";
-import { type Case, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
+import type { ExcusableHarm, LossFindings } from "./findings.js";
+import { type LossCase, LossSimulator, type SimulatorSetup, type TriedNodes } from "./loss-simulator.js";
 import type { Planner } from "./plan.js";
 import { anyOutageUnder, distinct, type Excused } from "./plan-requirements.js";
-import { afterAutoscaling, type Replicas, withReplicas } from "./scaling.js";
+import { afterAutoscaling, type ReplicasByWorkload, withReplicas } from "./scaling.js";
 import { objectiveName, type SetAside } from "./set-aside.js";
 
 /** The result of simulating one set of node counts, with one power failure or with none. */
@@ -53,13 +53,13 @@ export interface Proof {
   /** The objectives that were missed although every pod was running at the end, as `metric` or `metric of subject`. */
   readonly missed?: readonly string[];
   /** What does not recover, although it does on today's nodes. */
-  readonly outages?: readonly Outage[];
+  readonly outages?: readonly LastingOutage[];
   readonly gathering?: Gathering;
   /** The `namespace/name` of the workloads that lack nodes, as far as they are known. */
   readonly workloads?: readonly string[];
   /** With several clusters: those in which more nodes could help. */
   readonly clusters?: readonly string[];
-  /** See {@link Findings.abandoned}. */
+  /** See {@link LossFindings.abandoned}. */
   readonly abandoned?: readonly string[];
   /** Set if the run repeats an order of the pods in which placement has failed. */
   readonly placed?: FitResult;
@@ -75,7 +75,7 @@ export interface Verification {
   readonly excused?: readonly Excused[];
   readonly doubts?: readonly Reason[];
   /** The most replicas that each autoscaled workload had in a simulation. */
-  readonly scaledTo?: Replicas | undefined;
+  readonly scaledTo?: ReplicasByWorkload | undefined;
 }
 
 /**
@@ -95,13 +95,13 @@ const SURVIVAL_OF = {
 export class Verifier {
   readonly simulator: LossSimulator;
   readonly #planner: Planner;
-  readonly #baseline: Baseline;
+  readonly #baseline: PlanBaseline;
   readonly #effort: number;
   readonly #input: SimulatorSetup;
   /** Those of the user's file. Under their failures, today's outages are no excuse. */
   readonly #required: RequirementsInput | undefined;
 
-  /** `accepted` is the memory of {@link Baseline}. `effort` scales the budget for other seeds. */
+  /** `accepted` is the memory of {@link PlanBaseline}. `effort` scales the budget for other seeds. */
   constructor(planner: Planner, input: SimulatorSetup, accepted?: Set<string>, effort = 1) {
     this.#planner = planner;
     this.#effort = effort;
@@ -109,7 +109,7 @@ export class Verifier {
     this.#required = input.opened.parsed.scenario.spec.requirements;
     const { podCount, cluster } = planner;
     this.simulator = new LossSimulator({ ...input, podCount, cluster });
-    this.#baseline = new Baseline(this.simulator, planner.task, accepted);
+    this.#baseline = new PlanBaseline(this.simulator, planner.task, accepted);
   }
 
   /**
@@ -121,7 +121,7 @@ export class Verifier {
     const setAside: SetAside[] = [];
     const outages = new Map<string, KnownOutage>();
     const excused: Excused[] = [];
-    const confirming: Findings[] = [];
+    const confirming: LossFindings[] = [];
     const result = (otherSeeds: number, failed?: Proof): Verification => ({
       proofs: failed ? [...proofs, failed] : proofs,
       otherSeeds,
@@ -189,7 +189,7 @@ export class Verifier {
   }
 
   /** Says which workloads need more replicas, if that and not a lack of nodes is why the proof failed. */
-  async bottlenecks({ counts, lost }: Proof): Promise<Bottleneck[]> {
+  async bottlenecks({ counts, lost }: Proof): Promise<ReplicaBottleneck[]> {
     const { model, resize } = this.#input;
     const accepted = new Set<string>();
     return bottlenecksOf(resize(model), async (replicas, nodesFactor) => {
@@ -210,7 +210,7 @@ export class Verifier {
   }
 
   /** The search has placed only the planned pods, so those that autoscalers added may have fitted by a lucky order. */
-  #unplaced(scaledTo: Replicas, counts: Counts): Proof | undefined {
+  #unplaced(scaledTo: ReplicasByWorkload, counts: Counts): Proof | undefined {
     const scaled = afterAutoscaling(this.#planner.cluster, scaledTo);
     if (scaled === this.#planner.cluster) return undefined;
     const { lost, duringDrain, left } = scaled.answer(counts);
@@ -227,7 +227,7 @@ export class Verifier {
     };
   }
 
-  #doubts(all: readonly Findings[]): Pick<Verification, "doubts"> {
+  #doubts(all: readonly LossFindings[]): Pick<Verification, "doubts"> {
     const own = this.#required?.recoverFrom;
     const recovery = all[0]?.recovery;
     const { survive } = this.#planner.cluster;
@@ -240,7 +240,7 @@ export class Verifier {
     return doubts.length > 0 ? { doubts } : {};
   }
 
-  async #cases(candidate: TriedNodes, first: string | undefined): Promise<Case[]> {
+  async #cases(candidate: TriedNodes, first: string | undefined): Promise<LossCase[]> {
     const losses = await this.simulator.losses(candidate);
     const ordered = [
       ...losses.filter(({ name }) => name === first),
@@ -285,7 +285,7 @@ export class Verifier {
     };
   }
 
-  async #failure(one: Case, findings: Findings, harms: readonly ExcusableHarm[]): Promise<Proof> {
+  async #failure(one: LossCase, findings: LossFindings, harms: readonly ExcusableHarm[]): Promise<Proof> {
     const { left, stranded, cause, binding, isHopeless, clusters, shortage } = findings;
     const missed = harms.filter((harm) => harm.kind === "objective");
     const outages = lacksPods(findings)
@@ -322,15 +322,15 @@ export class Verifier {
   }
 }
 
-function lacksPods({ replication, left, stranded, cause, shortage }: Findings): boolean {
+function lacksPods({ replication, left, stranded, cause, shortage }: LossFindings): boolean {
   return left.length + stranded.length > 0 || (replication ?? cause ?? shortage) !== undefined;
 }
 
-function outageOf({ kind, of }: Outage): Outage {
+function outageOf({ kind, of }: LastingOutage): LastingOutage {
   return { kind, of };
 }
 
-function passed({ counts, loss }: Case, { replications, detail, abandoned }: Findings): Proof {
+function passed({ counts, loss }: LossCase, { replications, detail, abandoned }: LossFindings): Proof {
   const standsFor = loss?.failure.standsFor;
   const lost = loss?.name;
   return {

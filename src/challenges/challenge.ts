@@ -13,7 +13,7 @@ import type { FailureModel } from "../cluster/model/failures.js";
 import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { concurrently } from "../experiments/runner/concurrency.js";
-import type { Challenge, ChosenRun, Miss, Risk } from "../outages/risks.js";
+import type { Challenge, ChosenRun, Risk, SubjectMiss } from "../outages/risks.js";
 import { REQUIREMENTS } from "../outages/types.js";
 import { EditedFiles } from "../remedies/fixes/files.js";
 import { effectsBetween } from "../remedies/improvements/effects.js";
@@ -218,9 +218,9 @@ function mergedRisks(risks: readonly Risk[]): Risk[] {
 
 /** The first finding is that of the witness, and those of new clusters precede the rest. */
 export function distinctMisses(
-  findings: readonly { misses: readonly Miss[]; placement: Pick<Risk, "history"> }[],
-): Miss[] {
-  const distinct = new Map<string, Miss>();
+  findings: readonly { misses: readonly SubjectMiss[]; placement: Pick<Risk, "history"> }[],
+): SubjectMiss[] {
+  const distinct = new Map<string, SubjectMiss>();
   for (const { misses, placement } of findings) {
     const needsHistory = findings[0]?.placement.history === "new" && placement.history !== "new";
     for (const miss of misses.filter((one) => !distinct.has(JSON.stringify(one))))

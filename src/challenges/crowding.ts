@@ -8,7 +8,7 @@ import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { milliValue } from "../base/units/quantity.js";
 import type { Model } from "../cluster/model/model.js";
-import type { Layout } from "../placement/sampling/placer.js";
+import type { PodLayout } from "../placement/sampling/placer.js";
 import type { MovableWorkload } from "../placement/sampling/started-cluster.js";
 import { podRequestsOf } from "../policies/framework/pod-requests.js";
 
@@ -32,12 +32,12 @@ export function cpuSizesOf({ topology }: Model, workloads: readonly MovableWorkl
 
 /** Returns the shared node with the highest ratio of work to CPU, if that is above 1. Its busiest workload comes first. */
 export function mostCrowded(
-  survivors: Layout,
+  survivors: PodLayout,
   sizes: CpuSizes,
 ): { workloads: string[]; ratio: number } | undefined {
   const serving = survivors.filter(({ workload }) => sizes.workloads.has(workload));
   const peers = groupedBy(serving, ({ workload }) => workload);
-  const workOf = ({ workload }: Layout[number]): number =>
+  const workOf = ({ workload }: PodLayout[number]): number =>
     present(sizes.workloads.get(workload), "a serving workload has a size") /
     present(peers.get(workload), "a pod is among its workload's pods").length;
   const crowded = [...groupedBy(serving, ({ node }) => node)].flatMap(([node, pods]) => {

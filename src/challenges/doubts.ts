@@ -14,7 +14,7 @@ import type { Version } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { portableScenario } from "../experiments/input/scenario-file.js";
 import { concurrently } from "../experiments/runner/concurrency.js";
-import { type Challenge, type Miss, placementOf, type Risk } from "../outages/risks.js";
+import { type Challenge, placementOf, type Risk, type SubjectMiss } from "../outages/risks.js";
 import { DOUBTS, type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
 import { fieldOf, type Reliance, SIMPLIFICATIONS } from "../outages/simplifications/table.js";
 import {
@@ -43,7 +43,7 @@ const NO_FAILURE: FailureModel = {
 /** What the scenario as it is written has shown under one failure. */
 interface Turn {
   readonly failure: FailureModel;
-  readonly misses: readonly Miss[];
+  readonly misses: readonly SubjectMiss[];
   readonly reliances: readonly Reliance[];
   readonly wasDown: boolean;
 }
@@ -314,7 +314,7 @@ function newMiss(
   turn: Turn,
   doubts: readonly Doubt[],
 ): Pick<DecidingDoubt, "miss" | "measured"> | undefined {
-  const isAbout = ({ objective }: Miss): boolean =>
+  const isAbout = ({ objective }: SubjectMiss): boolean =>
     objective === undefined || doubts.some(({ metrics }) => metrics?.includes(objective.metric) ?? true);
   const miss = missesIn(results, turn.failure.name)
     .filter(isAbout)
@@ -333,11 +333,11 @@ function newMiss(
 }
 
 /** The objectives of a witness have no `under`. */
-function isSameBound(a: Miss["objective"], b: Miss["objective"]): boolean {
+function isSameBound(a: SubjectMiss["objective"], b: SubjectMiss["objective"]): boolean {
   return isDeepEqual(a && { ...a, under: [] }, b && { ...b, under: [] });
 }
 
-function ownObjective({ objective }: Miss, { version }: WorseReading): Pick<Miss, "objective"> {
+function ownObjective({ objective }: SubjectMiss, { version }: WorseReading): Pick<SubjectMiss, "objective"> {
   const own = version.objectives.filter((one) => isSameBound(one, objective));
   const found = own.find((one) => one === objective) ?? own[0];
   return found ? { objective: found } : {};

@@ -10,9 +10,9 @@ import type { Model } from "../cluster/model/model.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import { hasLocalRouting } from "../outages/loss-screening.js";
 import type { ExposureKind } from "../outages/risks.js";
-import type { Layout } from "../placement/sampling/placer.js";
+import type { PodLayout } from "../placement/sampling/placer.js";
 import type { ClusterPlacement, SampledPlacement } from "../placement/sampling/samples.js";
-import type { Loss } from "../placement/sampling/shortages.js";
+import type { DomainLoss } from "../placement/sampling/shortages.js";
 import type { StartedCluster } from "../placement/sampling/started-cluster.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type CpuSizes, cpuSizesOf, mostCrowded } from "./crowding.js";
@@ -45,7 +45,7 @@ const CROWDING_PLACES_MAX = 8;
 export interface Division {
   placeOf(node: string): string | undefined;
   /** Set if the failure takes only the node of one pod. It returns that node. */
-  readonly nodeIn?: (layout: Layout) => string | undefined;
+  readonly nodeIn?: (layout: PodLayout) => string | undefined;
   /** Set if a result for one of its places holds for all. */
   readonly isInterchangeable: boolean;
   /** The places that stay up, but are cut off from others. */
@@ -87,7 +87,7 @@ export class Screening {
     const all = clusters.flatMap((placement, cluster) => {
       const division = narrowed(whole, placement.layout);
       const byWorkload = groupedBy(placement.layout, ({ workload }) => workload);
-      const podsOf = (workloads: readonly string[]): Layout =>
+      const podsOf = (workloads: readonly string[]): PodLayout =>
         workloads.flatMap((one) => byWorkload.get(one) ?? []);
       const keyOf: KeyOf = (what, place) => `${cluster} ${what} ${division.isInterchangeable ? "" : place}`;
       const ofGroups = present(this.#groups[cluster], "a placement has only the model's clusters").map(
@@ -115,7 +115,7 @@ export class Screening {
 
   #ofGroup(
     { id, of, workloads, kind, pods, needed, isUsed, replicas = 0 }: PodGroup,
-    all: Layout,
+    all: PodLayout,
     { placeOf, cutOff }: Division,
     keyOf: KeyOf,
   ): Placed[] {
@@ -150,7 +150,7 @@ export class Screening {
     return found;
   }
 
-  #ofCrowding(cluster: number, layout: Layout, { placeOf, cutOff }: Division, keyOf: KeyOf): Placed[] {
+  #ofCrowding(cluster: number, layout: PodLayout, { placeOf, cutOff }: Division, keyOf: KeyOf): Placed[] {
     const sizes = this.#cpuSizes[cluster];
     // A link has two sides, and its failure does not take their pods.
     if (sizes === undefined || cutOff.length > 1) return [];
@@ -188,7 +188,7 @@ export class Screening {
   /** More Pending pods than in the scenario's first run are an exposure of any place, so the first stands for all. */
   #ofPending(
     cluster: number,
-    podsOf: (workloads: readonly string[]) => Layout,
+    podsOf: (workloads: readonly string[]) => PodLayout,
     { placeOf }: Division,
     keyOf: KeyOf,
   ): Placed[] {
@@ -208,7 +208,7 @@ export class Screening {
 
   #ofRoles(
     { roles }: ClusterPlacement,
-    podsOf: (workloads: readonly string[]) => Layout,
+    podsOf: (workloads: readonly string[]) => PodLayout,
     { placeOf }: Division,
     keyOf: KeyOf,
   ): Placed[] {
@@ -222,7 +222,7 @@ export class Screening {
       );
       return [...places].flatMap((place): Placed[] => {
         const isInside = (node: string): boolean => placeOf(node) === place;
-        const inside = (pods: Layout): number => pods.filter(({ node }) => isInside(node)).length;
+        const inside = (pods: PodLayout): number => pods.filter(({ node }) => isInside(node)).length;
         const primaries = own.filter(({ primary }) => isInside(primary)).length;
         const placed = (kind: ExposureKind, weight: number, amount = 1): Placed => [
           place,
@@ -253,7 +253,7 @@ export class Screening {
 
   #ofShortages(
     { shortages = [], layout }: ClusterPlacement,
-    podsOf: (workloads: readonly string[]) => Layout,
+    podsOf: (workloads: readonly string[]) => PodLayout,
     division: Division,
     keyOf: KeyOf,
   ): Placed[] {
@@ -291,7 +291,7 @@ export class Screening {
 }
 
 /** Leaves only the place that the failure takes in this layout. */
-function narrowed(division: Division, layout: Layout): Division {
+function narrowed(division: Division, layout: PodLayout): Division {
   if (division.nodeIn === undefined) return division;
   const only = division.nodeIn(layout);
   const place = only === undefined ? undefined : division.placeOf(only);
@@ -300,7 +300,7 @@ function narrowed(division: Division, layout: Layout): Division {
 }
 
 /** Returns the place whose failure is this loss, if the division has one. */
-export function placeOfLoss({ topologyKey, node }: Loss, division: Division): string | undefined {
+export function placeOfLoss({ topologyKey, node }: DomainLoss, division: Division): string | undefined {
   // A link has two sides, and its failure does not take their nodes.
   const isOwn = topologyKey === division.topologyKey && division.cutOff.length <= 1;
   return isOwn ? division.placeOf(node) : undefined;

@@ -13,7 +13,7 @@ import { nodesOf } from "../cluster/failures/failure-targets.js";
 import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../kube/api/well-known.js";
-import type { Layout } from "../placement/sampling/placer.js";
+import type { PodLayout } from "../placement/sampling/placer.js";
 import type { FailureInput } from "../scenario/schema/failures.js";
 import { LABEL_RACK } from "../topology/topology.js";
 import type { Division } from "./exposures.js";
@@ -98,7 +98,7 @@ function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFam
       failures: [own],
       topologyKey,
       isInterchangeable: workload !== undefined,
-      ...(workload !== undefined && { nodeIn: (layout: Layout) => nodeOfOldest(workload, layout) }),
+      ...(workload !== undefined && { nodeIn: (layout: PodLayout) => nodeOfOldest(workload, layout) }),
       placeOf: (node) => names.get(node),
       cutOff: cutOff.filter((place) => sides.some(({ name }) => name === place)),
       aimedAt: () => ({ own, targets: own.targets, scope }),
@@ -127,7 +127,7 @@ function ofRun(own: FailureModel, model: Model, isStandard: boolean): FailureFam
 }
 
 /** `subject` is a workload or a pod. A layout has the pods of each workload in the order of their creation. */
-function nodeOfOldest(subject: string, layout: Layout): string | undefined {
+function nodeOfOldest(subject: string, layout: PodLayout): string | undefined {
   const { kind, namespace, name } = parseSubject(subject);
   return layout.find(({ workload, pod }) =>
     kind === "pod" ? pod === name && parseSubject(workload).namespace === namespace : workload === subject,

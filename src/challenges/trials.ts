@@ -14,7 +14,7 @@ import type { PoolOptions } from "../experiments/runner/pool.js";
 import { type RunnerOptions, type RunProgress, runPlan } from "../experiments/runner/runner.js";
 import { heldRun } from "../experiments/runner/runs.js";
 import { isMissed } from "../outages/judgement/judge.js";
-import type { Miss } from "../outages/risks.js";
+import type { SubjectMiss } from "../outages/risks.js";
 import { REQUIREMENTS } from "../outages/types.js";
 import type { SampledPlacement } from "../placement/sampling/samples.js";
 import type { VersionResults } from "../remedies/improvements/effects.js";
@@ -66,13 +66,13 @@ export interface TrialResult {
   readonly run: CompactRun;
   readonly results: VersionResults;
   /** The misses that the scenario's own runs do not have. */
-  readonly misses: readonly Miss[];
+  readonly misses: readonly SubjectMiss[];
   /** The pods that had a node when the failure began. */
   readonly pods: readonly PodRow[];
 }
 
 /** What is required of one subject. Without `objective`, it is `spec.requirements`. */
-type Bound = Omit<Miss, "failure">;
+type Bound = Omit<SubjectMiss, "failure">;
 
 /** The scenario's own runs of one failure. */
 interface OwnRuns {
@@ -358,7 +358,7 @@ function resultsOf(version: Version, run: CompactRun): VersionResults {
   );
 }
 
-export function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): Miss[] {
+export function missesIn({ verdicts, unmet = [] }: VersionResults, failure: string): SubjectMiss[] {
   return [
     ...verdicts.flatMap(({ met, of, objective }) => (met ? [] : { failure, of, objective })),
     ...unmet.slice(0, 1).map(() => ({ failure, of: "cluster" })),

@@ -4,7 +4,7 @@ import { parseSubject } from "../base/metrics/subject.js";
 import type { SimplificationName } from "../base/simplification-names.js";
 import { formatDuration, type Micros } from "../base/units/time.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { Miss } from "../outages/risks.js";
+import type { SubjectMiss } from "../outages/risks.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
 import type { Finding } from "./search.js";
@@ -16,7 +16,7 @@ export function failureFields(
   { failure: { own, scope }, run, results }: Finding,
   files: OpenedScenario,
   compiled: readonly Objective[],
-  wanted: readonly Pick<Miss, "objective">[],
+  wanted: readonly Pick<SubjectMiss, "objective">[],
   atUs: Micros,
 ): ScenarioFields {
   if (scope === undefined) return { replications: 1, horizon: formatDuration(results.model.horizonUs) };
@@ -34,7 +34,7 @@ export function failureFields(
 export function writtenObjectives(
   { parsed }: OpenedScenario,
   compiled: readonly Objective[],
-  wanted: readonly Pick<Miss, "objective">[],
+  wanted: readonly Pick<SubjectMiss, "objective">[],
 ): NonNullable<ScenarioFields["objectives"]> {
   return (parsed.scenario.spec.objectives ?? []).flatMap(({ under: _, ...written }, index) =>
     wanted.some(({ objective }) => objective === compiled[index]) ? written : [],

@@ -9,7 +9,7 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import { compileWith, type Version, withFields } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { isAbout } from "../outages/judgement/judge.js";
-import type { Miss, Risk } from "../outages/risks.js";
+import type { Risk, SubjectMiss } from "../outages/risks.js";
 import { type Doubt, doubtsAbout } from "../outages/simplifications/readings.js";
 import { type Reliance, reliancesIn } from "../outages/simplifications/table.js";
 import { type TrialFacts, trialFactsOf } from "../outages/trial-facts.js";
@@ -111,7 +111,7 @@ export class WorseReading {
   }
 
   /** Returns how `seatrial run` repeats the own runs of a failure. The file has it, unless it is one of `--each-failure`. */
-  witnessOf(turn: FailureModel, { objective }: Miss): Omit<Risk["witness"], "file"> {
+  witnessOf(turn: FailureModel, { objective }: SubjectMiss): Omit<Risk["witness"], "file"> {
     const { model } = this.version.compiled;
     const { files } = this;
     const isStandard = model.onlyFailure?.isStandard ?? files.options.eachFailure === true;

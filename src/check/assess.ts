@@ -23,7 +23,7 @@ import { detectAll } from "./rules/list.js";
 import { timingAssumptions } from "./timings/ranges.js";
 import type { TrialsTask } from "./trials/task.js";
 import { findingId, type Observation, type Symptom, type TrialResults } from "./trials/types.js";
-import type { Assess, Assessment, CheckInput } from "./types.js";
+import type { Assess, CheckAssessment, CheckInput } from "./types.js";
 import { listUnchecked } from "./unchecked/list.js";
 
 /** The results of the jobs that have run, by their key. Once `get` has found results, it must keep finding them. */
@@ -161,7 +161,7 @@ function coverageOf(
   { name }: CheckInput,
   cluster: CheckedCluster,
   results: readonly TrialResults[],
-): Omit<CheckResult, "findings" | "unchecked"> & Pick<Assessment, "facts" | "snapshotPods"> {
+): Omit<CheckResult, "findings" | "unchecked"> & Pick<CheckAssessment, "facts" | "snapshotPods"> {
   const { model, facts } = cluster;
   const zones = facts.zones.length > 1 ? facts.zones.length : 0;
   const nodes =
@@ -223,7 +223,7 @@ function hasSharedCause({ workloads, needsWholeCluster }: Symptom): boolean {
   return needsWholeCluster === true || workloads.length === 0;
 }
 
-function outcomesOf(observations: readonly Observation[]): Assessment["outcomes"] {
+function outcomesOf(observations: readonly Observation[]): CheckAssessment["outcomes"] {
   const pairs = observations.flatMap((outcome) =>
     [...outcome.involved, outcome.service ?? []].flat().map((name) => ({ name, outcome })),
   );

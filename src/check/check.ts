@@ -5,7 +5,7 @@ import type { TextFile } from "../kube/read/texts.js";
 import type { Edit } from "../remedies/manifests/edits.js";
 import { type AssessorOptions, createAssessor } from "./assess.js";
 import { type FixOptions, type FoundFixes, findFixes } from "./fixes/find.js";
-import type { Assessment, CheckInput, RepeatedTrials } from "./types.js";
+import type { CheckAssessment, CheckInput, RepeatedTrials } from "./types.js";
 
 export interface CheckOptions
   extends Pick<FixOptions, "skip" | "unsafeFixes">,
@@ -20,7 +20,7 @@ export interface CheckOptions
   readonly onSafeFixes?: ((result: CheckResult) => void) | undefined;
 }
 
-export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pick<Assessment, "fields"> {
+export interface CheckOutput extends Pick<FoundFixes, "stages" | "without">, Pick<CheckAssessment, "fields"> {
   readonly result: CheckResult;
   /** The files to write, with paths relative to the results folder. */
   readonly files: readonly TextFile[];

@@ -1,10 +1,10 @@
 /** The label of a check. Its requirement is the gate on the severity of the findings. */
 import type { Finding } from "../base/check/result.js";
 import type { CheckReview } from "../base/check/review.js";
-import type { Status } from "../outages/judgement/judge.js";
+import type { VerdictStatus } from "../outages/judgement/judge.js";
 
 /** `isComplete` is false if something that matters was not checked. */
-export function checkStatus({ passed, findings, accepted }: CheckReview, isComplete: boolean): Status {
+export function checkStatus({ passed, findings, accepted }: CheckReview, isComplete: boolean): VerdictStatus {
   if (!passed) return "fail";
   const waived = accepted.filter((one) => one.accepted.isNew);
   return isComplete && ![...findings, ...waived].some(isSerious) ? "pass" : "warn";

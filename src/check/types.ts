@@ -63,7 +63,7 @@ export interface CheckObjective {
 }
 
 /** The findings for one version of the input, without fixes. */
-export interface Assessment extends CheckResult {
+export interface CheckAssessment extends CheckResult {
   /** For each workload and Service, the worst trial of each kind, also if it did no harm. */
   readonly outcomes: ReadonlyMap<string, readonly TrialOutcome[]>;
   /** For each finding's `id`, the field behind its location. */
@@ -96,4 +96,4 @@ export type Assess = (
   input: CheckInput,
   changed?: readonly string[],
   focus?: ReadonlySet<string>,
-) => Promise<Assessment>;
+) => Promise<CheckAssessment>;

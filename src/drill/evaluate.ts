@@ -7,7 +7,7 @@ import { mean } from "../engine/variates.js";
 import { stopOnErrors } from "../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { chooseExercise, type Exercise, repairedAfter } from "../outages/exercises.js";
-import { fails, isMissed, type Measurement } from "../outages/judgement/judge.js";
+import { fails, isMissed, type ObjectiveMeasurement } from "../outages/judgement/judge.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import { judgeResults } from "../outages/judgement/results.js";
 import { areObjectivesAssumed } from "../outages/scenario-results.js";
@@ -139,7 +139,7 @@ function missingAmong(rows: readonly ComparedStage[], hasEvents: boolean): Compa
 /** Whether the calibrated study has the drill's failure, and misses the same objective in every run of it. */
 function reproduces(
   { results, exercise }: Prediction,
-  { objective, of }: Measurement,
+  { objective, of }: ObjectiveMeasurement,
   { failures }: Model,
 ): boolean {
   const isStudied =

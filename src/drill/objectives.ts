@@ -12,7 +12,7 @@ import type { Model } from "../cluster/model/model.js";
 import { NO_CONTEXT } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../experiments/runner/objectives.js";
 import { summarise } from "../experiments/statistics/summary.js";
-import type { Judgement, Measurement } from "../outages/judgement/judge.js";
+import type { Judgement, ObjectiveMeasurement } from "../outages/judgement/judge.js";
 import { judgeOutcomes } from "../outages/judgement/outcomes.js";
 import type { Reason } from "../outages/judgement/reasons.js";
 import type { Requirements } from "../outages/judgement/requirements.js";
@@ -155,7 +155,7 @@ export function measuredVerdicts(
   objectives: readonly Objective[],
   { backends, caches }: Pick<Expectation, "backends" | "caches">,
   model: Pick<Model, "data" | "applications" | "placedStores">,
-): { verdicts: Measurement[]; unmeasured: Reason[] } {
+): { verdicts: ObjectiveMeasurement[]; unmeasured: Reason[] } {
   const rates = new Map(
     [...storeRulesOf(model), ...(model.data ?? []).map((one) => ({ ...one, name: one.of }))].map((one) => [
       one.name,
@@ -185,7 +185,7 @@ export function measuredVerdicts(
   const all = objectives.flatMap(({ under: _, ...objective }) =>
     evaluateObjectives([objective], [""], rows, { ...NO_CONTEXT, caches }),
   );
-  const isDecided = ({ worst, objective }: Measurement): boolean =>
+  const isDecided = ({ worst, objective }: ObjectiveMeasurement): boolean =>
     worst !== null && (!worst.censored || worst.value > (objective.atMost ?? Infinity));
   return {
     verdicts: all.filter(isDecided),

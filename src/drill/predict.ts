@@ -8,7 +8,7 @@ import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../experiments/runner/objectives.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
 import { classified, type Exercise, modelFor } from "../outages/exercises.js";
-import { isMissed, type Measurement } from "../outages/judgement/judge.js";
+import { isMissed, type ObjectiveMeasurement } from "../outages/judgement/judge.js";
 import { scenarioResultsOf } from "../outages/scenario-results.js";
 import { expectationOf, expectedEndUs } from "./expected.js";
 import { measuredVerdicts } from "./objectives.js";
@@ -57,7 +57,7 @@ export async function predict(
  * that the runs meet on average, they are those of the slowest that agrees with the verdict.
  */
 function representativeRank({ expectation, objectives, results, model }: Prediction): number {
-  const keysOf = (verdicts: readonly Measurement[]): string[] =>
+  const keysOf = (verdicts: readonly ObjectiveMeasurement[]): string[] =>
     verdicts.filter(isMissed).map(({ objective, of }) => `${objective.metric} ${objective.atMost} ${of}`);
   const missed = keysOf(results.objectives);
   const rank = expectation.runs.findIndex((_, rank) => {

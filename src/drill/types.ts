@@ -1,7 +1,7 @@
 import type { Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import type { Exercise } from "../outages/exercises.js";
-import type { Judgement, Measurement } from "../outages/judgement/judge.js";
+import type { Judgement, ObjectiveMeasurement } from "../outages/judgement/judge.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { Calibration } from "./calibrate.js";
@@ -35,7 +35,7 @@ export interface DrillComparison {
   /** Whether that came before a runbook had done its work. */
   readonly skipsRunbook: boolean;
   /** The objectives that the drill missed, and whether the calibrated study misses them too. */
-  readonly misses: readonly (Measurement & { readonly isReproduced: boolean })[];
+  readonly misses: readonly (ObjectiveMeasurement & { readonly isReproduced: boolean })[];
   readonly calibrations: readonly Calibration[];
   /** The inputs that were measured, and need no change. */
   readonly confirmations: readonly Calibration[];

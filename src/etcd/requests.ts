@@ -244,7 +244,7 @@ export interface MemberView {
 }
 
 /** The body of a response, without the header. */
-export type Outcome =
+export type ResponseBody =
   | { readonly type: "put" }
   | { readonly type: "range"; readonly kvs: readonly KeyValue[]; readonly count: number }
   | { readonly type: "deleteRange"; readonly deleted: number }
@@ -279,7 +279,7 @@ export type Outcome =
 
 export interface Response {
   readonly header: ResponseHeader;
-  readonly outcome: Outcome;
+  readonly outcome: ResponseBody;
 }
 
 export interface WatchEvent {

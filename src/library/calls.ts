@@ -47,7 +47,7 @@ export type Execution<Details> = Former<execution.Execution<Details>, typeof NAM
 };
 export type AssessedFiles = Former<assessment.AssessedFiles, typeof NAMES.EXECUTION>;
 export type ExperimentDetails = Former<open.ExperimentDetails, typeof NAMES.EXECUTION.details>;
-export type WorstCase = Former<worst.WorstCase, typeof NAMES.WORST_CASE>;
+export type WorstCase = Former<worst.WorstCaseResult, typeof NAMES.WORST_CASE>;
 export type EtcdVariant = Former<etcdModel.EtcdVariant, typeof NAMES.ETCD_VARIANT>;
 export type EtcdStudyModel = Former<etcdModel.EtcdStudyModel, typeof NAMES.ETCD_STUDY>;
 export type LoadedEtcdStudy = Former<etcdStudy.LoadedEtcdStudy, typeof NAMES.WITH_ETCD_STUDY>;
@@ -109,7 +109,7 @@ export function writeEtcdResult(
   );
 }
 
-export interface PlanExecution extends Omit<planOptions.PlanExecution, "onSearch"> {
+export interface PlanExecution extends Omit<planOptions.PlanHooks, "onSearch"> {
   /** Called once before the search over a single pool starts. */
   readonly onSearch?: (range: compiler.PlanRange, compiled: ScenarioModel) => void;
 }

@@ -10,9 +10,9 @@ import {
   type CapacityLeft,
   courseOfEnd,
   type FailureOutcome,
+  type PodShortfall,
   type QuorumOutcome,
   type RecoveryTime,
-  type Shortfall,
 } from "./types.js";
 
 /** Returns the worst run of etcd and of each application. */
@@ -52,7 +52,7 @@ export function longestInOneCluster(rows: readonly ConditionRow[], fromUs: Micro
 export function capacityLeft(runs: readonly OutageRun[], facts: TrialFacts): CapacityLeft {
   const all = runs.map((run): CapacityLeft => {
     const workloads = shortfallsIn(run);
-    const sum = (count: (one: Shortfall) => number): number =>
+    const sum = (count: (one: PodShortfall) => number): number =>
       workloads.reduce((total, one) => total + count(one), 0);
     return {
       replication: run.replication,
@@ -73,9 +73,9 @@ export function busiestIn(runs: readonly OutageRun[]): Pick<FailureOutcome, "bus
   return busiest ? { busiest } : {};
 }
 
-function shortfallsIn({ failures, conditions = [] }: OutageRun): Shortfall[] {
-  const found = new Map<string, Shortfall>();
-  const change = (of: string, fields: (before: Shortfall) => Partial<Shortfall>): void => {
+function shortfallsIn({ failures, conditions = [] }: OutageRun): PodShortfall[] {
+  const found = new Map<string, PodShortfall>();
+  const change = (of: string, fields: (before: PodShortfall) => Partial<PodShortfall>): void => {
     const before = found.get(of) ?? { of, missingPods: 0, pendingPods: 0, cause: null };
     found.set(of, { ...before, ...fields(before) });
   };

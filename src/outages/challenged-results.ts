@@ -9,7 +9,7 @@ import type { Objective } from "../scenario/objectives.js";
 import { type ChosenRun, numberedRuns, type PlacementFindings } from "./risks.js";
 import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
 
-export interface Challenged {
+export interface ChallengedPart {
   readonly findings?: PlacementFindings;
   readonly chosenRuns?: readonly ChosenRun[];
 }
@@ -18,7 +18,7 @@ export interface Challenged {
 export function challengedResults(
   { compiled, objectives }: { readonly compiled: ScenarioModel; readonly objectives: readonly Objective[] },
   result: CompactResult,
-  { findings, chosenRuns = [] }: Challenged = {},
+  { findings, chosenRuns = [] }: ChallengedPart = {},
   hasBusyMargin = false,
 ): { readonly counted: CompactResult; readonly verdicts: Verdict[]; readonly results: ScenarioResults } {
   const chosen = numberedRuns(chosenRuns, separateFailuresOf(compiled.model), compiled.replications);

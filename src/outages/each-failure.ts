@@ -15,8 +15,8 @@ import { deliverSignals } from "../experiments/runner/pool.js";
 import { registryFor } from "../experiments/runner/simulate-cluster.js";
 import { publishedRates, withRates } from "../scenario/compile/failures.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
-import { type ClusterState, stateOf } from "./equivalent-machines.js";
-import { type Placement, placementOf } from "./selected-machines.js";
+import { type NodesBeforeFailure, stateOf } from "./equivalent-machines.js";
+import { placementOf, type RunBeforeFailure } from "./selected-machines.js";
 import { BEFORE_FAILURE_US, settlingUs, withoutRunbooks } from "./settling.js";
 import { type Rates, type StandardFailure, standardFailures } from "./standard-failures.js";
 import type { Survival } from "./survivals.js";
@@ -128,7 +128,7 @@ function earlyEndOf(model: Model, atUs: Micros, horizonUs: Micros): Model["early
     : undefined;
 }
 
-export interface TrialOptions {
+export interface EachFailureOptions {
   readonly atUs: Micros;
   /** The number of runs of each failure. */
   readonly rounds: number;
@@ -157,12 +157,15 @@ export async function failuresToTry(
     omitsMachines = false,
     exhaustiveMax = EXHAUSTIVE_MAX,
     survive,
-  }: TrialOptions,
+  }: EachFailureOptions,
 ): Promise<FailureModel[]> {
   const lenders = groupedBy(model.failures, keyOf);
-  const lentTo = (failure: Subject): Rates[] =>
+  const lentTo = (failure: TargetedFailure): Rates[] =>
     lenders.get(keyOf(failure))?.flatMap((one) => ratesOf(one) ?? []) ?? [];
-  const listOf = (states: readonly ClusterState[], placements?: readonly Placement[]): StandardFailure[] => {
+  const listOf = (
+    states: readonly NodesBeforeFailure[],
+    placements?: readonly RunBeforeFailure[],
+  ): StandardFailure[] => {
     const ratesOfLoss = (target: FailureTarget): Rates[] => lentTo({ kind: "power", targets: [target] });
     const losesClusters = model.clusters !== undefined || losesOnlyCluster;
     return standardFailures(model, states, ratesOfLoss, losesClusters, placements).filter((one) =>
@@ -237,14 +240,14 @@ function isLossOf(
   return !isRepeated && survive.some((one) => classes.includes(one));
 }
 
-type Subject = Pick<FailureModel, "kind" | "targets">;
+type TargetedFailure = Pick<FailureModel, "kind" | "targets">;
 
-function keyOf({ kind, targets }: Subject): string {
+function keyOf({ kind, targets }: TargetedFailure): string {
   return `${kind} ${sortTexts(targets.map((target) => JSON.stringify(target)))}`;
 }
 
 /** Whether the failure is one of the standard ones. The loss of any node or rack is, through an equivalent one. */
-function isTried(failure: Subject, tried: ReadonlySet<string>): boolean {
+function isTried(failure: TargetedFailure, tried: ReadonlySet<string>): boolean {
   const isMachine = ({ kind }: FailureTarget): boolean => kind === "node" || kind === "rack";
   const { kind, targets } = failure;
   return tried.has(keyOf(failure)) || (kind === "power" && targets.length === 1 && targets.every(isMachine));

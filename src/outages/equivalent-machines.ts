@@ -19,13 +19,13 @@ import { clustersIn, type Simulated } from "../cluster/simulate.js";
 import { LABEL_HOSTNAME, LABEL_RACK } from "../topology/topology.js";
 
 /** A node or a rack. */
-export interface Machine {
+export interface NodeOrRack {
   readonly target: FailureTarget;
   readonly name: string;
   readonly nodes: readonly number[];
 }
 
-export interface NodeState {
+export interface NodeBeforeFailure {
   /** Equivalent nodes have the same signature. */
   readonly signature: string;
   /** The names of its workloads, without DaemonSets. Those whose pods have an identity come first. */
@@ -34,29 +34,32 @@ export interface NodeState {
 }
 
 /** The nodes of one run just before the failure, by id. One that does not exist or is down is undefined. */
-export type ClusterState = readonly (NodeState | undefined)[];
+export type NodesBeforeFailure = readonly (NodeBeforeFailure | undefined)[];
 
-export interface Choice {
+export interface MachineChoice {
   /** One for each state. */
-  readonly machines: readonly Machine[];
+  readonly machines: readonly NodeOrRack[];
   readonly standsFor: number;
   /** The workloads that the machine runs in every state. It is undefined if it never runs any. */
   readonly workloads: readonly string[] | undefined;
 }
 
 /** `alike` holds machines whose nodes have the same {@link nodeKinds}. */
-export function chooseMachines(alike: readonly Machine[], states: readonly ClusterState[]): Choice[] {
-  const choiceOf = (machines: readonly Machine[], standsFor: number): Choice => {
+export function chooseMachines(
+  alike: readonly NodeOrRack[],
+  states: readonly NodesBeforeFailure[],
+): MachineChoice[] {
+  const choiceOf = (machines: readonly NodeOrRack[], standsFor: number): MachineChoice => {
     const held = states.map((state, run) =>
       nodesIn(state, machines[run]).flatMap(({ workloads }) => workloads),
     );
     const common = [...new Set(held[0])].filter((name) => held.every((names) => names.includes(name)));
     return { machines, standsFor, workloads: held.some(({ length }) => length > 0) ? common : undefined };
   };
-  const exists = ({ machines }: Choice): boolean =>
+  const exists = ({ machines }: MachineChoice): boolean =>
     states.some((state, run) => nodesIn(state, machines[run]).length > 0);
   const classes = states.map((state) => classesOf(alike, state));
-  const shared: Choice[] = [];
+  const shared: MachineChoice[] = [];
   for (const signature of [...(classes[0]?.keys() ?? [])]) {
     const count = classes.reduce((min, all) => Math.min(min, all.get(signature)?.length ?? 0), alike.length);
     if (count === 0) continue;
@@ -72,7 +75,7 @@ export function chooseMachines(alike: readonly Machine[], states: readonly Clust
 }
 
 /** Groups the machines by signature. Those with an identity come first, each in a class of its own. */
-function classesOf(machines: readonly Machine[], state: ClusterState): Map<string, Machine[]> {
+function classesOf(machines: readonly NodeOrRack[], state: NodesBeforeFailure): Map<string, NodeOrRack[]> {
   const seen = new Map<string, number>();
   const signed = machines.map((machine) => {
     const nodes = nodesIn(state, machine);
@@ -87,11 +90,11 @@ function classesOf(machines: readonly Machine[], state: ClusterState): Map<strin
   );
 }
 
-function nodesIn(state: ClusterState, machine: Machine | undefined): NodeState[] {
+function nodesIn(state: NodesBeforeFailure, machine: NodeOrRack | undefined): NodeBeforeFailure[] {
   return machine?.nodes.flatMap((node) => state[node] ?? []) ?? [];
 }
 
-function nthOfEach(lists: readonly (readonly Machine[])[], index: number): Machine[] {
+function nthOfEach(lists: readonly (readonly NodeOrRack[])[], index: number): NodeOrRack[] {
   return lists.map((machines) => present(machines[index], "every state has the same machines"));
 }
 
@@ -120,11 +123,11 @@ export function specialNodes(model: Model): Set<number> {
   return new Set(special.flatMap(({ node }) => node ?? []));
 }
 
-export function stateOf(simulated: Simulated): ClusterState {
+export function stateOf(simulated: Simulated): NodesBeforeFailure {
   return clustersIn(simulated).flatMap(stateOfCluster);
 }
 
-function stateOfCluster({ store, core: { model } }: Cluster): ClusterState {
+function stateOfCluster({ store, core: { model } }: Cluster): NodesBeforeFailure {
   const members = new Set(model.applications?.flatMap((one) => one.members.map(({ workload }) => workload)));
   const hasIdentity = (workload: string): boolean =>
     members.has(workload) || parseSubject(workload).kind === "statefulset";

@@ -20,7 +20,7 @@ import { PlacementCluster } from "../placement/cluster.js";
 import { smallLosses } from "../placement/small-losses.js";
 import { podRequestsOf, roundedAmount } from "../policies/framework/pod-requests.js";
 
-export interface Harm {
+export interface ScreenedHarm {
   /**
    * The amount of each kind of harm: a Service's fraction of failing requests, a workload's lost pods, and its pods that
    * stay Pending or are preempted.
@@ -33,7 +33,7 @@ export interface Harm {
 }
 
 /** Returns a function that screens the loss of nodes in one centre. The run must not continue afterwards. */
-export function lossScreening(simulated: Simulated): (nodes: readonly number[]) => Harm {
+export function lossScreening(simulated: Simulated): (nodes: readonly number[]) => ScreenedHarm {
   const { core, store, traffic } = simulated;
   const { model } = core;
   const sizeOf = sizesAmong([...store.livePods]);

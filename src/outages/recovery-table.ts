@@ -12,7 +12,13 @@ import { dataLosses, hasLostData, worst } from "./data-losses.js";
 import { failureFactsByName, failuresIn, isCovered } from "./judgement/coverage.js";
 import { quorumDoubts, rowDoubts } from "./judgement/doubts.js";
 import { harmsIn } from "./judgement/harms.js";
-import { isMissed, isTested, type Measurement, type Outcome, reasonsFor } from "./judgement/judge.js";
+import {
+  isMissed,
+  isTested,
+  type ObjectiveMeasurement,
+  type PolicyOutcome,
+  reasonsFor,
+} from "./judgement/judge.js";
 import { REASONS, type Reason } from "./judgement/reasons.js";
 import { requirementsOf } from "./judgement/requirements.js";
 import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement/shortfalls.js";
@@ -50,7 +56,7 @@ import { downtimePerYear, yearlyAvailability } from "./yearly.js";
 
 export interface RecoverySources extends TrialFacts {
   readonly runs: readonly OutageRun[];
-  readonly verdicts: readonly Measurement[];
+  readonly verdicts: readonly ObjectiveMeasurement[];
   readonly placements?: PlacementFindings | undefined;
 }
 
@@ -118,7 +124,7 @@ export function worstTable(tables: readonly RecoveryTable[]): RecoveryTable | un
 /** The runs and the verdicts of one failure. */
 interface FailureSources extends RecoverySources {
   /** The objectives that apply, with their subjects. One that the failure did not affect meets its objective. */
-  readonly bounded: readonly Pick<Measurement, "of" | "objective">[];
+  readonly bounded: readonly Pick<ObjectiveMeasurement, "of" | "objective">[];
   readonly didOccur: boolean;
   readonly isCovered: boolean;
   /** The doubts that apply to every row. */
@@ -371,7 +377,8 @@ function judged(
   workloads: readonly string[],
   { verdicts, bounded, didOccur, shared, isCovered, search, recovery }: FailureSources,
 ): RecoveryRow {
-  const isOwn = ({ of }: Pick<Measurement, "of">): boolean => of === row.of || workloads.includes(of);
+  const isOwn = ({ of }: Pick<ObjectiveMeasurement, "of">): boolean =>
+    of === row.of || workloads.includes(of);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
   const doubts = isCovered ? [...rowDoubts(measured), ...shared] : [];
   // Whether a longer run could decide depends on the course of the whole failure.
@@ -392,7 +399,7 @@ const COLUMN_VALUES = { missed: "missed", undecided: "missed", untested: "warn",
 
 /** The column covers what the table shows, and warns even without objectives. The verdict covers the rest too. */
 function resultOf(
-  outcome: Outcome,
+  outcome: PolicyOutcome,
   applying: FailureSources["bounded"],
 ): Pick<RecoveryRow, "result" | "missed" | "bounded" | "isUndecided"> {
   const metricsOf = (some: typeof applying): string[] => [

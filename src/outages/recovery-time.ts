@@ -17,7 +17,7 @@ import { isPlacedStore } from "../base/metrics/subject.js";
 import { MINUTE, type Micros, SECOND } from "../base/units/time.js";
 import { disturbancesIn, prospectOf } from "./prospects.js";
 import type { TrialFacts } from "./trial-facts.js";
-import { COURSES, type Course, courseOfEnd, type ManualAction, type RecoveryTime } from "./types.js";
+import { COURSES, courseOfEnd, type ManualAction, type RecoveryCourse, type RecoveryTime } from "./types.js";
 
 export type OutageRun = Pick<
   Replication,
@@ -154,7 +154,12 @@ export function slowerFirst(a: RecoveryTime, b: RecoveryTime): number {
  * time to settle. If `isStuck`, Kubernetes cannot end it, so that only a runbook or the provider is waited for. If
  * `needsStep`, it outlasts the repair, although users may still be moved away from it.
  */
-export function courseAtEnd(run: OutageRun, facts: TrialFacts, isStuck: boolean, needsStep = false): Course {
+export function courseAtEnd(
+  run: OutageRun,
+  facts: TrialFacts,
+  isStuck: boolean,
+  needsStep = false,
+): RecoveryCourse {
   const injected = disturbancesIn(run);
   const endUs = run.endUs ?? facts.horizonUs;
   const isSettled = injected.every((failure) => {
@@ -175,7 +180,7 @@ export function settledAtUs(run: OutageRun, facts: TrialFacts): Micros {
   );
 }
 
-function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): Course {
+function lastingCourse(run: OutageRun, service: string, facts: TrialFacts): RecoveryCourse {
   const causes = (run.causes ?? []).filter(({ of, ongoing }) => of === service && ongoing);
   if (facts.hasArrivals === true && causes.some(({ kind }) => kind === "unschedulable")) return "unknown";
   const needsStep = causes.some((one) => AWAITING_STEP.includes(one.facts?.outage));

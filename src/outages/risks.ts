@@ -6,13 +6,13 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import type { YamlPath } from "../kube/read/yaml-document.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
-import type { Measurement } from "./judgement/judge.js";
+import type { ObjectiveMeasurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
 import { type DoubtFindings, type ReportedDoubt, reportedDoubt, withTriedDoubts } from "./tried-doubts.js";
 import type { REQUIREMENTS } from "./types.js";
 
 /** How a cluster gets a placement. `several` is a series of the other events. */
-export type History = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
+export type PlacementHistory = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
 
 /**
  * What a place holds:
@@ -42,7 +42,7 @@ export type ExposureKind =
   | "crowded";
 
 /** An objective that a run has missed for one subject. Without `objective`, it is `spec.requirements`. */
-export interface Miss {
+export interface SubjectMiss {
   readonly failure: string;
   readonly of: string;
   readonly objective?: Objective;
@@ -56,7 +56,7 @@ export interface Risk {
   /** The layout, variant or month, if there are several. */
   readonly candidate?: string;
   readonly of: string;
-  readonly history: History;
+  readonly history: PlacementHistory;
   /** The witness has `count` of `size` in `place`, such as `centre a`. */
   readonly kind: ExposureKind;
   readonly count: number;
@@ -64,7 +64,7 @@ export interface Risk {
   readonly place: string;
   readonly dependent?: string | undefined;
   /** The first is that of the witness. */
-  readonly misses: readonly Miss[];
+  readonly misses: readonly SubjectMiss[];
   /** The file in the results folder, and the fields in which it differs from the user's scenario. */
   readonly witness: WitnessFile & { readonly fields: ScenarioFields };
   /** The fixes that prevent the placement, as remedies/list names them. Older shards lack it. */
@@ -78,7 +78,7 @@ export interface RiskNeed {
   readonly subject: string;
   /** `topologyKeys` are the labels of the domains in which the pods have gathered, and `others` the workloads beside them. */
   readonly risk: {
-    readonly history: History;
+    readonly history: PlacementHistory;
     readonly topologyKeys: readonly string[];
     readonly others?: readonly string[];
   };
@@ -113,17 +113,17 @@ export interface PlacementFindings extends DoubtFindings {
   /** The subjects with a suspect placement that could not be simulated. */
   readonly untried: readonly { readonly policy: string; readonly of: string; readonly failure: string }[];
   /** The policies that were searched. The shards of version 0.5.0 lack it. */
-  readonly searches?: readonly Search[];
+  readonly searches?: readonly RiskSearch[];
 }
 
-export interface Search {
+export interface RiskSearch {
   readonly policy: string;
   /** What was left out, because the scenario's own runs miss it. */
   readonly missed?: readonly (Objective | typeof REQUIREMENTS)[];
 }
 
 /** Why an answer lacks the challenge, or a part of it. */
-export type Omission =
+export type ChallengeOmission =
   | {
       readonly kind:
         | "declined"
@@ -204,8 +204,8 @@ export interface ChosenRun {
 export function openMisses(
   { misses, policy }: Risk,
   failure: string | undefined,
-  verdicts: readonly Measurement[],
-): Miss[] {
+  verdicts: readonly ObjectiveMeasurement[],
+): SubjectMiss[] {
   return misses.filter(
     (miss) =>
       miss.failure === (failure ?? miss.failure) &&
@@ -226,7 +226,7 @@ export function challengedDoubts(
   findings: PlacementFindings | undefined,
   policy: string,
   failure: string | undefined,
-  verdicts: readonly Measurement[],
+  verdicts: readonly ObjectiveMeasurement[],
 ): Reason[] {
   if (findings === undefined) return [...doubts];
   const { risks, untried } = findings;

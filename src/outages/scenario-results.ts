@@ -20,7 +20,7 @@ import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/
 import type { TriedPolicy } from "./choices/loss-trials.js";
 import type { PolicyNeed } from "./choices/policy-needs.js";
 import { recoveryTable, worstTable } from "./recovery-table.js";
-import { findingsUnder, type Omission, type PlacementFindings } from "./risks.js";
+import { type ChallengeOmission, findingsUnder, type PlacementFindings } from "./risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "./trial-facts.js";
 import type { RecoveryTable } from "./types.js";
 
@@ -127,7 +127,7 @@ export interface ScenarioResults {
   readonly recovery?: readonly RecoveryTable[];
   /** Set if the placements were challenged. */
   readonly placements?: PlacementFindings | undefined;
-  readonly omission?: Omission | undefined;
+  readonly omission?: ChallengeOmission | undefined;
   /** The name that `--failure` gave, if the scenario has other failures. */
   readonly onlyFailure?: string;
   /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */

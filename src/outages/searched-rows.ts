@@ -1,22 +1,22 @@
 /** Says which rows of a recovery table the challenge has covered. Only for those does the absence of a risk mean something. */
 import { isDeepEqual } from "../base/units/plain-data.js";
-import { isMissed, type Measurement } from "./judgement/judge.js";
-import type { Miss, PlacementFindings, Search } from "./risks.js";
+import { isMissed, type ObjectiveMeasurement } from "./judgement/judge.js";
+import type { PlacementFindings, RiskSearch, SubjectMiss } from "./risks.js";
 import type { TrialFacts } from "./trial-facts.js";
 import { REQUIREMENTS } from "./types.js";
 
-export interface SearchedRuns extends Search {
+export interface SearchedRuns extends RiskSearch {
   /** The misses that only the search has found. */
-  readonly found: readonly Miss[];
+  readonly found: readonly SubjectMiss[];
 }
 
-type Sources = Pick<TrialFacts, "failures" | "separateFailures"> & {
+type RowSources = Pick<TrialFacts, "failures" | "separateFailures"> & {
   readonly placements?: PlacementFindings | undefined;
 };
 
 /** The challenge leaves out the runs that can have a failure with random times. */
 export function searchOf(
-  { placements, failures = [], separateFailures = [] }: Sources,
+  { placements, failures = [], separateFailures = [] }: RowSources,
   policy: string,
   failure: string,
 ): SearchedRuns | undefined {
@@ -32,8 +32,8 @@ export function searchOf(
 /** `bounds` are the objectives that apply to the row, and `verdicts` those of its failure. */
 export function wasSearched(
   search: SearchedRuns | undefined,
-  bounds: readonly Pick<Measurement, "of" | "objective">[],
-  verdicts: readonly Measurement[],
+  bounds: readonly Pick<ObjectiveMeasurement, "of" | "objective">[],
+  verdicts: readonly ObjectiveMeasurement[],
   hasRequirements: boolean,
 ): boolean {
   if (search === undefined) return false;

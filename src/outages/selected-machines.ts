@@ -10,31 +10,31 @@ import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import type { Simulated } from "../cluster/simulate.js";
 import type { RandomStream } from "../engine/random.js";
-import { type Machine, specialNodes, stateOf } from "./equivalent-machines.js";
-import { type Harm, lossScreening } from "./loss-screening.js";
+import { type NodeOrRack, specialNodes, stateOf } from "./equivalent-machines.js";
+import { lossScreening, type ScreenedHarm } from "./loss-screening.js";
 
 /** The number of blocks, which groups share by their size. Each has at least one. */
 const SAMPLE_SIZE = 15;
 
 /** One run just before the failure. */
-export interface Placement {
+export interface RunBeforeFailure {
   readonly policy: string;
   /** By the ids of a machine's nodes, joined with commas. */
-  readonly harms: ReadonlyMap<string, Harm>;
+  readonly harms: ReadonlyMap<string, ScreenedHarm>;
   /** The nodes that have a member of a store, or another part that no other node stands for. */
   readonly unique: ReadonlySet<number>;
   readonly random: RandomStream;
 }
 
-export interface Selection {
+export interface MachineSelection {
   /** One for each placement. */
-  readonly machines: readonly Machine[];
+  readonly machines: readonly NodeOrRack[];
   /** The size of the block from which they were sampled, or 1. */
   readonly sampleOf: number;
 }
 
 /** The run must not continue afterwards. */
-export function placementOf(simulated: Simulated, policy: string): Placement {
+export function placementOf(simulated: Simulated, policy: string): RunBeforeFailure {
   const { model, streams, store } = simulated.core;
   const stores = new Set([
     ...(model.data ?? []).map(({ of }) => of),
@@ -66,10 +66,10 @@ export function placementOf(simulated: Simulated, policy: string): Placement {
 
 /** The machines of one selection have the same `groupOf`. */
 export function selectMachines(
-  machines: readonly Machine[],
-  placements: readonly Placement[],
-  groupOf: (machine: Machine) => string,
-): Selection[] {
+  machines: readonly NodeOrRack[],
+  placements: readonly RunBeforeFailure[],
+  groupOf: (machine: NodeOrRack) => string,
+): MachineSelection[] {
   // An objective can bound the mean of a row, so the machines that are worst on average are tried in every round.
   const steady = [...groupedBy(placements, ({ policy }) => policy).values()].flatMap((own) =>
     worstIn(machines, own),
@@ -83,8 +83,8 @@ export function selectMachines(
     // A machine that all runs need has the same position in each, and so a row of its own.
     const always = new Set(group.filter((one) => needed.every((own) => own.has(one))));
     const orders = placements.map(({ harms, random }, run) => {
-      const rank = (one: Machine): number => (needed[run]?.has(one) ? 1 : 0);
-      const failingOf = ({ nodes }: Machine): number => harms.get(nodes.join())?.failing ?? 0;
+      const rank = (one: NodeOrRack): number => (needed[run]?.has(one) ? 1 : 0);
+      const failingOf = ({ nodes }: NodeOrRack): number => harms.get(nodes.join())?.failing ?? 0;
       const others = group.filter((one) => !always.has(one));
       // Blocks of similar machines make the estimate more precise.
       others.sort((a, b) => rank(b) - rank(a) || failingOf(b) - failingOf(a));
@@ -114,7 +114,7 @@ function blockStarts(from: number, to: number, blocksMax: number): number[] {
  * Returns the machine with the most of each kind of harm, summed over the placements. Ties go to the one that fails the
  * most requests, and then to the fullest.
  */
-function worstIn(machines: readonly Machine[], placements: readonly Placement[]): Machine[] {
+function worstIn(machines: readonly NodeOrRack[], placements: readonly RunBeforeFailure[]): NodeOrRack[] {
   const holdings = machines.flatMap((machine) => {
     const own = placements.flatMap(({ harms }) => harms.get(machine.nodes.join()) ?? []);
     const [failing, load] = [sum(own, (harm) => harm.failing), sum(own, (harm) => harm.load)];

@@ -10,13 +10,13 @@ import type { FailureModel } from "../cluster/model/failures.js";
 import type { Model } from "../cluster/model/model.js";
 import { clusterNames } from "../topology/topology.js";
 import {
-  type Choice,
-  type ClusterState,
   chooseMachines,
-  type Machine,
+  type MachineChoice,
+  type NodeOrRack,
+  type NodesBeforeFailure,
   nodeKinds,
 } from "./equivalent-machines.js";
-import { type Placement, type Selection, selectMachines } from "./selected-machines.js";
+import { type MachineSelection, type RunBeforeFailure, selectMachines } from "./selected-machines.js";
 
 export type Rates = NonNullable<FailureModel["expected"]>;
 
@@ -43,10 +43,10 @@ const MACHINES_NAMED_MAX = 3;
  */
 export function standardFailures(
   model: Model,
-  states: readonly ClusterState[],
+  states: readonly NodesBeforeFailure[],
   ratesOf: (target: FailureTarget) => readonly Rates[],
   losesClusters = model.clusters !== undefined,
-  placements?: readonly Placement[],
+  placements?: readonly RunBeforeFailure[],
 ): StandardFailure[] {
   const { sites, centres, racks } = model.topology;
   const [centreWord, siteWord] = [termFor("centre", model.terms), termFor("site", model.terms)];
@@ -58,15 +58,15 @@ export function standardFailures(
       isRedundant: kind === "isolate" && centres.length === 1,
     }));
   const kinds = nodeKinds(model);
-  const ofMachines = (machines: readonly Machine[]): StandardFailure[] => {
-    const keyOf = (one: Machine): string =>
+  const ofMachines = (machines: readonly NodeOrRack[]): StandardFailure[] => {
+    const keyOf = (one: NodeOrRack): string =>
       JSON.stringify([
         sortTexts(one.nodes.map((node) => present(kinds[node], "every node has a kind"))),
         ratesOf(one.target),
       ]);
     if (states.length === 0) return [];
     if (placements !== undefined) {
-      const groupOf = ({ target, nodes: [first = -1] }: Machine): string => {
+      const groupOf = ({ target, nodes: [first = -1] }: NodeOrRack): string => {
         const node = model.topology.nodes[first];
         return JSON.stringify([node?.centre, target.kind === "node" && node?.pool, ratesOf(target)]);
       };
@@ -81,7 +81,7 @@ export function standardFailures(
   const nodes = model.topology.nodes.filter(({ isAdded }) => !isAdded);
   const nodesByRack = groupedBy(nodes, ({ rack }) => rack);
   // The only rack of a centre is not redundant, because the control plane and the entry of users outlive it.
-  const distinctRacks = racks.flatMap(({ id, name }): Machine[] => {
+  const distinctRacks = racks.flatMap(({ id, name }): NodeOrRack[] => {
     const target = { kind: "rack", rack: id } as const;
     const inside = nodesByRack.get(id)?.map((node) => node.id) ?? [];
     return inside.length === 1 && ratesOf(target).length === 0 ? [] : [{ target, name, nodes: inside }];
@@ -125,7 +125,10 @@ function lost(subject: string, suffix = ""): string {
   return standardName({ subject, state: "lost", suffix });
 }
 
-function machineFailure({ machines, standsFor, workloads }: Choice, { topology }: Model): StandardFailure {
+function machineFailure(
+  { machines, standsFor, workloads }: MachineChoice,
+  { topology }: Model,
+): StandardFailure {
   const { target, name, nodes } = present(machines[0], "there is at least one state");
   const failure = { kind: "power", targets: [target] } as const;
   if (standsFor === 1 && machines.every((one) => one.target === target))
@@ -142,7 +145,7 @@ function machineFailure({ machines, standsFor, workloads }: Choice, { topology }
   };
 }
 
-function selectedFailure({ machines, sampleOf }: Selection): StandardFailure {
+function selectedFailure({ machines, sampleOf }: MachineSelection): StandardFailure {
   const { target } = present(machines[0], "there is at least one state");
   const names = [...new Set(machines.map(({ name }) => name))];
   const named = names.length > MACHINES_NAMED_MAX ? [names[0], "another"] : names;

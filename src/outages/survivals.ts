@@ -10,7 +10,7 @@ import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../topology/topology.js";
 export const SURVIVALS = ["anyNode", "anyRack", "anyCentre", "anySite", "anyCluster"] as const;
 export type Survival = (typeof SURVIVALS)[number];
 
-export interface Loss {
+export interface NamedLoss {
   /** For example `centre north`, `rack north-r1`, `node north-web-0` or `site metro`. */
   readonly name: string;
   readonly scope: "node" | "rack" | "centre" | "site" | "cluster";
@@ -23,13 +23,13 @@ export interface Loss {
  * What does not work again before a loss is repaired: a Service, an application's quorum or primary, or its data. A
  * Service that is `down` did not work before the loss either.
  */
-export interface Outage {
+export interface LastingOutage {
   readonly kind: "service" | "quorum" | "data" | "down";
   readonly of: string;
 }
 
 /** An outage that the planned nodes have, and today's nodes too. */
-export interface KnownOutage extends Outage {
+export interface KnownOutage extends LastingOutage {
   readonly lost: string | undefined;
 }
 
@@ -40,7 +40,7 @@ const SCOPES = { anyNode: "node", anyRack: "rack", anyCentre: "centre", anySite:
  * Lists one loss for each site, centre, rack or node, as selected by `survive` and in that order. A failure
  * domain that contains all nodes is listed too, although the cluster cannot survive its loss.
  */
-export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): Loss[] {
+export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): NamedLoss[] {
   const kinds = [...SURVIVALS].reverse().filter((kind) => survive.includes(kind));
   return kinds.flatMap((kind) => {
     // No label says to which cluster a node belongs.
@@ -49,7 +49,7 @@ export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): 
     const groups = groupedBy(nodes, ({ metadata }) =>
       kind === "anyNode" ? metadata.name : metadata.labels[LABELS[kind]],
     );
-    return [...groups].flatMap(([of, group]): Loss[] =>
+    return [...groups].flatMap(([of, group]): NamedLoss[] =>
       of === undefined
         ? []
         : [{ name: lossName(scope, of), scope, of, nodes: group.map(({ metadata }) => metadata.name) }],
@@ -58,12 +58,12 @@ export function lossesOf(nodes: readonly Node[], survive: readonly Survival[]): 
 }
 
 /** The key of a loss in a plan, and its name in plan.json. */
-export function lossName(scope: Loss["scope"], of: string): string {
+export function lossName(scope: NamedLoss["scope"], of: string): string {
   return `${scope} ${of}`;
 }
 
 /** The inverse of `lossName`. */
-export function placeOfLoss(name: string): Pick<Loss, "scope" | "of"> | undefined {
+export function placeOfLoss(name: string): Pick<NamedLoss, "scope" | "of"> | undefined {
   const scope = [...Object.values(SCOPES), "cluster" as const].find((one) =>
     name.startsWith(lossName(one, "")),
   );

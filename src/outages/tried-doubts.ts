@@ -2,9 +2,9 @@
 
 import type { SimplificationName } from "../base/simplification-names.js";
 import type { ScenarioFields } from "../scenario/schema/scenario.js";
-import type { Measurement } from "./judgement/judge.js";
+import type { ObjectiveMeasurement } from "./judgement/judge.js";
 import type { Reason } from "./judgement/reasons.js";
-import type { Miss, RiskPlacement, WitnessFile } from "./risks.js";
+import type { RiskPlacement, SubjectMiss, WitnessFile } from "./risks.js";
 import type { Reliance } from "./simplifications/table.js";
 
 export interface DoubtFindings {
@@ -43,9 +43,11 @@ export interface DecidingDoubt {
   readonly worse: string;
   /** The field below `spec` that decides it. */
   readonly field: string;
-  readonly miss: Miss;
+  readonly miss: SubjectMiss;
   /** It is absent for `spec.requirements`. */
-  readonly measured?: Pick<Measurement, "value" | "worst" | "unit"> & { readonly needsRepair: boolean };
+  readonly measured?: Pick<ObjectiveMeasurement, "value" | "worst" | "unit"> & {
+    readonly needsRepair: boolean;
+  };
   /** Set if it takes a placement that the scenario's own runs did not have. */
   readonly placement?: RiskPlacement;
   readonly witness: WitnessFile & { readonly fields: ScenarioFields };

@@ -28,21 +28,21 @@ export interface Measured {
  * - `untilRepair`: it does not work until someone repairs the failure or intervenes
  */
 export const COURSES = ["recovers", "unknown", "untilRepair"] as const;
-export type Course = (typeof COURSES)[number];
+export type RecoveryCourse = (typeof COURSES)[number];
 
-export function worstCourse(courses: readonly Course[]): Course {
+export function worstCourse(courses: readonly RecoveryCourse[]): RecoveryCourse {
   return COURSES.findLast((course) => courses.includes(course)) ?? "recovers";
 }
 
 /** Returns undefined for an outage that has not ended. */
-export function courseOfEnd(end: OutageEnd): Course | undefined {
+export function courseOfEnd(end: OutageEnd): RecoveryCourse | undefined {
   if (end === "none") return undefined;
   return end === "repair" ? "untilRepair" : "recovers";
 }
 
 export interface RecoveryTime extends Measured {
   readonly end: OutageEnd;
-  readonly course: Course;
+  readonly course: RecoveryCourse;
   /** Set if a step of a runbook caused the outage: its name in failures.csv. */
   readonly step?: string;
 }
@@ -57,7 +57,7 @@ export interface QuorumOutcome {
 }
 
 /** The pods that one workload lacks at the end of a run. A Pending replacement is in both counts. */
-export interface Shortfall {
+export interface PodShortfall {
   readonly of: string;
   /** The pods that the failure took, and that are neither back nor replaced by a Ready one. */
   readonly missingPods: number;
@@ -68,10 +68,10 @@ export interface Shortfall {
 }
 
 /** The capacity at the end of the worst run. */
-export interface CapacityLeft extends Pick<Shortfall, "missingPods" | "pendingPods"> {
+export interface CapacityLeft extends Pick<PodShortfall, "missingPods" | "pendingPods"> {
   readonly replication: number;
-  readonly course: Course;
-  readonly workloads: readonly Shortfall[];
+  readonly course: RecoveryCourse;
+  readonly workloads: readonly PodShortfall[];
 }
 
 /** What one data store lost. The values are null if it accepted no write, or if the simulation cannot tell. */
@@ -191,7 +191,7 @@ export interface FailureOutcome extends RecoveryRow {
   /** The time without an etcd quorum, in the worst cluster that is not lost as a whole. It is null if etcd is not simulated. */
   readonly noQuorum: Measured | null;
   /** The worst course of the Services and the quorums. */
-  readonly course: Course;
+  readonly course: RecoveryCourse;
   /** If the run ended first: the horizon at which the failure has settled, if that is later. */
   readonly settlingHorizon?: number;
   readonly quorums: readonly QuorumOutcome[];

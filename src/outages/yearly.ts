@@ -9,13 +9,13 @@ import { groupedBy } from "../base/units/lists.js";
 import { SECOND, YEAR } from "../base/units/time.js";
 import type { ServiceYear, YearlyAvailability, YearlyDowntime } from "./types.js";
 
-type CostedRun = Pick<Replication, "failureCost">;
+type RunWithCost = Pick<Replication, "failureCost">;
 
 const YEAR_SECONDS = YEAR / SECOND;
 
 /** Returns the yearly availability from the runs of one policy, or undefined if none of their failures has rates. */
 export function yearlyAvailability(
-  runs: readonly CostedRun[],
+  runs: readonly RunWithCost[],
   separateFailures: readonly string[] = [],
 ): YearlyAvailability | undefined {
   const costs = runs.flatMap(({ failureCost }) => failureCost ?? []);
@@ -41,7 +41,7 @@ export function yearlyAvailability(
  * Returns a Service's downtime per year from the runs of one failure. It is undefined if the failure has no rates,
  * if `of` is no Service with traffic, or if the Service is down without the failure.
  */
-export function downtimePerYear(runs: readonly CostedRun[], of: string): YearlyDowntime | undefined {
+export function downtimePerYear(runs: readonly RunWithCost[], of: string): YearlyDowntime | undefined {
   const samples = samplesOf(
     runs.flatMap(({ failureCost }) => failureCost ?? []),
     of,

@@ -6,7 +6,7 @@ import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { Displacement, type ObjectLookup } from "./displacement.js";
 import { pendingPods, schedulePending } from "./schedule.js";
 
-export interface NodeLoss {
+export interface LostAndDrained {
   /** The nodes that lose power. */
   readonly nodes: readonly string[];
   /** Their drain has ended when the others fail, so no PodDisruptionBudget holds it. */
@@ -21,7 +21,7 @@ export type PodOrder = (cluster: PlacementCluster) => PlacedPod[];
 /** Returns a copy of the placement in which the replacements are scheduled where they fit. */
 export function afterLoss(
   placement: PlacementCluster,
-  loss: NodeLoss,
+  loss: LostAndDrained,
   order: PodOrder = pendingPods,
 ): PlacementCluster {
   const cluster = placement.copy(podsToPlace(placement, [...loss.nodes, ...(loss.drained ?? [])]));
@@ -33,7 +33,7 @@ export function afterLoss(
 /** Evicts the pods, and returns the keys of those that got a replacement. */
 export function displace(
   cluster: PlacementCluster,
-  { nodes, drained = [], objectAt = () => undefined }: NodeLoss,
+  { nodes, drained = [], objectAt = () => undefined }: LostAndDrained,
 ): string[] {
   const displaced = new Displacement(cluster);
   const podsOn = (name: string): Pod[] => cluster.podsOn(name).map(({ object }) => object);

@@ -13,12 +13,12 @@ import type { PodShape } from "../policies/framework/pod-info.js";
 import type { ProfileSpec } from "../policies/framework/profile-spec.js";
 import { EPHEMERAL_STORAGE } from "../policies/framework/resource-ids.js";
 import { defaultProfile } from "../policies/profiles.js";
-import type { NodeLoss } from "./after-loss.js";
+import type { LostAndDrained } from "./after-loss.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { isDaemonPod } from "./nodes.js";
 
 /** In place of the names of the drained nodes, it can have their number. The proof then holds for any of them. */
-export interface CountedLoss extends Pick<NodeLoss, "nodes" | "drained"> {
+export interface CountedLoss extends Pick<LostAndDrained, "nodes" | "drained"> {
   readonly drainCount?: number;
 }
 
@@ -32,7 +32,7 @@ interface Blockade {
   readonly others: number;
 }
 
-interface Rival {
+interface RivalPods {
   readonly shape: PodShape;
   readonly count: number;
 }
@@ -85,7 +85,7 @@ export class Counting {
     if (!this.#isPlainScheduler || !this.#dependsOnlyOnResources(shape)) return [];
     const { cache } = this.#cluster;
     const nodes = (this.#cluster.framework(info)?.possibleNodes(info) ?? []).map((id) => cache.node(id));
-    const rivals = [...this.#byShape].flatMap(([other, pods]): Rival | [] => {
+    const rivals = [...this.#byShape].flatMap(([other, pods]): RivalPods | [] => {
       const mayCompete = nodes.some(
         (node) =>
           other.nodeName !== undefined ||
@@ -151,7 +151,7 @@ export class Counting {
  * Returns a function from a node's capacity of `resource` to the least load, in amounts of `measure`, with which the rivals
  * leave too little of it for the pod. It may split a rival, which errs towards a smaller load.
  */
-function blockingLoad(shape: PodShape, rivals: readonly Rival[], resource: number, measure: number) {
+function blockingLoad(shape: PodShape, rivals: readonly RivalPods[], resource: number, measure: number) {
   const users = rivals
     .map(({ shape: other, count }) => ({
       amount: amountOf(other, resource),

@@ -58,11 +58,11 @@ export class Existing {
   }
 
   /** Returns all pods that the owner controls, including terminal ones. */
-  podsOf(owner: Owner): readonly Pod[] {
+  podsOf(owner: OwningWorkload): readonly Pod[] {
     return this.#pods.get(objectKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
   }
 
-  replicaSetsOf(owner: Owner): readonly ReplicaSet[] {
+  replicaSetsOf(owner: OwningWorkload): readonly ReplicaSet[] {
     return this.#replicaSets.get(objectKey(owner.kind, owner.metadata.namespace, owner.metadata.name)) ?? [];
   }
 }
@@ -197,10 +197,10 @@ function expandDaemonSet(set: ManagedBy<"DaemonSet">, existing: Existing): Expan
   return { ...NO_PODS, pods };
 }
 
-type Owner = Pick<WorkloadObject, "kind" | "metadata">;
+type OwningWorkload = Pick<WorkloadObject, "kind" | "metadata">;
 
 /** Returns the owner's pods that are neither terminal nor terminating. */
-function podsOf(owner: Owner, existing: Existing): Pod[] {
+function podsOf(owner: OwningWorkload, existing: Existing): Pod[] {
   return existing
     .podsOf(owner)
     .filter((pod) => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined);
@@ -210,7 +210,12 @@ function podsOf(owner: Owner, existing: Existing): Pod[] {
  * Creates pods named `name-1`, `name-2` and so on, skipping names in use. Real pods have a random
  * five-character suffix.
  */
-function numberedPods(owner: Owner, template: PodTemplate, count: number, names: ReadonlySet<string>): Pod[] {
+function numberedPods(
+  owner: OwningWorkload,
+  template: PodTemplate,
+  count: number,
+  names: ReadonlySet<string>,
+): Pod[] {
   const pods: Pod[] = [];
   for (let number = 1; pods.length < count; number++) {
     const name = `${owner.metadata.name}-${number}`;
@@ -219,7 +224,7 @@ function numberedPods(owner: Owner, template: PodTemplate, count: number, names:
   return pods;
 }
 
-function podOf(owner: Owner, { labels, annotations, spec }: PodTemplate, name: string): Pod {
+function podOf(owner: OwningWorkload, { labels, annotations, spec }: PodTemplate, name: string): Pod {
   return {
     kind: "Pod",
     metadata: { ...ownedMetadata(owner, name, labels), annotations },
@@ -228,7 +233,7 @@ function podOf(owner: Owner, { labels, annotations, spec }: PodTemplate, name: s
   };
 }
 
-function ownedMetadata({ kind, metadata }: Owner, name: string, labels: Labels): ObjectMeta {
+function ownedMetadata({ kind, metadata }: OwningWorkload, name: string, labels: Labels): ObjectMeta {
   const { apiVersion } = WORKLOAD_KINDS[kind];
   return {
     name,

@@ -6,7 +6,7 @@
  * part of a large cluster, a pod can therefore get another node than in `afterLoss`.
  */
 import { groupedBy } from "../base/units/lists.js";
-import { afterLoss, displace, type NodeLoss, type PodOrder } from "./after-loss.js";
+import { afterLoss, displace, type LostAndDrained, type PodOrder } from "./after-loss.js";
 import type { PlacedPod, PlacementCluster } from "./cluster.js";
 import { isTiedToNode } from "./nodes.js";
 import { pendingPods, schedulePending } from "./schedule.js";
@@ -18,7 +18,7 @@ export interface LossOutcome {
   readonly preempted: readonly PlacedPod[];
 }
 
-export type LossRehearsal = (loss: NodeLoss, order?: PodOrder) => LossOutcome;
+export type LossRehearsal = (loss: LostAndDrained, order?: PodOrder) => LossOutcome;
 
 /** The placement must not change while the returned function is in use. */
 export function smallLosses(placement: PlacementCluster): LossRehearsal {

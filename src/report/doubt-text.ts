@@ -10,14 +10,14 @@ import { riskClause } from "./risk-text.js";
 import { whenText } from "./summary/objective-text.js";
 import { closeAmountText, metricPhrase } from "./summary/spread.js";
 
-type Doubt = Pick<ReportedDoubt, "worse" | "miss" | "measured" | "placement">;
+type WordedDoubt = Pick<ReportedDoubt, "worse" | "miss" | "measured" | "placement">;
 
 /** For example `If shop/web needs shop/rates, shop/web takes 6m to recover when centre b is lost`. */
-export function doubtClause(doubt: Doubt): string {
+export function doubtClause(doubt: WordedDoubt): string {
   return `If ${doubt.worse}, ${consequenceClause(doubt)}`;
 }
 
-export function consequenceClause({ miss, measured, placement }: Doubt): string {
+export function consequenceClause({ miss, measured, placement }: WordedDoubt): string {
   const { objective, of, failure } = miss;
   const when = failure === "" ? "" : whenText({ failure });
   const where = placement ? `: ${riskClause(placement)}` : "";

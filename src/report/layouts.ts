@@ -8,6 +8,7 @@ import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
 import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
 import { boundsText, countText, listText } from "../base/words.js";
+import type { CommitLatency } from "../cluster/etcd/commit-latency.js";
 import { currencyPrefix } from "../kube/machines/currencies.js";
 import {
   awaitsPromotion,
@@ -19,12 +20,7 @@ import {
   shortfallOf,
 } from "../outages/choices/layout-outcomes.js";
 import type { RatedLayout } from "../outages/choices/layout-ranking.js";
-import type {
-  CommitLatency,
-  LayoutsView,
-  LayoutView,
-  SketchCentre,
-} from "../outages/choices/layouts-view.js";
+import type { LayoutsView, LayoutView, SketchCentre } from "../outages/choices/layouts-view.js";
 import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";

@@ -8,7 +8,7 @@ import { counted } from "../base/text-table.js";
 import { listText } from "../base/words.js";
 import { PENDING_METRIC } from "../experiments/statistics/placed-work.js";
 import { POLICIES_FILE } from "../outages/choices/policies-csv.js";
-import type { Fault, PolicyChoice } from "../outages/choices/policy-choice.js";
+import type { PolicyChoice, PolicyFault } from "../outages/choices/policy-choice.js";
 import { isOfPlannedClusters, type PolicyRow, STANDARD_METRICS } from "../outages/choices/policy-table.js";
 import { lossesText } from "./plan/words.js";
 import { rtoCell } from "./recovery-text.js";
@@ -32,7 +32,7 @@ export interface RankingColumn {
   readonly title: string;
   readonly cells: readonly string[];
   /** The fault that this figure shows. */
-  readonly fault?: Fault | undefined;
+  readonly fault?: PolicyFault | undefined;
   /** Those of the table's notes that explain these cells. A note is left out with the last of its columns. */
   readonly notes?: readonly string[];
 }

@@ -8,7 +8,7 @@ import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
 import type {
-  History,
+  PlacementHistory,
   ReportedFindings,
   ReportedRisk,
   RiskFix,
@@ -17,7 +17,7 @@ import type {
 } from "../outages/risks.js";
 import type { Explanation } from "./summary/types.js";
 
-const HISTORIES: Readonly<Record<History, string>> = {
+const HISTORIES: Readonly<Record<PlacementHistory, string>> = {
   new: "in a new cluster",
   upgrade: "after a node upgrade",
   rollout: "after a rollout",

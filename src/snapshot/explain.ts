@@ -10,7 +10,7 @@ import { bindingOf } from "../outages/diagnosis/binding.js";
 import { keyOfInfo, type PlacedPod, type PlacementCluster } from "../placement/cluster.js";
 import { pendingPods } from "../placement/schedule.js";
 import type { Decision, Rejection } from "../policies/framework/decision.js";
-import type { Diagnosis } from "../policies/framework/diagnosis.js";
+import type { FilterDiagnosis } from "../policies/framework/diagnosis.js";
 import { excludedByPreFilter, pendingReasonsOf } from "../policies/framework/failure.js";
 import { withObstacles } from "../policies/framework/obstacles.js";
 import type { PreemptionResult } from "../policies/framework/post-filter.js";
@@ -224,7 +224,7 @@ function answersOf(sandbox: Sandbox): NodeAnswer[] {
  * Returns the rejection that applies to the nodes that a PreFilter plugin excluded before the Filter plugins
  * ran. Returns undefined if none were excluded.
  */
-function preFilterRejection({ preFilter, limited }: Diagnosis): Rejection | undefined {
+function preFilterRejection({ preFilter, limited }: FilterDiagnosis): Rejection | undefined {
   return preFilter ?? (limited && excludedByPreFilter(limited.plugins));
 }
 

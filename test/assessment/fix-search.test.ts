@@ -1,7 +1,7 @@
 /** Tests the search for fixes without a simulation. Each fix counts up a field, and a rule says what is then wrong. */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { CANDIDATES_MAX, searchFixes } from "../../src/assessment/fixes/search.js";
-import type { Scope } from "../../src/assessment/fixes/trials.js";
+import type { FixTrialScope } from "../../src/assessment/fixes/trials.js";
 import { RandomStreams, shuffled } from "../../src/engine/random.js";
 import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
 import { EditedFiles } from "../../src/remedies/fixes/files.js";
@@ -23,7 +23,7 @@ type Flaw = {
   readonly key: string;
   readonly size?: number;
   readonly needs: readonly string[];
-  readonly depth?: Scope["depth"];
+  readonly depth?: FixTrialScope["depth"];
   readonly isUncovered?: true;
 };
 type Rule = (count: Count) => readonly (Flaw | false)[];
@@ -53,8 +53,8 @@ function fakeFix(name: FixName): Fix {
 /** Each flaw has a failure of its own, with the same name. */
 async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax = Infinity) {
   for (const name of NAMES) vi.spyOn(FIXES, name, "get").mockReturnValue(fakeFix(name));
-  const asked: Scope[] = [];
-  const evaluate = async ({ files }: ChangeSet, scope: Scope) => {
+  const asked: FixTrialScope[] = [];
+  const evaluate = async ({ files }: ChangeSet, scope: FixTrialScope) => {
     if (asked.push(scope) > trialsMax) return undefined;
     const problems = rule(countIn(files))
       .filter((flaw) => flaw !== false)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Baseline } from "../../src/capacity/baseline.js";
-import type { ExcusableHarm, Findings } from "../../src/capacity/findings.js";
-import type { Case, TrialLoss } from "../../src/capacity/loss-simulator.js";
+import { PlanBaseline } from "../../src/capacity/baseline.js";
+import type { ExcusableHarm, LossFindings } from "../../src/capacity/findings.js";
+import type { LossCase, TrialLoss } from "../../src/capacity/loss-simulator.js";
 
 const OBJECTIVE: ExcusableHarm = {
   kind: "objective",
@@ -21,7 +21,7 @@ const LOSSES = ["a", "b", "c"].map(
     failure: { name, kind: "power", targets: [], occurrence: { kind: "at", timesUs: [0] } },
   }),
 );
-const NOTHING: Findings = {
+const NOTHING: LossFindings = {
   overloaded: undefined,
   replicas: new Map(),
   replications: 1,
@@ -53,12 +53,12 @@ function accepts(
   harm: ExcusableHarm,
   { today, todayWithOtherSeeds = today, planned, ample }: Harmed,
 ): Promise<boolean> {
-  const findings = async ({ counts, seed, isToday, loss }: Case): Promise<Findings> => {
+  const findings = async ({ counts, seed, isToday, loss }: LossCase): Promise<LossFindings> => {
     const centres = isToday ? (seed === 0 ? today : todayWithOtherSeeds) : counts.p === 2 ? planned : ample;
     return { ...NOTHING, harms: loss && centres.includes(loss.name) ? [harm] : [] };
   };
   const task = { now: { p: 3 }, pools: [{ name: "p", min: 0, max: 9, price: 1 }] };
-  const baseline = new Baseline({ losses: async () => LOSSES, findings }, task);
+  const baseline = new PlanBaseline({ losses: async () => LOSSES, findings }, task);
   return baseline.accepts(harm, { counts: { p: 2 }, seed: 0, loss: LOSSES[0] }, 3);
 }
 

@@ -10,7 +10,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { runExperiment } from "../../src/experiments/runner/experiment.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { fileSource } from "../../src/kube/read/files.js";
-import type { Loss, Survival } from "../../src/outages/survivals.js";
+import type { NamedLoss, Survival } from "../../src/outages/survivals.js";
 import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario, type ScenarioFile } from "../../src/scenario/scenario.js";
@@ -97,7 +97,7 @@ async function leastCost(parsed: ScenarioFile, { prices, survive }: PlanCase): P
 
 async function survivesAll(
   parsed: ScenarioFile,
-  losses: readonly (Loss | undefined)[],
+  losses: readonly (NamedLoss | undefined)[],
   runs: number,
 ): Promise<boolean> {
   for (const loss of losses) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { headroomOf, RemainingCapacity } from "../../src/capacity/headroom.js";
+import { HeadroomCalculator, headroomOf } from "../../src/capacity/headroom.js";
 import { placeOf, plannedDrains } from "../../src/capacity/planned-drains.js";
 import type { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { type Partly, partly, TOPOLOGY } from "../hand-made.js";
@@ -43,7 +43,7 @@ describe("the worst drain", () => {
       ["a-web-0", "b-web-0"],
     ],
   ])("%s", (_, pods, drained, lost, expected) => {
-    expect(new RemainingCapacity(clusterOf(pods, drained), COUNTS).worstDrain(lost)).toEqual(expected);
+    expect(new HeadroomCalculator(clusterOf(pods, drained), COUNTS).worstDrain(lost)).toEqual(expected);
   });
 
   it("becomes an actor for each node, with the losses for which it is worst", () => {

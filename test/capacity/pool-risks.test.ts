@@ -6,7 +6,7 @@ import { challengePools, refuterOf } from "../../src/capacity/pool-risks.js";
 import { type ChallengeContext, type PlanRisks, REFUTED_TEXT } from "../../src/capacity/risks.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import type { Miss } from "../../src/outages/risks.js";
+import type { SubjectMiss } from "../../src/outages/risks.js";
 import { Workspace } from "../app/cli/harness.js";
 import { DB, type Partly, partly, WEB } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
@@ -26,7 +26,7 @@ const RPO = { of: WEB, objective: { ...objective, metric: "rpo" } };
 const REQUIREMENTS = { of: "cluster" };
 
 /** Takes the misses of a new cluster on the planned nodes, on ample nodes, and on today's. */
-function contextWith(...script: Partly<Miss>[][]): ChallengeContext {
+function contextWith(...script: Partly<SubjectMiss>[][]): ChallengeContext {
   const challenged = new Map<string, PlanRisks>();
   vi.spyOn(challenged, "get").mockImplementation(() => {
     const misses = present(script.shift(), "no further challenge is needed");
@@ -38,7 +38,7 @@ function contextWith(...script: Partly<Miss>[][]): ChallengeContext {
   return partly({ opened: { options }, folder: { path: workspace.folder, challenged } });
 }
 
-it.each<[string, Partly<Miss>[][], string, object | undefined]>([
+it.each<[string, Partly<SubjectMiss>[][], string, object | undefined]>([
   ["accepts counts without a miss", [[]], "met", undefined],
   [
     "asks for more nodes if they cure one of the misses",

@@ -1,7 +1,7 @@
 /** Tests the verification of node counts with a fake simulator. Each node has 4 CPUs, and 8 pods request one each. */
 import { describe, expect, it } from "vitest";
-import type { ExcusableHarm, Findings } from "../../src/capacity/findings.js";
-import type { Case, SimulatorSetup, TrialLoss } from "../../src/capacity/loss-simulator.js";
+import type { ExcusableHarm, LossFindings } from "../../src/capacity/findings.js";
+import type { LossCase, SimulatorSetup, TrialLoss } from "../../src/capacity/loss-simulator.js";
 import { Planner, type PlanTask } from "../../src/capacity/plan.js";
 import { prove } from "../../src/capacity/proof.js";
 import { type Proof, Verifier } from "../../src/capacity/verifier.js";
@@ -213,7 +213,7 @@ describe("the simulations of one set of counts", () => {
 
   /** Returns the verification, and each case that was simulated with the planned nodes as `seed loss`. */
   async function verificationOf(
-    found: (one: Case) => Partly<Findings> | false,
+    found: (one: LossCase) => Partly<LossFindings> | false,
     first?: string,
     isQuick?: boolean,
   ) {
@@ -224,10 +224,10 @@ describe("the simulations of one set of counts", () => {
     const cases = new Set<string>();
     Object.assign(verifier.simulator, {
       losses: async () => LOSSES,
-      save: async (_: Case, replication: number) => `replay ${replication}`,
-      findings: async (one: Case) => {
+      save: async (_: LossCase, replication: number) => `replay ${replication}`,
+      findings: async (one: LossCase) => {
         if (textOf(one.counts) === "200") cases.add(`${one.seed}${one.loss?.name.at(-1) ?? ""}`);
-        return partly<Findings>({
+        return partly<LossFindings>({
           replications: 8,
           steps: 1,
           left: [],
@@ -270,7 +270,7 @@ describe("the simulations of one set of counts", () => {
     ]);
   });
 
-  it.each<[string, Partly<Findings>, Partly<Proof>]>([
+  it.each<[string, Partly<LossFindings>, Partly<Proof>]>([
     [
       "Pending pods",
       { left: [{ pod: "p", workload: DB }], replication: 2, binding: "cpu", harms: [OUTAGE] },

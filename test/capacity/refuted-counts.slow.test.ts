@@ -4,7 +4,7 @@ import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
 import { challengePlacements, distinctMisses } from "../../src/challenges/challenge.js";
-import type { History, Risk } from "../../src/outages/risks.js";
+import type { PlacementHistory, Risk } from "../../src/outages/risks.js";
 import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
@@ -66,7 +66,7 @@ describe.each<[string, PlanOptions]>([
 });
 
 it("does not let a miss decide that only history has produced", () => {
-  const after = (history: History) => ({ history }) as SampledPlacement;
+  const after = (history: PlacementHistory) => ({ history }) as SampledPlacement;
   const misses = distinctMisses([
     { placement: after("new"), misses: [MISS] },
     { placement: after("upgrade"), misses: [MISS, { ...MISS, failure: "other" }] },

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { ApplicationModel, Role } from "../../src/cluster/applications/rules/model.js";
-import type { Loss } from "../../src/outages/survivals.js";
+import type { NamedLoss } from "../../src/outages/survivals.js";
 import { domainsNeeded, exposuresOf, gatheringOf, outagesOf } from "../../src/placement/pools/gathering.js";
 import { type ReplicaRule, replicaRules } from "../../src/placement/pools/replica-rules.js";
 
 const DB = "statefulset/shop/db";
-const ZONES: Loss[] = ["a", "b", "c"].map((of) => ({
+const ZONES: NamedLoss[] = ["a", "b", "c"].map((of) => ({
   name: `centre ${of}`,
   scope: "centre",
   of,

@@ -1,9 +1,9 @@
 /** Tests the linear requirements of a plan. Each pool has nodes with 10 CPUs, of which DaemonSets leave 8. */
 import { describe, expect, it } from "vitest";
 import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.js";
-import type { Requirement } from "../../src/capacity/search/space.js";
-import type { PodClass, Supplier } from "../../src/placement/pools/demand.js";
-import type { Exposure } from "../../src/placement/pools/gathering.js";
+import type { SupplyRequirement } from "../../src/capacity/search/space.js";
+import type { DemandClass, Supplier } from "../../src/placement/pools/demand.js";
+import type { RuleExposure } from "../../src/placement/pools/gathering.js";
 import type { FitResult } from "../../src/placement/pools/plan-cluster.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
 import { partly, WEB } from "../hand-made.js";
@@ -19,9 +19,9 @@ function supplier(name: string): Supplier {
 }
 
 /** `slots` are the pods that fit on a node of each supplier. */
-function podsOf(name: string, count: number, cpu: number, slots: number[], isReplaced = true): PodClass {
+function podsOf(name: string, count: number, cpu: number, slots: number[], isReplaced = true): DemandClass {
   const pods = Array.from({ length: count }, (_, index) => `${name}-${index}`);
-  return partly<PodClass>({
+  return partly<DemandClass>({
     workload: `shop/${name}`,
     pods,
     requests: new Map([["cpu", cpu]]),
@@ -31,7 +31,7 @@ function podsOf(name: string, count: number, cpu: number, slots: number[], isRep
 }
 
 function inputOf(
-  classes: PodClass[],
+  classes: DemandClass[],
   fields: Partial<BoundInput> = {},
   names = ["a/web", "b/web"],
 ): BoundInput {
@@ -48,7 +48,7 @@ function inputOf(
   };
 }
 
-const textsOf = (requirements: readonly Requirement[]): string[] =>
+const textsOf = (requirements: readonly SupplyRequirement[]): string[] =>
   requirements.map(
     ({ perNode, need, losesNode, isRule, text }) =>
       `${perNode.join("+")}${losesNode ? " less one" : ""} >= ${need}: ${text}${isRule ? " (rule)" : ""}`,
@@ -58,7 +58,7 @@ describe("the requirements", () => {
   const WEB_PODS = podsOf("web", 10, 2, [4, 4]);
   const ROOM = "room for the pods of shop/web";
 
-  it.each<[string, PodClass[], Partial<BoundInput>, string[]]>([
+  it.each<[string, DemandClass[], Partial<BoundInput>, string[]]>([
     ["count the slots of a workload, which imply its CPUs", [WEB_PODS], {}, [`4+4 >= 10: ${ROOM}`]],
     [
       "add up the CPUs of several workloads",
@@ -100,7 +100,7 @@ describe("the requirements", () => {
     expect(losses.map((text) => text.replace(`${ROOM} after the loss of `, ""))).toEqual(expected);
   });
 
-  it.each<[BoundInput["survive"], Partial<PodClass>, string[]]>([
+  it.each<[BoundInput["survive"], Partial<DemandClass>, string[]]>([
     [["anyNode", "anyRack"], {}, ["4+4 less one >= 10"]],
     [["anyCentre"], {}, ["4+4", "0+4", "4+0", "2+2"].map((supply) => `${supply} less one >= 10`)],
     [["anyCentre"], { isReplaced: false }, ["4+4 less one >= 10", "2+2 less one >= 5"]],
@@ -123,14 +123,14 @@ describe("the requirements", () => {
     expect(textsOf(requirementsOf(input))).toEqual([`4 >= 6: ${ROOM}`]);
   });
 
-  it.each<[Exposure["scope"], number, boolean, string[]]>([
+  it.each<[RuleExposure["scope"], number, boolean, string[]]>([
     ["node", 3, false, ["1+1+0 >= 3"]],
     ["centre", 2, false, ["0+1+0 >= 1", "1+0+0 >= 1", "1+1+0 >= 2"]],
     ["centre", 1, false, []],
     ["centre", 2, true, ["0+1+0 less one >= 1", "1+0+0 less one >= 1", "1+1+0 less one >= 2"]],
   ])("keep replicas that use so many domains today apart: %s, %d, drained %s", (scope, size, isDrained, expected) => {
     const today = [
-      partly<Exposure>({
+      partly<RuleExposure>({
         scope,
         isDrained,
         rule: { of: WEB, workloads: [WEB], keeps: "spread", size },

@@ -9,14 +9,18 @@ import {
   comparePoints,
   costOf,
   equalSizes,
-  type Requirement,
   type SearchPool,
   type Space,
+  type SupplyRequirement,
   supplyOf,
 } from "../../src/capacity/search/space.js";
 
 const pool = (name: string, price = 1, max = 10, min = 0): SearchPool => ({ name, price, min, max });
-const needs = (perNode: number[], need: number, fields: Partial<Requirement> = {}): Requirement => ({
+const needs = (
+  perNode: number[],
+  need: number,
+  fields: Partial<SupplyRequirement> = {},
+): SupplyRequirement => ({
   perNode,
   need,
   losesNode: false,
@@ -25,7 +29,7 @@ const needs = (perNode: number[], need: number, fields: Partial<Requirement> = {
 });
 const spaceOf = (
   pools: SearchPool[],
-  requirements: Requirement[] = [],
+  requirements: SupplyRequirement[] = [],
   ratios: Space["ratios"] = [],
 ): Space => ({ pools, requirements, ratios });
 

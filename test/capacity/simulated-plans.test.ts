@@ -6,7 +6,7 @@ import { present } from "../../src/base/assert.js";
 import { LossSimulator } from "../../src/capacity/loss-simulator.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { PlanFolder } from "../../src/capacity/plan-folder.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.js";
+import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.js";
 import { withTimeToStart } from "../../src/capacity/running-cluster.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -25,7 +25,7 @@ const NO_PENDING_PODS = { metric: "podsPendingAtEnd", atMost: 0 };
 function planOf(
   spec: object,
   options: PlanOptions,
-  execution: Partial<PlanExecution> = {},
+  execution: Partial<PlanHooks> = {},
   pool = nodePool("web", 3),
 ) {
   const file = writeScenario(workspace, { a: [pool] }, EIGHT_PODS, { ...IDEAL, ...spec });
@@ -35,7 +35,7 @@ function planOf(
 describe("a plan for one pool", () => {
   it("reports each count with its missed objectives and its constraint, and writes its runs", async () => {
     const events: string[] = [];
-    const execution: Partial<PlanExecution> = {
+    const execution: Partial<PlanHooks> = {
       onSearch: ({ min, max }) => events.push(`${min} to ${max}`),
       onEvaluated: ({ count, met }) => events.push(`${count} ${met}`),
       onWarning: (line) => events.push(line.replace(/.*warning: (one pool).*/, "$1")),

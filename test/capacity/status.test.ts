@@ -4,7 +4,7 @@ import type { MultiPoolPlan } from "../../src/capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../src/capacity/plan-capacity.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
 import { isRefuted, judgeDesign, judgePlan } from "../../src/capacity/status.js";
-import type { ReasonKind, Result } from "../../src/outages/judgement/reasons.js";
+import type { JudgedResult, ReasonKind } from "../../src/outages/judgement/reasons.js";
 import { type Partly, partly } from "../hand-made.js";
 
 const SAFE = { inNewCluster: "met", risks: [], untried: [] } as const;
@@ -15,7 +15,7 @@ const DOUBT = { kind: "dataLoss", of: "statefulset/shop/db" } as const;
 const MONTHS = { simulated: [1], months: [], projection: { exceptions: { unmanaged: [] } } };
 const POOLS = (["hourly", "none"] as const).map((priced) => ({ group: priced, priced, max: 1 }));
 
-it.each<[Partly<MultiPoolPlan>, Result, ReasonKind[]]>([
+it.each<[Partly<MultiPoolPlan>, JudgedResult, ReasonKind[]]>([
   [{ placements: SAFE }, "met", []],
   [{ report: { decidingAssumptions: ["pods can move"], pools: POOLS } }, "met", []],
   [{ report: { simulated: false } }, "untested", ["unsimulated"]],
@@ -48,7 +48,7 @@ it.each<[Partly<MultiPoolPlan>, Result, ReasonKind[]]>([
   expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);
 });
 
-it.each<[Partly<DesignPlan>, Result]>([
+it.each<[Partly<DesignPlan>, JudgedResult]>([
   [{}, "met"],
   [{ doubts: [DOUBT] }, "warn"],
   [{ untested: [{}] }, "untested"],

@@ -1,6 +1,6 @@
 /** Tests the severity of an outage in an upgrade that reaches a node before the last node's replacement is Ready. */
 import { describe, expect, it } from "vitest";
-import type { Assessment } from "../../src/check/types.js";
+import type { CheckAssessment } from "../../src/check/types.js";
 import { assessed } from "./harness.js";
 
 /** Each pod has a node of its own, and takes longer to become Ready than the upgrade waits between two nodes. */
@@ -34,18 +34,18 @@ function service(name: string, selector: string): string {
 const ALL_PODS = service("db", "app: db");
 const ONE_POD = service("one", "statefulset.kubernetes.io/pod-name: db-1");
 
-function members(count: number): Promise<Assessment> {
+function members(count: number): Promise<CheckAssessment> {
   const workload = { timings: [{ of: "statefulset/default/db", listen: "400s" }] };
   return assessed(slowPods(count, "seatrial.dev/application: majority") + ALL_PODS, {
     cluster: { workload },
   });
 }
 
-function expectOnlyCritical({ findings }: Assessment, rule: string): void {
+function expectOnlyCritical({ findings }: CheckAssessment, rule: string): void {
   expect(findings).toMatchObject([{ rule, severity: "critical" }]);
 }
 
-function expectEarlierDrainNeeded({ findings }: Assessment): void {
+function expectEarlierDrainNeeded({ findings }: CheckAssessment): void {
   expect(findings.filter(({ rule }) => rule === "drain-outage")).toMatchObject([
     { severity: "warning", why: expect.stringContaining("It happens if their nodes are drained") },
   ]);

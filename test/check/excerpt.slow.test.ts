@@ -6,7 +6,7 @@ import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { jobsOf } from "../../src/check/jobs.js";
 import { Simulator } from "../../src/check/trials/simulator.js";
-import type { Assessment } from "../../src/check/types.js";
+import type { CheckAssessment } from "../../src/check/types.js";
 import { generateApplication } from "../../tools/generators/applications.js";
 import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
 import { inputOf, seeds } from "./harness.js";
@@ -24,7 +24,7 @@ describe.each(seeds(1))("an excerpt of a snapshot (seed %s)", (seed) => {
 
   it("has the findings that the whole snapshot has for its workload, and no others", async () => {
     const assess = createAssessor({ out: "out", runner: { workers: 0 } });
-    const titles = (findings: Assessment["findings"]) =>
+    const titles = (findings: CheckAssessment["findings"]) =>
       findings.map(({ id, severity, trial }) => `${severity} ${id} ${trial.kind} ${trial.target}`);
     const whole = (await assess(input)).findings.filter(({ workloads }) => workloads.includes(workload));
     expect(whole).not.toEqual([]);

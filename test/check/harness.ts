@@ -6,7 +6,7 @@ import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { readCheckInput } from "../../src/check/input.js";
 import { jobsOf, type KnownShapes, type PendingJob } from "../../src/check/jobs.js";
-import type { Assessment, CheckInput, CheckSettings } from "../../src/check/types.js";
+import type { CheckAssessment, CheckInput, CheckSettings } from "../../src/check/types.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { manifestText } from "../../tools/generators/applications.js";
 
@@ -22,7 +22,7 @@ const sharedResults: KnownResults = new Map();
 export function assessed(
   manifests: readonly Manifest[] | string,
   { exhaustive = false, ...own }: AssessOptions = {},
-): Promise<Assessment> {
+): Promise<CheckAssessment> {
   const known = exhaustive ? undefined : sharedResults;
   return createAssessor({ out: "out", runner: { workers: 0 }, exhaustive, known })(inputOf(manifests, own));
 }
@@ -50,7 +50,7 @@ export const jobFor = (manifests: readonly Manifest[], settings: Partial<CheckSe
   present(jobsFor(manifests, settings)[0], "the manifests have a workload");
 
 /** Returns `SEVERITY ID` for each finding, sorted. */
-export function verdicts({ findings }: Assessment): string[] {
+export function verdicts({ findings }: CheckAssessment): string[] {
   return findings.map(({ severity, id }) => `${severity} ${id}`).sort();
 }
 

@@ -1,7 +1,7 @@
 /** Tests how node autoscalers take part in a check. */
 import { describe, expect, it } from "vitest";
 import { describeCluster } from "../../src/check/cluster.js";
-import type { Assessment } from "../../src/check/types.js";
+import type { CheckAssessment } from "../../src/check/types.js";
 import { zonalVolume } from "../cluster/autoscaling/volumes.js";
 import { assessed, inputOf, verdicts } from "./harness.js";
 
@@ -75,9 +75,9 @@ function snapshot(
   });
 }
 
-const assumed = ({ assumptions }: Assessment): string => assumptions.map(({ text }) => text).join("\n");
+const assumed = ({ assumptions }: CheckAssessment): string => assumptions.map(({ text }) => text).join("\n");
 
-function expectLaunches(result: Assessment): void {
+function expectLaunches(result: CheckAssessment): void {
   expect(verdicts(result)).toEqual([SINGLE_REPLICA, "warning single-replica:deployment/default/worker"]);
   expect(result.findings[0]?.figures.untilRepair).toBe(false);
   expect(result.findings[0]?.why).toContain("until a new node is launched");

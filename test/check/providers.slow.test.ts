@@ -1,7 +1,7 @@
 /** Tests that the check repairs, upgrades and reclaims nodes as their provider does. */
 import { describe, expect, it } from "vitest";
 import { readObjects } from "../../src/check/cluster.js";
-import type { Assessment } from "../../src/check/types.js";
+import type { CheckAssessment } from "../../src/check/types.js";
 import { spotNodesOf } from "../../src/kube/providers/detect.js";
 import { clusterFacts } from "../../src/scenario/init/facts.js";
 import { assessed, inputOf, verdicts } from "./harness.js";
@@ -72,8 +72,8 @@ function running(name: string, on: readonly number[], options: Options = {}): Ma
 }
 
 const ONE_AT_A_TIME = { maxUnavailable: 1 };
-const textOf = ({ assumptions }: Assessment) => assumptions.map(({ text }) => text).join("\n");
-const findingOf = ({ findings }: Assessment, rule: string) => findings.find((one) => one.rule === rule);
+const textOf = ({ assumptions }: CheckAssessment) => assumptions.map(({ text }) => text).join("\n");
+const findingOf = ({ findings }: CheckAssessment, rule: string) => findings.find((one) => one.rule === rule);
 
 describe("a failed node", () => {
   const store = running("store", [0], { kind: "StatefulSet" });

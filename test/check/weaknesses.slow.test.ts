@@ -3,7 +3,7 @@ import { sum } from "d3-array";
 import { beforeAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { type Finding, SEVERITIES } from "../../src/base/check/result.js";
-import type { Assessment } from "../../src/check/types.js";
+import type { CheckAssessment } from "../../src/check/types.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { rankCauses } from "../../src/report/causes.js";
@@ -24,7 +24,7 @@ describe.each(seeds(1))("check, on generated applications with decoy fields (see
   const weak = KINDS.map((kind) => generateApplication(seed, kind.toLowerCase(), kind));
   const sound = Array.from({ length: WELL_BUILT }, (_, index) => generateApplication(seed, `sound-${index}`));
   const text = manifestText([...weak, ...sound].flatMap((one) => withDecoys(seed, one).manifests));
-  let result: Assessment;
+  let result: CheckAssessment;
   beforeAll(async () => {
     result = await assessed(text);
   });

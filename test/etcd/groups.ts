@@ -8,7 +8,7 @@ import type { Variate } from "../../src/base/units/variate.js";
 import type { CallResult, ClientHost } from "../../src/etcd/clients/client.js";
 import type { EtcdObserver } from "../../src/etcd/group-types.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel, type MemberNumber } from "../../src/etcd/model.js";
-import type { Outcome, Request, Response } from "../../src/etcd/requests.js";
+import type { Request, Response, ResponseBody } from "../../src/etcd/requests.js";
 import { EtcdSimulation } from "../../src/etcd/simulation.js";
 
 export const MS = MILLISECOND;
@@ -51,7 +51,7 @@ export function modelOf(
 
 /** A response and its latency. */
 export interface TimedResponse {
-  readonly outcome: Outcome;
+  readonly outcome: ResponseBody;
   readonly response: Response;
   readonly tookUs: Micros;
 }

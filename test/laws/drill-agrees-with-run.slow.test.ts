@@ -6,7 +6,7 @@ import { afterAll } from "vitest";
 import { compareDrill, writeSheet } from "../../src/app/experiments/drill.js";
 import type { DrillComparison } from "../../src/drill/types.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { isMissed, type Measurement, statusOf } from "../../src/outages/judgement/judge.js";
+import { isMissed, type ObjectiveMeasurement, statusOf } from "../../src/outages/judgement/judge.js";
 import { judgeResults } from "../../src/outages/judgement/results.js";
 import { Workspace } from "../app/cli/harness.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
@@ -76,7 +76,7 @@ testLaw(
 );
 
 function violationsOf({ rows, calibrations, misses, judgement, prediction }: DrillComparison): object[] {
-  const namesOf = (verdicts: readonly Measurement[]): string[] =>
+  const namesOf = (verdicts: readonly ObjectiveMeasurement[]): string[] =>
     [...new Set(verdicts.map(({ objective, of }) => `${objective.metric} of ${of}`))].sort();
   const [measured, simulated] = [namesOf(misses), namesOf(prediction.results.objectives.filter(isMissed))];
   const [drill, run] = [statusOf(judgement), statusOf(judgeResults(prediction.results))];

@@ -1,8 +1,8 @@
 /** Tests which harms hand-made runs have, and how a required recovery weighs them. */
 import { describe, expect, it } from "vitest";
 import { harmText } from "../../src/outages/judgement/harm-text.js";
-import { type Harm, harmsIn, lostClustersIn } from "../../src/outages/judgement/harms.js";
-import type { Outcome } from "../../src/outages/judgement/judge.js";
+import { harmsIn, type JudgedHarm, lostClustersIn } from "../../src/outages/judgement/harms.js";
+import type { PolicyOutcome } from "../../src/outages/judgement/judge.js";
 import { secondsUntilCapacity, unmetRequirements } from "../../src/outages/judgement/shortfalls.js";
 import type { OutageRun } from "../../src/outages/recovery-time.js";
 import type { RequiredRecovery, TrialFacts } from "../../src/outages/trial-facts.js";
@@ -26,7 +26,7 @@ function runOf(fields: Partly<OutageRun>): OutageRun {
   return partly({ replication: 0, metrics: [], failures: [failureRow()], isSettled: true, ...fields });
 }
 
-function harmsOf(run: Partly<OutageRun>, measured: Partly<MeasuredFailure> = {}): Harm[] {
+function harmsOf(run: Partly<OutageRun>, measured: Partly<MeasuredFailure> = {}): JudgedHarm[] {
   return harmsIn([runOf(run)], partly<MeasuredFailure>({ rows: [], stores: [], ...measured }), FACTS);
 }
 
@@ -123,8 +123,8 @@ describe("the harms of a run", () => {
 });
 
 describe("a required capacity of 60 % within an RTO of 120s", () => {
-  const outcomeOf = (harm: Harm) =>
-    partly<Outcome>({
+  const outcomeOf = (harm: JudgedHarm) =>
+    partly<PolicyOutcome>({
       failure: "outage",
       occurred: [{ name: "outage" }],
       harms: [harm],
@@ -133,7 +133,7 @@ describe("a required capacity of 60 % within an RTO of 120s", () => {
         { value: 0, objective: { metric: "rpo", atMost: 1 } },
       ],
     });
-  const reasonsOf = (harm: Harm) =>
+  const reasonsOf = (harm: JudgedHarm) =>
     unmetRequirements(outcomeOf(harm), { objectives: [], recovery: RECOVERY }).map(({ kind }) => kind);
 
   it.each([
@@ -142,7 +142,7 @@ describe("a required capacity of 60 % within an RTO of 120s", () => {
     [[0.2, 0.7, 0.5, 0.7], 180, ["requirement"]],
     [[0.2, 0.4, 0.4], 60, []],
   ])("with the fractions %j in successive minutes counts from %ds", (fractions, time, reasons) => {
-    const harm: Harm = {
+    const harm: JudgedHarm = {
       kind: "growth",
       of: "cluster",
       steps: fractions.map((fraction, minute) => ({ fraction, seconds: 60 * minute })),

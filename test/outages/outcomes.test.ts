@@ -6,7 +6,7 @@ import type { UserStage } from "../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
 import { capacityLeft, quorumOutcomes } from "../../src/outages/aftermath.js";
 import { hasLostData } from "../../src/outages/data-losses.js";
-import { judge, type Measurement } from "../../src/outages/judgement/judge.js";
+import { judge, type ObjectiveMeasurement } from "../../src/outages/judgement/judge.js";
 import { recoveryCsv } from "../../src/outages/recovery-csv.js";
 import { type RecoverySources, recoveryTable, worstTable } from "../../src/outages/recovery-table.js";
 import {
@@ -434,7 +434,7 @@ describe("the result of a failure", () => {
     ["rto", 900, true, "untilRepair", false],
     ["rpo", 900, true, "unknown", false],
   ] as const)("with a missed %s of %d (a lower bound: %s) and the course %s is undecided: %s", (metric, value, censored, course, expected) => {
-    const resultOf = (verdicts: Measurement[]) =>
+    const resultOf = (verdicts: ObjectiveMeasurement[]) =>
       judge({ verdicts, course }, { objectives: verdicts.map(({ objective }) => objective) }).result;
     const met = verdict("availability", SERVICE, true);
     const open = verdict("rto", DB, false, { worst: { value: 1, censored: true } });

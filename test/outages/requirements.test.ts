@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { doubtsOf } from "../../src/capacity/doubts.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
-import type { Harm } from "../../src/outages/judgement/harms.js";
-import { judge, type Measurement, type Outcome } from "../../src/outages/judgement/judge.js";
+import type { JudgedHarm } from "../../src/outages/judgement/harms.js";
+import { judge, type ObjectiveMeasurement, type PolicyOutcome } from "../../src/outages/judgement/judge.js";
 import type { RequiredRecovery } from "../../src/outages/trial-facts.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { planOpening } from "../../src/report/plan/opening.js";
@@ -12,7 +12,7 @@ import { partly, SERVICE, WEB } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
 describe("a required recovery", () => {
-  function resultOf(outcome: Partial<Outcome>, fields: Partial<RequiredRecovery> = {}) {
+  function resultOf(outcome: Partial<PolicyOutcome>, fields: Partial<RequiredRecovery> = {}) {
     const recovery = {
       allowPending: [],
       standbys: [],
@@ -21,23 +21,25 @@ describe("a required recovery", () => {
       endlessJobs: [],
       ...fields,
     };
-    const verdicts = [partly<Measurement>({ objective: { metric: "rto", atMost: 60 }, met: true, value: 5 })];
+    const verdicts = [
+      partly<ObjectiveMeasurement>({ objective: { metric: "rto", atMost: 60 }, met: true, value: 5 }),
+    ];
     return judge(
       { failure: "a", occurred: [{ name: "a", classes: ["anyCentre"] }], verdicts, ...outcome },
       { objectives: [], recovery },
     ).result;
   }
 
-  const down: Harm = { kind: "service", of: SERVICE };
-  const pending: Harm = {
+  const down: JudgedHarm = { kind: "service", of: SERVICE };
+  const pending: JudgedHarm = {
     kind: "pending",
     of: WEB,
     pods: 2,
     names: ["shop/web-0", "shop/web-1"],
     cluster: "dr",
   };
-  const half: Harm = { kind: "capacity", of: "cluster", fraction: 0.5 };
-  const late: Harm = {
+  const half: JudgedHarm = { kind: "capacity", of: "cluster", fraction: 0.5 };
+  const late: JudgedHarm = {
     kind: "growth",
     of: "cluster",
     steps: [
@@ -47,7 +49,7 @@ describe("a required recovery", () => {
   };
   const needs = (fraction: number) => ({ capacities: [{ failure: "a", fraction }] });
 
-  it.each<[string, Harm[], Partial<RequiredRecovery>]>([
+  it.each<[string, JudgedHarm[], Partial<RequiredRecovery>]>([
     ["missed", [down], {}],
     ["met", [down], { recoverFrom: ["anyNode"] }],
     ["met", [down], { except: [{ of: "service/*" }] }],
@@ -72,7 +74,13 @@ describe("a required recovery", () => {
   });
 
   it("never passes with a stricter capacity what it fails with a looser one", () => {
-    const all: Harm[] = [pending, { ...pending, isCounted: true }, half, { ...half, fraction: 1 }, late];
+    const all: JudgedHarm[] = [
+      pending,
+      { ...pending, isCounted: true },
+      half,
+      { ...half, fraction: 1 },
+      late,
+    ];
     for (let subset = 0; subset < 2 ** all.length; subset++)
       for (const fields of [{}, { allowPending: ["*"] }, { except: [{ of: "*" }] }]) {
         const harms = all.filter((_, index) => (subset >> index) & 1);

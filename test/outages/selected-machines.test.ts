@@ -8,19 +8,23 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
 import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
 import { failuresToTry } from "../../src/outages/each-failure.js";
-import type { Machine } from "../../src/outages/equivalent-machines.js";
-import { type Harm, lossScreening } from "../../src/outages/loss-screening.js";
-import { type Placement, selectMachines } from "../../src/outages/selected-machines.js";
+import type { NodeOrRack } from "../../src/outages/equivalent-machines.js";
+import { lossScreening, type ScreenedHarm } from "../../src/outages/loss-screening.js";
+import { type RunBeforeFailure, selectMachines } from "../../src/outages/selected-machines.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import { registryWith } from "../../src/policies/registry.js";
 import { selectionSentences } from "../../src/report/recovery-text.js";
 import { app, company } from "./company.js";
 
 const NODES = range(100).map(
-  (node): Machine => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),
+  (node): NodeOrRack => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),
 );
 
-function placement(harmAt: (node: number) => Partial<Harm>, unique: number[] = [], seed = 0): Placement {
+function placement(
+  harmAt: (node: number) => Partial<ScreenedHarm>,
+  unique: number[] = [],
+  seed = 0,
+): RunBeforeFailure {
   return {
     policy: "default",
     harms: new Map(
@@ -34,7 +38,7 @@ function placement(harmAt: (node: number) => Partial<Harm>, unique: number[] = [
   };
 }
 
-const certainOf = (machines: readonly Machine[], ...placements: Placement[]): string[] =>
+const certainOf = (machines: readonly NodeOrRack[], ...placements: RunBeforeFailure[]): string[] =>
   selectMachines(machines, placements, () => "")
     .filter(({ sampleOf }) => sampleOf === 1)
     .map((one) => one.machines.map(({ name }) => name).join());
@@ -80,7 +84,7 @@ describe("the screening of a loss", () => {
   const screeningOf = ({ model, policies }: ScenarioModel) =>
     lossScreening(simulatedUntil(model, present(policies[0], "a policy"), 0, MINUTE, registryWith()));
   const on = (name: string, ...nodes: string[]) => ({ of: `deployment/default/${name}`, nodes });
-  const unplaced = ({ amounts }: Harm): string[] =>
+  const unplaced = ({ amounts }: ScreenedHarm): string[] =>
     [...amounts.keys()].flatMap((key) => /^unplaced .*\/(\w+)/.exec(key)?.[1] ?? []).sort();
 
   it.each([

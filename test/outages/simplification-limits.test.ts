@@ -13,7 +13,7 @@ import {
   proxyTimeout,
   slowRequests,
 } from "../../src/outages/simplifications/delays.js";
-import type { SimplificationFacts, Store } from "../../src/outages/simplifications/facts.js";
+import type { SimplificationFacts, StoreFacts } from "../../src/outages/simplifications/facts.js";
 import type { Simplification } from "../../src/outages/simplifications/row.js";
 import {
   lostPartitions,
@@ -104,12 +104,12 @@ describe("capacity", () => {
 });
 
 describe("a store", () => {
-  const kafka = (fields: Partly<Store["partitions"]>, profile = "kafka") => ({
+  const kafka = (fields: Partly<StoreFacts["partitions"]>, profile = "kafka") => ({
     profile,
     partitions: { factor: 3, minInSync: 2, assumed: [], ...fields },
   });
 
-  it.each<[string, number, Partly<Store>]>([
+  it.each<[string, number, Partly<StoreFacts>]>([
     ["every partition", 2, { profile: "cassandra" }],
     ["have 3 replicas", 1, kafka({ assumed: ["default.replication.factor"] })],
     ["accept writes with one replica", 2, kafka({ assumed: ["min.insync.replicas"] })],

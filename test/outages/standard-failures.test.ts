@@ -3,9 +3,9 @@ import type { FailureTarget } from "../../src/base/failures/targets.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import type { Node } from "../../src/kube/api/nodes.js";
 import {
-  type ClusterState,
   chooseMachines,
-  type Machine,
+  type NodeOrRack,
+  type NodesBeforeFailure,
   nodeKinds,
 } from "../../src/outages/equivalent-machines.js";
 import { getsHelp, settlingUs } from "../../src/outages/settling.js";
@@ -25,7 +25,7 @@ import {
 } from "../hand-made.js";
 
 /** Each word is a node and names its workload. `-` is idle, `x` does not exist, and `db` has an identity. */
-function stateOf(text: string): ClusterState {
+function stateOf(text: string): NodesBeforeFailure {
   return text
     .split(" ")
     .map((word) =>
@@ -74,7 +74,7 @@ describe("the choice among equivalent nodes", () => {
     const states = runs.map(stateOf);
     const machines = Array.from(
       states[0] ?? [],
-      (_, node): Machine => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),
+      (_, node): NodeOrRack => ({ target: { kind: "node", node }, name: `${node}`, nodes: [node] }),
     );
     const choices = chooseMachines(machines, states);
     expect(

@@ -2,14 +2,14 @@ import { expect, it } from "vitest";
 import { type ApplicationModel, ROLES } from "../../src/cluster/applications/rules/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import {
+  type AssignedRoles,
   firstRoles,
-  type Member,
-  type Roles,
+  type RoleMember,
   rolesAfterAbsence,
 } from "../../src/placement/sampling/roles.js";
 import { type Partly, partly } from "../hand-made.js";
 
-const member = (key: string): Member => ({
+const member = (key: string): RoleMember => ({
   key,
   traits: key === "w" ? ROLES.arbiter : ROLES.member,
   startsFirst: key === "c",
@@ -17,12 +17,12 @@ const member = (key: string): Member => ({
 const [A, B] = [member("a"), member("b")];
 
 /** Each member has a centre of its own, and the centres lie on a line. */
-const centreOf = ({ key }: Member): number => "abcw".indexOf(key);
+const centreOf = ({ key }: RoleMember): number => "abcw".indexOf(key);
 
 /** The primary a has the synchronous standby b. Returns the distinct results of eight seeds, with the primary first. */
 function resultsOf(fields: Partly<ApplicationModel>, change: typeof firstRoles): string[] {
   const application = { election: "lease", primaryIn: [], replication: {}, ...fields } as const;
-  const roles = partly<Roles>({
+  const roles = partly<AssignedRoles>({
     group: { application, members: [A, B, member("c"), member("w")] },
     primary: A,
     synchronous: [B],

@@ -1,7 +1,7 @@
 import { range } from "d3-array";
 import { describe, expect, it, vi } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
-import { afterLoss, type NodeLoss } from "../../src/placement/after-loss.js";
+import { afterLoss, type LostAndDrained } from "../../src/placement/after-loss.js";
 import type { PlacedPod, PlacementCluster } from "../../src/placement/cluster.js";
 import { inHardOrder } from "../../src/placement/orders.js";
 import { pendingPods, schedulePending } from "../../src/placement/schedule.js";
@@ -71,7 +71,7 @@ function seededCluster(seed: number): PlacementCluster {
 
 describe("the rehearsal of small losses", () => {
   it("agrees with afterLoss on seeded clusters, whatever was lost before", () => {
-    const losses: NodeLoss[] = range(8).flatMap((index) => {
+    const losses: LostAndDrained[] = range(8).flatMap((index) => {
       const [node, next] = [`n${index}`, `n${(index + 1) % 8}`];
       return [{ nodes: [node] }, { nodes: [node, next] }, { nodes: [node], drained: [next] }];
     });

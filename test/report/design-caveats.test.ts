@@ -1,6 +1,6 @@
 /** Starts from a hand-made plan without caveats, and expects each change to add its own. */
 import { expect, it } from "vitest";
-import type { Basis } from "../../src/capacity/designs/basis.js";
+import type { DesignBasis } from "../../src/capacity/designs/basis.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { DesignTrial } from "../../src/capacity/designs/trial.js";
 import { assumptionsOf, designReasonSentence, notesOf } from "../../src/report/designs/caveats.js";
@@ -45,7 +45,7 @@ function designAt(price: number, trial: Partly<DesignTrial> = {}) {
 }
 
 function planWith({ basis, goal, trial, spec, ...fields }: Changes): DesignPlan {
-  const usual: Partly<Basis> = {
+  const usual: Partly<DesignBasis> = {
     model: modelWith(),
     homeSite: "metro",
     home: ["a", "b"],

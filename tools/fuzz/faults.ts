@@ -8,7 +8,7 @@ import type { RecordSink } from "../../src/etcd/clients/client-record.js";
 import { targetOf } from "../../src/etcd/clients/client-record.js";
 import { OpenLoopWriter } from "../../src/etcd/clients/workloads.js";
 import { type HostId, type MemberNumber, raftId } from "../../src/etcd/model.js";
-import type { Outcome, Request } from "../../src/etcd/requests.js";
+import type { Request, ResponseBody } from "../../src/etcd/requests.js";
 import type { EtcdSimulation } from "../../src/etcd/simulation.js";
 import { membersOf } from "../../src/raft/configuration.js";
 import type { Counter, FaultKind } from "./counts.js";
@@ -326,7 +326,7 @@ export class FaultInjector {
   *#sendWithRetries(
     request: Request,
     first: MemberNumber,
-    isFinal: (outcome: Outcome) => boolean,
+    isFinal: (outcome: ResponseBody) => boolean,
   ): RequestScript {
     const members = this.#plan.model.members
       .map((_, member) => member)
@@ -342,7 +342,7 @@ export class FaultInjector {
     return undefined;
   }
 
-  #countRejection(outcome: Outcome | undefined): void {
+  #countRejection(outcome: ResponseBody | undefined): void {
     if (outcome?.type !== "error") return;
     const { message } = outcome;
     if (message.includes("in sync with leader")) this.#counter.transition("promotion refused, not in sync");
@@ -404,7 +404,8 @@ export class FaultInjector {
 
   *#removal(member: MemberNumber, isUntilDone: boolean): Script {
     const request: Request = { type: "memberRemove", member };
-    const isFinal = (answer: Outcome): boolean => answer.type === "members" || isError(answer, "not found");
+    const isFinal = (answer: ResponseBody): boolean =>
+      answer.type === "members" || isError(answer, "not found");
     const outcome = yield* this.#sendWithRetries(request, this.#leaderOrFirst, isFinal);
     if (outcome === undefined && isUntilDone && !this.#isHealed) yield* this.#removal(member, true);
   }
@@ -509,9 +510,9 @@ export class FaultInjector {
   }
 }
 
-type RequestScript = Generator<Step, Outcome | undefined, Outcome | undefined>;
+type RequestScript = Generator<Step, ResponseBody | undefined, ResponseBody | undefined>;
 
-function isError(outcome: Outcome, text: string): boolean {
+function isError(outcome: ResponseBody, text: string): boolean {
   return outcome.type === "error" && outcome.message.includes(text);
 }
 

@@ -12,7 +12,7 @@ import {
   targetOf,
 } from "../../src/etcd/clients/client-record.js";
 import type { EtcdModel, MemberNumber } from "../../src/etcd/model.js";
-import type { Outcome, Request } from "../../src/etcd/requests.js";
+import type { Request, ResponseBody } from "../../src/etcd/requests.js";
 
 /** A request to a member, or a pause. */
 export type Step =
@@ -23,7 +23,7 @@ export type Step =
  * A procedure of the administrator. After a "request" step it receives the outcome, or undefined if there was
  * no response.
  */
-export type Script = Generator<Step, void, Outcome | undefined>;
+export type Script = Generator<Step, void, ResponseBody | undefined>;
 
 const TIMEOUT_US: Micros = 4_000_000;
 /**
@@ -49,7 +49,7 @@ export class Administrator {
     this.#step(script, undefined);
   }
 
-  #step(script: Script, answer: Outcome | undefined): void {
+  #step(script: Script, answer: ResponseBody | undefined): void {
     const next = script.next(answer);
     if (next.done === true) return;
     const step = next.value;
@@ -92,6 +92,6 @@ export class Administrator {
   }
 }
 
-function outcomeOf(result: CallResult): Outcome | undefined {
+function outcomeOf(result: CallResult): ResponseBody | undefined {
   return result.type === "response" ? result.response.outcome : undefined;
 }

@@ -1,6 +1,6 @@
 /** The answer of `seatrial run` or `seatrial compare` for a program, without result files. */
 import { evaluateInMemory, type InMemoryOptions } from "../../experiments/execution/in-memory.js";
-import type { Evaluation } from "../../experiments/execution/kind.js";
+import type { ExperimentEvaluation } from "../../experiments/execution/kind.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import type { Headline } from "../../report/summary/types.js";
 import { type ExperimentDetails, type OpenExperimentOptions, openExperiment } from "./open.js";
@@ -9,7 +9,7 @@ export interface AssessFilesOptions
   extends Omit<OpenExperimentOptions, "survive" | "expectRuns" | "failOnRisk">,
     Partial<Pick<InMemoryOptions, "workers" | "signal" | "onProgress">> {}
 
-export interface AssessedFiles extends Omit<Evaluation<ExperimentDetails>, "write"> {
+export interface AssessedFiles extends Omit<ExperimentEvaluation<ExperimentDetails>, "write"> {
   readonly verdict: Headline;
 }
 

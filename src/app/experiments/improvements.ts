@@ -1,9 +1,9 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs, and describes what it has found. */
 
-import type { Assessment, Subject } from "../../assessment/assess.js";
+import type { AssessedScenario, Assessment } from "../../assessment/assess.js";
 import { isMiss, lacksObjective } from "../../assessment/fixes/problems.js";
 import { type ScenarioEvidence, ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { type SearchResult, searchFixes } from "../../assessment/fixes/search.js";
+import { type FixSearchResult, searchFixes } from "../../assessment/fixes/search.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -34,7 +34,7 @@ export interface TriedFixes {
 
 /** `subject` has the completed runs of the unchanged scenario. */
 export async function tryFixes(
-  subject: Subject,
+  subject: AssessedScenario,
   assessment: Assessment | undefined,
   options: FollowUpOptions,
 ): Promise<TriedFixes> {
@@ -106,7 +106,7 @@ function improvementOf(candidate: ChangeSet, before: VersionResults, after: Vers
 
 /** Each is compared under the failures under which it was simulated. */
 function otherChanges(
-  { trials }: SearchResult<ScenarioEvidence>,
+  { trials }: FixSearchResult<ScenarioEvidence>,
   helpful: readonly FixTrial<ScenarioEvidence>[],
   before: VersionResults,
 ): UnhelpfulChange[] {

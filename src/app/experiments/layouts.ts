@@ -48,9 +48,9 @@ import { DOUBTFUL_CHOICE, inputReasons, RUN_ERROR, stoppedDoubts } from "../../o
 import { recoveryTable } from "../../outages/recovery-table.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
 import {
+  type ChallengeOmission,
   findingsUnder,
   numberedRuns,
-  type Omission,
   openMisses,
   reportedFindings,
 } from "../../outages/risks.js";
@@ -101,7 +101,7 @@ interface Setup {
   readonly variants: readonly LayoutVariant[];
   /** By the name of the layout. It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly (readonly [string, Assessment])[];
-  readonly omission?: Omission;
+  readonly omission?: ChallengeOmission;
 }
 
 type Kind = "clusterSummary" | "commitLatency";

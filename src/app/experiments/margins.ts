@@ -1,6 +1,6 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
-import type { Subject } from "../../assessment/assess.js";
+import type { AssessedScenario } from "../../assessment/assess.js";
 import { present } from "../../base/assert.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
@@ -13,7 +13,7 @@ import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { type ChosenRun, numberedRuns } from "../../outages/risks.js";
-import { type Challenge, challengedScenario } from "../../remedies/margins/challenge.js";
+import { challengedScenario, type WorseInput } from "../../remedies/margins/challenge.js";
 import { type Sample, samplesOf } from "../../remedies/margins/groups.js";
 import { findMargins, type SimulateChallenge } from "../../remedies/margins/search.js";
 import type { Margins } from "../../remedies/margins/types.js";
@@ -22,7 +22,7 @@ import { withDerivedScenario } from "../../scenario/scenario.js";
 
 /** `outcomes` are the completed runs of the unchanged scenario, and `chosenRuns` those on its worst placements. */
 export async function marginsOf(
-  { opened, compiled, objectives, outcomes = [] }: Subject,
+  { opened, compiled, objectives, outcomes = [] }: AssessedScenario,
   chosenRuns: readonly ChosenRun[],
   { progressOf, ...runner }: FollowUpOptions,
 ): Promise<Margins> {
@@ -37,7 +37,7 @@ export async function marginsOf(
   const known = new Map<string, Sample>();
   // The inputs are searched at the same time, and each keeps the scenario of its latest value.
   const latest = new WeakMap<
-    Challenge["input"],
+    WorseInput["input"],
     { readonly key: string; readonly scenario: ScenarioModel }
   >();
   const simulate: SimulateChallenge = async (challenge, replications) => {
@@ -75,7 +75,7 @@ function onPlacement(
   opened: OpenedScenario,
   { model: { horizonUs, earlyEnd, failures, onlyFailure } }: ScenarioModel,
   { fields }: ChosenRun,
-  challenge: Challenge,
+  challenge: WorseInput,
 ): ScenarioModel {
   const { compiled } = compileWith(opened, fields, horizonUs);
   const parsed = withDerivedScenario(opened.parsed, withFields(opened.parsed.scenario, fields));

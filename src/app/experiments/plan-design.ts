@@ -7,7 +7,7 @@ import { recoverySeconds } from "../../capacity/designs/misses.js";
 import { type DesignExecution, type DesignPlan, findDesign } from "../../capacity/designs/plan-designs.js";
 import { worstValue } from "../../capacity/designs/trade-offs.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
-import type { PlanExecution, PlanOptions } from "../../capacity/plan-options.js";
+import type { PlanHooks, PlanOptions } from "../../capacity/plan-options.js";
 import { withUnwritten } from "../../experiments/input/files.js";
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { runPlan } from "../../experiments/runner/runner.js";
@@ -36,7 +36,7 @@ export function planDesign(
 
 async function prepareFiles(
   plan: DesignPlan,
-  execution: PlanExecution,
+  execution: PlanHooks,
 ): Promise<(folder: ResultsFolder) => void> {
   const page = (data: ReportData): string => [...reportFile(data).chunks].join("");
   const planned = plan.planned && plannedComment(plan) + plan.planned.text;
@@ -148,7 +148,7 @@ function plannedComment(plan: DesignPlan): string {
 async function replayOf(
   { best, planned, goal, folder, basis }: DesignPlan,
   text: string,
-  { workers, signal, onSimulating }: PlanExecution,
+  { workers, signal, onSimulating }: PlanHooks,
 ) {
   const indexOf = (key: string | undefined): number =>
     planned?.failures.findIndex((one) => one.key === key) ?? -1;

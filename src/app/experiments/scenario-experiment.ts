@@ -4,7 +4,7 @@
  */
 
 import { needsAssessment } from "../../assessment/assess.js";
-import type { Evidence } from "../../assessment/candidates.js";
+import type { CandidateEvidence } from "../../assessment/candidates.js";
 import { assessPolicies, lossesToTry, tryContenders } from "../../assessment/policies.js";
 import { isWitness } from "../../assessment/witnesses.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
@@ -32,7 +32,7 @@ import type { FileSource } from "../../kube/read/file-source.js";
 import { NEEDS_FILE } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { reliesOn } from "../../outages/judgement/judge.js";
-import type { Omission } from "../../outages/risks.js";
+import type { ChallengeOmission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
 import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
 import { sourcedInputsOf } from "../../report/print/inputs.js";
@@ -168,7 +168,8 @@ export async function openScenarioExperiment(
 
       // A shard has too few runs to rank the policies.
       const result = shard ? undefined : ownResult(experiment.setup, outcomes);
-      const ranked = result && ((some?: Evidence) => resultsWith(experiment.setup, result, some).results);
+      const ranked =
+        result && ((some?: CandidateEvidence) => resultsWith(experiment.setup, result, some).results);
       const assessed = isAssessed
         ? await assessPolicies(subject, ranked, { ...runner, onSampling })
         : undefined;
@@ -217,7 +218,10 @@ function summarySoFar(setup: Setup, outcomes: readonly RunOutcome<RenderedRun>[]
   return summaryOf(reportOf(setup, ownResult(setup, outcomes)).report, () => "");
 }
 
-function omissionOf({ parsed }: OpenedScenario, options: ExperimentInputOptions): Omission | undefined {
+function omissionOf(
+  { parsed }: OpenedScenario,
+  options: ExperimentInputOptions,
+): ChallengeOmission | undefined {
   if (options.challenge === false) return { kind: "declined" };
   if (options.replication !== undefined) return { kind: "oneReplication" };
   const asksForMore = options.eachFailure === true || options.survive !== undefined;

@@ -1,7 +1,7 @@
 /** Evaluates the runs of one scenario under one or more scheduling policies, and writes their results. */
 
 import type { Assessment } from "../../assessment/assess.js";
-import type { Evidence } from "../../assessment/candidates.js";
+import type { CandidateEvidence } from "../../assessment/candidates.js";
 import { evidenceOf, withTrials } from "../../assessment/policies.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
@@ -33,7 +33,7 @@ import { gainOf } from "../../outages/choices/policy-doubts.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { policyTableOf } from "../../outages/choices/policy-table.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
-import type { Omission } from "../../outages/risks.js";
+import type { ChallengeOmission } from "../../outages/risks.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -93,7 +93,7 @@ export interface Setup {
   readonly until?: number;
   /** It is absent if no placement can change the answer, or with `omission`. */
   readonly assessed?: readonly Assessment[];
-  readonly omission?: Omission | undefined;
+  readonly omission?: ChallengeOmission | undefined;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
   /** It is absent if there are no other losses to try, and in older shards. */
@@ -198,7 +198,7 @@ export function ownResult(
 export function resultsWith(
   { scenario, objectives, margins }: Setup,
   result: CompactResult,
-  evidence?: Evidence,
+  evidence?: CandidateEvidence,
 ) {
   const compiled = { ...scenario, replications: result.header.replications };
   const hasBusyMargin = margins?.objectives.some((one) => one.margins.some(({ input }) => input === "busy"));

@@ -6,7 +6,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Assessment, assess, type Subject } from "../../assessment/assess.js";
+import { type AssessedScenario, type Assessment, assess } from "../../assessment/assess.js";
 import { asCandidate, joined } from "../../assessment/candidates.js";
 import { choose } from "../../assessment/choose.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
@@ -64,7 +64,7 @@ export async function assessVariants(
   return [...assessed.values()];
 }
 
-export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy): Subject {
+export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy): AssessedScenario {
   const { plan, compiledVariant } = study;
   const opened = withAppliedObjectives(study, variant);
   return {

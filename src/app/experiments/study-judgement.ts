@@ -6,7 +6,12 @@ import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { RunSummary } from "../../experiments/runner/task.js";
-import { type Judgement, type Measurement, type Outcome, withDoubts } from "../../outages/judgement/judge.js";
+import {
+  type Judgement,
+  type ObjectiveMeasurement,
+  type PolicyOutcome,
+  withDoubts,
+} from "../../outages/judgement/judge.js";
 import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../outages/judgement/outcomes.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { type Requirements, requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
@@ -38,9 +43,12 @@ export function outcomeJsonOf({ series: _, ...run }: RunSummary | CompactRun, fa
   return JSON.stringify(outcomes.map(({ verdicts: _none, ...outcome }) => outcome));
 }
 
-export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): Outcome[] | undefined {
+export function storedOutcomes({ outcomeJson }: Pick<StudyRun, "outcomeJson">): PolicyOutcome[] | undefined {
   if (outcomeJson === undefined) return undefined;
-  return (JSON.parse(outcomeJson) as Omit<Outcome, "verdicts">[]).map((one) => ({ ...one, verdicts: [] }));
+  return (JSON.parse(outcomeJson) as Omit<PolicyOutcome, "verdicts">[]).map((one) => ({
+    ...one,
+    verdicts: [],
+  }));
 }
 
 /** `runs` and `verdicts` are those of one policy. */
@@ -48,7 +56,7 @@ export function judgeVariant(
   head: JudgedHead,
   variant: number,
   runs: readonly Pick<StudyRun, "outcomeJson">[],
-  verdicts: readonly Measurement[],
+  verdicts: readonly ObjectiveMeasurement[],
   challenged: (doubts: readonly Reason[], failure: string | undefined) => Reason[],
 ): Judgement {
   const outcomes = mergedOutcomes(runs.flatMap((run) => storedOutcomes(run) ?? [])).map((one) => ({

@@ -54,7 +54,7 @@ import { isOf } from "../../experiments/statistics/study-summary.js";
 import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
 import { combined, withDoubts } from "../../outages/judgement/judge.js";
 import { inputReasons, stoppedDoubts } from "../../outages/judgement/results.js";
-import { type Omission, reportedFindings } from "../../outages/risks.js";
+import { type ChallengeOmission, reportedFindings } from "../../outages/risks.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
@@ -221,7 +221,7 @@ function omissionOf(
   head: StudyHead,
   { isAssessed }: Setup,
   unchallenged: readonly UnchallengedVariant[],
-): Omission | undefined {
+): ChallengeOmission | undefined {
   if (isChallengeDeclined(head)) return { kind: "declined" };
   // Shards do not say whether they had anything to challenge, but their runs do.
   if (isAssessed === undefined)

@@ -3,7 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { parseDuration } from "../../base/units/time.js";
 import { evaluateInMemory } from "../../experiments/execution/in-memory.js";
-import type { Evaluation, Experiment, FollowUpOptions } from "../../experiments/execution/kind.js";
+import type { Experiment, ExperimentEvaluation, FollowUpOptions } from "../../experiments/execution/kind.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { RunProgress } from "../../experiments/runner/runner.js";
 import { type ExperimentDetails, openExperiment } from "../experiments/open.js";
@@ -15,7 +15,7 @@ import { ALL_POLICIES, type EngineOptions, type Folder, type RunChoice } from ".
 import { normalize } from "./shims/path.js";
 import { setUserFiles } from "./shims/user-files.js";
 
-export interface Evaluated extends Omit<Evaluation<ExperimentDetails>, "write"> {
+export interface Evaluated extends Omit<ExperimentEvaluation<ExperimentDetails>, "write"> {
   /** The files that were read or changed, with the changes applied. */
   readonly folder: Folder;
 }

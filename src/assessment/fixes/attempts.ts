@@ -5,9 +5,9 @@ import type { ChangeSet, OnObstacle } from "../../remedies/fixes/change-set.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS } from "../../remedies/list/remedy.js";
-import type { Problem } from "./trials.js";
+import type { FixProblem } from "./trials.js";
 
-export interface Attempt {
+export interface FixAttempt {
   readonly wanted: Wanted;
   readonly candidate: ChangeSet;
 }
@@ -16,7 +16,7 @@ export interface Attempt {
 const SHARED_MIN = 3;
 
 /** `lackingNodes` are the workloads for which more nodes have been a remedy so far. */
-export function orderedNeeds({ needs }: Problem, lackingNodes: ReadonlySet<string>): Wanted[] {
+export function orderedNeeds({ needs }: FixProblem, lackingNodes: ReadonlySet<string>): Wanted[] {
   const rankOf = ({ fix }: Wanted): number =>
     fix === "nodes" && lackingNodes.size >= SHARED_MIN ? -1 : FIX_RANKS[fix];
   return needs()
@@ -30,7 +30,7 @@ export function* attemptsFor(
   others: readonly Wanted[],
   base: ChangeSet,
   onObstacle: OnObstacle,
-): Generator<Attempt> {
+): Generator<FixAttempt> {
   for (const wanted of needs) {
     const { alternatives, units } = FIXES[wanted.fix];
     const alike = [wanted, ...needs, ...others].filter(
@@ -49,7 +49,7 @@ export function* attemptsFor(
 }
 
 /** One cause can mask another, so a problem that is as large as before may still have lost the cause that was treated. */
-export function hasLostCause(wanted: Wanted, { needs }: Problem): boolean {
+export function hasLostCause(wanted: Wanted, { needs }: FixProblem): boolean {
   const lengthOf = ({ cause }: Wanted): number => (cause ? cause.untilUs - cause.fromUs : 0);
   return needs().every(
     (one) =>

@@ -13,7 +13,7 @@ import {
   type VersionResults,
 } from "../../remedies/improvements/effects.js";
 import { type Harm, needsOf } from "../../remedies/improvements/needs.js";
-import type { Problem } from "./trials.js";
+import type { FixProblem } from "./trials.js";
 
 /** The needs of a placement or a worse reading on which a failure misses an objective. */
 export interface Witnessed {
@@ -38,9 +38,9 @@ export function problemsOf(
   reasons: readonly Reason[],
   results: VersionResults,
   witnessed: readonly Witnessed[] = [],
-): Problem[] {
+): FixProblem[] {
   return worstOfEach(
-    reasons.map((reason): Problem => {
+    reasons.map((reason): FixProblem => {
       const { of, failure } = reason;
       const needs = (): Wanted[] => {
         if (reason.kind === "atRisk" || reason.kind === "doubt")
@@ -69,11 +69,11 @@ export function problemsOf(
 }
 
 /** Without objectives, or if they are met, every outage and every loss is a problem. */
-export function harmsOf(results: VersionResults): Problem[] {
+export function harmsOf(results: VersionResults): FixProblem[] {
   return worstOfEach(
     results.table.failures.flatMap(({ failure, rows, stores, noQuorum }) => {
       const compared = comparedAs(failure, results);
-      const problem = (kind: Harm["kind"], of: string, size: number): Problem => ({
+      const problem = (kind: Harm["kind"], of: string, size: number): FixProblem => ({
         key: JSON.stringify([kind, of, compared]),
         failure: compared,
         size,
@@ -91,7 +91,7 @@ export function harmsOf(results: VersionResults): Problem[] {
 }
 
 /** Several nodes are compared as one failure. */
-export function worstOfEach<One extends Pick<Problem, "key" | "size">>(problems: readonly One[]): One[] {
+export function worstOfEach<One extends Pick<FixProblem, "key" | "size">>(problems: readonly One[]): One[] {
   const worst = new Map<string, One>();
   for (const one of problems) if (one.size > (worst.get(one.key)?.size ?? -1)) worst.set(one.key, one);
   return [...worst.values()];

@@ -5,15 +5,15 @@
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import type { FixName } from "../../remedies/list/remedy.js";
-import { type Attempt, attemptsFor, hasLostCause, orderedNeeds } from "./attempts.js";
+import { attemptsFor, type FixAttempt, hasLostCause, orderedNeeds } from "./attempts.js";
 import {
   EVERYTHING,
-  type Evidence,
+  type FixEvidence,
+  type FixProblem,
   type FixTrial,
+  type FixTrialScope,
   type OpenIn,
   OWN_RUNS,
-  type Problem,
-  type Scope,
   type Steps,
   scopeOf,
   type TrialLog,
@@ -23,12 +23,12 @@ import {
 const STALLS_MAX = 2;
 
 /** What the pursuits of one search share. */
-export interface Progress<Found extends Evidence> {
+export interface PursuitProgress<Found extends FixEvidence> {
   readonly log: TrialLog<Found>;
   /** The number of candidates that may still be tried. */
   budget: number;
   /** The problems that were pursued, or repeated with them. */
-  readonly seen: Problem[];
+  readonly seen: FixProblem[];
   /** The workloads for which more nodes have been a remedy. */
   readonly lackingNodes: Set<string>;
   /** Why a remedy was not simulated, in full sentences, with the key of the pursued problem. */
@@ -36,21 +36,21 @@ export interface Progress<Found extends Evidence> {
 }
 
 export interface Aim {
-  readonly target: Problem;
+  readonly target: FixProblem;
   /** What must be gone: the target, and what the changes have made worse. */
   readonly openIn: OpenIn;
   /** The problems that may have the same remedy, and whose failures are repeated too. */
   readonly siblingsIn: OpenIn;
 }
 
-export class Pursuit<Found extends Evidence> {
+export class Pursuit<Found extends FixEvidence> {
   /** The trial in which the target was smallest, and nothing else was open. */
   nearest: { readonly trial: FixTrial<Found>; readonly size: number } | undefined;
-  readonly #progress: Progress<Found>;
+  readonly #progress: PursuitProgress<Found>;
   readonly #aim: Aim;
   readonly #visited = new Set<string>();
 
-  constructor(progress: Progress<Found>, aim: Aim) {
+  constructor(progress: PursuitProgress<Found>, aim: Aim) {
     this.#progress = progress;
     this.#aim = aim;
   }
@@ -80,15 +80,15 @@ export class Pursuit<Found extends Evidence> {
 
   *#attempts(
     { candidate }: FixTrial,
-    problem: Problem,
-    siblings: readonly Problem[],
+    problem: FixProblem,
+    siblings: readonly FixProblem[],
     only?: FixName,
-  ): Generator<Attempt> {
+  ): Generator<FixAttempt> {
     const progress = this.#progress;
     const { lackingNodes, obstacles } = progress;
     for (const { fix, subject } of siblings.flatMap(({ needs }) => needs()))
       if (fix === "nodes") lackingNodes.add(subject);
-    const needsOf = (one: Problem) =>
+    const needsOf = (one: FixProblem) =>
       orderedNeeds(one, lackingNodes).filter(({ fix }) => fix === (only ?? fix));
     const others = siblings.flatMap((one) => needsOf(one).slice(0, 1));
     const onObstacle = (text: string): number => obstacles.push({ text, problem: this.#aim.target.key });
@@ -102,7 +102,7 @@ export class Pursuit<Found extends Evidence> {
   }
 
   /** A `gain` makes the target clearly smaller and nothing worse. `other` is any other sign that the change has had an effect. */
-  #effectOf({ wanted }: Attempt, problem: Problem, trial: FixTrial<Found>): "gain" | "other" | "none" {
+  #effectOf({ wanted }: FixAttempt, problem: FixProblem, trial: FixTrial<Found>): "gain" | "other" | "none" {
     const open = this.#aim.openIn(trial);
     const same = open.find(({ key }) => key === problem.key);
     if (same === undefined) return "other";
@@ -118,7 +118,7 @@ export class Pursuit<Found extends Evidence> {
  * Returns the scopes in which the problems show, from the cheapest on. A challenge is not limited to their failures, because
  * sampling takes much of its time, and a candidate that passes it needs the whole.
  */
-function scopesFor({ depth }: Scope, problems: readonly Problem[]): Scope[] {
+function scopesFor({ depth }: FixTrialScope, problems: readonly FixProblem[]): FixTrialScope[] {
   const own = scopeOf("runs", problems);
   return { runs: [own], seeds: [own, scopeOf("seeds", problems)], challenge: [own, OWN_RUNS, EVERYTHING] }[
     depth

@@ -19,11 +19,11 @@ import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { comparedAs, type VersionResults } from "../../remedies/improvements/effects.js";
 import { needsOf } from "../../remedies/improvements/needs.js";
 import { versionResults } from "../../remedies/improvements/version-results.js";
-import { type Assessment, type AssessOptions, assess, type Subject } from "../assess.js";
+import { type AssessedScenario, type Assessment, type AssessOptions, assess } from "../assess.js";
 import { harmsOf, lacksObjective, problemsOf, type Witnessed } from "./problems.js";
-import { type Evidence, INVALID, type Problem, type Scope } from "./trials.js";
+import { type FixEvidence, type FixProblem, type FixTrialScope, INVALID } from "./trials.js";
 
-export interface ScenarioEvidence extends Evidence {
+export interface ScenarioEvidence extends FixEvidence {
   /** It is absent if the candidate could not be simulated, for the reason in `error`. */
   readonly results?: VersionResults;
   readonly assessment?: Assessment | undefined;
@@ -33,24 +33,24 @@ export interface ScenarioEvidence extends Evidence {
 /** The search makes a fix as small as it can, so one seed alone would favour a fix that passes by luck. */
 const SEEDS = 3;
 
-interface Simulated {
-  readonly subject: Omit<Subject, "outcomes">;
+interface SimulatedCandidate {
+  readonly subject: Omit<AssessedScenario, "outcomes">;
   readonly ended: RunOutcome<CompactRun>[];
 }
 
 export class ScenarioTrials {
   /** The results of the unchanged scenario. */
   readonly before: VersionResults;
-  readonly #original: Subject;
+  readonly #original: AssessedScenario;
   readonly #assessment: Assessment | undefined;
   readonly #options: AssessOptions;
   readonly #isEachFailure: boolean;
   /** By the seed and the key of the candidate. */
-  readonly #simulated = new Map<string, Simulated>();
+  readonly #simulated = new Map<string, SimulatedCandidate>();
   readonly #numbers = new Map<string, number>();
 
   /** Without the assessment of the unchanged scenario, no candidate gets one either. */
-  constructor(original: Subject, assessment: Assessment | undefined, options: AssessOptions) {
+  constructor(original: AssessedScenario, assessment: Assessment | undefined, options: AssessOptions) {
     const { eachFailure, failure } = original.opened.options;
     this.#original = original;
     this.#assessment = assessment;
@@ -63,7 +63,7 @@ export class ScenarioTrials {
   /** With `isRanking`, every harm is a problem, and otherwise every reason against a PASS. */
   async evaluate(
     candidate: ChangeSet,
-    scope: Scope,
+    scope: FixTrialScope,
     isRanking: boolean,
   ): Promise<ScenarioEvidence | undefined> {
     try {
@@ -96,7 +96,7 @@ export class ScenarioTrials {
 
   async #challenged(
     candidate: ChangeSet,
-    scope: Scope,
+    scope: FixTrialScope,
     isRanking: boolean,
   ): Promise<ScenarioEvidence | undefined> {
     const own = await this.#runs(candidate, { depth: "runs" }, 0);
@@ -129,7 +129,11 @@ export class ScenarioTrials {
   }
 
   /** Returns the runs of the scope, or undefined if it was interrupted. */
-  async #runs(candidate: ChangeSet, scope: Scope, seed: number): Promise<Simulated | undefined> {
+  async #runs(
+    candidate: ChangeSet,
+    scope: FixTrialScope,
+    seed: number,
+  ): Promise<SimulatedCandidate | undefined> {
     const key = `${seed} ${candidate.key}`;
     const own = this.#simulated.get(key) ?? { subject: await this.#compiled(candidate, seed), ended: [] };
     this.#simulated.set(key, own);
@@ -151,7 +155,7 @@ export class ScenarioTrials {
     return { subject, ended: ended.filter(isWanted).sort(compareTableOrder) };
   }
 
-  async #compiled({ files }: ChangeSet, seed: number): Promise<Simulated["subject"]> {
+  async #compiled({ files }: ChangeSet, seed: number): Promise<SimulatedCandidate["subject"]> {
     const edited = files.edited();
     const other = { ...edited.options, seed: `${this.#original.compiled.model.seed}-${seed}` };
     const opened = seed === 0 ? edited : { ...edited, options: other };
@@ -164,7 +168,7 @@ export class ScenarioTrials {
     };
   }
 
-  #isIn({ failures }: Scope, failure: string | undefined, { compiled: { model } }: Version): boolean {
+  #isIn({ failures }: FixTrialScope, failure: string | undefined, { compiled: { model } }: Version): boolean {
     if (failures === undefined || failure === undefined || separateFailuresOf(model).length === 0)
       return true;
     return failures.includes(comparedAs(failure, { model, isEachFailure: this.#isEachFailure }));
@@ -181,7 +185,7 @@ export class ScenarioTrials {
 }
 
 /** The runs of some failures say nothing about the others, nor about the whole. */
-function reasonsIn(results: VersionResults, { failures }: Scope): Reason[] {
+function reasonsIn(results: VersionResults, { failures }: FixTrialScope): Reason[] {
   const reasons = judgeResults(results.whole).reasons.filter((one) => !lacksObjective(one));
   if (failures === undefined) return reasons;
   return reasons.filter(
@@ -190,7 +194,7 @@ function reasonsIn(results: VersionResults, { failures }: Scope): Reason[] {
 }
 
 /** Partitions do not count, because pods that are spread over centres always depend on the links between them. */
-function uncoveredIn(results: VersionResults): Problem[] {
+function uncoveredIn(results: VersionResults): FixProblem[] {
   const { reasons, uncovered = [] } = judgeResults(results.whole);
   const outages = reasons.filter(({ kind }) => kind === "uncoveredOutage");
   const isLoss = ({ failure }: Reason): boolean =>
@@ -205,7 +209,7 @@ function uncoveredIn(results: VersionResults): Problem[] {
 
 /** Simulates each witness again, because an assessment keeps no run of it. */
 async function witnessedNeeds(
-  { opened, ...version }: Simulated["subject"],
+  { opened, ...version }: SimulatedCandidate["subject"],
   assessment: Assessment | undefined,
   { progressOf: _, ...runner }: AssessOptions,
 ): Promise<Witnessed[]> {

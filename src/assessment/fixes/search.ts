@@ -11,17 +11,17 @@ import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
 import { orderedNeeds } from "./attempts.js";
-import { type Progress, Pursuit } from "./pursuit.js";
+import { Pursuit, type PursuitProgress } from "./pursuit.js";
 import {
   EVERYTHING,
-  type Evaluate,
-  type Evidence,
+  type EvaluateFix,
+  type FixEvidence,
+  type FixProblem,
   type FixTrial,
+  type FixTrialScope,
   INVALID,
   type OpenIn,
   OWN_RUNS,
-  type Problem,
-  type Scope,
   type Steps,
   scopeOf,
   TrialLog,
@@ -31,30 +31,31 @@ import {
 /** The candidates that the search may try on its way forward. Dropping changes does not count. */
 export const CANDIDATES_MAX = 60;
 
-export interface SearchResult<Found extends Evidence> extends Pick<Progress<Found>, "obstacles"> {
+export interface FixSearchResult<Found extends FixEvidence>
+  extends Pick<PursuitProgress<Found>, "obstacles"> {
   /** The candidates with changes that the search recommends, each with its deepest trial. */
   readonly chosen: readonly FixTrial<Found>[];
   /** What is left with the last of them, or without any change. */
-  readonly unsolved: readonly Problem[];
+  readonly unsolved: readonly FixProblem[];
   readonly trials: readonly FixTrial<Found>[];
   readonly stoppedBy: "limit" | "interrupt" | null;
 }
 
 /** `pass` asks for one candidate without problems, and `gain` for one candidate for each fix that makes a problem smaller. */
-export async function searchFixes<Found extends Evidence>(
+export async function searchFixes<Found extends FixEvidence>(
   original: ChangeSet,
-  evaluate: Evaluate<Found>,
+  evaluate: EvaluateFix<Found>,
   goal: "pass" | "gain",
-): Promise<SearchResult<Found>> {
+): Promise<FixSearchResult<Found>> {
   const log = new TrialLog<Found>();
-  const progress: Progress<Found> = {
+  const progress: PursuitProgress<Found> = {
     log,
     budget: CANDIDATES_MAX,
     seen: [],
     lackingNodes: new Set(),
     obstacles: [],
   };
-  const search = new Search(progress);
+  const search = new FixSearcher(progress);
   const isComplete = await log.run(
     goal === "pass" ? search.follow(original) : search.rank(original),
     evaluate,
@@ -69,17 +70,17 @@ export async function searchFixes<Found extends Evidence>(
   };
 }
 
-class Search<Found extends Evidence> {
+class FixSearcher<Found extends FixEvidence> {
   chosen: FixTrial<Found>[] = [];
-  readonly #progress: Progress<Found>;
+  readonly #progress: PursuitProgress<Found>;
   readonly #log: TrialLog<Found>;
   /** The size of each problem that has no solution. */
   readonly #accepted = new Map<string, number>();
   /** The changes that only the challenge shows to be needed, with the failures under which it does. */
-  readonly #challenged = new Map<Move, Scope>();
+  readonly #challenged = new Map<Move, FixTrialScope>();
   readonly #openIn: OpenIn = (trial) => worseThan(this.#accepted, trial);
 
-  constructor(progress: Progress<Found>) {
+  constructor(progress: PursuitProgress<Found>) {
     this.#progress = progress;
     this.#log = progress.log;
   }
@@ -130,7 +131,7 @@ class Search<Found extends Evidence> {
   }
 
   /** Returns a trial without the target. Otherwise the target is accepted, as small as it can be made. */
-  *#solved(start: FixTrial<Found>, target: Problem): Steps<Found, FixTrial<Found>> {
+  *#solved(start: FixTrial<Found>, target: FixProblem): Steps<Found, FixTrial<Found>> {
     const known = new Map([
       ...this.#accepted,
       ...start.found.problems.map(({ key, size }) => [key, size] as const),
@@ -189,7 +190,7 @@ class Search<Found extends Evidence> {
       return yield* this.#confirmed(candidate);
     }
     const others = lean.moves.filter((move) => this.#challenged.has(move));
-    const scopesFor = (move: Move): Scope[] => [
+    const scopesFor = (move: Move): FixTrialScope[] => [
       ...cheap,
       this.#challenged.get(move) ?? EVERYTHING,
       EVERYTHING,
@@ -202,7 +203,7 @@ class Search<Found extends Evidence> {
   *#dropped(
     candidate: ChangeSet,
     moves: readonly Move[],
-    scopesFor: (move: Move) => readonly Scope[],
+    scopesFor: (move: Move) => readonly FixTrialScope[],
     openIn: OpenIn,
   ): Steps<Found, ChangeSet> {
     const isOpen = (trial: FixTrial): boolean => openIn(trial).length > 0;

@@ -9,7 +9,7 @@ import type { Wanted } from "../../remedies/fixes/fix.js";
 import { choose } from "../choose.js";
 
 /** One thing that stands between a candidate and a PASS, or one harm. */
-export interface Problem {
+export interface FixProblem {
   /** It is the same in every candidate. */
   readonly key: string;
   /** The name under which the failure is compared. It is absent if all runs decide together. */
@@ -23,47 +23,47 @@ export interface Problem {
 }
 
 /** The only problem of a candidate that cannot be simulated. */
-export const INVALID: Problem = { key: "invalid", size: 1, needs: () => [] };
+export const INVALID: FixProblem = { key: "invalid", size: 1, needs: () => [] };
 
-export interface Scope {
+export interface FixTrialScope {
   /** `runs` are the scenario's own, `seeds` the same with other seeds, and `challenge` is the assessment. */
   readonly depth: "runs" | "seeds" | "challenge";
   /** Without it, all failures. */
   readonly failures?: readonly string[] | undefined;
 }
 
-export const OWN_RUNS: Scope = { depth: "runs" };
-export const EVERYTHING: Scope = { depth: "challenge" };
+export const OWN_RUNS: FixTrialScope = { depth: "runs" };
+export const EVERYTHING: FixTrialScope = { depth: "challenge" };
 
-export interface Evidence {
+export interface FixEvidence {
   /** The worst comes first. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly FixProblem[];
   /** The lasting outages and lost data under failures that nothing covers. They prevent no PASS, but a fix should add none. */
-  readonly uncovered?: readonly Problem[];
+  readonly uncovered?: readonly FixProblem[];
 }
 
 /** Returns undefined if it was interrupted. */
-export type Evaluate<Found extends Evidence> = (
+export type EvaluateFix<Found extends FixEvidence> = (
   candidate: ChangeSet,
-  scope: Scope,
+  scope: FixTrialScope,
 ) => Promise<Found | undefined>;
 
-export interface FixTrial<Found extends Evidence = Evidence> {
+export interface FixTrial<Found extends FixEvidence = FixEvidence> {
   readonly candidate: ChangeSet;
-  readonly scope: Scope;
+  readonly scope: FixTrialScope;
   readonly found: Found;
 }
 
 export type Steps<Found, Result> = Generator<Omit<FixTrial, "found">, Result, Found | undefined>;
 
 /** Selects the problems of a trial that count against its candidate. */
-export type OpenIn = (trial: FixTrial) => Problem[];
+export type OpenIn = (trial: FixTrial) => FixProblem[];
 
-export class TrialLog<Found extends Evidence> {
+export class TrialLog<Found extends FixEvidence> {
   readonly trials: FixTrial<Found>[] = [];
 
   /** Returns false if it was interrupted. */
-  async run(steps: Steps<Found, void>, evaluate: Evaluate<Found>): Promise<boolean> {
+  async run(steps: Steps<Found, void>, evaluate: EvaluateFix<Found>): Promise<boolean> {
     const keyOf = ({ candidate, scope }: Omit<FixTrial, "found">): string =>
       JSON.stringify([scope.depth, scope.failures, candidate.key]);
     let step = steps.next();
@@ -79,7 +79,11 @@ export class TrialLog<Found extends Evidence> {
   }
 
   /** Goes through the scopes until one shows an open problem, and returns the last trial. */
-  *tried(candidate: ChangeSet, scopes: readonly Scope[], openIn: OpenIn): Steps<Found, FixTrial<Found>> {
+  *tried(
+    candidate: ChangeSet,
+    scopes: readonly FixTrialScope[],
+    openIn: OpenIn,
+  ): Steps<Found, FixTrial<Found>> {
     let trial: FixTrial<Found> | undefined;
     for (const scope of scopes) {
       const found = present(yield { candidate, scope }, "a trial has a result");
@@ -96,14 +100,14 @@ export class TrialLog<Found extends Evidence> {
 }
 
 /** Returns the problems that are not among the `known` sizes, or clearly larger. Only the scenario's own runs are comparable. */
-export function worseThan(known: ReadonlyMap<string, number>, { scope, found }: FixTrial): Problem[] {
+export function worseThan(known: ReadonlyMap<string, number>, { scope, found }: FixTrial): FixProblem[] {
   return found.problems.filter(({ key, size }) => {
     const before = known.get(key);
     return before === undefined || (scope.depth === "runs" && isClearlyLower(before, size));
   });
 }
 
-export function scopeOf(depth: Scope["depth"], problems: readonly Problem[]): Scope {
+export function scopeOf(depth: FixTrialScope["depth"], problems: readonly FixProblem[]): FixTrialScope {
   const failures = problems.flatMap(({ failure }) => failure ?? []);
   return failures.length < problems.length ? { depth } : { depth, failures: [...new Set(failures)].sort() };
 }

@@ -241,6 +241,8 @@ export interface ConditionRow {
   readonly facts?: ConditionFacts;
 }
 
+export type ConditionCause = Pick<ConditionRow, "cause" | "detail">;
+
 /** Whether etcd or an application could not serve. A cluster that is down as a whole needs no quorum while another remains. */
 export function isQuorumOutage({ of, condition, facts }: ConditionRow): boolean {
   if (facts?.isClusterLost === true) return false;

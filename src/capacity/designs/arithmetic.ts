@@ -2,23 +2,23 @@
 import { namePattern } from "../../base/name-pattern.js";
 import { SECOND } from "../../base/units/time.js";
 import { keepsQuorum } from "../../cluster/applications/rules/quorum.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster } from "./design.js";
 import { type Goal, isAmong, type PlaceLoss } from "./goal.js";
-import type { Bounds, Miss } from "./misses.js";
+import type { Bounds, DesignMiss } from "./misses.js";
 import { runbooksOf } from "./runbooks.js";
 import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
 
 /** Counts the quorums and the copies that each lost centre or site leaves. */
-export function certainMisses(design: Design, basis: Basis, goal: Goal, bounds: Bounds): Miss[] {
+export function certainMisses(design: Design, basis: DesignBasis, goal: Goal, bounds: Bounds): DesignMiss[] {
   if (design.layout === "today") return [];
   const isSingle = hasOneCluster(design);
   const runbooks = runbooksOf(design, basis, goal);
-  const ofCluster: Miss[] =
+  const ofCluster: DesignMiss[] =
     isSingle && goal.recovered.includes("anyCluster")
       ? [{ kind: "noNodes", failure: "cluster main lost" }]
       : [];
-  const ofPlace = (loss: PlaceLoss): Miss[] => {
+  const ofPlace = (loss: PlaceLoss): DesignMiss[] => {
     const data = design.stores.flatMap((choice) => lostData(choice, design, loss, bounds));
     if (!isSingle || !isAmong(goal.recovered, loss)) return data;
     if (primaryCluster(design, basis).every((centre) => loss.centres.includes(centre)))
@@ -37,7 +37,10 @@ export function certainMisses(design: Design, basis: Basis, goal: Goal, bounds: 
       return left === 0 || (choice.store.votes && !isQuorum(choice, left) && !isForced);
     });
     const quorums = [...(hasEtcd ? [] : ["etcd"]), ...stopped.map(({ store }) => store.of)];
-    return [...quorums.map((of): Miss => ({ kind: "outage", outage: { kind: "quorum", of } })), ...data];
+    return [
+      ...quorums.map((of): DesignMiss => ({ kind: "outage", outage: { kind: "quorum", of } })),
+      ...data,
+    ];
   };
   return [
     ...ofCluster,
@@ -46,13 +49,18 @@ export function certainMisses(design: Design, basis: Basis, goal: Goal, bounds: 
 }
 
 /** Without a replica outside the lost place, only a backup elsewhere is left, which is one interval old. */
-function lostData({ store, centres }: StoreChoice, design: Design, loss: PlaceLoss, bounds: Bounds): Miss[] {
+function lostData(
+  { store, centres }: StoreChoice,
+  design: Design,
+  loss: PlaceLoss,
+  bounds: Bounds,
+): DesignMiss[] {
   const { of, application, backupIn } = store;
   const isLost = (centre: string): boolean => loss.centres.includes(centre);
   const hasStandby = !hasOneCluster(design) && design.layout !== "backups";
   if (hasStandby || centres?.every(isLost) !== true || !application.reportsData) return [];
   const value = backupIn.every(isLost) ? null : (application.recovery?.backup?.everyUs ?? 0) / SECOND;
-  return bounds.flatMap(({ metric, of: pattern, under, atMost = Infinity }, objective): Miss | [] => {
+  return bounds.flatMap(({ metric, of: pattern, under, atMost = Infinity }, objective): DesignMiss | [] => {
     const applies =
       metric === "rpo" &&
       isAmong(under, loss) &&

@@ -21,10 +21,10 @@ import type { PlanOptions } from "../plan-options.js";
 import { groupOf, isControlPlanePool, type LocatedPool, poolsOf, searchPools } from "../pools.js";
 import { withScenario } from "../variant.js";
 import { checkChoices, checkScenario } from "./input-checks.js";
-import { type Store, storesOf } from "./stores.js";
+import { type DesignStore, storesOf } from "./stores.js";
 import { type Times, timesOf } from "./times.js";
 
-export interface Basis {
+export interface DesignBasis {
   readonly opened: OpenedScenario<PlanOptions>;
   /** Today's design. */
   readonly model: Model;
@@ -46,12 +46,12 @@ export interface Basis {
   readonly controlPlanePrice: number | undefined;
   /** False for a managed control plane. */
   readonly hasEtcd: boolean;
-  readonly stores: readonly Store[];
+  readonly stores: readonly DesignStore[];
   readonly times: Times;
   readonly warnings: readonly string[];
 }
 
-export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<Basis> {
+export async function basisOf(given: OpenedScenario<PlanOptions>): Promise<DesignBasis> {
   const { compiled, warnings } = await compileAndValidate(given);
   const { model } = compiled;
   const [problems, place] = [new Problems(), { document: given.parsed.document, at: ["spec"] }];
@@ -130,7 +130,7 @@ function withPrices(
   return withScenario(opened, { ...scenario, spec: { ...spec, topology } });
 }
 
-function centresAround(homeSite: string, { topology }: Model): Pick<Basis, "home" | "remote"> {
+function centresAround(homeSite: string, { topology }: Model): Pick<DesignBasis, "home" | "remote"> {
   const home = topology.centres.filter(({ site }) => topology.sites[site]?.name === homeSite);
   const distanceUs = (centre: number): number =>
     Math.min(

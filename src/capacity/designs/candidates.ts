@@ -11,15 +11,15 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import { REQUEST_TIME_METRICS, WRITE_TIME_METRICS } from "../../scenario/objectives.js";
 import { LAYOUTS, type Layout, REPLICATIONS, type ReplicationChoice } from "../../scenario/schema/layouts.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster, TODAY } from "./design.js";
 import { type Goal, recoversHome } from "./goal.js";
 import { liftedRules } from "./lifted-rules.js";
 import { confirmationsFor, hasLiveStandby, isSyncAcross, replicationOf } from "./replication.js";
-import { replicasIn, type Store, type StoreChoice } from "./stores.js";
+import { type DesignStore, replicasIn, type StoreChoice } from "./stores.js";
 
 /** Why a layout has no design. */
-export type Omission =
+export type LayoutOmission =
   | {
       readonly layout: Layout;
       readonly cause: "excluded" | "centres" | "managed" | "noRecovery" | "noTimes" | "choices";
@@ -31,8 +31,11 @@ const DESIGNS_MAX = 2_000;
 const [SMALL_ETCD, LARGE_ETCD] = [3, 5];
 
 /** Today's design comes first, and the others follow from the simplest. */
-export function candidatesOf(basis: Basis, goal: Goal): { designs: Design[]; omitted: Omission[] } {
-  const [designs, omitted] = [[TODAY], [] as Omission[]];
+export function candidatesOf(
+  basis: DesignBasis,
+  goal: Goal,
+): { designs: Design[]; omitted: LayoutOmission[] } {
+  const [designs, omitted] = [[TODAY], [] as LayoutOmission[]];
   for (const layout of LAYOUTS) {
     const omission = omissionOf(layout, basis, goal);
     const own = omission === undefined ? designsOf(layout, basis, goal) : [];
@@ -43,7 +46,7 @@ export function candidatesOf(basis: Basis, goal: Goal): { designs: Design[]; omi
   return { designs, omitted };
 }
 
-function omissionOf(layout: Layout, basis: Basis, goal: Goal): Omission | undefined {
+function omissionOf(layout: Layout, basis: DesignBasis, goal: Goal): LayoutOmission | undefined {
   const { choices, home, remote, stores, times, model } = basis;
   if (choices.only?.includes(layout) === false || choices.exclude?.includes(layout))
     return { layout, cause: "excluded" };
@@ -73,7 +76,7 @@ function omissionOf(layout: Layout, basis: Basis, goal: Goal): Omission | undefi
   return unsaved && { layout, cause: "noBackup", of: unsaved.of };
 }
 
-function designsOf(layout: Layout, basis: Basis, goal: Goal): Design[] {
+function designsOf(layout: Layout, basis: DesignBasis, goal: Goal): Design[] {
   const canAdd =
     basis.times.decide !== undefined &&
     basis.times.addNodes !== undefined &&
@@ -93,7 +96,7 @@ function designsOf(layout: Layout, basis: Basis, goal: Goal): Design[] {
  * Among equal prices the earlier design wins, so those that change the stores least come first. Writes that wait for a
  * remote centre count as a change too. Otherwise a design would win that saves a replica at their expense.
  */
-function storeChangeCount(design: Design, basis: Basis): number {
+function storeChangeCount(design: Design, basis: DesignBasis): number {
   return design.stores.flatMap((choice) => {
     const { forbidden, sharesDomain } = liftedRules(choice, design, basis);
     return [
@@ -106,7 +109,7 @@ function storeChangeCount(design: Design, basis: Basis): number {
   }).length;
 }
 
-function etcdChoices(layout: Layout, basis: Basis, goal: Goal): (Counts | undefined)[] {
+function etcdChoices(layout: Layout, basis: DesignBasis, goal: Goal): (Counts | undefined)[] {
   const { choices, hasEtcd, home, remote } = basis;
   if (!hasEtcd || layout === "clusterPerCentre") return [undefined];
   const reachesOut = layout === "witness" || layout === "stretched";
@@ -130,7 +133,7 @@ function etcdChoices(layout: Layout, basis: Basis, goal: Goal): (Counts | undefi
 }
 
 /** The home site and one more centre, or as many more as make three. */
-function quorumCentres({ home, remote }: Basis): string[] {
+function quorumCentres({ home, remote }: DesignBasis): string[] {
   return [...home, ...remote].slice(0, Math.max(3, home.length + 1));
 }
 
@@ -140,8 +143,8 @@ function inTurn(members: number, centres: readonly string[]): Counts {
 }
 
 /** Stores that have the same objectives get the same kind of choice. Otherwise each store would multiply the designs. */
-function storeChoices(layout: Layout, basis: Basis, { objectives }: Goal): StoreChoice[][] {
-  const objectivesOn = ({ of, application }: Store): number[] =>
+function storeChoices(layout: Layout, basis: DesignBasis, { objectives }: Goal): StoreChoice[][] {
+  const objectivesOn = ({ of, application }: DesignStore): number[] =>
     objectives.flatMap((one, index) => {
       const isOnData = DATA_METRICS.includes(one.metric) && (!application.isCache || one.of === of);
       return (isOnData || WRITE_TIME_METRICS.includes(one.metric)) && namePattern(one.of).test(of)
@@ -176,7 +179,12 @@ function choicesKey(choices: readonly StoreChoice[]): string {
 }
 
 /** All stores of a group get equally long lists, so a choice that means nothing for one of them repeats another. */
-function optionsOf(store: Store, hasObjective: boolean, layout: Layout, basis: Basis): StoreChoice[] {
+function optionsOf(
+  store: DesignStore,
+  hasObjective: boolean,
+  layout: Layout,
+  basis: DesignBasis,
+): StoreChoice[] {
   const replications = store.fixed?.replication ?? (hasObjective ? REPLICATIONS : (["asToday"] as const));
   return placementsOf(store, layout, basis).flatMap((placement) =>
     replications.flatMap((wanted): StoreChoice | [] => {
@@ -189,9 +197,9 @@ function optionsOf(store: Store, hasObjective: boolean, layout: Layout, basis: B
 }
 
 function placementsOf(
-  store: Store,
+  store: DesignStore,
   layout: Layout,
-  basis: Basis,
+  basis: DesignBasis,
 ): Pick<StoreChoice, "centres" | "replicas">[] {
   const usable = primaryCluster({ layout }, basis);
   const home = usable.filter((centre) => basis.home.includes(centre));
@@ -212,14 +220,14 @@ function placementsOf(
 }
 
 /** The centre at home with the cheapest nodes, and the nearest one outside. */
-function pairOf({ home, remote, pools, prices }: Basis): string[] {
+function pairOf({ home, remote, pools, prices }: DesignBasis): string[] {
   const priceIn = (centre: string): number =>
     pools.reduce((sum, { zone, name }) => sum + (zone === centre ? (prices[name] ?? 0) : 0), 0);
   return [...home.toSorted((a, b) => priceIn(a) - priceIn(b)).slice(0, 1), ...remote.slice(0, 1)];
 }
 
 /** Moving one store out of a centre saves nodes only if the other stores leave that centre too. */
-function savesNoCentre(choices: readonly StoreChoice[], basis: Basis): boolean {
+function savesNoCentre(choices: readonly StoreChoice[], basis: DesignBasis): boolean {
   const pair = pairOf(basis);
   const isInPair = ({ store, centres }: StoreChoice): boolean =>
     !store.fixed?.centres && store.replicas > pair.length && centres?.join() === pair.join();
@@ -234,7 +242,7 @@ function savesNoCentre(choices: readonly StoreChoice[], basis: Basis): boolean {
 function effectiveReplication(
   choice: StoreChoice,
   layout: Layout,
-  { home, remote }: Basis,
+  { home, remote }: DesignBasis,
 ): ReplicationChoice | undefined {
   const { store, centres, replicas, replication } = choice;
   if (replication === "asToday") return replication;
@@ -259,7 +267,7 @@ function distinct(choices: readonly Counts[]): Counts[] {
   return [...new Map(choices.map((one) => [keyOf(one), one])).values()];
 }
 
-function checkCount(count: number, { opened }: Basis): void {
+function checkCount(count: number, { opened }: DesignBasis): void {
   if (count <= DESIGNS_MAX) return;
   throw new BadInput([
     `${opened.file}: for --layouts, expected at most ${DESIGNS_MAX} designs, got ${count} or more; fix some choices in spec.plan.layouts, or give several stores one objective with *`,

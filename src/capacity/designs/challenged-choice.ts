@@ -5,7 +5,7 @@ import { present } from "../../base/assert.js";
 import type { Risk } from "../../outages/risks.js";
 import { decidingMisses, type PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";
-import type { DesignSearch, RatedDesign, SearchResult } from "./search.js";
+import type { DesignSearch, DesignSearchResult, RatedDesign } from "./search.js";
 import { LAST_STAGE } from "./trial-runner.js";
 
 /** Returns the risks for which a design fails. */
@@ -18,7 +18,7 @@ const CHALLENGED_MAX = 4;
 export async function challengedChoice(
   search: DesignSearch,
   challenge: (design: RatedDesign) => Promise<PlanRisks | undefined>,
-): Promise<SearchResult & { readonly placements?: PlanRisks | undefined }> {
+): Promise<DesignSearchResult & { readonly placements?: PlanRisks | undefined }> {
   const cheapest = () => search.cheapest(search.goal.objectives, LAST_STAGE);
   const first = await cheapest();
   let found = first;

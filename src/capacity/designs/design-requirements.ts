@@ -3,11 +3,11 @@ import { cachesOf } from "../../cluster/model/data.js";
 import type { ExceptionInput, RequirementsInput } from "../../scenario/schema/requirements.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { allowedPending, distinct, withExceptions } from "../plan-requirements.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Goal, recoversHome, withoutClusterName } from "./goal.js";
 
 /** `spec` is that of the design. It still has the user's requirements, whose exceptions replace the usual ones. */
-export function withRequirements(spec: ScenarioSpec, basis: Basis, goal: Goal): ScenarioSpec {
+export function withRequirements(spec: ScenarioSpec, basis: DesignBasis, goal: Goal): ScenarioSpec {
   const { homeSite, home } = basis;
   const { capacity = "100%", capacityWithout = {}, except = [] } = spec.requirements ?? {};
   // A capacity that none of the failures can test would be a doubt about every design.
@@ -36,7 +36,7 @@ export function withRequirements(spec: ScenarioSpec, basis: Basis, goal: Goal): 
 }
 
 /** If an RTO says what must recover from a failure, other Services may stay down, and so may a store that no design places. */
-function usualExceptions({ model, stores }: Basis, { source, objectives }: Goal): ExceptionInput[] {
+function usualExceptions({ model, stores }: DesignBasis, { source, objectives }: Goal): ExceptionInput[] {
   const caches = cachesOf(model).map((of): ExceptionInput => ({ of, harms: ["data"] }));
   const under = distinct(
     objectives.flatMap((one) => (one.metric === "rto" && one.under) || []).map(withoutClusterName),

@@ -22,8 +22,8 @@ import type { Scenario, ScenarioSpec } from "../../scenario/schema/scenario.js";
 import type { OverrideInput } from "../../scenario/schema/workload.js";
 import type { LocatedPool } from "../pools.js";
 import { lossUs, withCounts, withScenario } from "../variant.js";
-import { type Basis, withPools } from "./basis.js";
-import { type Design, hasOneCluster, isBuiltLater, type Nodes } from "./design.js";
+import { type DesignBasis, withPools } from "./basis.js";
+import { type Design, type DesignNodes, hasOneCluster, isBuiltLater } from "./design.js";
 import { withRequirements } from "./design-requirements.js";
 import { withFixes } from "./fixes.js";
 import { type Goal, recoversHome } from "./goal.js";
@@ -32,7 +32,7 @@ import { actorsOf, runbooksOf, standbyName } from "./runbooks.js";
 import { isRecoveryRunbook } from "./times.js";
 
 /** The scenario has no failures, and the shortest horizon, which the trials extend. */
-export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, given: Goal): Scenario {
+export function scenarioOf(design: Design, nodes: DesignNodes, basis: DesignBasis, given: Goal): Scenario {
   const goal = { ...given, capacity: nodes.capacity ?? given.capacity };
   const { fixes, ...plain } = design;
   const { scenario } = basis.opened.parsed;
@@ -80,13 +80,13 @@ export function scenarioOf(design: Design, nodes: Nodes, basis: Basis, given: Go
   );
 }
 
-export async function modelOfDesign(scenario: Scenario, { opened }: Basis): Promise<Model> {
+export async function modelOfDesign(scenario: Scenario, { opened }: DesignBasis): Promise<Model> {
   return (await compileAndValidate(withScenario(opened, scenario))).compiled.model;
 }
 
 export function poolsOfDesign(
   { layout }: Pick<Design, "layout">,
-  { pools, home }: Basis,
+  { pools, home }: DesignBasis,
 ): readonly LocatedPool[] {
   return layout === "homeOnly" || layout === "witness"
     ? pools.filter(({ zone }) => home.includes(zone))
@@ -94,7 +94,7 @@ export function poolsOfDesign(
 }
 
 /** The number of control plane machines that the design pays for, or of managed control planes. */
-export function controlPlanes(design: Design, { hasEtcd, home, remote }: Basis): number {
+export function controlPlanes(design: Design, { hasEtcd, home, remote }: DesignBasis): number {
   const others =
     design.layout === "clusterPerCentre"
       ? home.length + remote.length - 1
@@ -109,7 +109,7 @@ export function controlPlanes(design: Design, { hasEtcd, home, remote }: Basis):
 /** The control plane gets machines of its own, so everything that names today's machines is left out. */
 function controlPlaneOf(
   design: Design,
-  { opened, controlPlanePrice: price, hasEtcd }: Basis,
+  { opened, controlPlanePrice: price, hasEtcd }: DesignBasis,
 ): ScenarioSpec["controlPlane"] {
   const { controlPlane, clusters } = opened.parsed.scenario.spec;
   const { nodes, apiServers, etcd, controllerManager, scheduler, ...settings } = {
@@ -137,7 +137,7 @@ function storeOverrides(design: Design): OverrideInput[] {
   });
 }
 
-function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | undefined {
+function clustersOf(design: Design, basis: DesignBasis, goal: Goal): ClusterInput[] | undefined {
   const { layout, etcd, stores } = design;
   const { home, remote, homeSite, model } = basis;
   if (hasOneCluster(design)) return undefined;
@@ -175,7 +175,7 @@ function clustersOf(design: Design, basis: Basis, goal: Goal): ClusterInput[] | 
 }
 
 /** Global DNS can send users to every centre that has nodes. With a standby, it prefers the home site. */
-function networkOf(design: Design, basis: Basis): ScenarioSpec["network"] {
+function networkOf(design: Design, basis: DesignBasis): ScenarioSpec["network"] {
   const { opened, homeSite, stores, model } = basis;
   const { standby, globalServices, entryPoints, ...network } = opened.parsed.scenario.spec.network ?? {};
   const isPlace = (name: string): boolean =>
@@ -219,7 +219,10 @@ function networkOf(design: Design, basis: Basis): ScenarioSpec["network"] {
 }
 
 /** Only a rule lets a database with one pod have a standby cluster, to which it is restored. */
-export function applicationsToPlace(design: Design, { opened, stores }: Basis): ScenarioSpec["applications"] {
+export function applicationsToPlace(
+  design: Design,
+  { opened, stores }: DesignBasis,
+): ScenarioSpec["applications"] {
   const { applications } = opened.parsed.scenario.spec;
   const rules = stores.flatMap(({ of, isStandalone }) => (isStandalone ? { of, ...STANDALONE.rule } : []));
   return rules.length === 0 || design.layout === "today" || hasOneCluster(design)
@@ -228,7 +231,7 @@ export function applicationsToPlace(design: Design, { opened, stores }: Basis): 
 }
 
 /** A rule without a profile changes only the settings that it names. */
-function applicationsOf(design: Design, basis: Basis): ScenarioSpec["applications"] {
+function applicationsOf(design: Design, basis: DesignBasis): ScenarioSpec["applications"] {
   const applications = applicationsToPlace(design, basis);
   const rules = design.stores.flatMap((choice) => {
     const { of } = choice.store;
@@ -243,7 +246,7 @@ function applicationsOf(design: Design, basis: Basis): ScenarioSpec["application
 }
 
 /** With an entry for each replicated class, a design in which its replicas have no known places is invalid. */
-function storageOf({ opened, model }: Basis): ScenarioSpec["storage"] {
+function storageOf({ opened, model }: DesignBasis): ScenarioSpec["storage"] {
   const { storage = [] } = opened.parsed.scenario.spec;
   const added = [...new Set(model.storage?.map(({ className }) => className))]
     .filter((name) => storage.every((one) => one.class !== name))
@@ -262,9 +265,9 @@ function storageOf({ opened, model }: Basis): ScenarioSpec["storage"] {
   return storage.length + added.length > 0 ? [...storage, ...added] : undefined;
 }
 
-function dataOf(design: Design, basis: Basis): ScenarioSpec["data"] {
+function dataOf(design: Design, basis: DesignBasis): ScenarioSpec["data"] {
   const items = [...(basis.opened.parsed.scenario.spec.data ?? [])];
-  const isItemOf = (of: string, { application }: Basis["stores"][number]): boolean =>
+  const isItemOf = (of: string, { application }: DesignBasis["stores"][number]): boolean =>
     application.members.some(({ workload }) => workload === fullReference(of));
   const missing = design.stores.filter(({ store }) => !items.some(({ of }) => isItemOf(of, store)));
   return [...items, ...missing.map(({ store }): (typeof items)[number] => ({ of: store.of }))].flatMap(
@@ -285,7 +288,7 @@ function dataOf(design: Design, basis: Basis): ScenarioSpec["data"] {
 }
 
 /** The user's other operators, such as one who taints a failed node, stay. They work on the primary cluster. */
-function keptActor(actor: ActorInput, design: Design, { homeSite, home }: Basis): ActorInput | [] {
+function keptActor(actor: ActorInput, design: Design, { homeSite, home }: DesignBasis): ActorInput | [] {
   const usesEtcd = actor.do.some(
     (step) => step.forceNewCluster ?? step.restore ?? step.addMember ?? step.promote,
   );
@@ -299,7 +302,7 @@ function keptActor(actor: ActorInput, design: Design, { homeSite, home }: Basis)
 }
 
 /** All nodes arrive together. */
-function addNodesSteps(design: Design, { added }: Nodes, basis: Basis): StepInput[] {
+function addNodesSteps(design: Design, { added }: DesignNodes, basis: DesignBasis): StepInput[] {
   const wanted = Object.entries(added).filter(([, count]) => count > 0);
   return wanted.map(([like, count], index) => ({
     addNodes: { like, count, name: `${like.split("/")[1]}-added` },

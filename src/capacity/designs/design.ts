@@ -3,7 +3,7 @@
 import type { Counts } from "../../placement/pools/counts.js";
 import type { Move } from "../../remedies/fixes/change-set.js";
 import type { Layout } from "../../scenario/schema/layouts.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import type { StoreChoice } from "./stores.js";
 
 export interface Design {
@@ -17,7 +17,7 @@ export interface Design {
   readonly fixes?: readonly Move[] | undefined;
 }
 
-export interface Nodes {
+export interface DesignNodes {
   /** The nodes that are there all the time, by `centre/pool`. */
   readonly standing: Counts;
   /** Those that a runbook adds when the home site is lost. */
@@ -35,7 +35,7 @@ export function hasOneCluster({ layout }: Pick<Design, "layout">): boolean {
 /** The centres in which the primary cluster has nodes. */
 export function primaryCluster(
   { layout }: Pick<Design, "layout">,
-  { home, remote }: Basis,
+  { home, remote }: DesignBasis,
 ): readonly string[] {
   if (layout === "stretched") return [...home, ...remote];
   return layout === "clusterPerCentre" ? home.slice(0, 1) : home;

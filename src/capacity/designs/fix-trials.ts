@@ -1,7 +1,12 @@
 /** Tries a design with fixes, for the search for them. It repeats only the worst trials, and confirms the result like an answer. */
 
 import { worstOfEach } from "../../assessment/fixes/problems.js";
-import { type Evaluate, type Evidence, INVALID, type Problem } from "../../assessment/fixes/trials.js";
+import {
+  type EvaluateFix,
+  type FixEvidence,
+  type FixProblem,
+  INVALID,
+} from "../../assessment/fixes/trials.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
@@ -13,7 +18,7 @@ import type { DesignSearch, RatedDesign } from "./search.js";
 import type { DesignTrial } from "./trial.js";
 import type { Retrial } from "./trial-runner.js";
 
-export interface DesignEvidence extends Evidence {
+export interface DesignEvidence extends FixEvidence {
   readonly assessment?: RatedDesign | undefined;
 }
 
@@ -28,15 +33,19 @@ export interface Aims {
 
 interface Known {
   /** By the trial that was repeated. */
-  readonly repeats: Map<DesignTrial, { readonly trials: DesignTrial[]; readonly problems: Problem[] }>;
+  readonly repeats: Map<DesignTrial, { readonly trials: DesignTrial[]; readonly problems: FixProblem[] }>;
   assessment?: RatedDesign;
 }
 
-export function designTrials(base: RatedDesign, aims: Aims, search: DesignSearch): Evaluate<DesignEvidence> {
+export function designTrials(
+  base: RatedDesign,
+  aims: Aims,
+  search: DesignSearch,
+): EvaluateFix<DesignEvidence> {
   const first = worstTrials(base.trials, aims.bounds);
   const watched = [...first];
   const known = new Map<string, Known>();
-  const evaluate: Evaluate<DesignEvidence> = async ({ key, moves }, { depth, failures }) => {
+  const evaluate: EvaluateFix<DesignEvidence> = async ({ key, moves }, { depth, failures }) => {
     const own: Known = known.get(key) ?? { repeats: new Map() };
     known.set(key, own);
     const design = { ...base.design, fixes: moves };
@@ -84,7 +93,7 @@ function shortfallsIn(trial: DesignTrial, failure: string, bounds: Bounds) {
   });
 }
 
-function problemsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): Problem[] {
+function problemsIn({ trial, needs }: Retrial, failure: string, bounds: Bounds): FixProblem[] {
   return shortfallsIn(trial, failure, bounds).map(({ metric, of, atMost = 0, trial: _, ...problem }) => {
     const waits = metric === "rto" && secondsUntilCapacity(trial.judged, trial.recovery) > 0;
     const all = needs({ kind: DATA_METRICS.includes(metric) ? "data" : "requests", of }, waits).filter(

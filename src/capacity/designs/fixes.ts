@@ -9,7 +9,7 @@ import { type Harm, needsOf } from "../../remedies/improvements/needs.js";
 import { versionResults } from "../../remedies/improvements/version-results.js";
 import type { FixName } from "../../remedies/list/remedy.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 
 const DESIGN_FIXES: readonly FixName[] = [
   "shorterTtl",
@@ -30,7 +30,7 @@ export function isDesignFix({ fix, subject, model }: Wanted): boolean {
 }
 
 /** More nodes change a design's runbooks, so each proposal is asked again. */
-export function withFixes(scenario: Scenario, moves: readonly Move[], { opened }: Basis): ChangeSet {
+export function withFixes(scenario: Scenario, moves: readonly Move[], { opened }: DesignBasis): ChangeSet {
   const document = { ...opened.parsed.document, data: scenario };
   const files = new EditedFiles({ ...opened, parsed: { ...opened.parsed, scenario, document } }, []);
   return moves.reduce(

@@ -19,7 +19,7 @@ import type { ExceptionInput } from "../../scenario/schema/requirements.js";
 import type { ObjectiveInput } from "../../scenario/schema/scenario.js";
 import { distinct } from "../plan-requirements.js";
 import { withoutFailureNames } from "../variant.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 
 export type Selector = Exclude<FailureSelector, { name: string } | { cluster: string } | "anyDrain">;
 
@@ -49,7 +49,7 @@ export interface PlaceLoss extends ClassifiedFailure {
 }
 
 /** Returns the user's objectives, in which the names of failures have become places. */
-export async function objectivesOf({ opened, model }: Basis): Promise<ObjectiveInput[]> {
+export async function objectivesOf({ opened, model }: DesignBasis): Promise<ObjectiveInput[]> {
   const translated = await withoutFailureNames(opened);
   const isDropped = translated.length < (opened.parsed.scenario.spec.objectives ?? []).length;
   if (isDropped || translated.some((one) => selectorsOf(one)?.includes("anyDrain")))
@@ -68,7 +68,7 @@ export async function objectivesOf({ opened, model }: Basis): Promise<ObjectiveI
 }
 
 /** An objective that applies to none of the losses of `--survive` is left out. */
-export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity: number): Goal {
+export function goalOf(basis: DesignBasis, given: readonly ObjectiveInput[], capacity: number): Goal {
   const { model, opened } = basis;
   const survive = opened.options.survive ?? opened.parsed.scenario.spec.plan?.survive;
   const standard = standardClasses(model);
@@ -120,7 +120,7 @@ export function goalOf(basis: Basis, given: readonly ObjectiveInput[], capacity:
 }
 
 /** The part of the load that the user wants to fit without the home site. */
-export function statedCapacity({ choices, opened, homeSite, model }: Basis): number | undefined {
+export function statedCapacity({ choices, opened, homeSite, model }: DesignBasis): number | undefined {
   const { requirements } = opened.parsed.scenario.spec;
   const { capacity, capacityWithout = {}, recoverFrom = ["anySite" as const] } = requirements ?? {};
   const stated = choices.capacity ?? new Map(Object.entries(capacityWithout)).get(homeSite) ?? capacity;
@@ -137,7 +137,7 @@ export function isAmong(
   return selectors?.some((selector) => selects(selector, failure)) === true;
 }
 
-export function recoversHome({ homeSite }: Basis, { places }: Goal): boolean {
+export function recoversHome({ homeSite }: DesignBasis, { places }: Goal): boolean {
   return places.some(({ site, needsRecovery }) => site === homeSite && needsRecovery);
 }
 

@@ -5,15 +5,15 @@ import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
 import type { Change } from "../../remedies/fixes/fix.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { scenarioOf } from "./design-scenario.js";
 import { type Aims, designTrials } from "./fix-trials.js";
 import { withFixes } from "./fixes.js";
-import { isMissed, type Miss, missesIn, shortFailures, valuesOf } from "./misses.js";
+import { type DesignMiss, isMissed, missesIn, shortFailures, valuesOf } from "./misses.js";
 import type { DesignSearch, RatedDesign } from "./search.js";
 import { COMPARED_STAGE, type TradeOff, tightened, unbounded, worstValue } from "./trade-offs.js";
 
-export interface Improvement {
+export interface DesignImprovement {
   /** The design without fixes. */
   readonly base: RatedDesign;
   /** The changes that help, or without `reached`, those that were tried. */
@@ -23,7 +23,7 @@ export interface Improvement {
     /** For each objective of the goal: its new value, if that is better. */
     readonly values: readonly (number | undefined)[];
     /** The objectives that it still misses. */
-    readonly misses: readonly Miss[];
+    readonly misses: readonly DesignMiss[];
   };
 }
 
@@ -37,8 +37,8 @@ export async function improvedAnswer(
   best: RatedDesign,
   tradeOffs: readonly TradeOff[],
   search: DesignSearch,
-  basis: Basis,
-): Promise<Improvement | undefined> {
+  basis: DesignBasis,
+): Promise<DesignImprovement | undefined> {
   const wanted = search.goal.objectives.filter((_, index) => {
     const other = tradeOffs[index]?.stricter;
     return other !== undefined && (other?.assessment.price ?? Infinity) > best.price;
@@ -50,8 +50,8 @@ export async function improvedAnswer(
 export async function improvedNearest(
   failed: readonly RatedDesign[],
   search: DesignSearch,
-  basis: Basis,
-): Promise<Improvement | undefined> {
+  basis: DesignBasis,
+): Promise<DesignImprovement | undefined> {
   const { objectives } = search.goal;
   // No fix shortens the wait for new nodes.
   const { best: onlySlow } = await search.cheapest(withoutTimeLimits(objectives), COMPARED_STAGE, {
@@ -66,7 +66,7 @@ export async function improvedNearest(
     )
     .sort((a, b) => distanceOf(a, objectives) - distanceOf(b, objectives) || a.price - b.price)
     .slice(0, NEAREST_MAX);
-  const tried: Improvement[] = [];
+  const tried: DesignImprovement[] = [];
   for (const base of nearest.sort((a, b) => a.price - b.price)) {
     const misses = missesOf(base, objectives);
     const one = await improved(
@@ -78,7 +78,7 @@ export async function improvedNearest(
     if (one?.reached?.misses.length === 0) return one;
     if (one !== undefined) tried.push(one);
   }
-  const left = ({ base, reached }: Improvement): number =>
+  const left = ({ base, reached }: DesignImprovement): number =>
     distanceOf(reached?.assessment ?? base, objectives);
   return tried.sort((a, b) => left(a) - left(b))[0];
 }
@@ -87,8 +87,8 @@ async function improved(
   base: RatedDesign,
   wanted: readonly Objective[],
   search: DesignSearch,
-  basis: Basis,
-): Promise<Improvement | undefined> {
+  basis: DesignBasis,
+): Promise<DesignImprovement | undefined> {
   const { goal } = search;
   const { objectives } = goal;
   const scenario = scenarioOf(base.design, present(base.nodes, "a simulated design has nodes"), basis, goal);
@@ -116,17 +116,17 @@ async function improved(
   return changes.size > 0 ? { base, changes: [...changes.values()] } : undefined;
 }
 
-type Trials = Pick<RatedDesign, "trials">;
+type DesignTrials = Pick<RatedDesign, "trials">;
 
-function isBetter(objective: Objective, one: Trials, other: Trials): boolean {
+function isBetter(objective: Objective, one: DesignTrials, other: DesignTrials): boolean {
   const [after, before] = [costOf(objective, one), costOf(objective, other)];
-  const isMet = (trials: Trials): boolean => !isMissed(0, missesOf(trials, [objective]));
+  const isMet = (trials: DesignTrials): boolean => !isMissed(0, missesOf(trials, [objective]));
   const gainMin = Math.min(GAIN_MIN * Math.abs(before), WORST_RTO_RESOLUTION_SECONDS);
   return before - after > gainMin || (isMet(one) && !isMet(other));
 }
 
 /** The worst value, with a sign that makes lower better. */
-function costOf(objective: Objective, { trials }: Trials): number {
+function costOf(objective: Objective, { trials }: DesignTrials): number {
   const sign = objective.atMost === undefined ? -1 : 1;
   const costs = trials.flatMap((trial) =>
     valuesOf(objective, trial).map((value) => (value === null ? Infinity : sign * value)),
@@ -137,7 +137,7 @@ function costOf(objective: Objective, { trials }: Trials): number {
 /** A missed bound counts as the fraction by which its value must fall. A miss that is no matter of time outweighs those. */
 function distanceOf(one: RatedDesign, objectives: readonly Objective[]): number {
   const misses = missesOf(one, objectives);
-  const isLasting = (miss: Miss): boolean =>
+  const isLasting = (miss: DesignMiss): boolean =>
     miss.kind === "objective"
       ? miss.value === null || DATA_METRICS.includes(objectives[miss.objective]?.metric ?? "")
       : one.design.layout === "today" || shortFailures([miss]).length === 0;
@@ -149,7 +149,7 @@ function distanceOf(one: RatedDesign, objectives: readonly Objective[]): number 
   );
 }
 
-function missesOf({ trials }: Trials, objectives: readonly Objective[]): Miss[] {
+function missesOf({ trials }: DesignTrials, objectives: readonly Objective[]): DesignMiss[] {
   return trials.flatMap((trial) => missesIn(trial, objectives));
 }
 

@@ -4,7 +4,7 @@ import type { PodSpec } from "../../kube/api/pods.js";
 import { podSpecOf, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { compileExpression } from "../../policies/framework/node-selector.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Design, hasOneCluster } from "./design.js";
 import { acrossClustersOf } from "./replication.js";
 import type { StoreChoice } from "./stores.js";
@@ -16,7 +16,7 @@ export interface LiftedRules {
   readonly sharesDomain: boolean;
 }
 
-export function liftedRules(choice: StoreChoice, design: Design, basis: Basis): LiftedRules {
+export function liftedRules(choice: StoreChoice, design: Design, basis: DesignBasis): LiftedRules {
   const { sites, centres: all } = basis.model.topology;
   const specs = clustersOf(basis.model).flatMap(({ model }) =>
     model.objects.flatMap((one) => (subjectOf(one) === choice.store.of ? (podSpecOf(one) ?? []) : [])),
@@ -44,7 +44,7 @@ export function liftedRules(choice: StoreChoice, design: Design, basis: Basis): 
 function placementsByCluster(
   choice: StoreChoice,
   design: Design,
-  basis: Basis,
+  basis: DesignBasis,
 ): { centres: readonly string[]; replicas: number }[] {
   const { centres, replicas } = choice;
   if (centres === undefined) return [];

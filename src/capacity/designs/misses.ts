@@ -6,23 +6,23 @@ import {
   isUntested,
   type Verdict,
 } from "../../experiments/runner/objectives.js";
-import { type Harm, isOutage } from "../../outages/judgement/harms.js";
+import { isOutage, type JudgedHarm } from "../../outages/judgement/harms.js";
 import { fails, judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
 import type { Risk } from "../../outages/risks.js";
-import type { Outage } from "../../outages/survivals.js";
+import type { LastingOutage } from "../../outages/survivals.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
 import { distinctDoubts, doubtsOf } from "../doubts.js";
 import { unmetHarms } from "../findings.js";
 import { type Goal, isAmong } from "./goal.js";
-import type { Obstacle } from "./sizes.js";
+import type { SizingObstacle } from "./sizes.js";
 import type { DesignTrial } from "./trial.js";
 
 /** `objective` is an index into the goal's objectives. A `value` of null means no recovery, or no copy of the data. */
-export type Miss = { readonly failure?: string } & (
+export type DesignMiss = { readonly failure?: string } & (
   | {
       readonly kind: "objective";
       readonly objective: number;
@@ -30,30 +30,30 @@ export type Miss = { readonly failure?: string } & (
       readonly value: number | null;
     }
   | { readonly kind: "unmeasured"; readonly objective: number }
-  | { readonly kind: "outage"; readonly outage: Outage }
+  | { readonly kind: "outage"; readonly outage: LastingOutage }
   | { readonly kind: "noNodes" }
   | { readonly kind: "pending"; readonly pods: readonly PendingPod[] }
   | { readonly kind: "capacity" | "overload"; readonly fraction: number }
   | { readonly kind: "unluckyOrder"; readonly placement: FitResult }
   | { readonly kind: "placement"; readonly risk: Risk }
   | { readonly kind: "unreplaced"; readonly pods: number; readonly cause: string | undefined }
-  | { readonly kind: "unsized"; readonly obstacle: Obstacle }
+  | { readonly kind: "unsized"; readonly obstacle: SizingObstacle }
   | { readonly kind: "invalid"; readonly errors: readonly string[] }
 );
 
 /** The objectives of the goal, in their order, but perhaps with other bounds. */
 export type Bounds = readonly Objective[];
 
-export function missedObjectives(misses: readonly Miss[]): number {
+export function missedObjectives(misses: readonly DesignMiss[]): number {
   return new Set(misses.flatMap((miss) => (miss.kind === "objective" ? miss.objective : []))).size;
 }
 
-export function isMissed(objective: number, misses: readonly Miss[]): boolean {
+export function isMissed(objective: number, misses: readonly DesignMiss[]): boolean {
   return misses.some((miss) => "objective" in miss && miss.objective === objective);
 }
 
 /** Several trials can have the same failure. Returns the one of their misses like `miss` that has the worst value. */
-export function worstLike(miss: Miss, misses: readonly Miss[], bounds: Bounds): Miss {
+export function worstLike(miss: DesignMiss, misses: readonly DesignMiss[], bounds: Bounds): DesignMiss {
   if (miss.kind !== "objective") return miss;
   const sign = bounds[miss.objective]?.atMost === undefined ? -1 : 1;
   const cost = ({ value }: typeof miss): number => (value === null ? Infinity : sign * value);
@@ -64,14 +64,14 @@ export function worstLike(miss: Miss, misses: readonly Miss[], bounds: Bounds): 
 }
 
 /** The names of the failures under which the nodes are too few. */
-export function shortFailures(misses: readonly Miss[]): Miss["failure"][] {
+export function shortFailures(misses: readonly DesignMiss[]): DesignMiss["failure"][] {
   return misses.flatMap(({ kind, failure }) =>
     kind === "pending" || kind === "capacity" || kind === "overload" ? [failure] : [],
   );
 }
 
 /** The misses that more nodes do not change. */
-export function lastingMisses(misses: readonly Miss[], bounds: Bounds): Miss[] {
+export function lastingMisses(misses: readonly DesignMiss[], bounds: Bounds): DesignMiss[] {
   const short = shortFailures(misses);
   return misses.filter((miss) => {
     if (miss.kind !== "objective") return miss.kind === "unreplaced";
@@ -123,7 +123,7 @@ export function recoverySeconds(trial: DesignTrial, goal: Goal): number | undefi
     : Infinity;
 }
 
-export function missesIn(trial: DesignTrial, bounds: Bounds): Miss[] {
+export function missesIn(trial: DesignTrial, bounds: Bounds): DesignMiss[] {
   const { judged, recovery, findings, failure } = trial;
   const requirements = { objectives: bounds, recovery };
   // The search varies each bound, so each verdict is judged alone, with the only harm that depends on its bound.
@@ -132,14 +132,14 @@ export function missesIn(trial: DesignTrial, bounds: Bounds): Miss[] {
     verdictsOf(one, trial)
       .filter((verdict) => fails(judge({ ...timed, verdicts: [verdict] }, requirements)))
       .map(
-        (verdict): Miss =>
+        (verdict): DesignMiss =>
           verdict.runs === 0 && isOnLatency(one)
             ? { kind: "unmeasured", objective }
             : { kind: "objective", objective, of: verdict.of, value: reached(verdict, trial) },
       ),
   );
   const harms = unmetHarms(judge({ ...judged, doubts: [] }, requirements));
-  const has = (kind: Harm["kind"]): boolean => harms.some((harm) => harm.kind === kind);
+  const has = (kind: JudgedHarm["kind"]): boolean => harms.some((harm) => harm.kind === kind);
   for (const { kind, of } of harms.filter(isOutage)) misses.push({ kind: "outage", outage: { kind, of } });
   if (has("unreplaced") || has("leaderless"))
     misses.push({ kind: "unreplaced", pods: findings.stranded, cause: findings.cause });
@@ -167,8 +167,8 @@ export function doubtsAbout(trials: readonly DesignTrial[], { objectives }: Goal
 }
 
 /** `seatrial run` counts an objective as missed if no run has its metric. */
-export function unmeasured(trials: readonly DesignTrial[], bounds: Bounds): Miss[] {
-  return bounds.flatMap((one, objective): Miss | [] =>
+export function unmeasured(trials: readonly DesignTrial[], bounds: Bounds): DesignMiss[] {
+  return bounds.flatMap((one, objective): DesignMiss | [] =>
     one.of !== "*" && !one.of.startsWith("etcd") && trials.every(({ summary }) => isUntested(one, summary))
       ? { kind: "unmeasured", objective }
       : [],

@@ -4,15 +4,15 @@ import { majorityOf } from "../../cluster/applications/rules/quorum.js";
 import type { StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
 import type { RunbookPart } from "../../scenario/applications/runbook-steps.js";
 import type { StepInput } from "../../scenario/schema/actors.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import type { PlaceLoss } from "./goal.js";
 import { recoveryPart } from "./recovery-part.js";
 import { stepsBeforeRepair } from "./times.js";
 
-type Loss = Pick<PlaceLoss, "location" | "centres">;
+type LostPlace = Pick<PlaceLoss, "location" | "centres">;
 
 /** The user's own steps for this loss are kept, because the store is the same in every design. */
-export function placedSteps(loss: Loss, basis: Basis): RunbookPart[] {
+export function placedSteps(loss: LostPlace, basis: DesignBasis): RunbookPart[] {
   return fixedStores(basis).flatMap((store) => {
     const own = ownSteps(store.name, loss, basis);
     return own.length > 0 ? { steps: own, wayBack: [] } : (neededSteps(store, loss, basis) ?? []);
@@ -20,11 +20,11 @@ export function placedSteps(loss: Loss, basis: Basis): RunbookPart[] {
 }
 
 /** A StorageClass without declared centres is not among them, because its replicas are on the nodes of each design. */
-export function fixedStores({ model: { placedStores = [], storage = [] } }: Basis): PlacedStoreModel[] {
+export function fixedStores({ model: { placedStores = [], storage = [] } }: DesignBasis): PlacedStoreModel[] {
   return placedStores.filter(({ name }) => storage.every(({ of, isShared }) => isShared || of !== name));
 }
 
-function ownSteps(of: string, loss: Loss, { opened, model: { topology } }: Basis): StepInput[] {
+function ownSteps(of: string, loss: LostPlace, { opened, model: { topology } }: DesignBasis): StepInput[] {
   const centresAt = (location: string | undefined): string[] =>
     topology.centres.flatMap(({ name, site }) =>
       [name, topology.sites[site]?.name].includes(location) ? name : [],
@@ -44,7 +44,7 @@ function targetOf(step: StepInput): { readonly of: string; readonly in?: string 
   return step.fence ?? step.promoteReplica ?? step.forceQuorum ?? step.restoreData ?? step.relaxReplication;
 }
 
-function neededSteps(store: PlacedStoreModel, loss: Loss, basis: Basis): RunbookPart | undefined {
+function neededSteps(store: PlacedStoreModel, loss: LostPlace, basis: DesignBasis): RunbookPart | undefined {
   const { centres, witnesses, election, replication, standby } = store;
   const left = (ids: readonly number[]): string[] =>
     ids

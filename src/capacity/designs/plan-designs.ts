@@ -9,7 +9,7 @@ import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { choose } from "../../experiments/statistics/choice.js";
 import { judge } from "../../outages/judgement/judge.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
-import type { Omission as ChallengeOmission } from "../../outages/risks.js";
+import type { ChallengeOmission } from "../../outages/risks.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";
@@ -20,20 +20,20 @@ import { PLAN_FILES, type PlanFolder, withPlanFolder } from "../plan-folder.js";
 import {
   flagOf,
   omissionIn,
-  type PlanExecution,
+  type PlanHooks,
   type PlanOptions,
   PlanStopped,
   SEARCH_OPTIONS,
 } from "../plan-options.js";
 import { challengePlanned, type PlanRisks, refutingRisks } from "../risks.js";
 import { atPeakTraffic } from "../variant.js";
-import { type Basis, basisOf } from "./basis.js";
-import type { Omission } from "./candidates.js";
+import { basisOf, type DesignBasis } from "./basis.js";
+import type { LayoutOmission } from "./candidates.js";
 import { challenged, challengedChoice, type ScreenDesign } from "./challenged-choice.js";
 import type { Design } from "./design.js";
 import { modelOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, goalOf, objectivesOf, recoversHome, statedCapacity } from "./goal.js";
-import { type Improvement, improvedAnswer, improvedNearest } from "./improvement.js";
+import { type DesignImprovement, improvedAnswer, improvedNearest } from "./improvement.js";
 import { doubtsAbout, isMissed, missedObjectives } from "./misses.js";
 import { type PlannedDesign, plannedDesign } from "./planned-design.js";
 import { DesignSearch, type RatedDesign } from "./search.js";
@@ -51,12 +51,12 @@ import type { DesignTrial } from "./trial.js";
 import { STAGES, TrialRunner } from "./trial-runner.js";
 
 export interface DesignPlan {
-  readonly basis: Basis;
+  readonly basis: DesignBasis;
   readonly goal: Goal;
   readonly folder: string;
   /** All designs, beginning with today's. */
   readonly designs: readonly RatedDesign[];
-  readonly omitted: readonly Omission[];
+  readonly omitted: readonly LayoutOmission[];
   readonly best: RatedDesign | undefined;
   /** Today's design, and the best or the nearest of each layout. */
   readonly shown: readonly { readonly assessment: RatedDesign; readonly model: Model | undefined }[];
@@ -75,7 +75,7 @@ export interface DesignPlan {
   readonly placements: PlanRisks | undefined;
   readonly omission: ChallengeOmission | undefined;
   /** What the known fixes reach on the answer, or on the nearest design, and the file that has them. */
-  readonly improvement: Improvement | undefined;
+  readonly improvement: DesignImprovement | undefined;
   readonly improved: PlannedDesign | undefined;
 }
 
@@ -85,7 +85,7 @@ export interface ChosenDesign
   readonly best: RatedDesign;
 }
 
-export interface DesignExecution extends PlanExecution {
+export interface DesignExecution extends PlanHooks {
   /** Called as soon as the answer is confirmed. It is not called if no design passes. */
   readonly onChosen?: (chosen: ChosenDesign) => void;
 }
@@ -144,7 +144,7 @@ export async function findDesign(
 }
 
 async function planFor(
-  basis: Basis,
+  basis: DesignBasis,
   objectives: readonly ObjectiveInput[],
   searchFor: (goal: Goal) => DesignSearch,
   planFolder: PlanFolder,
@@ -249,7 +249,7 @@ async function explained(
 /** Finds the best or the nearest design of each layout. A later entry of `assessed` says more about a design that was still open. */
 async function comparedByLayout(
   search: DesignSearch,
-  basis: Basis,
+  basis: DesignBasis,
   best: RatedDesign | undefined,
   assessed: readonly RatedDesign[],
   screen: ScreenDesign,
@@ -299,7 +299,7 @@ async function resized(
 
 /** The part of the load that today's remote nodes hold. It is the default only if today's design relies on them. */
 async function capacityToday(
-  basis: Basis,
+  basis: DesignBasis,
   search: DesignSearch,
 ): Promise<{ fraction: number; isDefault: boolean; waiting: ExceptionInput[] } | undefined> {
   if (!recoversHome(basis, search.goal)) return undefined;
@@ -317,7 +317,7 @@ async function capacityToday(
 }
 
 /** No design helps a Service that goes down by itself. One that is down before the failure leaves the design untested. */
-async function downToday({ model }: Basis, search: DesignSearch): Promise<ExceptionInput[]> {
+async function downToday({ model }: DesignBasis, search: DesignSearch): Promise<ExceptionInput[]> {
   if (model.requirements || model.rollouts.length === 0) return [];
   const outcomes = (await search.trialsOfToday("sites")).map(({ judged }) => judged);
   const all = outcomes.flatMap(({ harms = [], doubts = [] }) => [...harms, ...doubts]);
@@ -353,7 +353,7 @@ async function nearestOf(
 
 async function modelOf(
   { design, nodes, stage }: RatedDesign,
-  basis: Basis,
+  basis: DesignBasis,
   goal: Goal,
 ): Promise<Model | undefined> {
   if (nodes === undefined || stage === undefined) return undefined;

@@ -14,7 +14,7 @@ import type { Scenario } from "../../scenario/schema/scenario.js";
 import { PLAN_FILES } from "../plan-folder.js";
 import type { RunnableText } from "../risks.js";
 import { failuresOf, lossUs, withScenario } from "../variant.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Goal, type Selector, standardClasses } from "./goal.js";
 
 export interface PlannedDesign extends RunnableText {
@@ -26,7 +26,7 @@ export interface PlannedDesign extends RunnableText {
 
 export async function plannedDesign(
   design: Scenario,
-  basis: Basis,
+  basis: DesignBasis,
   goal: Goal,
   folder: string,
   file: string = PLAN_FILES.planned,
@@ -74,7 +74,11 @@ export async function plannedDesign(
 }
 
 /** Whether the file is confirmed with `--each-failure`. That is quicker, but must try no failure that the design is not meant for. */
-export function usesEachFailure({ spec }: Scenario, { model }: Basis, { tested, places }: Goal): boolean {
+export function usesEachFailure(
+  { spec }: Scenario,
+  { model }: DesignBasis,
+  { tested, places }: Goal,
+): boolean {
   const isSiteTested = ({ name }: { readonly name: string }): boolean =>
     places.some(({ site }) => site === name);
   return (
@@ -88,7 +92,7 @@ export function usesEachFailure({ spec }: Scenario, { model }: Basis, { tested, 
 /** Reads the text of the design's file, as `seatrial run` will. */
 export async function compileAsWritten(
   design: Scenario,
-  basis: Basis,
+  basis: DesignBasis,
   goal: Goal,
   folder: string,
 ): Promise<ScenarioModel> {
@@ -101,6 +105,6 @@ export async function compileAsWritten(
 /** As many runs of each failure as `--each-failure` makes. */
 const ROUNDS = 3;
 
-export function roundsOf({ opened }: Pick<Basis, "opened">): number {
+export function roundsOf({ opened }: Pick<DesignBasis, "opened">): number {
   return opened.options.replications ?? ROUNDS;
 }

@@ -3,7 +3,7 @@ import type { ApplicationModel } from "../../cluster/applications/rules/model.js
 import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
 import { type RunbookPart, storePart } from "../../scenario/applications/runbook-steps.js";
 import { unmetNeed } from "../../scenario/compile/data-steps.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import type { PlaceLoss } from "./goal.js";
 
 /** Returns undefined if the store has no documented recovery, or if the time for it is missing. */
@@ -12,7 +12,7 @@ export function recoveryPart(
   damage: StoreLoss,
   { location, centres }: Pick<PlaceLoss, "location" | "centres">,
   successor: string,
-  { model: { topology }, times: { promote } }: Basis,
+  { model: { topology }, times: { promote } }: DesignBasis,
 ): RunbookPart | undefined {
   const hasBackup = topology.centres.some(
     ({ id, name }) => store.recovery?.backup?.centres.includes(id) && !centres.includes(name),

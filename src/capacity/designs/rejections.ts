@@ -1,18 +1,18 @@
 /** Remembers which failures have rejected designs, because a similar design is likely to fail in the same way. */
 import type { Design } from "./design.js";
-import type { Stage, TrialCase } from "./trial-runner.js";
+import type { TrialCase, TrialStage } from "./trial-runner.js";
 
-interface Rejection {
+interface DesignRejection {
   readonly choices: readonly string[];
-  readonly stage: Stage;
+  readonly stage: TrialStage;
   readonly failure: string;
 }
 
-export class Rejections {
+export class DesignRejections {
   /** The latest comes first and wins a tie, because it was most likely found with the present bounds. */
-  readonly #all: Rejection[] = [];
+  readonly #all: DesignRejection[] = [];
 
-  add(design: Design, stage: Stage, failure: string): void {
+  add(design: Design, stage: TrialStage, failure: string): void {
     this.#all.unshift({ choices: choicesOf(design), stage, failure });
   }
 

@@ -4,11 +4,11 @@ import { formatDuration } from "../../base/units/time.js";
 import { canPerform } from "../../cluster/applications/rules/recovery-steps.js";
 import { type Following, hasSingleStandby } from "../../scenario/cluster-layouts.js";
 import type { ApplicationSettings } from "../../scenario/schema/applications.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Design, hasOneCluster } from "./design.js";
-import { replicasIn, type Store, type StoreChoice } from "./stores.js";
+import { type DesignStore, replicasIn, type StoreChoice } from "./stores.js";
 
-interface Replication {
+interface ReplicationMode {
   /** The number of replicas that confirm a write. */
   readonly confirmations: number;
   /** Whether writes wait for them without a time limit. */
@@ -19,7 +19,7 @@ interface Replication {
 }
 
 /** The replication within one cluster. */
-export function replicationOf(choice: StoreChoice, design: Design, { home }: Basis): Replication {
+export function replicationOf(choice: StoreChoice, design: Design, { home }: DesignBasis): ReplicationMode {
   const today = choice.store.application.replication;
   const lag = formatDuration(today.lagUs);
   if (choice.replication === "async")
@@ -54,7 +54,7 @@ export function replicationOf(choice: StoreChoice, design: Design, { home }: Bas
 export function movedPrimary(
   { store, centres }: StoreChoice,
   { layout }: Design,
-  { home, model }: Basis,
+  { home, model }: DesignBasis,
 ): string[] | undefined {
   const { serves, primaryIn } = store.application;
   const hasReplica = (centre = ""): boolean => centres?.includes(centre) ?? true;
@@ -80,7 +80,7 @@ export function confirmationsFor(choice: StoreChoice, home: readonly string[]): 
 export function acrossClustersOf(
   choice: StoreChoice,
   design: Design,
-  { times }: Basis,
+  { times }: DesignBasis,
 ): Following | undefined {
   const { application, isPlaced } = choice.store;
   if (hasOneCluster(design) || application.isCache) return undefined;
@@ -98,7 +98,7 @@ export function acrossClustersOf(
 }
 
 /** A product that cannot promote a standby cluster is restored there from its backup. */
-export function hasLiveStandby({ application }: Store, { layout }: Pick<Design, "layout">): boolean {
+export function hasLiveStandby({ application }: DesignStore, { layout }: Pick<Design, "layout">): boolean {
   return layout !== "backups" && canPerform(application, "promoteCluster");
 }
 

@@ -20,7 +20,7 @@ import {
 import { isReduced, lossOfCluster, standbyNameOf, WARM_FRACTION } from "../../scenario/cluster-layouts.js";
 import { hasRenewableClaims } from "../../scenario/compile/actors.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { type Design, hasOneCluster, primaryCluster } from "./design.js";
 import type { Goal, PlaceLoss } from "./goal.js";
 import { placedSteps } from "./placed-steps.js";
@@ -29,19 +29,19 @@ import { acrossClustersOf, replicationOf } from "./replication.js";
 import { isQuorum, replicasIn, type StoreChoice } from "./stores.js";
 import { withOtherTimes } from "./times.js";
 
-export interface Runbook extends RunbookPart {
+export interface DesignRunbook extends RunbookPart {
   readonly loss: Pick<PlaceLoss, "location" | "centres">;
   /** A centre that takes over. */
   readonly survivor: string;
 }
 
-export function standbyName({ model: { topology }, homeSite }: Basis): string {
+export function standbyName({ model: { topology }, homeSite }: DesignBasis): string {
   return standbyNameOf(topology.sites.filter(({ name }) => name !== homeSite));
 }
 
-export function runbooksOf(design: Design, basis: Basis, goal: Goal): Runbook[] {
+export function runbooksOf(design: Design, basis: DesignBasis, goal: Goal): DesignRunbook[] {
   if (basis.times.decide === undefined) return [];
-  const losses: Runbook["loss"][] = goal.places.filter(({ needsRecovery }) => needsRecovery);
+  const losses: DesignRunbook["loss"][] = goal.places.filter(({ needsRecovery }) => needsRecovery);
   const primary = primaryCluster(design, basis);
   // The trigger for the place of the primary cluster also fires if only that cluster is lost.
   if (
@@ -81,7 +81,7 @@ export function runbooksOf(design: Design, basis: Basis, goal: Goal): Runbook[] 
   });
 }
 
-function standaloneStores({ stores, model }: Basis): { of: string; hasClaims: boolean }[] {
+function standaloneStores({ stores, model }: DesignBasis): { of: string; hasClaims: boolean }[] {
   return stores
     .filter(({ isStandalone }) => isStandalone)
     .map(({ of }) => ({
@@ -99,9 +99,9 @@ export function fencedForGood({ steps, wayBack }: RunbookPart): string[] {
 /** `added` are the steps that get the nodes which replace the home site. */
 export function actorsOf(
   design: Design,
-  runbooks: readonly Runbook[],
+  runbooks: readonly DesignRunbook[],
   added: readonly StepInput[],
-  basis: Basis,
+  basis: DesignBasis,
 ): ActorInput[] {
   const { trigger, decide } = basis.times;
   return runbooks.flatMap((runbook) => {
@@ -131,9 +131,9 @@ export function actorsOf(
 /** The steps with which the rest of the primary cluster continues. */
 function survivalParts(
   design: Design,
-  loss: Runbook["loss"],
+  loss: DesignRunbook["loss"],
   placed: readonly RunbookPart[],
-  basis: Basis,
+  basis: DesignBasis,
 ): RunbookPart[] {
   const ofEtcd = etcdSteps(design, loss, basis);
   const cluster = primaryCluster(design, basis);
@@ -162,14 +162,19 @@ function withReplicas({ store, replicas }: StoreChoice): ApplicationModel {
 }
 
 /** Where the manifests place a store, a loss is assumed to take its share of the cluster's centres. */
-function lostReplicas(choice: StoreChoice, design: Design, loss: Runbook["loss"], basis: Basis): number {
+function lostReplicas(
+  choice: StoreChoice,
+  design: Design,
+  loss: DesignRunbook["loss"],
+  basis: DesignBasis,
+): number {
   return replicasIn({ ...choice, centres: choice.centres ?? primaryCluster(design, basis) }, loss.centres)[1];
 }
 
 function etcdSteps(
   design: Design,
-  { location, centres }: Runbook["loss"],
-  { times, homeSite }: Basis,
+  { location, centres }: DesignRunbook["loss"],
+  { times, homeSite }: DesignBasis,
 ): RunbookPart {
   const { etcd } = design;
   if (etcd === undefined || keepsQuorum(etcd, centres) || times.restoreEtcd === undefined) return NO_STEPS;
@@ -182,7 +187,12 @@ function etcdSteps(
 }
 
 /** A store stops waiting for its only standby cluster once that is fenced. */
-function standbyPart(choice: StoreChoice, design: Design, loss: Runbook["loss"], basis: Basis): RunbookPart {
+function standbyPart(
+  choice: StoreChoice,
+  design: Design,
+  loss: DesignRunbook["loss"],
+  basis: DesignBasis,
+): RunbookPart {
   const { promote } = basis.times;
   const cluster = primaryCluster(design, basis);
   const isAlone = [...basis.home, ...basis.remote].every(
@@ -198,9 +208,9 @@ function standbyPart(choice: StoreChoice, design: Design, loss: Runbook["loss"],
 function lossOf(
   choice: StoreChoice,
   design: Design,
-  loss: Runbook["loss"],
+  loss: DesignRunbook["loss"],
   successor: string,
-  basis: Basis,
+  basis: DesignBasis,
 ): StoreLoss {
   const { votes, application, isStandalone } = choice.store;
   if (isStandalone) return hasOneCluster(design) ? { lacks: "data" } : {};
@@ -232,7 +242,7 @@ function exceedsLagLimit({
 }
 
 /** The steps that give a standby cluster the goal's part of each Deployment, and all replicas of the rest. */
-export function scaleSteps({ layout }: Design, basis: Basis, { capacity }: Goal): StepInput[] {
+export function scaleSteps({ layout }: Design, basis: DesignBasis, { capacity }: Goal): StepInput[] {
   const { model, stores } = basis;
   const cluster = standbyName(basis);
   if (layout !== "backups" && layout !== "coldStandby" && layout !== "warmStandby") return [];
@@ -248,7 +258,12 @@ export function scaleSteps({ layout }: Design, basis: Basis, { capacity }: Goal)
 }
 
 /** The steps with which another cluster takes over from the primary one. */
-function takeoverParts(design: Design, loss: Runbook["loss"], survivor: string, basis: Basis): RunbookPart[] {
+function takeoverParts(
+  design: Design,
+  loss: DesignRunbook["loss"],
+  survivor: string,
+  basis: DesignBasis,
+): RunbookPart[] {
   const target = design.layout === "clusterPerCentre" ? survivor : standbyName(basis);
   return design.stores.flatMap((choice) => {
     const across = acrossClustersOf(choice, design, basis);

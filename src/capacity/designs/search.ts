@@ -21,22 +21,29 @@ import type { Risk } from "../../outages/risks.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { currentCounts } from "../pools.js";
 import { certainMisses } from "./arithmetic.js";
-import type { Basis } from "./basis.js";
-import { candidatesOf, type Omission } from "./candidates.js";
-import { type Design, type Nodes, TODAY } from "./design.js";
+import type { DesignBasis } from "./basis.js";
+import { candidatesOf, type LayoutOmission } from "./candidates.js";
+import { type Design, type DesignNodes, TODAY } from "./design.js";
 import { controlPlanes, scenarioOf } from "./design-scenario.js";
 import type { Goal } from "./goal.js";
-import { type Bounds, lastingMisses, type Miss, missesIn, shortFailures, unmeasured } from "./misses.js";
-import { Rejections } from "./rejections.js";
+import {
+  type Bounds,
+  type DesignMiss,
+  lastingMisses,
+  missesIn,
+  shortFailures,
+  unmeasured,
+} from "./misses.js";
+import { DesignRejections } from "./rejections.js";
 import type { Sizer } from "./sizes.js";
 import type { DesignTrial } from "./trial.js";
 import {
   LAST_STAGE,
   type Retrial,
   STAGES,
-  type Stage,
   type TrialCase,
   type TrialRunner,
+  type TrialStage,
 } from "./trial-runner.js";
 
 /** What is known about a design. */
@@ -46,25 +53,25 @@ export interface RatedDesign {
   readonly result: "passes" | "fails" | "open";
   /** The hourly price. Without `nodes`, it is only a lower bound. */
   readonly price: number;
-  readonly nodes: Nodes | undefined;
+  readonly nodes: DesignNodes | undefined;
   /** The last stage that was simulated. */
-  readonly stage: Stage | undefined;
+  readonly stage: TrialStage | undefined;
   readonly trials: readonly DesignTrial[];
   /** The failures of that stage that were left out, because another had rejected the design. */
   readonly untried: readonly ClassifiedFailure[];
-  readonly misses: readonly Miss[];
+  readonly misses: readonly DesignMiss[];
 }
 
-export interface SearchResult {
+export interface DesignSearchResult {
   readonly best: RatedDesign | undefined;
   /** In the order of the designs. */
   readonly all: readonly RatedDesign[];
 }
 
 /** One size of a design, with the stages that it has begun. */
-interface Attempt {
+interface SizeAttempt {
   readonly design: Design;
-  readonly nodes: Nodes;
+  readonly nodes: DesignNodes;
   readonly scenario: Scenario;
   readonly stages: (readonly TrialCase[])[];
 }
@@ -80,17 +87,17 @@ const RAISES_MAX = 10;
 export class DesignSearch {
   readonly goal: Goal;
   readonly designs: readonly Design[];
-  readonly omitted: readonly Omission[];
+  readonly omitted: readonly LayoutOmission[];
   /** The designs that have passed their trials, but miss on another placement. They fail under any bounds. */
   readonly refuted = new Map<Design, Risk>();
-  readonly #basis: Basis;
+  readonly #basis: DesignBasis;
   readonly #sizer: Sizer;
   readonly #runner: TrialRunner;
-  readonly #attempts = new Map<string, Attempt>();
+  readonly #attempts = new Map<string, SizeAttempt>();
   readonly #trials = new Map<TrialCase, DesignTrial>();
-  readonly #rejections = new Rejections();
+  readonly #rejections = new DesignRejections();
 
-  constructor(basis: Basis, goal: Goal, sizer: Sizer, runner: TrialRunner) {
+  constructor(basis: DesignBasis, goal: Goal, sizer: Sizer, runner: TrialRunner) {
     this.goal = goal;
     ({ designs: this.designs, omitted: this.omitted } = candidatesOf(basis, goal));
     this.#basis = basis;
@@ -101,9 +108,9 @@ export class DesignSearch {
   /** A design passes once it has been through the stage `last`. Among equal prices, the earlier design wins. `below` limits the hourly price. */
   async cheapest(
     bounds: Bounds,
-    last: Stage,
+    last: TrialStage,
     { designs = this.designs, below = Infinity } = {},
-  ): Promise<SearchResult> {
+  ): Promise<DesignSearchResult> {
     let waiting: readonly Design[] = [];
     const entries = designs.map((design) => ({
       steps: this.#steps(design, bounds, last, () => waiting),
@@ -126,7 +133,7 @@ export class DesignSearch {
   }
 
   /** The reference for {@link cheapest}: it simulates the design, whatever arithmetic and the other designs show. */
-  async simulated(design: Design, bounds: Bounds, last: Stage): Promise<RatedDesign> {
+  async simulated(design: Design, bounds: Bounds, last: TrialStage): Promise<RatedDesign> {
     return finished(this.#steps(design, bounds, last));
   }
 
@@ -163,7 +170,7 @@ export class DesignSearch {
     return cases.map(([old, own]) => [old, own.flatMap((one) => retrials.get(one) ?? [])]);
   }
 
-  async trialsOfToday(last: Stage): Promise<readonly DesignTrial[]> {
+  async trialsOfToday(last: TrialStage): Promise<readonly DesignTrial[]> {
     const attempt = this.#attemptOf(TODAY, this.#nodesToday());
     await this.#tryAll(attempt, last);
     return this.#trialsOf(attempt.stages.flat());
@@ -182,7 +189,7 @@ export class DesignSearch {
   }
 
   /** Adds to a design that failed early what a table needs: its price, and its trials up to the stage `last`. */
-  async completed(known: RatedDesign, last: Stage): Promise<RatedDesign> {
+  async completed(known: RatedDesign, last: TrialStage): Promise<RatedDesign> {
     const { design } = known;
     if (
       known.result !== "fails" ||
@@ -211,11 +218,15 @@ export class DesignSearch {
   async *#steps(
     design: Design,
     bounds: Bounds,
-    last: Stage,
+    last: TrialStage,
     waiting?: () => readonly Design[],
-    start?: Nodes,
+    start?: DesignNodes,
   ): AsyncGenerator<RatedDesign, RatedDesign> {
-    const fails = (misses: readonly Miss[]): RatedDesign => ({ ...open(design, 0), result: "fails", misses });
+    const fails = (misses: readonly DesignMiss[]): RatedDesign => ({
+      ...open(design, 0),
+      result: "fails",
+      misses,
+    });
     const certain = waiting ? certainMisses(design, this.#basis, this.goal, bounds) : [];
     if (certain.length > 0) return fails(certain);
     try {
@@ -258,11 +269,11 @@ export class DesignSearch {
     return design.layout === "today" ? this.#nodesToday() : this.#sizer.nodes(design, this.goal);
   }
 
-  #nodesToday(): Nodes {
+  #nodesToday(): DesignNodes {
     return { standing: currentCounts(this.#basis.opened.parsed.scenario), added: {} };
   }
 
-  #attemptOf(design: Design, nodes: Nodes): Attempt {
+  #attemptOf(design: Design, nodes: DesignNodes): SizeAttempt {
     const key = JSON.stringify([this.designs.indexOf(design), nodes]);
     const attempt = this.#attempts.get(key) ?? {
       design,
@@ -277,9 +288,9 @@ export class DesignSearch {
 
   /** Simulates one size of a design until it has failed a stage, or has passed the stage `last`. */
   async #decide(
-    attempt: Attempt,
+    attempt: SizeAttempt,
     bounds: Bounds,
-    last: Stage,
+    last: TrialStage,
     waiting?: readonly Design[],
   ): Promise<RatedDesign> {
     for (;;) {
@@ -297,7 +308,7 @@ export class DesignSearch {
     }
   }
 
-  #nextCases(attempt: Attempt): TrialCase[] {
+  #nextCases(attempt: SizeAttempt): TrialCase[] {
     const untried = this.#untried(attempt);
     const tried = this.#trialsOf(attempt.stages.at(-1) ?? []);
     const suspect = tried.length < SUSPECTS_MAX && this.#rejections.suspect(attempt.design, untried);
@@ -328,17 +339,17 @@ export class DesignSearch {
   }
 
   /** No result is needed in between, so the failures of all stages up to `last` are one batch. */
-  async #tryAll(attempt: Attempt, last: Stage): Promise<void> {
+  async #tryAll(attempt: SizeAttempt, last: TrialStage): Promise<void> {
     while (attempt.stages.length <= STAGES.indexOf(last)) await this.#beginStage(attempt);
     await this.#run(attempt, this.#untried(attempt));
   }
 
-  async #beginStage({ scenario, stages }: Attempt): Promise<void> {
+  async #beginStage({ scenario, stages }: SizeAttempt): Promise<void> {
     const stage = present(STAGES[stages.length], "there is a further stage");
     stages.push(await this.#runner.casesOf({ scenario, goal: this.goal, stage }));
   }
 
-  async #run({ design }: Attempt, cases: readonly TrialCase[]): Promise<void> {
+  async #run({ design }: SizeAttempt, cases: readonly TrialCase[]): Promise<void> {
     const label = design.fixes
       ? "fixes"
       : `design ${this.designs.indexOf(design) + 1} of ${this.designs.length}`;
@@ -351,11 +362,11 @@ export class DesignSearch {
     return cases.flatMap((one) => this.#trials.get(one) ?? []);
   }
 
-  #untried({ stages }: Attempt): TrialCase[] {
+  #untried({ stages }: SizeAttempt): TrialCase[] {
     return stages.flat().filter((one) => !this.#trials.has(one));
   }
 
-  #assessmentOf(attempt: Attempt, bounds: Bounds): RatedDesign {
+  #assessmentOf(attempt: SizeAttempt, bounds: Bounds): RatedDesign {
     const { design, nodes, stages } = attempt;
     const trials = this.#trialsOf(stages.flat());
     const untried = this.#untried(attempt).map(({ failure }) => failure);
@@ -393,7 +404,7 @@ export class DesignSearch {
   }
 
   /** `further` is the price of nodes that are not listed. The result is rounded, so that equal sums are a tie. */
-  #priceOf(design: Design, { standing }: Nodes, further = 0): number {
+  #priceOf(design: Design, { standing }: DesignNodes, further = 0): number {
     const { prices, controlPlanePrice = 0, model } = this.#basis;
     const controlPlane =
       design.layout === "today"

@@ -12,12 +12,12 @@ import type { Scenario } from "../../scenario/schema/scenario.js";
 import { Planner } from "../plan.js";
 import { groupOf } from "../pools.js";
 import { withMoreNodes } from "../proof.js";
-import { type Solution, solve } from "../search/solver.js";
+import { type LinearSolution, solve } from "../search/solver.js";
 import { balanced, costOf, countsOf, isMet, pointOf } from "../search/space.js";
 import { setUpPlan } from "../setup.js";
 import { withScenario } from "../variant.js";
-import type { Basis } from "./basis.js";
-import { type Design, hasOneCluster, isBuiltLater, type Nodes, TODAY } from "./design.js";
+import type { DesignBasis } from "./basis.js";
+import { type Design, type DesignNodes, hasOneCluster, isBuiltLater, TODAY } from "./design.js";
 import { standbyClusters } from "./design-requirements.js";
 import { applicationsToPlace, poolsOfDesign, scenarioOf } from "./design-scenario.js";
 import { type Goal, recoversHome } from "./goal.js";
@@ -25,12 +25,12 @@ import { scaleSteps } from "./runbooks.js";
 import type { DesignTrial } from "./trial.js";
 
 /** Why no nodes are enough: what the requirements show, or else how the largest counts fail. */
-export type Obstacle = string | FitResult;
+export type SizingObstacle = string | FitResult;
 
-interface Problem {
+interface SizingProblem {
   readonly planner: Planner;
   /** The cheapest counts that the sums of the requests allow. */
-  readonly relaxed: Solution | undefined;
+  readonly relaxed: LinearSolution | undefined;
   counts?: Promise<Counts | null>;
 }
 
@@ -38,12 +38,12 @@ interface Problem {
 const CAPACITY_STEP = 0.1;
 
 export class Sizer {
-  readonly #basis: Basis;
+  readonly #basis: DesignBasis;
   readonly #proceed: () => Promise<boolean>;
-  readonly #problems = new Map<string, Promise<Problem>>();
+  readonly #problems = new Map<string, Promise<SizingProblem>>();
 
   /** `proceed` is called before each placement. */
-  constructor(basis: Basis, proceed: () => Promise<boolean>) {
+  constructor(basis: DesignBasis, proceed: () => Promise<boolean>) {
     this.#basis = basis;
     this.#proceed = proceed;
   }
@@ -53,8 +53,8 @@ export class Sizer {
     return (await this.#standing(design, goal)).relaxed?.bound ?? 0;
   }
 
-  async nodes(design: Design, goal: Goal): Promise<Nodes | { readonly obstacle: Obstacle }> {
-    const obstacleOf = ({ planner }: Problem) => ({
+  async nodes(design: Design, goal: Goal): Promise<DesignNodes | { readonly obstacle: SizingObstacle }> {
+    const obstacleOf = ({ planner }: SizingProblem) => ({
       obstacle: planner.obstacle() ?? planner.largestFailure(),
     });
     const problem = await this.#standing(design, goal);
@@ -67,7 +67,7 @@ export class Sizer {
   }
 
   /** Today's design is not sized, so its trials can pass although the pods fit only in some orders. */
-  async unluckyToday(goal: Goal, nodes: Nodes): Promise<FitResult | undefined> {
+  async unluckyToday(goal: Goal, nodes: DesignNodes): Promise<FitResult | undefined> {
     const scenario = scenarioOf(TODAY, nodes, this.#basis, goal);
     const { spec } = scenario;
     const { survive, exemptLosses } = lossesOf(TODAY, this.#basis, goal, goal.capacity === 1);
@@ -91,10 +91,10 @@ export class Sizer {
   async raised(
     design: Design,
     goal: Goal,
-    nodes: Nodes,
+    nodes: DesignNodes,
     trial: DesignTrial,
     times: number,
-  ): Promise<Nodes | undefined> {
+  ): Promise<DesignNodes | undefined> {
     const { capacity: current = goal.capacity } = nodes;
     if (trial.findings.left.length > 0) {
       const more = await this.#forPending(design, { ...goal, capacity: current }, nodes, trial, times);
@@ -114,10 +114,10 @@ export class Sizer {
   async #forPending(
     design: Design,
     goal: Goal,
-    nodes: Nodes,
+    nodes: DesignNodes,
     trial: DesignTrial,
     times: number,
-  ): Promise<Nodes | undefined> {
+  ): Promise<DesignNodes | undefined> {
     const { standing, added } = nodes;
     const { failure, findings, lostCentres } = trial;
     const addsMore = design.addsNodes && trial.losesHome;
@@ -153,7 +153,7 @@ export class Sizer {
   }
 
   /** The search can end on counts that leave a centre at home empty, although the same nodes fit if they are spread evenly. */
-  #cheapest(problem: Problem): Promise<Counts | null> {
+  #cheapest(problem: SizingProblem): Promise<Counts | null> {
     const { planner } = problem;
     problem.counts ??= planner.search().then(({ counts }) => {
       if (counts === null) return null;
@@ -171,7 +171,7 @@ export class Sizer {
   }
 
   /** The fewest remote nodes that may hold the goal's part of the load. The trials add what is missing. */
-  #partOf({ planner, relaxed }: Problem, { capacity }: Goal): Counts | null {
+  #partOf({ planner, relaxed }: SizingProblem, { capacity }: Goal): Counts | null {
     if (relaxed?.point === undefined) return null;
     const all = this.#beyond({}, countsOf(planner.space, relaxed.point));
     return Object.fromEntries(
@@ -186,7 +186,7 @@ export class Sizer {
     );
   }
 
-  async #standing(design: Design, goal: Goal): Promise<Problem> {
+  async #standing(design: Design, goal: Goal): Promise<SizingProblem> {
     if (design.addsNodes)
       return this.#problem(isBuiltLater(design) ? { ...design, layout: "homeOnly" } : design, goal, false);
     const full = await this.#full(design, goal);
@@ -194,12 +194,12 @@ export class Sizer {
     return least ? this.#problem(design, goal, false, least) : full;
   }
 
-  #full(design: Design, goal: Goal): Promise<Problem> {
+  #full(design: Design, goal: Goal): Promise<SizingProblem> {
     return this.#problem(design, goal, true);
   }
 
   /** With `replacesHome`, the nodes also hold what a loss of the home site moves, if the design must recover from that. */
-  #problem(design: Design, goal: Goal, replacesHome: boolean, least: Counts = {}): Promise<Problem> {
+  #problem(design: Design, goal: Goal, replacesHome: boolean, least: Counts = {}): Promise<SizingProblem> {
     const basis = this.#basis;
     const scenario = placementScenario(design, basis, goal, replacesHome);
     const { survive, exemptLosses } = lossesOf(design, basis, goal, replacesHome);
@@ -216,7 +216,7 @@ export class Sizer {
     return this.#shared(key, () => this.#create(scenario, survive, exemptLosses, least));
   }
 
-  #shared(key: string, create: () => Promise<Problem>): Promise<Problem> {
+  #shared(key: string, create: () => Promise<SizingProblem>): Promise<SizingProblem> {
     const problem = this.#problems.get(key) ?? create();
     this.#problems.set(key, problem);
     // The error of one design's scenario need not be that of another with the same pods.
@@ -229,7 +229,7 @@ export class Sizer {
     survive: readonly Survival[],
     exemptLosses: readonly string[],
     least: Counts,
-  ): Promise<Problem> {
+  ): Promise<SizingProblem> {
     const { opened, homeSite, home, pools: all } = this.#basis;
     const { horizon, ...options } = opened.options;
     const { cluster, task } = await setUpPlan(
@@ -266,7 +266,7 @@ function isPartial({ layout }: Design, { capacity }: Goal): boolean {
  * Keeps only what decides where pods go. The planner keeps replicas as far apart as they are on the scenario's own nodes,
  * so each pool has a node for every replica of a store.
  */
-function placementScenario(design: Design, basis: Basis, goal: Goal, replacesHome: boolean): Scenario {
+function placementScenario(design: Design, basis: DesignBasis, goal: Goal, replacesHome: boolean): Scenario {
   const ample = (name: string): number =>
     Math.max(
       1,
@@ -296,7 +296,7 @@ function placementScenario(design: Design, basis: Basis, goal: Goal, replacesHom
 
 function lossesOf(
   design: Design,
-  basis: Basis,
+  basis: DesignBasis,
   { recovered, places }: Goal,
   replacesHome: boolean,
 ): { survive: Survival[]; exemptLosses: string[] } {

@@ -11,7 +11,7 @@ import { fullReference } from "../../scenario/scalars.js";
 import type { LayoutsInput, ReplicationChoice } from "../../scenario/schema/layouts.js";
 import { addProblem, addUnknown, type Place } from "../../scenario/shape.js";
 
-export interface Store {
+export interface DesignStore {
   readonly application: ApplicationModel;
   readonly of: string;
   readonly replicas: number;
@@ -31,7 +31,7 @@ export interface Store {
 
 /** What one design does with a store. */
 export interface StoreChoice {
-  readonly store: Store;
+  readonly store: DesignStore;
   /** In the primary cluster. They are undefined if the store is not placed. */
   readonly centres: readonly string[] | undefined;
   readonly replicas: number;
@@ -44,12 +44,12 @@ export function storesOf(
   { stores: fixed = [] }: LayoutsInput,
   place: Place,
   problems: Problems,
-): Store[] {
+): DesignStore[] {
   const centres = model.topology.centres.map(({ name }) => name);
   // No step of a runbook acts on the shards of Redis Cluster.
   const stores = (model.applications ?? [])
     .filter(({ shards }) => shards === undefined)
-    .map((application): Store => {
+    .map((application): DesignStore => {
       const { name: of, serves, isAsyncOnly, replication, recovery } = application;
       const members = application.members.filter(({ role }) => ROLES[role].votes || ROLES[role].holdsData);
       const isStandalone = application.profile === STANDALONE.name;

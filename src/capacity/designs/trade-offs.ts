@@ -3,18 +3,18 @@ import type { Objective } from "../../scenario/objectives.js";
 import type { Goal } from "./goal.js";
 import { type Bounds, isMissed, valuesOf } from "./misses.js";
 import type { DesignSearch, RatedDesign } from "./search.js";
-import type { Stage } from "./trial-runner.js";
+import type { TrialStage } from "./trial-runner.js";
 
 export interface TradeOff {
   /** What the chosen design reaches in its worst trial. It is undefined if no failure affects the subject. */
   readonly value: number | undefined;
   /** The cheapest design with a looser bound, or else without the objective, if that is cheaper. */
-  readonly looser: Alternative | undefined;
+  readonly looser: DesignAlternative | undefined;
   /** The cheapest design that is clearly better. It is undefined if nothing can be, and null if no design is. */
-  readonly stricter: Alternative | null | undefined;
+  readonly stricter: DesignAlternative | null | undefined;
 }
 
-export interface Alternative {
+export interface DesignAlternative {
   readonly assessment: RatedDesign;
   /** It is undefined if the design is for the other objectives alone. */
   readonly value: number | undefined;
@@ -24,7 +24,7 @@ export interface Conflicting {
   /** An index into the goal's objectives. */
   readonly objective: number;
   /** The design that meets all the other objectives, if there is one. */
-  readonly relaxed: Alternative | undefined;
+  readonly relaxed: DesignAlternative | undefined;
   /** If no other objective is listed: the cheapest design that meets this one, and fails for another reason. */
   readonly metBy?: RatedDesign | undefined;
 }
@@ -33,7 +33,7 @@ export interface Conflicting {
 type SearchWithout = (objective: number) => DesignSearch | undefined;
 
 /** Only the answer is confirmed. The designs that it is compared with have been through each failure once. */
-export const COMPARED_STAGE: Stage = "machines";
+export const COMPARED_STAGE: TrialStage = "machines";
 
 /** A stricter objective is at least this much better than what the chosen design reaches, which is more than noise. */
 const STRICTER_BY = 0.2;
@@ -100,7 +100,7 @@ async function nearestBound(
   search: DesignSearch,
   index: number,
   objective: Objective,
-): Promise<Alternative | undefined> {
+): Promise<DesignAlternative | undefined> {
   let nearest = await cheapestWith(search, index, unbounded(objective));
   while (nearest !== undefined) {
     const stricter = await cheapestBelow(search, index, objective, nearest.value);
@@ -115,7 +115,7 @@ async function cheapestWith(
   index: number,
   changed: Objective,
   below = Infinity,
-): Promise<Alternative | undefined> {
+): Promise<DesignAlternative | undefined> {
   const { best: assessment } = await search.cheapest(
     search.goal.objectives.with(index, changed),
     COMPARED_STAGE,
@@ -137,7 +137,7 @@ async function cheapestBelow(
 async function cheapestOf(
   search: DesignSearch | undefined,
   below = Infinity,
-): Promise<Alternative | undefined> {
+): Promise<DesignAlternative | undefined> {
   const assessment =
     search && (await search.cheapest(search.goal.objectives, COMPARED_STAGE, { below })).best;
   return assessment && { assessment, value: undefined };

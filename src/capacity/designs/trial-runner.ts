@@ -16,15 +16,15 @@ import { type EndedRun, heldRun, planRuns, type RunIndex } from "../../experimen
 import { compileWithFailures } from "../../outages/compile-failures.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
-import { type PlanExecution, PlanStopped } from "../plan-options.js";
+import { type PlanHooks, PlanStopped } from "../plan-options.js";
 import { withScenario } from "../variant.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import { needsIn } from "./fixes.js";
 import { type Goal, isAmong } from "./goal.js";
 import { compileAsWritten, roundsOf, usesEachFailure } from "./planned-design.js";
 import { type DesignTrial, NO_FAILURE, trialOf } from "./trial.js";
 
-type FailureGroup = "none" | "centres" | "sites" | "network" | "machines";
+type TrialGroup = "none" | "centres" | "sites" | "network" | "machines";
 
 /**
  * What each stage runs, in the order in which a design goes through them. The losses of centres and sites decide the
@@ -41,17 +41,17 @@ const STAGE_RUNS = {
   othersNewSeed: { groups: ["network", "machines"], runs: "first" },
   // Without `--each-failure`, a run of planned.yaml loses every node, and not one of each kind, and never ends early.
   asWritten: { groups: ["centres", "sites", "network", "machines"], runs: "all" },
-} as const satisfies Record<string, { groups: readonly FailureGroup[]; runs: string }>;
+} as const satisfies Record<string, { groups: readonly TrialGroup[]; runs: string }>;
 
-export type Stage = keyof typeof STAGE_RUNS;
-export const STAGES = Object.keys(STAGE_RUNS) as readonly Stage[];
-export const LAST_STAGE: Stage = "asWritten";
+export type TrialStage = keyof typeof STAGE_RUNS;
+export const STAGES = Object.keys(STAGE_RUNS) as readonly TrialStage[];
+export const LAST_STAGE: TrialStage = "asWritten";
 
 /** A scenario in one stage of its trials. */
 interface StagedScenario {
   readonly scenario: Scenario;
   readonly goal: Goal;
-  readonly stage: Stage;
+  readonly stage: TrialStage;
 }
 
 /** What one trial simulates. */
@@ -73,14 +73,14 @@ const COMPILED_MAX = 8;
 export class TrialRunner {
   /** The number of runs so far, including those that the journal had. */
   runs = 0;
-  readonly #basis: Basis;
-  readonly #execution: PlanExecution;
+  readonly #basis: DesignBasis;
+  readonly #execution: PlanHooks;
   readonly #folder: string;
   readonly #journal: Journal<DesignTrial>;
   readonly #ended: ReadonlyMap<number, EndedRun<DesignTrial>>;
   #compiled: { readonly scenario: Scenario; readonly key: string; readonly compiled: ScenarioModel }[] = [];
 
-  constructor(basis: Basis, execution: PlanExecution, folder: string, journal: Journal<DesignTrial>) {
+  constructor(basis: DesignBasis, execution: PlanHooks, folder: string, journal: Journal<DesignTrial>) {
     this.#basis = basis;
     this.#execution = execution;
     this.#folder = folder;
@@ -92,9 +92,9 @@ export class TrialRunner {
   async casesOf(staged: StagedScenario): Promise<TrialCase[]> {
     const { scenario, goal, stage } = staged;
     const rounds = roundsIn(stage, this.#basis, goal);
-    const redundant: Stage = usesEachFailure(scenario, this.#basis, goal) ? "asWritten" : "othersAgain";
+    const redundant: TrialStage = usesEachFailure(scenario, this.#basis, goal) ? "asWritten" : "othersAgain";
     if (rounds.length === 0 || stage === redundant) return [];
-    const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
+    const groups: readonly TrialGroup[] = STAGE_RUNS[stage].groups;
     const { model } = await this.#compile(staged);
     const due = model.failures
       .map((one) => ({
@@ -174,7 +174,7 @@ export class TrialRunner {
   async #compile({ scenario, goal, stage }: StagedScenario): Promise<ScenarioModel> {
     const { opened, model: today } = this.#basis;
     const { tested } = goal;
-    const groups: readonly FailureGroup[] = STAGE_RUNS[stage].groups;
+    const groups: readonly TrialGroup[] = STAGE_RUNS[stage].groups;
     const replications = (roundsIn(stage, this.#basis, goal).at(-1)?.replication ?? 0) + 1;
     const seed = (stage === "newSeed" || stage === "othersNewSeed") && { seed: `${today.seed}-1` };
     const scope = {
@@ -196,7 +196,7 @@ export class TrialRunner {
   }
 }
 
-function roundsIn(stage: Stage, basis: Basis, { objectives, places }: Goal): RunIndex[] {
+function roundsIn(stage: TrialStage, basis: DesignBasis, { objectives, places }: Goal): RunIndex[] {
   // The losses of places are the harder test, and have had the new seed already.
   if (stage === "othersNewSeed" && places.length > 0) return [];
   const all = planRuns(1, roundsOf(basis));
@@ -205,7 +205,7 @@ function roundsIn(stage: Stage, basis: Basis, { objectives, places }: Goal): Run
   return { first: all.slice(0, first), further: all.slice(first), all }[STAGE_RUNS[stage].runs];
 }
 
-function groupOf({ classes }: ClassifiedFailure): FailureGroup {
+function groupOf({ classes }: ClassifiedFailure): TrialGroup {
   if (classes.includes("anyCentre")) return "centres";
   if (classes.includes("anySite") || classes.includes("anyCluster")) return "sites";
   return classes.includes("anyLink") || classes.includes("anyIsolation") ? "network" : "machines";

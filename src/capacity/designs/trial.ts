@@ -9,7 +9,7 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import type { ExperimentResult } from "../../experiments/runner/experiment.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { judge, type Outcome } from "../../outages/judgement/judge.js";
+import { judge, type PolicyOutcome } from "../../outages/judgement/judge.js";
 import { outcomesOf } from "../../outages/judgement/outcomes.js";
 import { unmodelledDoubts } from "../../outages/judgement/results.js";
 import { recoveryTable } from "../../outages/recovery-table.js";
@@ -19,7 +19,7 @@ import type { FailureOutcome } from "../../outages/types.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import { classifyFailure } from "../../scenario/failure-classes.js";
 import { missingPods, unmetHarms } from "../findings.js";
-import type { Basis } from "./basis.js";
+import type { DesignBasis } from "./basis.js";
 import type { Goal } from "./goal.js";
 
 /** The runs of one failure. It is plain data, because the journal stores it. */
@@ -33,7 +33,7 @@ export interface DesignTrial {
   /** Whether some pods had more work than they can do until the end of a run. */
   readonly isOverloaded: boolean;
   /** What is judged, without the verdicts, whose bounds vary. */
-  readonly judged: Outcome;
+  readonly judged: PolicyOutcome;
   readonly recovery: RequiredRecovery;
   /** Without a failure: the centre of each replica of each store, in the first run. */
   readonly replicaCentres: Readonly<Record<string, readonly string[]>>;
@@ -64,7 +64,7 @@ export function isIntact({ failure }: DesignTrial): boolean {
 export function trialOf(
   scenario: ScenarioModel,
   result: ExperimentResult,
-  { home, stores }: Basis,
+  { home, stores }: DesignBasis,
   { objectives }: Goal,
 ): DesignTrial {
   const { model } = scenario;

@@ -16,17 +16,17 @@ import { Planner } from "../plan.js";
 import { distinct, type Excused } from "../plan-requirements.js";
 import { refuterOf } from "../pool-risks.js";
 import { prove, shortfallOf } from "../proof.js";
-import type { Replicas } from "../scaling.js";
+import type { ReplicasByWorkload } from "../scaling.js";
 import { type SetAside, setAsideFields } from "../set-aside.js";
 import type { PlanSetup } from "../setup.js";
 import { Verifier } from "../verifier.js";
 import { withBusiestMonths } from "./busiest-months.js";
 import { challengeContextIn, extremeMonths, shrunkText } from "./month-risks.js";
 import { peakMonth } from "./resources.js";
-import { type Confirm, cheapestFrom, follow, type Months, poolsFrom, type Step } from "./schedule.js";
+import { type Confirm, cheapestFrom, follow, type MonthStep, type Months, poolsFrom } from "./schedule.js";
 
-export interface Confirmation {
-  readonly steps: readonly Step[];
+export interface MonthConfirmation {
+  readonly steps: readonly MonthStep[];
   /** The months that passed the simulation. */
   readonly simulated: readonly number[];
   /** The objectives that today's nodes miss, and twice the planned nodes too. */
@@ -39,7 +39,7 @@ export interface Confirmation {
   /** What keeps the simulations from a plain PASS. */
   readonly doubts?: readonly Reason[];
   /** The most replicas that each autoscaled workload had in a simulation of the peak month. */
-  readonly scaledTo?: Replicas | undefined;
+  readonly scaledTo?: ReplicasByWorkload | undefined;
   /** Why `steps` ends early. */
   readonly failure?: string | FitResult | undefined;
 }
@@ -48,16 +48,16 @@ export interface Confirmation {
 const OTHER_MONTH_EFFORT = 0.25;
 
 /** Returns the months that get all the nodes that they need. */
-export function suppliedMonths(steps: readonly Step[]): number[] {
+export function suppliedMonths(steps: readonly MonthStep[]): number[] {
   return steps.flatMap(({ missing }, index) => (missing === undefined ? index + 1 : []));
 }
 
 export async function confirmMonths(
   months: Months,
-  steps: readonly Step[],
+  steps: readonly MonthStep[],
   input: SimulatorSetup | undefined,
   setup: PlanSetup,
-): Promise<Confirmation> {
+): Promise<MonthConfirmation> {
   if (input !== undefined) {
     const confirmation = await simulate(months, steps, input, setup);
     input.execution.onPhase?.("Checking the plan");
@@ -70,10 +70,10 @@ export async function confirmMonths(
 
 async function simulate(
   months: Months,
-  placed: readonly Step[],
+  placed: readonly MonthStep[],
   input: SimulatorSetup,
   setup: PlanSetup,
-): Promise<Confirmation> {
+): Promise<MonthConfirmation> {
   const { timeline } = months;
   const supplied = suppliedMonths(placed);
   const peak = peakMonth(timeline, supplied);
@@ -90,7 +90,7 @@ async function simulate(
     ...(excused.length > 0 && { excused: distinct(excused) }),
     ...(doubts.length > 0 && { doubts: distinctDoubts(doubts) }),
   });
-  let failure: Confirmation["failure"];
+  let failure: MonthConfirmation["failure"];
   const passed = new Map<number, Counts>();
   const confirm: Confirm = async (month, given, most) => {
     if (passed.has(month) && isSame(given, passed.get(month))) return given;

@@ -2,16 +2,16 @@
 import type { Counts } from "../../placement/pools/counts.js";
 import type { PlanSetup } from "../setup.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import type { Growth, Timeline } from "./timeline.js";
+import type { GrowthReach, Timeline } from "./timeline.js";
 
 /** How many months of growth the current nodes absorb. */
-export interface GrowthAnswer extends Growth {
+export interface GrowthAnswer extends GrowthReach {
   /** The rate of the workloads that have none of their own. */
   readonly rate: number;
   /** The same without any loss. */
-  readonly alive: Growth;
+  readonly alive: GrowthReach;
   /** The same for the nodes that are planned for today's load. */
-  readonly planned?: Growth;
+  readonly planned?: GrowthReach;
   readonly projection: ProjectionReport;
 }
 

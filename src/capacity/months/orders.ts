@@ -3,10 +3,10 @@ import type { Counts } from "../../placement/pools/counts.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { workersIn } from "../pools.js";
 import type { Procurement, SupplyPool } from "./procurement.js";
-import type { Months, Step } from "./schedule.js";
+import type { MonthStep, Months } from "./schedule.js";
 import { countsBy } from "./supply.js";
 
-export interface Order extends Pick<Procurement, "ownership"> {
+export interface NodeOrder extends Pick<Procurement, "ownership"> {
   readonly pool: string;
   readonly nodes: number;
   /** The month at whose start the nodes must be in service. */
@@ -24,9 +24,9 @@ export interface Order extends Pick<Procurement, "ownership"> {
 }
 
 /** The earliest order comes first. */
-export function ordersOf(pools: readonly SupplyPool[], steps: readonly Step[]): Order[] {
+export function ordersOf(pools: readonly SupplyPool[], steps: readonly MonthStep[]): NodeOrder[] {
   const orders = steps.flatMap(({ added = {} }, index) =>
-    pools.flatMap(({ name, procurement }): Order | [] => {
+    pools.flatMap(({ name, procurement }): NodeOrder | [] => {
       const { ownership, leadMonths = 0 } = procurement;
       const [month, nodes] = [index + 1, added[name]];
       if (nodes === undefined) return [];
@@ -39,7 +39,7 @@ export function ordersOf(pools: readonly SupplyPool[], steps: readonly Step[]): 
 }
 
 /** A month can need several kinds of node, each for a reason of its own. */
-export function ordersWithReasons({ timeline, pools }: Months, steps: readonly Step[]): Order[] {
+export function ordersWithReasons({ timeline, pools }: Months, steps: readonly MonthStep[]): NodeOrder[] {
   return ordersOf(pools, steps).map((order) => {
     const { month, ownership } = order;
     const { counts = {}, added = {}, missing = {}, limit } = steps[month - 1] ?? {};
@@ -65,11 +65,11 @@ export function ordersWithReasons({ timeline, pools }: Months, steps: readonly S
  * although the drain needs it first.
  */
 export function withDrainOrders(
-  orders: readonly Order[],
+  orders: readonly NodeOrder[],
   pools: readonly SupplyPool[],
-  planned: readonly Step[],
-  withoutDrain: readonly Step[],
-): Order[] {
+  planned: readonly MonthStep[],
+  withoutDrain: readonly MonthStep[],
+): NodeOrder[] {
   return orders.map((order) => {
     const { group } = pools.find(({ name }) => name === order.pool) ?? {};
     const kind = pools.filter((pool) => pool.group === group);

@@ -8,18 +8,18 @@ import { type PlanTotals, totalsOfMonths } from "../plan-totals.js";
 import { workersIn } from "../pools.js";
 import { costOf, pointOf } from "../search/space.js";
 import type { PlanSetup } from "../setup.js";
-import { type Confirmation, confirmMonths, suppliedMonths } from "./confirmation.js";
+import { confirmMonths, type MonthConfirmation, suppliedMonths } from "./confirmation.js";
 import { type Commitment, costsOf } from "./costs.js";
 import { type ProjectionReport, projectionReport } from "./exceptions.js";
-import { type Order, ordersOf, ordersWithReasons } from "./orders.js";
+import { type NodeOrder, ordersOf, ordersWithReasons } from "./orders.js";
 import type { Procurement } from "./procurement.js";
 import { withGrowthChanged } from "./projection.js";
 import { peakMonth, type ResourceUse, type ScarceResource, useOf } from "./resources.js";
 import { type ResourceSeries, scarceResources } from "./scarcity.js";
-import { cheapestSchedule, type Months, type Step } from "./schedule.js";
+import { cheapestSchedule, type MonthStep, type Months } from "./schedule.js";
 import { countsBy, isOwned, leftOfToday } from "./supply.js";
 
-export interface PlannedMonth extends Step, ResourceUse {
+export interface PlannedMonth extends MonthStep, ResourceUse {
   /** Month 0 is today, with today's nodes, whether or not they are enough. */
   readonly month: number;
   /** The pods that must run, without those of DaemonSets. */
@@ -30,7 +30,7 @@ export interface PlannedMonth extends Step, ResourceUse {
 
 /** What a schedule means for purchasing. */
 export interface Budget {
-  readonly orders: readonly Order[];
+  readonly orders: readonly NodeOrder[];
   readonly commitments: readonly Commitment[];
 }
 
@@ -42,7 +42,7 @@ export interface GrowthCase extends Budget {
   readonly months: readonly { readonly nodes: number; readonly cost: number; readonly isShort: boolean }[];
 }
 
-export interface MonthlyPlan extends Omit<Confirmation, "steps" | "failure">, ScarceResource, Budget {
+export interface MonthlyPlan extends Omit<MonthConfirmation, "steps" | "failure">, ScarceResource, Budget {
   /** The number of months that were asked for. */
   readonly length: number;
   /** The calendar month of month 1, as `12 * year + index`, where January has the index 0. */
@@ -153,7 +153,7 @@ async function growthCase(asked: Months, change: number): Promise<GrowthCase> {
   return { change, months, orders: ordersOf(pools, steps), commitments };
 }
 
-function atMaximum({ pools }: Months, steps: readonly Step[]): MonthlyPlan["atMaximum"] {
+function atMaximum({ pools }: Months, steps: readonly MonthStep[]): MonthlyPlan["atMaximum"] {
   return pools
     .flatMap(({ name, min, max }) => {
       const month = 1 + steps.findIndex(({ counts }) => min < max && counts[name] === max);

@@ -6,11 +6,11 @@
 
 import { range } from "d3-array";
 import type { Counts } from "../../placement/pools/counts.js";
-import { type Program, programOf, solveProgram } from "../search/solver.js";
-import { isMet, pointOf, type Requirement } from "../search/space.js";
+import { type LinearProgram, programOf, solveProgram } from "../search/solver.js";
+import { isMet, pointOf, type SupplyRequirement } from "../search/space.js";
 import { evenCounts } from "../search/zones.js";
 import { termsOf } from "./costs.js";
-import type { Months, Step } from "./schedule.js";
+import type { MonthStep, Months } from "./schedule.js";
 import { availableIn, canArrive, isOwned, leftOfToday, minimumOf, stillRuns } from "./supply.js";
 
 /** With more pools times months than this, the program is solved with fractions of nodes, for its bound only. */
@@ -28,7 +28,7 @@ interface MonthsSolution {
  */
 export async function solveMonths(
   months: Months,
-  steps: readonly Step[],
+  steps: readonly MonthStep[],
   guide?: { readonly idle: readonly number[][] },
 ): Promise<MonthsSolution | undefined> {
   const { timeline, pools, length } = months;
@@ -40,7 +40,7 @@ export async function solveMonths(
       purchases(months, isGuide ? idle : []),
       commitments(months),
     ];
-    const all = (key: Exclude<keyof Program, "costs">): string[] => parts.flatMap((part) => part[key]);
+    const all = (key: Exclude<keyof LinearProgram, "costs">): string[] => parts.flatMap((part) => part[key]);
     return solveProgram({
       costs: new Map(parts.flatMap(({ costs }) => [...costs])),
       rows: all("rows"),
@@ -64,7 +64,7 @@ export async function solveMonths(
 }
 
 /** Zones are equal only as far as the nodes that they keep from today are. */
-function evenIn(month: number, { timeline, pools }: Months): Requirement[] {
+function evenIn(month: number, { timeline, pools }: Months): SupplyRequirement[] {
   const limited = pools.map((pool) => ({
     ...pool,
     min: Math.max(minimumOf(pool), leftOfToday(pool, month)),
@@ -78,7 +78,7 @@ function size(month: number, index: number): string {
   return `m${month}n${index}`;
 }
 
-function monthPrograms(months: Months, steps: readonly Step[], isGuide: boolean): Program[] {
+function monthPrograms(months: Months, steps: readonly MonthStep[], isGuide: boolean): LinearProgram[] {
   const { timeline, pools } = months;
   const spaces = steps.map((_, at) => timeline.plannerIn(at + 1).space);
   // A planner's maximum is ample for its own month, but an owned machine stays for the others too.
@@ -104,7 +104,7 @@ function monthPrograms(months: Months, steps: readonly Step[], isGuide: boolean)
 }
 
 /** `mMbI` is the number of owned machines of pool I that arrive in month M. A rented pool cannot grow inside its lead time. */
-function purchases({ pools, length }: Months, idle: readonly number[][] = []): Program {
+function purchases({ pools, length }: Months, idle: readonly number[][] = []): LinearProgram {
   const months = range(1, length + 1);
   const costs = new Map<string, number>();
   const rows = pools.flatMap((pool, index) =>
@@ -123,7 +123,7 @@ function purchases({ pools, length }: Months, idle: readonly number[][] = []): P
 }
 
 /** `cT` is the number of nodes that term T commits to, and `mMoT` is the number of its other nodes in month M. */
-function commitments({ pools, length }: Months): Program {
+function commitments({ pools, length }: Months): LinearProgram {
   const costs = new Map<string, number>();
   const rows: string[] = [];
   for (const [index, term] of termsOf(pools, length).entries()) {

@@ -7,7 +7,7 @@ import type { SearchPool } from "../search/space.js";
 import { monthsNeeded } from "./outlook.js";
 import type { SupplyPool } from "./procurement.js";
 import { loadsOf } from "./resources.js";
-import type { Months, Step } from "./schedule.js";
+import type { MonthStep, Months } from "./schedule.js";
 import { countsBy, isMixed, isOwned } from "./supply.js";
 
 /** Weights each pool's price by the months that are paid for during the life of a machine that is bought in this month. */
@@ -53,7 +53,7 @@ function monthsPaid({ procurement }: SupplyPool, needed: number, all: number): n
 export function idleCostOf(
   pools: readonly SupplyPool[],
   costs: readonly number[][],
-  steps: readonly Step[],
+  steps: readonly MonthStep[],
 ): number {
   return sum(steps, ({ added = {} }, at) =>
     sum(pools, ({ name }, index) => (added[name] ?? 0) * (costs[at]?.[index] ?? 0)),

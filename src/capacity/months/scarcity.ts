@@ -11,9 +11,9 @@ import {
   totalRequests,
 } from "../node-sets.js";
 import type { Planner } from "../plan.js";
-import type { Order } from "./orders.js";
+import type { NodeOrder } from "./orders.js";
 import { type ResourceUse, type ScarceResource, useOf } from "./resources.js";
-import type { Months, Step } from "./schedule.js";
+import type { MonthStep, Months } from "./schedule.js";
 import type { Timeline } from "./timeline.js";
 
 /** The use of a resource in each month, from today. */
@@ -27,8 +27,8 @@ export interface ResourceSeries extends ScarceResource {
  */
 export function scarceResources(
   { timeline, pools }: Months,
-  steps: readonly Step[],
-  orders: readonly Order[],
+  steps: readonly MonthStep[],
+  orders: readonly NodeOrder[],
 ): ScarceResource & { readonly otherResources: readonly ResourceSeries[] } {
   const { demand, task } = timeline.today;
   const schedule = [task.now, ...steps.map(({ counts }) => counts)];
@@ -55,7 +55,11 @@ export function scarceResources(
  * lack of it. A spare node for a placement rule or for a drain alone does not count, because such a pool can be almost
  * idle. Of the resources that never run out, those with growing requests come first, and then the fullest.
  */
-function byScarcity(timeline: Timeline, steps: readonly Step[], orders: readonly Order[]): ScarceResource[] {
+function byScarcity(
+  timeline: Timeline,
+  steps: readonly MonthStep[],
+  orders: readonly NodeOrder[],
+): ScarceResource[] {
   const { demand, task } = timeline.today;
   const own = demand.classes.map((one) => poolsOfClass(demand, one));
   const joined = separateSets(demand, [...new Set(own.flat())], false).map(({ pools }) => pools);
@@ -104,7 +108,7 @@ function hasAny({ classes }: NodeSet, wanted: ReadonlySet<string> | undefined): 
   return classes.some(({ pods }) => pods.some((pod) => wanted?.has(pod)));
 }
 
-function pendingForResources(shortages: readonly Pick<Step, "limit">[]): Set<string> {
+function pendingForResources(shortages: readonly Pick<MonthStep, "limit">[]): Set<string> {
   const pods = shortages.flatMap(({ limit }) => (limit === undefined || limit.drain ? [] : limit.left));
   return new Set(pods.filter((one) => constraintsOf([one])[0]?.code === "resource").map(({ pod }) => pod));
 }

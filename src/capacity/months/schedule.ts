@@ -30,7 +30,7 @@ import {
 } from "./supply.js";
 import type { Timeline } from "./timeline.js";
 
-export interface Step {
+export interface MonthStep {
   readonly counts: Counts;
   /** The nodes that arrive at the start of the month. */
   readonly added?: Counts;
@@ -46,15 +46,15 @@ export interface Months {
   readonly length: number;
 }
 
-export interface Schedule {
+export interface MonthSchedule {
   /** From month 1. It ends early if no nodes are enough for a month. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly MonthStep[];
   /** No schedule has a lower total cost. */
   readonly bound?: number | undefined;
 }
 
 /** What guides the choice in each month. */
-interface Route {
+interface MonthGuidance {
   readonly target?: Counts | undefined;
   /** The counts from which each month starts, from month 1. */
   readonly least?: readonly Counts[];
@@ -70,7 +70,7 @@ const SECOND_WORK_MAX = 1_000;
 /** The target gets this part of the usual search budget. A step has few choices, so all steps share one budget. */
 const TARGET_EFFORT = 0.3;
 
-export async function cheapestSchedule(months: Months): Promise<Schedule> {
+export async function cheapestSchedule(months: Months): Promise<MonthSchedule> {
   const { timeline, pools, length } = months;
   const peak = peakMonth(timeline, range(1, length + 1)) ?? length;
   const busiest = timeline.plannerIn(peak);
@@ -87,7 +87,8 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
     (relaxed !== undefined && (await busiest.check(countsOf(busiest.space, relaxed))));
   const idle = idleCosts(months);
   const { bound, least } = (await solveMonths(months, steps, isPromising ? { idle } : undefined)) ?? {};
-  const costOf = (one: readonly Step[]): number => costsOf(pools, one).total + idleCostOf(pools, idle, one);
+  const costOf = (one: readonly MonthStep[]): number =>
+    costsOf(pools, one).total + idleCostOf(pools, idle, one);
   if (least === undefined || costOf(steps) <= (bound ?? 0) * (1 + EPSILON)) return { steps, bound };
   const other = await follow(months, { target, least, plansAhead: true });
   const isBetter =
@@ -97,9 +98,9 @@ export async function cheapestSchedule(months: Months): Promise<Schedule> {
   return { steps: isBetter ? other : steps, bound };
 }
 
-export async function follow(months: Months, route: Route, confirm?: Confirm): Promise<Step[]> {
+export async function follow(months: Months, route: MonthGuidance, confirm?: Confirm): Promise<MonthStep[]> {
   const { timeline, pools, length } = months;
-  const steps: Step[] = [];
+  const steps: MonthStep[] = [];
   for (let month = 1; month <= length; month++) {
     const planner = timeline.plannerIn(month);
     if ((await planner.task.proceed?.()) === false) break;
@@ -147,9 +148,9 @@ async function confirmed(
 
 /** Returns counts that are enough for the month after `earlier`. They are within `most` if any such counts are. */
 async function neededAfter(
-  earlier: readonly Step[],
+  earlier: readonly MonthStep[],
   months: Months,
-  route: Route,
+  route: MonthGuidance,
   most: Counts,
 ): Promise<Counts | undefined> {
   const { timeline, pools, length } = months;
@@ -211,7 +212,7 @@ function keptFor(month: number, { timeline, pools, length }: Months, most: Count
 }
 
 /** Rented nodes start from the last month with no more load, which is quicker and keeps the kinds of node steady. */
-function lighterMonth(earlier: readonly Step[], { timeline, pools }: Months): Counts | undefined {
+function lighterMonth(earlier: readonly MonthStep[], { timeline, pools }: Months): Counts | undefined {
   if (isMixed(pools)) return undefined;
   const leadMonths = Math.max(0, ...pools.map(({ procurement }) => procurement.leadMonths ?? 0));
   return earlier.findLast(

@@ -8,7 +8,7 @@ import type { FitResult, PlanCluster } from "../../placement/pools/plan-cluster.
 import { Planner } from "../plan.js";
 import {
   afterAutoscaling,
-  type Replicas,
+  type ReplicasByWorkload,
   scaleTraffic,
   scaleWork,
   scaleWorkloads,
@@ -19,7 +19,7 @@ import { factorsFor, MONTHS_MAX, type Projection } from "./projection.js";
 /** The most pods that Kubernetes supports in one cluster. */
 const PODS_MAX = 150_000;
 
-export interface Growth {
+export interface GrowthReach {
   /** True if the pods do not fit even today. `after` is then the result for today. */
   readonly isShortNow?: boolean;
   /** The number of consecutive months for which all pods fit. */
@@ -34,7 +34,7 @@ export class Timeline {
   readonly projection: Projection;
   readonly today: Planner;
   /** By simulated month: the most replicas that each autoscaled workload had in a run. */
-  readonly scaledTo = new Map<number | undefined, Replicas | undefined>();
+  readonly scaledTo = new Map<number | undefined, ReplicasByWorkload | undefined>();
   readonly #workloads: Workloads;
   readonly #planners = new Map<number, Planner>();
 
@@ -82,7 +82,7 @@ export class Timeline {
   }
 
   /** Checks each month in turn, because fewer pods do not always fit where more do. */
-  monthsLeft(counts: Counts): Growth {
+  monthsLeft(counts: Counts): GrowthReach {
     const last = this.projection.months ?? MONTHS_MAX;
     for (let month = 0; month <= last; month++) {
       const after = this.plannerIn(month).answer(counts);

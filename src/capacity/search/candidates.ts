@@ -1,13 +1,13 @@
 /** Lists the node counts that are cheaper than an answer and that the requirements do not rule out. */
 import {
   admits,
+  type CountVector,
   costOf,
   EPSILON,
   groupsOf,
-  type Point,
-  type Requirement,
   type SearchPool,
   type Space,
+  type SupplyRequirement,
   supplyOf,
 } from "./space.js";
 
@@ -19,10 +19,10 @@ const STEPS_MAX = 400_000;
  * listing them takes too long. It is a depth-first search over the pools. A branch is cut if the remaining pools
  * cannot meet a requirement, either within their limits or with the remaining money.
  */
-export function allCheaper(space: Space, cost: number, countMax: number): Point[] | undefined {
+export function allCheaper(space: Space, cost: number, countMax: number): CountVector[] | undefined {
   const { pools, requirements } = space;
   const tests = requirements.map((requirement) => hopelessFor(requirement, pools));
-  const found: Point[] = [];
+  const found: CountVector[] = [];
   const point: number[] = [];
   let steps = 0;
   const visit = (money: number): boolean => {
@@ -45,7 +45,7 @@ export function allCheaper(space: Space, cost: number, countMax: number): Point[
 }
 
 /** Returns a test of partial points. It keeps running sums, so it must have seen the point without its last pool. */
-function hopelessFor({ perNode, need, losesNode }: Requirement, pools: readonly SearchPool[]) {
+function hopelessFor({ perNode, need, losesNode }: SupplyRequirement, pools: readonly SearchPool[]) {
   const all = pools.map(({ max, price }, index) => ({ max, price, amount: perNode[index] ?? 0 }));
   // By the number of pools chosen: what the others supply at most, within their limits and for one unit of money.
   const rests = [...pools.keys(), pools.length].map((from) => {
@@ -54,7 +54,7 @@ function hopelessFor({ perNode, need, losesNode }: Requirement, pools: readonly 
     return { most, perPrice: Math.max(0, ...rest.map(({ amount, price }) => amount / price)) };
   });
   const [sums, largest] = [new Float64Array(rests.length), new Float64Array(rests.length)];
-  return (point: Point, money: number): boolean => {
+  return (point: CountVector, money: number): boolean => {
     const depth = point.length;
     if (depth > 0) {
       const count = point[depth - 1] ?? 0;
@@ -69,10 +69,10 @@ function hopelessFor({ perNode, need, losesNode }: Requirement, pools: readonly 
 }
 
 /** A set of pools that change together, with the number of nodes by which each changes in one step. */
-export type Move = readonly number[];
+export type PoolMove = readonly number[];
 
 /** Returns a move for each ratio, for each group in all its zones, and for each single pool. */
-export function movesOf(space: Space): Move[] {
+export function movesOf(space: Space): PoolMove[] {
   const { pools, ratios } = space;
   const together = groupsOf(space).filter((group) => group.length > 1);
   return [
@@ -83,7 +83,7 @@ export function movesOf(space: Space): Move[] {
   ];
 }
 
-export function moved(point: Point, move: Move, steps: number): Point {
+export function moved(point: CountVector, move: PoolMove, steps: number): CountVector {
   return point.map((count, index) => count + steps * (move[index] ?? 0));
 }
 
@@ -91,10 +91,10 @@ export function moved(point: Point, move: Move, steps: number): Point {
  * Returns cheaper points that trade one or two steps of one move for as many of another as the saving pays for, or
  * the reverse. The points with the most spare capacity come first, because they are the most likely to be enough.
  */
-export function trades(space: Space, point: Point): Point[] {
+export function trades(space: Space, point: CountVector): CountVector[] {
   const moves = movesOf(space).map((move) => ({ move, price: costOf(space, move) }));
   const cost = costOf(space, point);
-  const found = new Map<string, Point>();
+  const found = new Map<string, CountVector>();
   for (const down of moves.filter(({ move }) => moved(point, move, -1).every((count) => count >= 0))) {
     for (const up of moves) {
       if (up === down || up.price === 0 || down.price === 0) continue;
@@ -109,9 +109,9 @@ export function trades(space: Space, point: Point): Point[] {
 }
 
 /** Sorts points by the ratio of supply to need in their tightest requirement of capacity, largest first. */
-export function bySpareCapacity({ requirements }: Space, points: readonly Point[]): Point[] {
+export function bySpareCapacity({ requirements }: Space, points: readonly CountVector[]): CountVector[] {
   const capacities = requirements.filter(({ need, isRule, isSpread }) => need > 0 && !isRule && !isSpread);
-  const spare = (point: Point): number =>
+  const spare = (point: CountVector): number =>
     capacities.reduce((least, one) => Math.min(least, supplyOf(one, point) / one.need), Number.MAX_VALUE);
   return points
     .map((point) => ({ point, spare: spare(point) }))

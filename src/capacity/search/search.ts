@@ -18,16 +18,16 @@ import { solve } from "./solver.js";
 import {
   admits,
   balanced,
+  type CountVector,
   comparePoints,
   costOf,
   countsOf,
   countsText,
   EPSILON,
   equalSizes,
-  type Point,
   pointOf,
-  type Requirement,
   type Space,
+  type SupplyRequirement,
 } from "./space.js";
 import { evenCounts, withZonesSorted } from "./zones.js";
 
@@ -38,25 +38,25 @@ export interface SearchTask extends Space {
    * Suggests requirements that would repair counts that are not enough. `factor` scales what they add. They only
    * guide the search, so they need not be necessary conditions.
    */
-  readonly repair?: (counts: Counts, factor: number) => Requirement[];
+  readonly repair?: (counts: Counts, factor: number) => SupplyRequirement[];
   /** Says more about counts that are not enough. */
-  readonly rejection?: (counts: Counts) => Rejection;
+  readonly rejection?: (counts: Counts) => CountRejection;
   /** Counts that are known to be enough. The result is no worse than any of them that is within the limits. */
   readonly known?: readonly Counts[];
   /** The number of checks for each of the steps 3 and 4. */
   readonly triesMax: number;
   /** Called before each check, with the best result so far. If it returns false, the search ends. */
-  readonly proceed?: ((soFar: SearchResult) => Promise<boolean>) | undefined;
+  readonly proceed?: ((soFar: CountSearchResult) => Promise<boolean>) | undefined;
 }
 
-export interface Rejection {
+export interface CountRejection {
   /** True if no order of the pods has failed, and the counts only leave too small a margin. */
   readonly isEstimate: boolean;
   /** The indices of the pools that may be uneven, because a pod that stayed Pending is tied to one zone. */
   readonly unevenPools: readonly number[];
 }
 
-export interface SearchResult {
+export interface CountSearchResult {
   /** The cheapest counts that are enough; null if none of those tried are. */
   readonly counts: Counts | null;
   readonly cost: number;
@@ -79,19 +79,19 @@ const TRADES_MAX = 8;
 /** The most cheaper points to list. */
 const LISTED_MAX = 20_000;
 
-export function cheapest(task: SearchTask): Promise<SearchResult> {
-  return new Search(task).run();
+export function cheapest(task: SearchTask): Promise<CountSearchResult> {
+  return new CountSearch(task).run();
 }
 
-class Search {
+class CountSearch {
   readonly #task: SearchTask;
   /** The task with the requirements of the current pass. */
   #space: Space;
-  readonly #checked = new Map<string, { readonly point: Point; readonly isEnough: boolean }>();
+  readonly #checked = new Map<string, { readonly point: CountVector; readonly isEnough: boolean }>();
   /** The failures that hold for each exchange of equal zones, with their zones sorted. */
-  readonly #failed = new Map<string, Point>();
+  readonly #failed = new Map<string, CountVector>();
   readonly #unevenPools = new Set<number>();
-  #best: Point | undefined;
+  #best: CountVector | undefined;
   #bound = 0;
   /** The lowest cost that was rejected by an estimate. */
   #estimatedCost = Number.POSITIVE_INFINITY;
@@ -104,7 +104,7 @@ class Search {
     this.#space = task;
   }
 
-  async run(): Promise<SearchResult> {
+  async run(): Promise<CountSearchResult> {
     const task = this.#task;
     const relaxed = await solve(task);
     if (relaxed === undefined) return { ...this.#result(true), bound: null };
@@ -126,7 +126,7 @@ class Search {
   }
 
   /** Runs the steps 2 to 4 with further requirements. Returns true if no cheaper point that meets them remains unchecked. */
-  async #pass(further: readonly Requirement[], relaxed: Point | undefined): Promise<boolean> {
+  async #pass(further: readonly SupplyRequirement[], relaxed: CountVector | undefined): Promise<boolean> {
     const task = this.#task;
     const space = { ...task, requirements: [...task.requirements, ...further] };
     this.#space = space;
@@ -164,7 +164,7 @@ class Search {
     return !this.#isStopped;
   }
 
-  async #repairUntilEnough(space: Space, first?: Point): Promise<void> {
+  async #repairUntilEnough(space: Space, first?: CountVector): Promise<void> {
     const requirements = [...space.requirements];
     for (let round = 0; round < REPAIR_ROUNDS && !this.#isStopped; round++) {
       const current = { ...space, requirements };
@@ -190,7 +190,7 @@ class Search {
   }
 
   /** Removes nodes in steps that double while the counts stay enough, and halve when they do not. */
-  async #shrink(move: Point): Promise<void> {
+  async #shrink(move: CountVector): Promise<void> {
     for (let steps = 1, isGrowing = true; steps >= 1 && this.#best !== undefined; ) {
       const point = moved(this.#best, move, -steps);
       const isEnough = this.#isBetter(point) && !this.#isBelowFailure(point) && (await this.#check(point));
@@ -204,7 +204,7 @@ class Search {
     const task = this.#space;
     const all = allCheaper(task, this.#cost, LISTED_MAX);
     if (all === undefined) return false;
-    const isOpen = (point: Point): boolean =>
+    const isOpen = (point: CountVector): boolean =>
       !this.#checked.has(point.join()) && !this.#hasFailed(point) && costOf(task, point) < this.#cost;
     // If there are too many to check, the most promising come first: each success shortens the list.
     let open = bySpareCapacity(task, all.filter(isOpen));
@@ -220,7 +220,7 @@ class Search {
   }
 
   /** Returns whether the point is enough, and keeps it if it is the best. It is false once the budget is spent. */
-  async #check(point: Point, space = this.#space): Promise<boolean> {
+  async #check(point: CountVector, space = this.#space): Promise<boolean> {
     const task = this.#task;
     const known = this.#checked.get(point.join());
     if (known !== undefined) return known.isEnough;
@@ -235,7 +235,7 @@ class Search {
     return isEnough;
   }
 
-  #recordFailure(point: Point, rejection: Rejection | undefined): void {
+  #recordFailure(point: CountVector, rejection: CountRejection | undefined): void {
     const { isEstimate, unevenPools = [] } = rejection ?? {};
     if (isEstimate) this.#estimatedCost = Math.min(this.#estimatedCost, costOf(this.#task, point));
     for (const pool of unevenPools) this.#unevenPools.add(pool);
@@ -243,16 +243,16 @@ class Search {
     else this.#failed.set(this.#keyOf(point), withZonesSorted(this.#task, point));
   }
 
-  #keyOf(point: Point): string {
+  #keyOf(point: CountVector): string {
     return (this.#unevenPools.size > 0 ? point : withZonesSorted(this.#task, point)).join();
   }
 
-  #hasFailed(point: Point): boolean {
+  #hasFailed(point: CountVector): boolean {
     return this.#checked.get(point.join())?.isEnough === false || this.#failed.has(this.#keyOf(point));
   }
 
   /** Whether the point has no more nodes in any pool than one that failed, so that it probably fails too. */
-  #isBelowFailure(point: Point): boolean {
+  #isBelowFailure(point: CountVector): boolean {
     const sorted = withZonesSorted(this.#task, point);
     return (
       [...this.#checked.values()].some((other) => !other.isEnough && isWithin(point, other.point)) ||
@@ -260,7 +260,7 @@ class Search {
     );
   }
 
-  #isBetter(point: Point): boolean {
+  #isBetter(point: CountVector): boolean {
     return this.#best === undefined || comparePoints(this.#task, point, this.#best) < 0;
   }
 
@@ -276,12 +276,12 @@ class Search {
     return this.#best === undefined ? Number.POSITIVE_INFINITY : costOf(this.#task, this.#best);
   }
 
-  #result(proven: boolean): SearchResult {
+  #result(proven: boolean): CountSearchResult {
     const best = this.#best;
     const tried = this.#checked.size;
     if (best === undefined)
       return { counts: null, cost: 0, bound: this.#bound, proven, tried, worseWithMore: [] };
-    const text = (point: Point): string => countsText(countsOf(this.#task, point));
+    const text = (point: CountVector): string => countsText(countsOf(this.#task, point));
     const worseWithMore = [...this.#checked.values()]
       .filter(({ point, isEnough }) => !isEnough && isWithin(best, point))
       .slice(0, 3)
@@ -292,6 +292,6 @@ class Search {
   }
 }
 
-function isWithin(point: Point, larger: Point): boolean {
+function isWithin(point: CountVector, larger: CountVector): boolean {
   return point.every((count, index) => count <= (larger[index] ?? 0));
 }

@@ -1,10 +1,10 @@
 /** Finds the cheapest node counts that meet linear requirements, as an integer program solved by HiGHS. */
 import type { Highs } from "highs";
-import { costOf, type Point, type Space } from "./space.js";
+import { type CountVector, costOf, type Space } from "./space.js";
 
-export interface Solution {
+export interface LinearSolution {
   /** The cheapest point found. It is undefined if the solver reached its limit without finding one. */
-  readonly point: Point | undefined;
+  readonly point: CountVector | undefined;
   /** No point of the space costs less. */
   readonly bound: number;
 }
@@ -27,7 +27,7 @@ async function loadHighs(): Promise<Highs> {
 let loaded: Promise<Highs> | undefined;
 
 /** A linear program to minimise. Its rows and bounds are in the CPLEX LP format, where variables are at least 0. */
-export interface Program {
+export interface LinearProgram {
   readonly costs: ReadonlyMap<string, number>;
   readonly rows: readonly string[];
   readonly bounds: readonly string[];
@@ -42,7 +42,7 @@ interface ProgramSolution {
 }
 
 /** Returns undefined if no point meets the requirements. */
-export async function solve(space: Space): Promise<Solution | undefined> {
+export async function solve(space: Space): Promise<LinearSolution | undefined> {
   if (space.requirements.some(({ perNode, need }) => need > 0 && perNode.every((amount) => amount <= 0)))
     return undefined;
   const solution = await solveProgram(programOf(space));
@@ -53,7 +53,7 @@ export async function solve(space: Space): Promise<Solution | undefined> {
 }
 
 /** Returns undefined if the program is infeasible. */
-export async function solveProgram(program: Program): Promise<ProgramSolution | undefined> {
+export async function solveProgram(program: LinearProgram): Promise<ProgramSolution | undefined> {
   loaded ??= loadHighs();
   const highs = await loaded;
   const { Status, ObjectiveValue, Columns } = highs.solve(programText(program), OPTIONS);
@@ -72,7 +72,7 @@ export async function solveProgram(program: Program): Promise<ProgramSolution | 
  * more than the smallest node the lost one supplies to requirement I. Each name begins with `prefix`, so that programs can
  * be joined.
  */
-export function programOf({ pools, ratios, requirements }: Space, prefix = ""): Program {
+export function programOf({ pools, ratios, requirements }: Space, prefix = ""): LinearProgram {
   const [n, u, s, l] = [..."nusl"].map((letter) => prefix + letter);
   const sizes = (factors: readonly number[]) =>
     new Map(factors.map((factor, index) => [`${n}${index}`, factor]));
@@ -109,7 +109,7 @@ export function programOf({ pools, ratios, requirements }: Space, prefix = ""): 
   };
 }
 
-function programText({ costs, rows, bounds, integers }: Program): string {
+function programText({ costs, rows, bounds, integers }: LinearProgram): string {
   const general = integers.length > 0 ? ["General", ...integers] : [];
   return ["Minimize", sumText(costs), "Subject To", ...rows, "Bounds", ...bounds, ...general, "End"].join(
     "\n",

@@ -14,7 +14,7 @@ export interface SearchPool {
 }
 
 /** The nodes must together supply at least `need` of something, such as CPU after the loss of a zone. */
-export interface Requirement {
+export interface SupplyRequirement {
   /** What one node of each pool supplies, in the order of the pools. */
   readonly perNode: readonly number[];
   readonly need: number;
@@ -35,7 +35,7 @@ export interface Space {
    * for each node of pool `b`.
    */
   readonly ratios: readonly Counts[];
-  readonly requirements: readonly Requirement[];
+  readonly requirements: readonly SupplyRequirement[];
   readonly equalZones?: readonly EqualZones[];
 }
 
@@ -43,27 +43,27 @@ export interface Space {
 export type EqualZones = readonly (readonly number[])[];
 
 /** The node count of each pool, in the order of the pools. */
-export type Point = readonly number[];
+export type CountVector = readonly number[];
 
 /** The relative tolerance for sums of prices and capacities, which are not exact in floating point. */
 export const EPSILON = 1e-9;
 
-export function costOf({ pools }: Pick<Space, "pools">, point: Point): number {
+export function costOf({ pools }: Pick<Space, "pools">, point: CountVector): number {
   const sum = pools.reduce((total, { price }, index) => total + price * (point[index] ?? 0), 0);
   return Number(sum.toPrecision(12));
 }
 
-export function countsOf({ pools }: Pick<Space, "pools">, point: Point): Counts {
+export function countsOf({ pools }: Pick<Space, "pools">, point: CountVector): Counts {
   return Object.fromEntries(pools.map(({ name }, index) => [name, point[index] ?? 0]));
 }
 
-export function pointOf({ pools }: Pick<Space, "pools">, counts: Counts): Point {
+export function pointOf({ pools }: Pick<Space, "pools">, counts: Counts): CountVector {
   return pools.map(({ name }) => counts[name] ?? 0);
 }
 
 export function supplyOf(
-  { perNode, losesNode }: Pick<Requirement, "perNode" | "losesNode">,
-  point: Point,
+  { perNode, losesNode }: Pick<SupplyRequirement, "perNode" | "losesNode">,
+  point: CountVector,
 ): number {
   let sum = 0;
   let largest = 0;
@@ -78,12 +78,12 @@ export function supplyOf(
   return losesNode ? sum - largest : sum;
 }
 
-export function isMet(requirement: Requirement, point: Point): boolean {
+export function isMet(requirement: SupplyRequirement, point: CountVector): boolean {
   return supplyOf(requirement, point) >= requirement.need - EPSILON * Math.abs(requirement.need);
 }
 
 /** Whether the point is within the limits, keeps the ratios and meets the requirements. */
-export function admits(space: Space, point: Point): boolean {
+export function admits(space: Space, point: CountVector): boolean {
   const { pools, ratios, requirements } = space;
   const keepsRatio = (ratio: Counts): boolean => {
     const counts = countsOf(space, point);
@@ -115,7 +115,7 @@ export function equalSizes(space: Pick<Space, "pools">): Counts[] {
  * Spreads the nodes of each group evenly over its pools. The remainders go round the zones, so that they do not
  * all land in the first one.
  */
-export function balanced(space: Space, point: Point): Point {
+export function balanced(space: Space, point: CountVector): CountVector {
   const result = [...point];
   let next = 0;
   for (const group of groupsOf(space)) {
@@ -130,10 +130,10 @@ export function balanced(space: Space, point: Point): Point {
 }
 
 /** Orders points by cost. Among equal costs, even zones come first, then fewer kinds of node, then fewer nodes. */
-export function comparePoints(space: Space, a: Point, b: Point): number {
+export function comparePoints(space: Space, a: CountVector, b: CountVector): number {
   const byCost = costOf(space, a) - costOf(space, b);
   if (byCost !== 0) return byCost;
-  const traits = (point: Point): number[] => {
+  const traits = (point: CountVector): number[] => {
     const groups = groupsOf(space).map((group) => group.map((index) => point[index] ?? 0));
     return [
       groups.reduce((sum, counts) => sum + Math.max(...counts) - Math.min(...counts), 0),

@@ -2,13 +2,13 @@
  * Zones that are alike get node counts that differ by at most one. Uneven counts can fit by an accident of the scheduler's
  * scores, which no buyer could defend and no other order of the pods would repeat.
  */
-import { isMet, type Point, type Requirement, type Space } from "./space.js";
+import { type CountVector, isMet, type Space, type SupplyRequirement } from "./space.js";
 
 /**
  * Returns the requirements that keep the pools of equal zones even. Two zones are no longer equal if their limits differ
  * by more than a node, as with the servers that they own already, or if the user has given their pools a ratio.
  */
-export function evenCounts({ pools, ratios, equalZones = [] }: Space): Requirement[] {
+export function evenCounts({ pools, ratios, equalZones = [] }: Space): SupplyRequirement[] {
   const areAlike = (one: number, other: number | undefined): boolean => {
     const [a, b] = [pools[one], pools[other ?? -1]];
     return (
@@ -35,12 +35,12 @@ export function evenCounts({ pools, ratios, equalZones = [] }: Space): Requireme
   }));
 }
 
-export function isEven(space: Space, point: Point): boolean {
+export function isEven(space: Space, point: CountVector): boolean {
   return evenCounts(space).every((one) => isMet(one, point));
 }
 
 /** Returns the same point for all counts that only exchange equal zones, because what fails in one fails in all. */
-export function withZonesSorted({ equalZones = [] }: Space, point: Point): Point {
+export function withZonesSorted({ equalZones = [] }: Space, point: CountVector): CountVector {
   const sorted = [...point];
   for (const zones of equalZones) {
     const counts = zones

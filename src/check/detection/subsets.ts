@@ -5,7 +5,7 @@
 import type { CauseRow } from "../../base/metrics/causes.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import type { MeshDestinationModel } from "../../cluster/model/mesh.js";
-import type { Period } from "../../outages/diagnosis/types.js";
+import type { DiagnosedPeriod } from "../../outages/diagnosis/types.js";
 import type { Impact } from "../rules/rule.js";
 import { causesBetween } from "../trials/causes.js";
 import { inSeconds } from "../trials/measure.js";
@@ -14,7 +14,7 @@ import type { TrialTarget } from "../trials/setup.js";
 export interface SubsetOutage {
   /** The trial as if the destination were the whole Service. */
   readonly impact: Impact;
-  readonly periods: readonly Period[];
+  readonly periods: readonly DiagnosedPeriod[];
   readonly destination: MeshDestinationModel;
 }
 
@@ -29,7 +29,7 @@ export function subsetOutages(impact: Impact): SubsetOutage[] {
     const isOwn = ({ kind, object }: CauseRow): boolean =>
       kind === "staleEndpoints" || destination.workloads.includes(object);
     const own = rows.filter(isOwn);
-    const failing: Period[] = [];
+    const failing: DiagnosedPeriod[] = [];
     for (const { fromUs, untilUs } of own) {
       const before = fromUs <= (failing.at(-1)?.untilUs ?? -1) ? failing.pop() : undefined;
       const endUs = Math.max(untilUs, before?.untilUs ?? 0);

@@ -8,7 +8,7 @@ import { quantile, type Variate } from "../../engine/variates.js";
 import { diagnoseOutage } from "../../outages/diagnosis/diagnose.js";
 import { outageText } from "../../outages/diagnosis/stage-text.js";
 import { nodeRepairIn, roundedStages } from "../../outages/diagnosis/stages.js";
-import type { OutageDiagnosis, Period } from "../../outages/diagnosis/types.js";
+import type { DiagnosedPeriod, OutageDiagnosis } from "../../outages/diagnosis/types.js";
 import { leaderLossUs, removalUs } from "../../scenario/applications/describe.js";
 import { detectAll, detectFirst } from "../rules/list.js";
 import type { ClusterImpact, Impact } from "../rules/rule.js";
@@ -52,7 +52,7 @@ function subsetWeakness({ impact, periods, destination }: SubsetOutage): Weaknes
 function explained(
   impact: Impact,
   byLength: Severity,
-  periods: readonly Period[],
+  periods: readonly DiagnosedPeriod[],
   preface: string,
 ): Weakness[] {
   const diagnosis = diagnosisOf(impact, periods);
@@ -85,7 +85,10 @@ function repairSentence({ run, timed }: Impact, stages: OutageDiagnosis["stages"
     : `It waits for ${repair.provider} to terminate the node, whose Node object is then deleted.`;
 }
 
-function diagnosisOf({ run, target }: Impact, periods: readonly Period[]): OutageDiagnosis | undefined {
+function diagnosisOf(
+  { run, target }: Impact,
+  periods: readonly DiagnosedPeriod[],
+): OutageDiagnosis | undefined {
   const diagnosis = diagnoseOutage(run.result, target.service ?? "", periods);
   return diagnosis && { ...diagnosis, stages: roundedStages(diagnosis.stages, FIGURE_STEP_US) };
 }

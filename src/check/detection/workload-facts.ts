@@ -1,6 +1,6 @@
 /** Facts about a workload that explain why a trial harmed it. */
 import type { PodRow } from "../../base/metrics/replication.js";
-import type { PlacedPod } from "../../cluster/results/placement.js";
+import type { ConstrainedPod } from "../../cluster/results/placement.js";
 import { emptyPodSpec, type PodSpec } from "../../kube/api/pods.js";
 import type { ClaimSpec } from "../../kube/api/storage.js";
 import { isWorkload, podSpecOf, scaleTargetOf, subjectOf } from "../../kube/rules/workload-kinds.js";
@@ -19,7 +19,7 @@ export function autoscalerOf({ objects }: TrialSetup, workload: string): string 
   return autoscaler && subjectOf(autoscaler);
 }
 
-export function templateOf(setup: TrialSetup, workload: string): PlacedPod {
+export function templateOf(setup: TrialSetup, workload: string): ConstrainedPod {
   const object = setup.workloads.get(workload);
   const { namespace = "", labels = {} } = object?.metadata ?? {};
   return {

@@ -3,7 +3,7 @@
  * others, for example by using up the spare capacity or a quota.
  */
 import type { Finding } from "../../base/check/result.js";
-import type { Evaluate, Evaluation } from "./rounds.js";
+import type { AssessedState, Evaluate } from "./rounds.js";
 import { type FixResult, seriousRegressions } from "./search.js";
 
 /** After this many assessments, a group that does harm is dropped as a whole instead of being halved again. */
@@ -11,14 +11,14 @@ const ASSESSMENTS_MAX = 32;
 
 export interface Combination {
   /** The input with the changes of all results that were kept. */
-  readonly evaluation: Evaluation;
+  readonly evaluation: AssessedState;
   /** The results that were dropped, each with the finding that it caused, made worse or no longer removed. */
   readonly dropped: ReadonlyMap<FixResult, Finding>;
 }
 
 /** Keeps as many results as possible, and prefers the earlier ones. It finds those that harm others by bisection. */
 export async function combine(
-  original: Evaluation,
+  original: AssessedState,
   results: readonly FixResult[],
   evaluate: Evaluate,
 ): Promise<Combination> {
@@ -49,7 +49,7 @@ export async function combine(
 function culpritsOf(
   harms: readonly Finding[],
   results: readonly FixResult[],
-  { assessment }: Evaluation,
+  { assessment }: AssessedState,
 ): Map<FixResult, Finding> {
   const local = harms.filter(({ id }) => !assessment.sharedCauses.has(id));
   return new Map(
@@ -63,7 +63,7 @@ function culpritsOf(
 }
 
 /** Returns the findings that were gone in their own lanes, but are present when all changes are applied. */
-function returnedFindings(results: readonly FixResult[], { findings }: Evaluation): Finding[] {
+function returnedFindings(results: readonly FixResult[], { findings }: AssessedState): Finding[] {
   const removed = new Set(
     results.flatMap(({ solutions, state }) =>
       [...solutions.keys()].filter((id) => !state.findings.some((finding) => finding.id === id)),

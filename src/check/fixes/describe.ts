@@ -15,7 +15,7 @@ import { questionsOf } from "../../remedies/workloads/candidates.js";
 import { worsening } from "../baseline.js";
 import { worstOfEachKind } from "../findings.js";
 import { ruleOf } from "../rules/list.js";
-import type { Assessment } from "../types.js";
+import type { CheckAssessment } from "../types.js";
 import { patchText } from "./patches.js";
 import { editsOf } from "./rounds.js";
 import {
@@ -161,7 +161,7 @@ function repairText({ trial }: Finding): string {
 
 function effectOn(
   finding: Finding,
-  { findings, outcomes }: Assessment,
+  { findings, outcomes }: CheckAssessment,
 ): Pick<Fix, "resolves" | "figures" | "result"> {
   const remaining = findings.find(({ id }) => id === finding.id);
   // Another Service of the same application can stay down for a cause of its own.

@@ -4,7 +4,7 @@ import { nameText } from "../../base/words.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import { type Edit, editedObject, type WrittenObjects } from "../../remedies/manifests/edits.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
-import type { Assess, Assessment, CheckInput } from "../types.js";
+import type { Assess, CheckAssessment, CheckInput } from "../types.js";
 import { describeFailure, describeFix, describeSpareNodes, generatedText } from "./describe.js";
 import { kustomizeFiles } from "./kustomize.js";
 import { type Obstacles, type Revisions, type WritableFixes, writableFixes } from "./partial.js";
@@ -38,12 +38,12 @@ export interface FoundFixes {
   /** Returns the fixes that remain if some of those changes cannot be written. */
   without(obstacles: Obstacles, revised?: Revisions): Promise<WritableFixes>;
   /** The assessment of the input with all fixes, safe or not. */
-  readonly fixed: Assessment;
+  readonly fixed: CheckAssessment;
 }
 
 export async function findFixes(
   input: CheckInput,
-  assessment: Assessment,
+  assessment: CheckAssessment,
   assess: Assess,
   options: FixOptions,
 ): Promise<FoundFixes> {

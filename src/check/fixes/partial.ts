@@ -6,7 +6,7 @@ import type { Finding, Fix } from "../../base/check/result.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
 import { worsening } from "../baseline.js";
 import { describeFix, summaryOf } from "./describe.js";
-import type { Evaluate, Evaluation } from "./rounds.js";
+import type { AssessedState, Evaluate } from "./rounds.js";
 import { changesOf, isMitigated, seriousRegressions } from "./search.js";
 import type { Stage } from "./stages.js";
 
@@ -46,7 +46,7 @@ export async function writableFixes(
     });
     const original = stages[0]?.start.findings ?? [];
     const keptChanges = (): Change[] => stage.fixed.changes.filter((change) => kept.has(change));
-    let after: Evaluation;
+    let after: AssessedState;
     for (;;) {
       const count = kept.size;
       after = await evaluate([...earlier, ...written(stage.fixed.changes)]);
@@ -103,7 +103,7 @@ function withRemainder(fix: Fix, remainder: Finding | undefined): Fix {
 function harmful(
   changes: readonly Change[],
   original: readonly Finding[],
-  { findings }: Evaluation,
+  { findings }: AssessedState,
   { fixed }: Stage,
 ): Change[] {
   const removed = original.filter(({ id }) => !findings.some((one) => one.id === id));

@@ -9,13 +9,13 @@ import { applyEdits, changesPods, type Edit } from "../../remedies/manifests/edi
 import { Manifests } from "../../remedies/manifests/targets.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
 import type { SlowStart } from "../trials/types.js";
-import type { Assess, Assessment, CheckInput } from "../types.js";
+import type { Assess, CheckAssessment, CheckInput } from "../types.js";
 import type { FixResult, Search, State } from "./search.js";
 import { needsUser, workloadsThatNodesMayHelp } from "./treatments.js";
 
 /** The input with some changes applied, and all its findings. */
-export interface Evaluation extends State {
-  readonly assessment: Assessment;
+export interface AssessedState extends State {
+  readonly assessment: CheckAssessment;
 }
 
 export interface EvaluateOptions {
@@ -24,7 +24,7 @@ export interface EvaluateOptions {
   readonly focus?: ReadonlySet<string> | undefined;
 }
 
-export type Evaluate = (changes: readonly Change[], options?: EvaluateOptions) => Promise<Evaluation>;
+export type Evaluate = (changes: readonly Change[], options?: EvaluateOptions) => Promise<AssessedState>;
 
 export interface Lane {
   readonly findings: readonly Finding[];
@@ -32,9 +32,9 @@ export interface Lane {
   readonly owns: (finding: Finding) => boolean;
 }
 
-export function evaluator(input: CheckInput, original: Assessment, assess: Assess): Evaluate {
+export function evaluator(input: CheckInput, original: CheckAssessment, assess: Assess): Evaluate {
   // The last round of a search often has exactly the changes that are then checked together.
-  let last: Evaluation | undefined;
+  let last: AssessedState | undefined;
   return async (changes, { spareNodesPerZone = 0, focus } = {}) => {
     const isPlain = spareNodesPerZone === 0 && focus === undefined;
     if (isPlain && last && isDeepEqual(last.changes, changes)) return { ...last, changes };
@@ -81,8 +81,8 @@ function slowStartsOf(findings: readonly Finding[]): SlowStart[] {
  * blocks it. Other findings then come, go and grow, and the search would blame the change for that.
  */
 function withoutChance(
-  original: Assessment,
-  after: Assessment,
+  original: CheckAssessment,
+  after: CheckAssessment,
   changed: ReadonlySet<string>,
 ): readonly Finding[] {
   if (after.snapshotPods === 0 || after === original) return after.findings;
@@ -128,7 +128,7 @@ function sharedKeys({ workloads, object }: Finding, manifests: Manifests): strin
 /** A smaller snapshot is always simulated whole, because an excerpt would save little. */
 const EXCERPT_PODS_MIN = 150;
 
-export function usesExcerpts({ assessment }: Evaluation): boolean {
+export function usesExcerpts({ assessment }: AssessedState): boolean {
   return assessment.snapshotPods >= EXCERPT_PODS_MIN;
 }
 
@@ -138,7 +138,7 @@ export function usesExcerpts({ assessment }: Evaluation): boolean {
  */
 export async function focusOfLanes(
   lanes: readonly Lane[],
-  original: Evaluation,
+  original: AssessedState,
   evaluate: Evaluate,
 ): Promise<Map<Lane, string[]>> {
   if (!usesExcerpts(original) || lanes.length === 0) return new Map();

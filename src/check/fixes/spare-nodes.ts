@@ -1,27 +1,27 @@
 /** Finds how many more nodes remove a finding that no change to the manifests removes. */
 import type { Finding } from "../../base/check/result.js";
-import { type Evaluate, type Evaluation, usesExcerpts } from "./rounds.js";
+import { type AssessedState, type Evaluate, usesExcerpts } from "./rounds.js";
 import { regressions } from "./search.js";
 import { treatmentOf, workloadsThatNodesMayHelp } from "./treatments.js";
 
 export interface SpareNodes {
   readonly perZone: number;
-  readonly evaluation: Evaluation;
+  readonly evaluation: AssessedState;
 }
 
 /** Returns the fewest nodes for each finding that more nodes remove, by its id. `fixed` has the other fixes applied. */
 export async function findSpareNodes(
   findings: readonly Finding[],
-  fixed: Evaluation,
+  fixed: AssessedState,
   evaluate: Evaluate,
 ): Promise<Map<string, SpareNodes>> {
   const found = new Map<string, SpareNodes>();
   const { knowsNodes, objects } = fixed.assessment.facts;
   // Estimated nodes always have enough free capacity. Karpenter would remove spare nodes, so its limits must change.
   if (!knowsNodes || objects.some(({ kind }) => kind === "NodePool")) return found;
-  const evaluations = new Map<number, Evaluation>();
+  const evaluations = new Map<number, AssessedState>();
   const focus = new Set(workloadsThatNodesMayHelp(findings));
-  const excerpts = new Map<number, Evaluation>();
+  const excerpts = new Map<number, AssessedState>();
   // Pods have more free capacity in an excerpt, so the nodes that do not help there do not help at all.
   const mayHelp = async ({ id, workloads }: Finding, spareNodesPerZone: number): Promise<boolean> => {
     if (!usesExcerpts(fixed) || workloads.length === 0 || evaluations.has(spareNodesPerZone)) return true;

@@ -5,7 +5,7 @@
 import type { Finding } from "../../base/check/result.js";
 import { questionsOf } from "../../remedies/workloads/candidates.js";
 import { combine } from "./combine.js";
-import { type Evaluate, type Evaluation, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
+import { type AssessedState, type Evaluate, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
 import { changesOf, type Failure, type FixResult, fixInTurn, noFailure, type Solution } from "./search.js";
 
 /** The most dropped lanes that are searched again. Each of their candidates then needs an assessment of its own. */
@@ -14,9 +14,9 @@ const RETRIED_LANES_MAX = 3;
 export interface Stage {
   readonly applicability: "safe" | "unsafe";
   /** The input without the fixes of this stage. */
-  readonly start: Evaluation;
+  readonly start: AssessedState;
   /** The input with them. Its `changes` are only those of this stage. */
-  readonly fixed: Evaluation;
+  readonly fixed: AssessedState;
   /** By the finding's id. */
   readonly solutions: ReadonlyMap<string, Solution>;
   readonly failures: ReadonlyMap<string, Failure>;
@@ -26,7 +26,7 @@ type OnProgress = ((finished: number, total: number) => void) | undefined;
 
 /** `wanted` has the ids of the findings to fix. */
 export async function searchInStages(
-  original: Evaluation,
+  original: AssessedState,
   wanted: ReadonlySet<string>,
   evaluate: Evaluate,
   onProgress: OnProgress,
@@ -62,7 +62,7 @@ export async function searchInStages(
 
 async function searchStage(
   applicability: Stage["applicability"],
-  original: Evaluation,
+  original: AssessedState,
   wanted: ReadonlySet<string>,
   evaluate: Evaluate,
   onProgress: OnProgress,
@@ -113,7 +113,7 @@ async function searchStage(
   };
 }
 
-function rejections({ solutions }: FixResult, harm: Finding, original: Evaluation): [string, Failure][] {
+function rejections({ solutions }: FixResult, harm: Finding, original: AssessedState): [string, Failure][] {
   const earlier = original.findings.find(({ id }) => id === harm.id);
   return [...solutions].map(([id, solution]) => [
     id,

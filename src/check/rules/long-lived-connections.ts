@@ -9,7 +9,7 @@ import type { LongLivedClients } from "../long-lived-clients.js";
 import { causesBetween } from "../trials/causes.js";
 import { type LongLivedTrial, longLivedTrials, TIMEOUT_MAX_US } from "../trials/long-lived.js";
 import { inSeconds, measure } from "../trials/measure.js";
-import type { Placement } from "../trials/placement.js";
+import type { StartingPlacement } from "../trials/placement.js";
 import type { TrialSetup } from "../trials/setup.js";
 import type { Simulator } from "../trials/simulator.js";
 import type { Symptom } from "../trials/types.js";
@@ -45,7 +45,11 @@ function lengthText(seconds: number): string {
   return `${seconds * SECOND < TIMEOUT_MAX_US ? "" : "at least "}${secondsText(seconds)}`;
 }
 
-function hungConnections(setup: TrialSetup, simulator: Simulator, placement: Placement): Detected<Symptom>[] {
+function hungConnections(
+  setup: TrialSetup,
+  simulator: Simulator,
+  placement: StartingPlacement,
+): Detected<Symptom>[] {
   const limitUs = detectionTimeUs(setup) + NOT_READY_TO_PROXIES_US;
   const slow = setup.job.longLived.filter(({ timeoutUs = Infinity }) => timeoutUs > limitUs);
   return longLivedTrials(setup, simulator, placement, slow).flatMap((trial) =>

@@ -10,7 +10,7 @@ import type { RemedyCombination } from "../../remedies/workloads/candidates.js";
 import type { Remedy } from "../../remedies/workloads/remedy.js";
 import type { Dependents } from "../dependents.js";
 import type { TitleParts } from "../titles.js";
-import type { Placement } from "../trials/placement.js";
+import type { StartingPlacement } from "../trials/placement.js";
 import type { TimedTrial } from "../trials/plans.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { Simulator, TrialRun } from "../trials/simulator.js";
@@ -83,7 +83,7 @@ export interface Detection {
   readonly inOwnTrials?: (
     setup: TrialSetup,
     simulator: Simulator,
-    placement: Placement,
+    placement: StartingPlacement,
   ) => readonly Detected<Symptom>[];
   /** Finds what the manifests show by themselves, and no trial would. */
   readonly inManifests?: (input: Inspection) => readonly Detected<Defect>[];

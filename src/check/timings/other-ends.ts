@@ -15,7 +15,7 @@ import type { TimingsInput } from "../../scenario/schema/load.js";
 import { specOf } from "../detection/workload-facts.js";
 import { RULES } from "../rules/list.js";
 import { isUnprotected } from "../trials/exposure.js";
-import { holdings, type Placement } from "../trials/placement.js";
+import { holdings, type StartingPlacement } from "../trials/placement.js";
 import type { TrialSetup, TrialTarget } from "../trials/setup.js";
 import type { Simulator } from "../trials/simulator.js";
 import { type Evidence, merged, Trials } from "../trials/trials.js";
@@ -36,7 +36,7 @@ import { isProbed, LISTEN_SECONDS, slowestListenSeconds, slowestStopSeconds } fr
 export interface Change {
   readonly setup: TrialSetup;
   readonly simulator: Simulator;
-  readonly placement: Placement;
+  readonly placement: StartingPlacement;
   readonly kind: Extract<Trial["kind"], "drain" | "rollout" | "spotInterruption">;
   readonly usual: Evidence;
 }
@@ -129,7 +129,7 @@ function maySufferFromSlowStart({ setup, placement, kind, usual }: Change, targe
   );
 }
 
-function isOnOneNode(setup: TrialSetup, placement: Placement, { backends }: TrialTarget): boolean {
+function isOnOneNode(setup: TrialSetup, placement: StartingPlacement, { backends }: TrialTarget): boolean {
   return holdings(setup, placement, backends, "node").size < 2;
 }
 

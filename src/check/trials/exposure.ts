@@ -7,7 +7,7 @@ import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { budgetsOf } from "../detection/budgets.js";
 import { specOf, templateOf } from "../detection/workload-facts.js";
 import { isProbed, statesListen } from "../timings/ranges.js";
-import { holdings, type Placement } from "./placement.js";
+import { holdings, type StartingPlacement } from "./placement.js";
 import { type PlannedTrial, startUs } from "./plans.js";
 import { inRuns } from "./pruning.js";
 import type { TrialSetup, TrialTarget } from "./setup.js";
@@ -25,7 +25,7 @@ const GUESSED_START_MAX_US = 20 * SECOND;
  */
 export function unluckyUpgrades(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   targets: readonly TrialTarget[],
 ): PlannedTrial[][] {
   const nodesOf = ({ backends }: TrialTarget) => [...holdings(setup, placement, backends, "node").keys()];
@@ -74,7 +74,7 @@ export function refusesAtStart(setup: TrialSetup, { backends }: TrialTarget): bo
 /** Whether no PodDisruptionBudget makes the drains wait until enough of the target's pods serve. */
 export function isUnprotected(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   { backends, application }: TrialTarget,
 ): boolean {
   return backends.every((workload) => {
@@ -93,7 +93,7 @@ export function isUnprotected(
  * Reclaims all spot nodes at once. Unless a snapshot shows where the pods are, it observes only the Services whose pods
  * can run nowhere else.
  */
-export function spotTrials(setup: TrialSetup, placement: Placement): PlannedTrial[] {
+export function spotTrials(setup: TrialSetup, placement: StartingPlacement): PlannedTrial[] {
   const nodes = setup.nodes.filter(({ labels }) => spotNodesOf(labels)).map(({ name }) => name);
   if (nodes.length === 0) return [];
   const spot = new Set(nodes);

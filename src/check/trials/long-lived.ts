@@ -7,7 +7,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { settlingUs } from "../../outages/settling.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { LongLivedClients } from "../long-lived-clients.js";
-import type { Placement } from "./placement.js";
+import type { StartingPlacement } from "./placement.js";
 import { inTurn, type TimedTrial, trafficOf } from "./plans.js";
 import type { TrialSetup, TrialTarget } from "./setup.js";
 import type { Simulator, TrialRun } from "./simulator.js";
@@ -26,7 +26,7 @@ export interface LongLivedTrial {
 export function longLivedTrials(
   setup: TrialSetup,
   simulator: Simulator,
-  placement: Placement,
+  placement: StartingPlacement,
   all: readonly LongLivedClients[],
 ): LongLivedTrial[] {
   const exposed = all.flatMap((clients) => {

@@ -5,7 +5,7 @@ import { isDown } from "../../base/metrics/down.js";
 import { MINUTE, type Micros, SECOND } from "../../base/units/time.js";
 import { intervalsOf } from "../../cluster/requests/success-history.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import type { Period } from "../../outages/diagnosis/types.js";
+import type { DiagnosedPeriod } from "../../outages/diagnosis/types.js";
 import type { TimedTrial } from "./plans.js";
 import { podsAt, startedAt, type TrialTarget } from "./setup.js";
 import type { TrialRun } from "./simulator.js";
@@ -50,9 +50,9 @@ export function downPeriods(
   { fromUs, untilUs }: TimedTrial,
   { service = "" }: TrialTarget,
   { untilRepair }: Figures,
-): Period[] {
+): DiagnosedPeriod[] {
   const history = histories.get(service);
-  const periods: Period[] = [];
+  const periods: DiagnosedPeriod[] = [];
   for (const interval of history ? intervalsOf(history, fromUs, untilUs, model.horizonUs) : []) {
     if (!isDown(interval.successRate)) continue;
     const before = periods.at(-1)?.untilUs === interval.fromUs ? periods.pop() : undefined;

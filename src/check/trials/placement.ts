@@ -16,7 +16,7 @@ export interface Location {
   readonly zone: string;
 }
 
-export interface Placement {
+export interface StartingPlacement {
   /** The location of each running pod in order of creation, by workload. */
   readonly pods: ReadonlyMap<string, readonly Location[]>;
   /** The fields of a scenario that start the pods there. */
@@ -25,13 +25,13 @@ export interface Placement {
 
 export type Level = keyof Location;
 
-type PlacedPod = Pick<PodRow, "workload" | "outcome" | Level>;
+type LocatedPod = Pick<PodRow, "workload" | "outcome" | Level>;
 
 /**
  * The placement that spreads the pods best within their hard constraints, or the real one of a snapshot. What goes
  * wrong on it needs no unlucky placement.
  */
-export function bestPlacement(setup: TrialSetup, simulator: Simulator): Placement {
+export function bestPlacement(setup: TrialSetup, simulator: Simulator): StartingPlacement {
   const started = { pods: locationsOf(setup.start.result.pods, isReady), fields: {} };
   if (setup.job.scope !== "sampled") return started;
   const on = (probe: Probe) => placementOf(setup, simulator, started, probe);
@@ -44,8 +44,8 @@ export function bestPlacement(setup: TrialSetup, simulator: Simulator): Placemen
 export function concentratedPlacements(
   setup: TrialSetup,
   simulator: Simulator,
-  best: Placement,
-): Placement[] {
+  best: StartingPlacement,
+): StartingPlacement[] {
   const movable = [...best.pods].flatMap(([workload, pods]) => (isMovable(workload) ? pods : []));
   if (movable.length < 2) return [];
   const hasZones = setup.zones.length > 1;
@@ -60,7 +60,11 @@ export function concentratedPlacements(
 }
 
 /** The placements on randomly filled nodes. They depend only on the group, never on other workloads. */
-export function sampledPlacements(setup: TrialSetup, simulator: Simulator, best: Placement): Placement[] {
+export function sampledPlacements(
+  setup: TrialSetup,
+  simulator: Simulator,
+  best: StartingPlacement,
+): StartingPlacement[] {
   const operated = new Set(
     setup.model.applications?.flatMap((one) => (one.operators.length > 0 ? one.name : [])),
   );
@@ -76,7 +80,7 @@ export function sampledPlacements(setup: TrialSetup, simulator: Simulator, best:
 }
 
 /** The placement that separates the pods unless they prefer each other. Unlike in the others, they need not start. */
-export function separatedPlacement(setup: TrialSetup, simulator: Simulator): Placement {
+export function separatedPlacement(setup: TrialSetup, simulator: Simulator): StartingPlacement {
   const pods = probed(setup, simulator, apartProbe(setup, true));
   return pinned(
     setup,
@@ -90,7 +94,7 @@ export function separatedPlacement(setup: TrialSetup, simulator: Simulator): Pla
  */
 export function holdings(
   { members }: TrialSetup,
-  { pods }: Placement,
+  { pods }: StartingPlacement,
   workloads: readonly string[],
   level: Level,
 ): Map<string, string> {
@@ -108,7 +112,7 @@ export function holdings(
 /** Two placements with the same signature are equivalent for these workloads. */
 export function signatureOf(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   workloads: readonly string[],
   levels: readonly Level[],
 ): string {
@@ -121,9 +125,9 @@ export function signatureOf(
 function placementOf(
   setup: TrialSetup,
   simulator: Simulator,
-  usual: Placement,
+  usual: StartingPlacement,
   probe: Probe,
-): Placement | undefined {
+): StartingPlacement | undefined {
   const found = locationsOf(probed(setup, simulator, probe), isReady);
   const pods = new Map([...usual.pods.keys()].map((workload) => [workload, found.get(workload) ?? []]));
   const isComplete = [...pods].every(([workload, { length }]) => length === usual.pods.get(workload)?.length);
@@ -134,7 +138,7 @@ function probed(
   { model, nodes, warmUpUs }: TrialSetup,
   simulator: Simulator,
   probe: Probe,
-): readonly PlacedPod[] {
+): readonly LocatedPod[] {
   const layout = simulator.layoutUnder(probe);
   if (layout === undefined)
     return simulator.run({ ...model, traffic: [], horizonUs: warmUpUs }, probe).result.pods;
@@ -144,7 +148,7 @@ function probed(
   });
 }
 
-function pinned({ model }: TrialSetup, pods: Placement["pods"]): Placement {
+function pinned({ model }: TrialSetup, pods: StartingPlacement["pods"]): StartingPlacement {
   const placement = [...pods]
     .filter(([workload, { length }]) => isMovable(workload) && length > 0)
     .map(([of, locations]) => ({ of, nodes: locations.map(({ node }) => node) }));
@@ -162,8 +166,8 @@ function pinned({ model }: TrialSetup, pods: Placement["pods"]): Placement {
 }
 
 function locationsOf(
-  pods: readonly PlacedPod[],
-  counts: (pod: PlacedPod) => boolean,
+  pods: readonly LocatedPod[],
+  counts: (pod: LocatedPod) => boolean,
 ): Map<string, Location[]> {
   return new Map(
     [...groupedBy(pods, ({ workload }) => workload)].map(([workload, rows]) => [
@@ -173,7 +177,7 @@ function locationsOf(
   );
 }
 
-function isReady({ outcome }: PlacedPod): boolean {
+function isReady({ outcome }: LocatedPod): boolean {
   return outcome === "Ready";
 }
 

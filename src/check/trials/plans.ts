@@ -16,7 +16,7 @@ import { isWorkload, managedBy, podSpecOf } from "../../kube/rules/workload-kind
 import { longestUs, readyAfterUs, settlingUs } from "../../outages/settling.js";
 import { mergedFields } from "../../scenario/init/part.js";
 import type { ScenarioFields } from "../../scenario/schema/scenario.js";
-import type { Placement } from "./placement.js";
+import type { StartingPlacement } from "./placement.js";
 import type { TrialSetup, TrialTarget } from "./setup.js";
 import { fastUpgradeSteps, providerWaitUs, upgradeSteps } from "./upgrades.js";
 
@@ -47,7 +47,11 @@ export interface RunPlan {
 }
 
 /** Plans one run in which the trials follow each other. The replay of each has only that trial. */
-export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly PlannedTrial[]): RunPlan {
+export function inTurn(
+  setup: TrialSetup,
+  placement: StartingPlacement,
+  trials: readonly PlannedTrial[],
+): RunPlan {
   const { warmUpUs } = setup;
   const parts: ScenarioFields[] = [];
   let nextUs = warmUpUs + MINUTE;
@@ -67,7 +71,7 @@ export function inTurn(setup: TrialSetup, placement: Placement, trials: readonly
 /** The fields of a run that upgrades these nodes. With `skipsBlocked`, it gives up a drain that cannot finish. */
 export function rollingUpgrade(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   nodes: readonly string[],
   skipsBlocked = false,
 ): ScenarioFields {
@@ -95,7 +99,7 @@ export function rollsOut({ workloads, unstartable }: TrialSetup, name: string): 
 
 function runFields(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   parts: readonly ScenarioFields[],
   horizonUs: Micros,
 ): ScenarioFields {
@@ -184,7 +188,7 @@ export function trafficOf({ model }: TrialSetup, zones: readonly string[]) {
 }
 
 /** Long enough for everything that Kubernetes does by itself. What is still missing then stays missing. */
-function lengthOf(setup: TrialSetup, placement: Placement, planned: PlannedTrial): Micros {
+function lengthOf(setup: TrialSetup, placement: StartingPlacement, planned: PlannedTrial): Micros {
   const { trial } = planned;
   const { model } = setup;
   if (trial.kind === "drain") {
@@ -209,13 +213,13 @@ function failedBy({ model, nodes }: TrialSetup, { kind, target }: Trial): Failur
 }
 
 /** An upper bound on the time of an upgrade. A provider may drain its surge nodes too, so their pods count twice. */
-function upgradeUs(setup: TrialSetup, placement: Placement, nodes: readonly string[]): Micros {
+function upgradeUs(setup: TrialSetup, placement: StartingPlacement, nodes: readonly string[]): Micros {
   const drainsUs = upgradeWaitUs(setup, placement, nodes) * (setup.managedPools.size > 0 ? 2 : 1);
   return nodes.length * NODE_UPGRADE_US + drainsUs + providerWaitUs(setup, nodes);
 }
 
 /** An upper bound on how long the drains of these nodes wait for budgets that allow one disruption at a time. */
-function upgradeWaitUs(setup: TrialSetup, { pods }: Placement, nodes: readonly string[]): Micros {
+function upgradeWaitUs(setup: TrialSetup, { pods }: StartingPlacement, nodes: readonly string[]): Micros {
   const waitsUs = new Map(nodes.map((node) => [node, 0]));
   for (const [workload, locations] of pods) {
     const stepUs = replacementUs(setup, workload);

@@ -4,11 +4,11 @@
  */
 import type { TrialKind } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { holdings, type Placement } from "./placement.js";
+import { holdings, type StartingPlacement } from "./placement.js";
 import type { PlannedTrial } from "./plans.js";
 import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
 
-export function zonesToFail(setup: TrialSetup, placement: Placement): readonly string[] {
+export function zonesToFail(setup: TrialSetup, placement: StartingPlacement): readonly string[] {
   const { job, zones, workloads } = setup;
   if (zones.length < 2) return [];
   if (job.exhaustive || job.scope !== "sampled") return zones;
@@ -25,7 +25,7 @@ export function zonesToFail(setup: TrialSetup, placement: Placement): readonly s
  */
 export function nodeFailureRuns(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   zones: readonly string[],
   isAtRisk: (target: TrialTarget, zone: string) => boolean,
 ): PlannedTrial[][] {
@@ -97,7 +97,10 @@ export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
 }
 
 /** The nodes that an upgrade drains. Those without a pod cannot matter, and the control plane is upgraded apart. */
-export function nodesToDrain({ job, nodes, model, broken }: TrialSetup, { pods }: Placement): string[] {
+export function nodesToDrain(
+  { job, nodes, model, broken }: TrialSetup,
+  { pods }: StartingPlacement,
+): string[] {
   const used = new Set([...pods.values()].flat().map(({ node }) => node));
   for (const { spec } of [...broken.values()].flat()) used.add(spec.nodeName ?? "");
   const hosts = new Set(model.controlPlane.hosts?.map(({ node }) => node));

@@ -7,8 +7,8 @@ import {
   bestPlacement,
   concentratedPlacements,
   type Level,
-  type Placement,
   SAMPLES,
+  type StartingPlacement,
   sampledPlacements,
   signatureOf,
 } from "./placement.js";
@@ -64,12 +64,12 @@ export function runTrials(job: TrialJob, part: number, simulator = new Simulator
   };
 }
 
-function upgrades(job: TrialJob, trials: Trials, best: Placement): Evidence {
+function upgrades(job: TrialJob, trials: Trials, best: StartingPlacement): Evidence {
   const inOrder = trials.drains(best);
   return coversServices(job) ? merged([inOrder, trials.unluckyDrains(best, inOrder)]) : inOrder;
 }
 
-function rollouts(trials: Trials, best: Placement): Evidence {
+function rollouts(trials: Trials, best: StartingPlacement): Evidence {
   const usual = trials.rollouts(best);
   return merged([usual, trials.unluckyRollouts(best, usual)]);
 }
@@ -82,7 +82,7 @@ function withOtherPlacements(
   setup: TrialSetup,
   simulator: Simulator,
   trials: Trials,
-  best: Placement,
+  best: StartingPlacement,
   onBest: Evidence,
 ): Evidence {
   const names = [...setup.workloads.keys()];
@@ -90,7 +90,7 @@ function withOtherPlacements(
   const distinct = [
     ...groupedBy(placements, (one) => signatureOf(setup, one, names, ["zone", "node"])).values(),
   ];
-  const drainsOn = (placement: Placement): Evidence => {
+  const drainsOn = (placement: StartingPlacement): Evidence => {
     const usual = {
       symptoms: trials.drains(placement).symptoms.filter(dependsOnPlacement),
       observations: [],
@@ -145,9 +145,9 @@ function withUnluckyStarts(setup: TrialSetup, simulator: Simulator, symptoms: re
 /** Groups the placements that are equivalent for the Services of these workloads. */
 function alikePlacements(
   setup: TrialSetup,
-  placements: readonly Placement[],
+  placements: readonly StartingPlacement[],
   workloads: readonly string[],
-): Placement[][] {
+): StartingPlacement[][] {
   const level: Level = setup.zones.length > 1 ? "zone" : "node";
   const involved = setup.targets.flatMap((target) =>
     target.involved.some((one) => workloads.includes(one)) ? target.involved : [],
@@ -160,7 +160,7 @@ function alikePlacements(
 /** An autoscaler launches only the nodes that the pods need, so no trial shows that other nodes would keep them apart. */
 function isPackedByLaunch(
   { nodes }: TrialSetup,
-  { pods }: Placement,
+  { pods }: StartingPlacement,
   [symptom]: readonly Symptom[],
 ): boolean {
   if (symptom?.rule !== "replicas-not-spread") return false;

@@ -14,7 +14,7 @@ import { PodConfiguration } from "../../kube/read/pod-configuration.js";
 import { formatProblem, Problems } from "../../kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../kube/read/texts.js";
 import { generatedDocument } from "../../kube/read/yaml-document.js";
-import type { Layout } from "../../placement/sampling/placer.js";
+import type { PodLayout } from "../../placement/sampling/placer.js";
 import { type RepeatedStart, repeatedStart } from "../../placement/sampling/repeated-start.js";
 import { registryWith } from "../../policies/registry.js";
 import { type CompileOverrides, compile } from "../../scenario/compile/compile.js";
@@ -86,7 +86,7 @@ export class Simulator {
   }
 
   /** Returns the node of each pod of `start` under a probe, or undefined if that takes a whole run to find out. */
-  layoutUnder(probe: Probe): Layout | undefined {
+  layoutUnder(probe: Probe): PodLayout | undefined {
     const { policy, registry } = this.#scheduler(probe);
     const layout = this.#repeatStart?.({ profiles: policy.profiles, registry });
     if (layout !== undefined) this.runs++;

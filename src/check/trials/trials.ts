@@ -11,7 +11,7 @@ import { isOutage } from "../timings/conditions.js";
 import { sensitivityOf } from "../timings/sensitivity.js";
 import { drainsOf, firstTimeoutUs, periodEndUs } from "./drains.js";
 import { dependsOnDeletionOrder, refusesAtStart, spotTrials, unluckyUpgrades } from "./exposure.js";
-import type { Placement } from "./placement.js";
+import type { StartingPlacement } from "./placement.js";
 import { inTurn, type PlannedTrial, rollingUpgrade, rollsOut, type TimedTrial } from "./plans.js";
 import { busiestNodes, nodeFailureRuns, nodesToDrain, zonesToFail } from "./pruning.js";
 import { podsAt, type TrialSetup, type TrialTarget } from "./setup.js";
@@ -42,7 +42,7 @@ class Collected implements Evidence {
 export class Trials {
   readonly #setup: TrialSetup;
   readonly #simulator: Simulator;
-  readonly #outages = new Map<Placement, Evidence>();
+  readonly #outages = new Map<StartingPlacement, Evidence>();
 
   constructor(setup: TrialSetup, simulator: Simulator) {
     this.#setup = setup;
@@ -50,7 +50,7 @@ export class Trials {
   }
 
   /** Loses and partitions each of these zones, and loses their nodes. */
-  failures(placement: Placement, zones = this.#setup.zones): Evidence {
+  failures(placement: StartingPlacement, zones = this.#setup.zones): Evidence {
     const setup = this.#setup;
     const { job, targets } = setup;
     const found = new Collected();
@@ -81,7 +81,7 @@ export class Trials {
   }
 
   /** Only the zone outages, or with one zone the node failures. That suffices to tell whether a placement is weak. */
-  outages(placement: Placement): Evidence {
+  outages(placement: StartingPlacement): Evidence {
     const known = this.#outages.get(placement);
     if (known !== undefined) return known;
     const setup = this.#setup;
@@ -94,7 +94,7 @@ export class Trials {
   }
 
   /** Upgrades the nodes. If a drain holds the upgrade up, the nodes after it get runs of their own. */
-  drains(placement: Placement): Evidence {
+  drains(placement: StartingPlacement): Evidence {
     const setup = this.#setup;
     const { targets, job } = setup;
     const found = new Collected();
@@ -116,7 +116,7 @@ export class Trials {
   }
 
   /** Drains the nodes of each unprotected Service as fast as an upgrade can, unless `known` has an outage at any pace. */
-  unluckyDrains(placement: Placement, known: Evidence): Evidence {
+  unluckyDrains(placement: StartingPlacement, known: Evidence): Evidence {
     const outages = known.symptoms.filter((one) => isOutage(one) && one.dependsOnPace !== true);
     const down = new Set(outages.map(({ service }) => service));
     const targets = this.#setup.targets.filter(({ service }) => !down.has(service));
@@ -128,13 +128,13 @@ export class Trials {
     return { symptoms, observations: symptoms };
   }
 
-  spotInterruption(placement: Placement): Evidence {
+  spotInterruption(placement: StartingPlacement): Evidence {
     const found = new Collected();
     this.#runAll(placement, spotTrials(this.#setup, placement), found);
     return found;
   }
 
-  rollouts(placement: Placement, isWanted: (workload: string) => boolean = () => true): Evidence {
+  rollouts(placement: StartingPlacement, isWanted: (workload: string) => boolean = () => true): Evidence {
     const setup = this.#setup;
     const pairs = setup.targets.flatMap((target) =>
       target.backends.map((workload) => ({ workload, target })),
@@ -153,7 +153,7 @@ export class Trials {
   }
 
   /** Deletes the old pods zone by zone in each rollout that this can block, unless `known` shows that it is stuck. */
-  unluckyRollouts(placement: Placement, known: Evidence): Evidence {
+  unluckyRollouts(placement: StartingPlacement, known: Evidence): Evidence {
     const stalls = ({ symptoms }: Evidence): Symptom[] => symptoms.filter(({ rule }) => RULES[rule].isStall);
     const stuck = new Set(stalls(known).map(({ trial }) => trial.target));
     const fields = mergedFields(placement.fields, {
@@ -188,12 +188,12 @@ export class Trials {
     return new Set(observed.map(({ node }) => node));
   }
 
-  #runAll(placement: Placement, trials: readonly PlannedTrial[], found: Collected): void {
+  #runAll(placement: StartingPlacement, trials: readonly PlannedTrial[], found: Collected): void {
     if (this.#setup.job.exhaustive) for (const trial of trials) this.#run(placement, [trial], found);
     else if (trials.length > 0) this.#run(placement, trials, found);
   }
 
-  #run(placement: Placement, trials: readonly PlannedTrial[], found: Collected): void {
+  #run(placement: StartingPlacement, trials: readonly PlannedTrial[], found: Collected): void {
     const plan = inTurn(this.#setup, placement, trials);
     const run = this.#simulator.run(this.#simulator.compile(plan.fields));
     const isOneDrain = trials[0]?.trial.kind === "drain" && trials[0].nodes === undefined;

@@ -10,11 +10,11 @@ import type { CheckedCluster } from "../cluster.js";
 import type { Grouping } from "../groups.js";
 import type { Coverage } from "../trials/types.js";
 
-export type Reason = Pick<Unchecked, "reason" | "affectsVerdict">;
+export type UncheckedReason = Pick<Unchecked, "reason" | "affectsVerdict">;
 
-export const gap = (reason: string): Reason => ({ reason, affectsVerdict: true });
-export const harmless = (reason: string): Reason => ({ reason, affectsVerdict: false });
-export const unscheduled = (scheduler: string): Reason =>
+export const gap = (reason: string): UncheckedReason => ({ reason, affectsVerdict: true });
+export const harmless = (reason: string): UncheckedReason => ({ reason, affectsVerdict: false });
+export const unscheduled = (scheduler: string): UncheckedReason =>
   gap(
     `its pods stay Pending, because controlPlane.scheduler.configuration in seatrial.yaml has no profile for their scheduler ${scheduler}`,
   );
@@ -85,4 +85,4 @@ export function entryMaker(cluster: CheckedCluster): EntryOf {
   };
 }
 
-export type EntryOf = (type: UncheckedType, object: KubernetesObject, reason: Reason) => Unchecked;
+export type EntryOf = (type: UncheckedType, object: KubernetesObject, reason: UncheckedReason) => Unchecked;

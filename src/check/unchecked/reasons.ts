@@ -6,9 +6,9 @@ import { isForMetrics } from "../../kube/rules/service-clients.js";
 import { isWorkload, subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { belongsToNodes } from "../../remedies/manifests/owners.js";
 import { RUNS_TO_COMPLETION } from "../unread.js";
-import { type Context, gap, harmless, type Reason, unscheduled } from "./context.js";
+import { type Context, gap, harmless, type UncheckedReason, unscheduled } from "./context.js";
 
-export function serviceReason(service: Service, context: Context): Reason {
+export function serviceReason(service: Service, context: Context): UncheckedReason {
   const { namespace, name } = service.metadata;
   const subject = subjectOf(service);
   const backends = context.backends.get(subject) ?? [];
@@ -63,7 +63,7 @@ function hasOtherMemberService(subject: string, { backends, servicesOf, clients 
 export function workloadReason(
   workload: KubernetesObject,
   { cluster, servicesOf, missingSchedulers, checked, started }: Context,
-): Reason {
+): UncheckedReason {
   if (!keepsRunning({ object: workload, owner: workload })) return harmless(RUNS_TO_COMPLETION);
   const subject = subjectOf(workload);
   const services = servicesOf.get(subject) ?? [];

@@ -15,7 +15,7 @@ import {
   fastestOf,
   INSTANT,
   meanDurationUs,
-  type Outcome,
+  type OutcomeTimes,
   oneOf,
   REFUSED,
   SILENCE_US,
@@ -36,7 +36,7 @@ export class Commit {
   /** The paths that were slow at the time, for a diagnosis that comes after the repair. */
   readonly slowedPaths: ReadonlySet<string>;
   /** The outcome of the writes that are neither stalled nor refused. */
-  readonly confirmed: Outcome;
+  readonly confirmed: OutcomeTimes;
   /** The link on which those wait longest. */
   readonly link: AwaitedLink | undefined;
   /** The fraction of all writes that a client without a timeout gives up, because packets are lost. */
@@ -48,7 +48,7 @@ export class Commit {
   /** How long a write takes at most if no packet is lost. It is Infinity if no link is lossy. */
   readonly #losslessUs: Micros;
   readonly #confirmedFraction: number;
-  readonly #outcomes = new Map<string, Outcome>();
+  readonly #outcomes = new Map<string, OutcomeTimes>();
 
   constructor(of: string, plan: WritePlan, hops: Hops, isRead = false) {
     const parts = plan.filter((part) => part.kind === "confirmed");
@@ -78,7 +78,7 @@ export class Commit {
    * Returns the outcome for a client that waits `silenceUs` for a store that does not answer. Like any response, a
    * commit that is merely slow arrives, however late. One whose packets are lost is given up after `timeoutUs`.
    */
-  outcome(timeoutUs = this.#losslessUs + SILENCE_US, silenceUs = SILENCE_US): Outcome {
+  outcome(timeoutUs = this.#losslessUs + SILENCE_US, silenceUs = SILENCE_US): OutcomeTimes {
     const key = `${timeoutUs}/${silenceUs}`;
     const outcome =
       this.#outcomes.get(key) ??
@@ -132,8 +132,8 @@ export class Commits {
   }
 }
 
-export function outcomeOf(stages: Stages, hops: Hops): Outcome {
-  const ofWait = (wait: Wait): Outcome =>
+export function outcomeOf(stages: Stages, hops: Hops): OutcomeTimes {
+  const ofWait = (wait: Wait): OutcomeTimes =>
     fastestOf(
       wait.count,
       linksOf(wait, hops).map(({ outcome }) => outcome),

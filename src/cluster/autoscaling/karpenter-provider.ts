@@ -10,9 +10,9 @@ import type { Group, NodeGroups } from "./node-groups.js";
 import { amountsOf } from "./rules/karpenter/amounts.js";
 import { launchesOf } from "./rules/karpenter/instance-types.js";
 import {
+  type LabelRequirements,
   labelRequirements,
   oneOf,
-  type Requirements,
   WELL_KNOWN_LABELS,
 } from "./rules/karpenter/requirements.js";
 import type { InstanceType, Offering, PlannedClaim, PoolState } from "./rules/karpenter/types.js";
@@ -118,7 +118,7 @@ export class KarpenterProvider {
   }
 
   /** Returns the values that the groups' nodes have for each label. */
-  #labelsOf(groups: readonly Group[]): Requirements {
+  #labelsOf(groups: readonly Group[]): LabelRequirements {
     const { nodes } = this.#core.model.topology;
     const all = groups.flatMap(({ model }) =>
       (model.template === undefined ? model.nodes : [model.template]).map((id) =>

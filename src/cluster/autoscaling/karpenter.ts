@@ -41,11 +41,11 @@ const POLL_US: Micros = 10 * SECOND;
 /** A command is abandoned if its replacement is not initialised within this time. */
 const REPLACEMENT_MAX_US: Micros = 10 * MINUTE;
 
-type Reason = NodeReplacement["by"] | "consolidation";
+type RemovalReason = NodeReplacement["by"] | "consolidation";
 
 /** The `old` nodes are drained once the `fresh` ones are initialised. */
 interface Replacement {
-  readonly reason: Reason;
+  readonly reason: RemovalReason;
   readonly fresh: readonly number[];
   readonly old: readonly number[];
   readonly sinceUs: Micros;
@@ -161,7 +161,7 @@ export class Karpenter {
     }
   }
 
-  #drain(nodes: readonly number[], by: Reason): void {
+  #drain(nodes: readonly number[], by: RemovalReason): void {
     for (const node of nodes) {
       const pool = this.#nodePools.get(present(this.#groups.groupOf(node), "the node is in a group"));
       const { metadata, expireAfterUs, terminationGracePeriodUs } = present(pool, "the node has a NodePool");
@@ -236,7 +236,7 @@ export class Karpenter {
   }
 
   #execute(
-    reason: Reason,
+    reason: RemovalReason,
     nodes: readonly NodeState[],
     { claims, placed }: Pick<Schedule, "claims" | "placed">,
   ): void {

@@ -43,12 +43,12 @@ interface JobState {
    * The outcome that the Job gets once its last pods are gone (the FailureTarget and SuccessCriteriaMet
    * conditions).
    */
-  outcome: Outcome;
+  outcome: JobEnding;
   status: string;
 }
 
 /** It is empty while the Job is still running. */
-type Outcome = "" | "Complete" | JobFailureReason;
+type JobEnding = "" | "Complete" | JobFailureReason;
 
 export class JobController implements Controller {
   readonly name = "job-controller";
@@ -225,7 +225,7 @@ export class JobController implements Controller {
   }
 
   /** Deletes the remaining pods, and marks the Job finished once none of them is running. */
-  #finish(job: JobRecord, outcome: Exclude<Outcome, "">, pods: JobPods, done: Done): void {
+  #finish(job: JobRecord, outcome: Exclude<JobEnding, "">, pods: JobPods, done: Done): void {
     if (pods.active.size > 0) {
       this.#loop.deletePods(job.id, [...pods.active], done);
       return;
@@ -295,7 +295,7 @@ function backoffEndUs(state: JobState): Micros {
   return state.lastFailureUs + Math.min(BACKOFF_MAX_US, BACKOFF_BASE_US * 2 ** (state.failures - 1));
 }
 
-function outcomeOf(job: JobRecord, { active, terminating }: JobPods): Outcome {
+function outcomeOf(job: JobRecord, { active, terminating }: JobPods): JobEnding {
   let failed = job.failed;
   if (!job.replaceFailedOnly) {
     for (const pod of terminating) {

@@ -3,17 +3,23 @@
  * to it are then convolved again.
  */
 import { everyPair } from "../../base/units/lists.js";
-import { INSTANT, type Outcome, oneOf, sequence, type WeightedOutcome } from "../network/rules/outcome.js";
+import {
+  INSTANT,
+  type OutcomeTimes,
+  oneOf,
+  sequence,
+  type WeightedOutcome,
+} from "../network/rules/outcome.js";
 
 interface Mixture {
   readonly parts: readonly WeightedOutcome[];
-  readonly outcome: Outcome;
+  readonly outcome: OutcomeTimes;
 }
 
 /** The results that have been used between two calls of `age`, by their first part. */
 class Generation {
-  readonly sequences = new Map<Outcome, Map<Outcome, Outcome>>();
-  readonly mixtures = new Map<Outcome, Mixture[]>();
+  readonly sequences = new Map<OutcomeTimes, Map<OutcomeTimes, OutcomeTimes>>();
+  readonly mixtures = new Map<OutcomeTimes, Mixture[]>();
 }
 
 export class OutcomeCache {
@@ -27,9 +33,9 @@ export class OutcomeCache {
     this.#current = new Generation();
   }
 
-  sequence(first: Outcome, second: Outcome): Outcome {
+  sequence(first: OutcomeTimes, second: OutcomeTimes): OutcomeTimes {
     if (first === INSTANT || second === INSTANT) return sequence(first, second);
-    const known = this.#current.sequences.get(first) ?? new Map<Outcome, Outcome>();
+    const known = this.#current.sequences.get(first) ?? new Map<OutcomeTimes, OutcomeTimes>();
     let outcome = known.get(second);
     if (outcome !== undefined) return outcome;
     outcome = this.#previous.sequences.get(first)?.get(second) ?? sequence(first, second);
@@ -37,7 +43,7 @@ export class OutcomeCache {
     return outcome;
   }
 
-  oneOf(all: readonly WeightedOutcome[]): Outcome {
+  oneOf(all: readonly WeightedOutcome[]): OutcomeTimes {
     const parts = all.filter((part) => part[0] > 0);
     const first = parts[0]?.[1] ?? INSTANT;
     if (parts.every((part) => part[1] === first)) return first;

@@ -16,7 +16,7 @@ import {
   INSTANT,
   meanAttempts,
   meanDurationUs,
-  type Outcome,
+  type OutcomeTimes,
   oneOf,
   REFUSED,
   repeated,
@@ -61,7 +61,7 @@ export interface Sent {
 
 /** All the calls that a caller makes for one request. */
 export interface CallsResult {
-  readonly outcome: Outcome;
+  readonly outcome: OutcomeTimes;
   readonly sent: readonly Sent[];
   readonly meanUs: number;
   /** The part of `meanUs` that is spent in blocking calls, and the callee of the slowest of them, or -1. */
@@ -78,7 +78,7 @@ export class ResponseOutcomes {
   readonly #isReference: boolean;
   readonly #exponential: typeof exponential;
   #queues = new Map<PodRecord, QueueState>();
-  readonly #ofQueues = new WeakMap<QueueState | RequestCost, Outcome>();
+  readonly #ofQueues = new WeakMap<QueueState | RequestCost, OutcomeTimes>();
   readonly #ofCallers = new Map<Caller, CallsResult>();
   readonly #cache = new OutcomeCache();
   /** The callers that are being evaluated, and the previous round's results of those in a cycle. */
@@ -124,7 +124,7 @@ export class ResponseOutcomes {
   }
 
   /** Returns the outcome of a request in the pod's own queue, provided that the queue has accepted it. */
-  ofQueue(pod: PodRecord): Outcome {
+  ofQueue(pod: PodRecord): OutcomeTimes {
     const basis = this.#queues.get(pod) ?? this.#core.model.load?.costs.get(pod.workload);
     if (basis === undefined) return INSTANT;
     let outcome = this.#ofQueues.get(basis);
@@ -141,7 +141,7 @@ export class ResponseOutcomes {
   }
 
   /** Returns the outcome of a request that the pod has accepted: its time in the queue, its calls, and its commit. */
-  ofAccepted(pod: PodRecord, commit = INSTANT): Outcome {
+  ofAccepted(pod: PodRecord, commit = INSTANT): OutcomeTimes {
     return this.#cache.sequence(this.#cache.sequence(this.ofQueue(pod), this.ofCalls(pod).outcome), commit);
   }
 
@@ -158,7 +158,7 @@ export class ResponseOutcomes {
   }
 
   /** Returns the outcome of one attempt of one of the pod's calls. */
-  ofAttempt(pod: PodRecord, call: Call): Outcome {
+  ofAttempt(pod: PodRecord, call: Call): OutcomeTimes {
     const route = this.#routes?.callerOf(pod)?.routes.find((one) => one.call === call);
     return route === undefined
       ? INSTANT
@@ -214,7 +214,7 @@ export class ResponseOutcomes {
   }
 
   /** Returns the outcome of all repetitions of a call. The fraction `made` of the requests begins them. */
-  #ofCall(route: CallRoute, made: number, sent: Sent[]): Outcome {
+  #ofCall(route: CallRoute, made: number, sent: Sent[]): OutcomeTimes {
     const { call } = route;
     const { times = 1 } = call;
     const kinds = kindsOf(call).map(([fraction, isReading]) => {
@@ -234,7 +234,7 @@ export class ResponseOutcomes {
   }
 
   /** Returns the outcome of one read or write with its retries. It is made `made` times, which adds to `sent`. */
-  #ofOneCall(route: CallRoute, isWrite: boolean, made: number, sent: Sent[]): Outcome {
+  #ofOneCall(route: CallRoute, isWrite: boolean, made: number, sent: Sent[]): OutcomeTimes {
     const { retries, fraction, callee, timeoutUs = Infinity } = route.call;
     const silence = route.call.timeoutUs === undefined ? SILENCE : failureAfter(timeoutUs);
     // With session affinity, every retry goes to the pod that failed the first attempt.
@@ -273,7 +273,7 @@ export class ResponseOutcomes {
   }
 
   /** A client without a timeout has given up by the time that the resolver repeats a query. */
-  #ofLookup({ lookup }: Connections, isTimed: boolean): { outcome: Outcome; queries: number } {
+  #ofLookup({ lookup }: Connections, isTimed: boolean): { outcome: OutcomeTimes; queries: number } {
     if (lookup === undefined) return { outcome: INSTANT, queries: 0 };
     const answer = oneOf(this.#branches(lookup.server, failureAfter(RESOLVER_TIMEOUT_US), false));
     const query = withTimeout(answer, RESOLVER_TIMEOUT_US);
@@ -290,7 +290,7 @@ export class ResponseOutcomes {
    */
   #branches(
     { pods, refused, silent }: Destinations,
-    silence: Outcome,
+    silence: OutcomeTimes,
     byPod: boolean,
     writer?: CallRoute,
   ): WeightedOutcome[] {
@@ -327,7 +327,7 @@ export class ResponseOutcomes {
   }
 }
 
-export function commitOutcome(commit: Commit | undefined, { call, isTimed }: CallRoute): Outcome {
+export function commitOutcome(commit: Commit | undefined, { call, isTimed }: CallRoute): OutcomeTimes {
   return commit?.outcome(isTimed ? (call.timeoutUs ?? Infinity) : undefined, call.timeoutUs) ?? INSTANT;
 }
 

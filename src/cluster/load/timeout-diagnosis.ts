@@ -8,7 +8,12 @@ import type { Cause } from "../../base/metrics/causes.js";
 import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
 import type { Hop } from "../network/hops.js";
-import { failureProbability, meanDurationUs, type Outcome, SILENCE_US } from "../network/rules/outcome.js";
+import {
+  failureProbability,
+  meanDurationUs,
+  type OutcomeTimes,
+  SILENCE_US,
+} from "../network/rules/outcome.js";
 import { Blame, inCluster } from "../requests/blame.js";
 import { slowCommit } from "../requests/commit-causes.js";
 import { whyOverloaded } from "../requests/overload-diagnosis.js";
@@ -53,7 +58,7 @@ class PathParts {
     if (meanUs > this.slowestUs) [this.slowestUs, this.explainSlowest] = [meanUs, explain];
   }
 
-  addPart(weight: number, outcome: Outcome, timeoutUs: number, explain: () => Blame): void {
+  addPart(weight: number, outcome: OutcomeTimes, timeoutUs: number, explain: () => Blame): void {
     this.add(weight * failureProbability(outcome, timeoutUs), weight * meanDurationUs(outcome), explain);
   }
 

@@ -7,7 +7,7 @@ import type { Network } from "../core.js";
 import type { RetryPolicy } from "../entry-points/entry-point.js";
 import type { Ends, Hop } from "../network/hops.js";
 import { blend, type Durations, fixed } from "../network/rules/durations.js";
-import { INSTANT, type Outcome, oneOf, sequence, successAfter } from "../network/rules/outcome.js";
+import { INSTANT, type OutcomeTimes, oneOf, sequence, successAfter } from "../network/rules/outcome.js";
 
 /** The requests that go from one entry centre to the pods of one centre. */
 export interface UserPath {
@@ -15,7 +15,7 @@ export interface UserPath {
   readonly requests: number;
   readonly link: Hop;
   /** The time that the proxy waits for pods that do not respond. */
-  readonly proxyWait: Outcome;
+  readonly proxyWait: OutcomeTimes;
 }
 
 const NO_HOP: Hop = { outcome: INSTANT, isLossy: false };
@@ -27,7 +27,7 @@ export class UserDelays {
   readonly #origins = new Map<number, { readonly paths: readonly Ends[]; readonly requests: number }[]>();
   /** By the centre of the pods. */
   readonly #paths = new Map<number, UserPath[]>();
-  readonly #outcomes = new Map<number, { readonly response: Outcome; readonly whole: Outcome }>();
+  readonly #outcomes = new Map<number, { readonly response: OutcomeTimes; readonly whole: OutcomeTimes }>();
   #areLinksNegligible = true;
   #hasProxyWait = false;
 
@@ -54,7 +54,7 @@ export class UserDelays {
   }
 
   /** Records the requests that go from an entry centre to the pods of each centre. */
-  addPaths(entry: number, byCentre: readonly number[], isKeepAlive: boolean, proxyWait: Outcome): void {
+  addPaths(entry: number, byCentre: readonly number[], isKeepAlive: boolean, proxyWait: OutcomeTimes): void {
     this.#hasProxyWait ||= proxyWait !== INSTANT;
     for (const [centre, requests] of byCentre.entries()) {
       if (requests <= 0) continue;
@@ -70,7 +70,7 @@ export class UserDelays {
   }
 
   /** Returns the outcome of the path to a pod in this centre, followed by that pod's response. */
-  followedBy(centre: number, response: Outcome): Outcome {
+  followedBy(centre: number, response: OutcomeTimes): OutcomeTimes {
     const known = this.#outcomes.get(centre);
     if (known?.response === response) return known.whole;
     const paths = this.pathsTo(centre).map(
@@ -103,7 +103,7 @@ export class UserDelays {
  * Returns how long a proxy waits for unreachable (`silent`) pods before it tries one of the `serving` pods. It
  * tries them in random order, and none twice.
  */
-export function proxyWaitOf(policy: RetryPolicy, silent: number, serving: number): Outcome {
+export function proxyWaitOf(policy: RetryPolicy, silent: number, serving: number): OutcomeTimes {
   const { onTimeout, tries, connectTimeoutUs = 0 } = policy;
   if (!onTimeout || silent === 0 || connectTimeoutUs === 0) return INSTANT;
   const waits: [number, Durations][] = [];

@@ -8,7 +8,7 @@ import type { Commit } from "../applications/commit.js";
 import type { ClusterCore } from "../core.js";
 import type { Call } from "../discovery/discovery.js";
 import { isEmpty } from "../network/rules/durations.js";
-import { failureProbability, INSTANT, type Outcome, sequence } from "../network/rules/outcome.js";
+import { failureProbability, INSTANT, type OutcomeTimes, sequence } from "../network/rules/outcome.js";
 import type { Blame } from "../requests/blame.js";
 import type { PodRecord } from "../store/records.js";
 import type { Traffic } from "../traffic/traffic.js";
@@ -57,7 +57,7 @@ export class WholePath {
   readonly #calls: CallLoad | undefined;
   readonly #isReference: boolean;
   readonly #untimedWaitUs: Micros;
-  readonly #successes = new WeakMap<Outcome, Successes>();
+  readonly #successes = new WeakMap<OutcomeTimes, Successes>();
   #hasObserved = false;
   #havePathsChanged = true;
   #diagnosis: TimeoutDiagnosis | undefined;
@@ -181,7 +181,7 @@ export class WholePath {
     return this.#diagnosis;
   }
 
-  #successesOf(response: Outcome): Successes | undefined {
+  #successesOf(response: OutcomeTimes): Successes | undefined {
     if (isEmpty(response.succeeds)) return undefined;
     const successes = this.#successes.get(response) ?? new Successes(response);
     this.#successes.set(response, successes);

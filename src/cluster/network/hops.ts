@@ -6,7 +6,7 @@ import type { Variate } from "../../base/units/variate.js";
 import { mean, quantile } from "../../engine/variates.js";
 import { inSeries, type Route } from "../../topology/routing.js";
 import { blend, type Durations, fixed, longestUs, probabilityOf, sum } from "./rules/durations.js";
-import { failureProbability, meanDurationUs, type Outcome, successAfter } from "./rules/outcome.js";
+import { failureProbability, meanDurationUs, type OutcomeTimes, successAfter } from "./rules/outcome.js";
 import {
   congestedBytesPerSecond,
   type Direction,
@@ -33,7 +33,7 @@ interface Links {
 export type Ends = readonly [from: number, to: number];
 
 export interface Hop {
-  readonly outcome: Outcome;
+  readonly outcome: OutcomeTimes;
   readonly isLossy: boolean;
 }
 

@@ -40,7 +40,7 @@ import {
 } from "./workload-replicas.js";
 
 /** A cause without the parts that depend on the requests. */
-type Reason = Omit<Cause, "object" | "effect" | "via">;
+type PodLossCause = Omit<Cause, "object" | "effect" | "via">;
 
 /** The autoscalers that remove nodes, by the taint that they put on them first. */
 const NODE_REMOVERS: ReadonlyMap<string, "karpenter" | "clusterAutoscaler"> = new Map([
@@ -69,13 +69,17 @@ interface Workload {
   replicas: number;
   readonly active: Set<PodRecord>;
   /** Why pods were lost whose replacements do not exist yet, oldest first. */
-  readonly unreplaced: { readonly pod: PodRecord; readonly reason: Reason; readonly wasHealthy: boolean }[];
+  readonly unreplaced: {
+    readonly pod: PodRecord;
+    readonly reason: PodLossCause;
+    readonly wasHealthy: boolean;
+  }[];
   /** Set from a scale-down until the workload has as many pods again. */
-  scaledDown: { readonly from: number; readonly to: number; readonly reason: Reason } | undefined;
+  scaledDown: { readonly from: number; readonly to: number; readonly reason: PodLossCause } | undefined;
   /** The ids of the pods that got requests after the warm-up although they had exited. */
   readonly exitedEarly: Set<number>;
   /** By the key of their condition. */
-  readonly obstacles: Map<string, Reason>;
+  readonly obstacles: Map<string, PodLossCause>;
   /** The latest failure that took all of the workload's pods. */
   lostAll: { readonly failure: TracedFailure; readonly pods: number; readonly wanted: number } | undefined;
 }
@@ -93,11 +97,11 @@ export class PodLosses {
   readonly #serving: ServingPods;
   readonly #workloads = new Map<string, Workload>();
   /** Why a pod is out of service. A replacement starts with the reason of the pod that it replaces. */
-  readonly #reasons = new WeakMap<PodRecord, Reason>();
+  readonly #reasons = new WeakMap<PodRecord, PodLossCause>();
   /** The failures that are repaired, by the pods that have not returned from them. */
   readonly #repaired = new WeakMap<PodRecord, TracedFailure>();
   /** Why the scheduler found no node for a pod. */
-  readonly #pending = new WeakMap<PodRecord, Pick<Reason, "detail" | "facts">>();
+  readonly #pending = new WeakMap<PodRecord, Pick<PodLossCause, "detail" | "facts">>();
   readonly #evictions = new WeakMap<PodRecord, Eviction>();
   readonly #ready = new Set<PodRecord>();
   /** The replacements for pods that had been Ready, and whose version was not broken. */
@@ -265,7 +269,7 @@ export class PodLosses {
     const { spec, unreplaced, scaledDown } = this.#workload(object);
     const active = withoutBrokenSurge(this.#core.store, this.#workload(object));
     const blame = new Blame();
-    const add = (reason: Reason, pods: number): void => blame.add({ ...reason, object, effect }, pods);
+    const add = (reason: PodLossCause, pods: number): void => blame.add({ ...reason, object, effect }, pods);
     let available = 0;
     for (const pod of active) {
       if (this.#isAvailable(pod)) available++;
@@ -332,7 +336,7 @@ export class PodLosses {
     return fault && storageCause(pod.workload, fault);
   }
 
-  #whyUnavailable(pod: PodRecord): Reason {
+  #whyUnavailable(pod: PodRecord): PodLossCause {
     const storage = this.#storageCause(pod);
     if (storage !== undefined) return storage;
     const known = this.#reasons.get(pod);
@@ -355,7 +359,7 @@ export class PodLosses {
   }
 
   /** Returns the failure that took the pod's node down. With `repaired`, it may be one that the pod has not returned from. */
-  #nodeFailure(pod: PodRecord, search: "active" | "repaired"): Reason | undefined {
+  #nodeFailure(pod: PodRecord, search: "active" | "repaired"): PodLossCause | undefined {
     const { node, workload } = pod;
     const failure =
       this.failures.disrupting(node) ?? (search === "active" ? undefined : this.#repaired.get(pod));
@@ -449,7 +453,7 @@ export class PodLosses {
   }
 
   /** Returns the problem that the pod's node has now, if any. */
-  #nodeProblem(pod: PodRecord): Reason | undefined {
+  #nodeProblem(pod: PodRecord): PodLossCause | undefined {
     if (pod.node < 0) return undefined;
     const isNotReady = this.#core.store.node(pod.node).ready !== "True";
     const onNode = this.#nodeFailure(pod, isNotReady ? "repaired" : "active");
@@ -481,7 +485,7 @@ export class PodLosses {
     else if (reason.kind === "rollout") this.#passOn(reason, active);
   }
 
-  #passOn(reason: Reason, pods: Iterable<PodRecord>): void {
+  #passOn(reason: PodLossCause, pods: Iterable<PodRecord>): void {
     for (const pod of pods) {
       if (pod.readyUs >= 0 || this.#reasons.has(pod)) continue;
       this.#reasons.set(pod, reason);
@@ -489,7 +493,7 @@ export class PodLosses {
     }
   }
 
-  #whyEnded(pod: PodRecord, isSurplus: boolean): Reason {
+  #whyEnded(pod: PodRecord, isSurplus: boolean): PodLossCause {
     const { store } = this.#core;
     if (pod.disruptionReason === "PreemptionByScheduler")
       return { kind: "preempted", facts: this.#reportedEviction(pod) };
@@ -516,7 +520,7 @@ export class PodLosses {
     );
   }
 
-  #whyEvicted(pod: PodRecord): Reason {
+  #whyEvicted(pod: PodRecord): PodLossCause {
     const { store, model } = this.#core;
     const { taints, unschedulable } = store.node(pod.node);
     const [remover] = taints.flatMap(({ key }) => NODE_REMOVERS.get(key) ?? []);

@@ -15,13 +15,13 @@ import type { TopologyNode } from "../../topology/topology.js";
 /** In millicores and bytes. */
 export type Amounts = Readonly<Record<"cpu" | "memory", number>>;
 
-type Placement = Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
+type NodeConstraints = Pick<PodSpec, "nodeSelector" | "affinity" | "tolerations">;
 
 export interface WorkloadDemand {
   readonly workload: string;
-  readonly spec: Placement;
+  readonly spec: NodeConstraints;
   /** The other workloads behind the same Service, such as a standby, can carry the load on their own nodes. */
-  readonly peers?: readonly Placement[];
+  readonly peers?: readonly NodeConstraints[];
   /** With several clusters: those whose nodes can carry it. */
   readonly clusters?: readonly number[];
   /** The total of its pods. */

@@ -21,7 +21,7 @@ import { isForeign, nodeAt } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
 import { moverBetweenClusters, partitionFacts } from "./partition-facts.js";
-import { type PlacedPod, Placements } from "./placement.js";
+import { type ConstrainedPod, Placements } from "./placement.js";
 import { safeguardsOf } from "./safeguards.js";
 import { storeTraits } from "./store-traits.js";
 import { timerFacts } from "./timer-facts.js";
@@ -292,7 +292,7 @@ function placementFinder(
 }
 
 /** Every pod of a snapshot has a `nodeName`, which confines its replacement only if the workload has one too. */
-function placed({ namespace, template, workload }: PodRecord, { objects }: Model): PlacedPod {
+function placed({ namespace, template, workload }: PodRecord, { objects }: Model): ConstrainedPod {
   const { nodeName, ...spec } = template.spec;
   const owner = nodeName === undefined ? undefined : objects.find((one) => subjectOf(one) === workload);
   const isFree = owner !== undefined && podSpecOf(owner)?.nodeName === undefined;

@@ -2,7 +2,7 @@
 
 import { type FailureKindName, hasTrait } from "../../base/failures/failure-kinds.js";
 import type { FailureTarget } from "../../base/failures/targets.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
 import { leaderlessReason } from "../../etcd/leaderless.js";
 import { locationsOf } from "../failures/failure-targets.js";
@@ -12,14 +12,12 @@ import type { LeaderOf } from "../observer.js";
 import type { ActiveFailure } from "./failed-nodes.js";
 import { formatNames } from "./waiting-owners.js";
 
-type Reason = Pick<ConditionRow, "cause" | "detail">;
-
 /** Returns why etcd has no leader. `voters` are its voting members. */
 export function whyEtcdHasNoLeader(
   model: Model,
   activeFailures: readonly ActiveFailure[],
   voters: readonly number[],
-): Reason {
+): ConditionCause {
   const affected = membersDown(model, activeFailures);
   const downIn = voters
     .filter((id) => affected.has(id))
@@ -35,7 +33,7 @@ export function whyComponentHasNoLeader(
   model: Model,
   activeFailures: readonly ActiveFailure[],
   component: Exclude<LeaderOf, "etcd">,
-): Reason {
+): ConditionCause {
   const lost = lostProcessRows(model, activeFailures).find(({ of }) => of === component);
   if (lost !== undefined) return { cause: lost.cause, detail: lost.detail };
   const slow = slowMembers(model, activeFailures);
@@ -94,7 +92,7 @@ export function leaderlessRow(
   of: string,
   fromUs: Micros,
   untilUs: Micros | null,
-  { cause, detail }: Reason,
+  { cause, detail }: ConditionCause,
 ): ConditionRow {
   return { of, condition: "noLeader", cause, amount: 1, unit: "members", fromUs, untilUs, detail };
 }

@@ -1,6 +1,6 @@
 /** Reports Pending pods, and the pods on failed nodes that have not been replaced by the end of the run. */
 
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
 import { NO_REASONS, pendingReasonSet, pendingReasonText } from "../../base/metrics/pending-reasons.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Micros } from "../../base/units/time.js";
@@ -14,8 +14,6 @@ import type { FailedNodes } from "./failed-nodes.js";
 import type { Rejection } from "./pod-waits.js";
 import { nodesOfPods, REPORT_MIN_US, waitsForOldPod } from "./waiting-owners.js";
 
-type Reason = Pick<ConditionRow, "cause" | "detail">;
-
 /**
  * Returns one row for each workload and reason for which pods are stuck. `hasNoControllers` is true if the
  * controller manager has no leader, in which case failed nodes are not marked NotReady.
@@ -28,7 +26,7 @@ export function waitingPodRows(
   filterMessages: ReadonlyMap<string, string>,
   holders: CapacityHolders,
 ): ConditionRow[] {
-  const groups = new Map<string, { readonly reason: Reason; readonly pods: PodRecord[] }>();
+  const groups = new Map<string, { readonly reason: ConditionCause; readonly pods: PodRecord[] }>();
   const byNode = reasonsOfNodes(model, store, failedNodes, hasNoControllers);
   for (const pod of store.pods) {
     const reason = whyPodWaits(store, pod, byNode);
@@ -108,8 +106,8 @@ function waitsSince(pod: PodRecord, failedNodes: FailedNodes): Micros {
 function whyPodWaits(
   store: ClusterStore,
   pod: PodRecord,
-  reasons: ReadonlyMap<number, Reason>,
-): Reason | undefined {
+  reasons: ReadonlyMap<number, ConditionCause>,
+): ConditionCause | undefined {
   if (isTerminal(pod)) return undefined;
   const evicted = pod.disruptionReason === "DeletionByTaintManager";
   if (evicted && pod.owner.kind === "None") return { cause: "noOwner", detail: "" };
@@ -129,14 +127,14 @@ function reasonsOfNodes(
   store: ClusterStore,
   failedNodes: FailedNodes,
   hasNoControllers: boolean,
-): Map<number, Reason> {
+): Map<number, ConditionCause> {
   const { unhealthyZoneThreshold, largeClusterSizeThreshold } = controlPlane.controllerManager;
   const lost = store.nodes.filter(({ id, exists, ready }) =>
     hasNoControllers
       ? exists && failedNodes.isDown(id)
       : exists && ready !== "True" && failedNodes.isAffected(id, horizonUs),
   );
-  const reasons = new Map<number, Reason>();
+  const reasons = new Map<number, ConditionCause>();
   if (lost.length === 0) return reasons;
   const counts = topology.centres.map(() => ({ ready: 0, other: 0 }));
   for (const { id, exists, ready } of store.nodes) {

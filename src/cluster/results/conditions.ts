@@ -4,7 +4,7 @@
  */
 
 import type { Shortage } from "../../base/metrics/cause-facts.js";
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
 import { isQuorumOutage } from "../../base/metrics/conditions.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { waitOfCondition } from "../../base/metrics/wait-reasons.js";
@@ -54,8 +54,6 @@ const ALWAYS_REPORTED: ReadonlySet<ConditionRow["condition"]> = new Set([
 /** The rows of these conditions hold the highest amount that was reported. */
 const PEAK_AMOUNTS: ReadonlySet<ConditionRow["condition"]> = new Set(["image", "address", "volume"]);
 
-type Reason = Pick<ConditionRow, "cause" | "detail">;
-
 /**
  * A group of healthy nodes that were wrongly marked NotReady. Nodes are grouped by the set of failures that
  * was active at the time.
@@ -86,7 +84,7 @@ export class Conditions {
   readonly #failedNodes: FailedNodes;
   #rows: ConditionRow[] = [];
   /** Since when and why etcd has no leader; undefined if it has one or has never had one. */
-  #leaderless: { readonly sinceUs: Micros; reason: Reason } | undefined;
+  #leaderless: { readonly sinceUs: Micros; reason: ConditionCause } | undefined;
   #hadLeader = false;
   #voters: readonly number[];
   readonly #inMaintenance = new Set<number>();
@@ -358,7 +356,7 @@ export class Conditions {
     this.#rows.push(leaderlessRow("etcd", since.sinceUs, now, since.reason));
   }
 
-  #whyLeaderless(): Reason {
+  #whyLeaderless(): ConditionCause {
     return whyEtcdHasNoLeader(this.#model, this.#failedNodes.activeFailures, this.#voters);
   }
 }

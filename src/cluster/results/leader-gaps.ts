@@ -2,18 +2,17 @@
  * Records for how long and why the controller manager or the scheduler had no leader. A gap that is explained
  * by etcd having no leader is reported for etcd only.
  */
-import type { ConditionRow } from "../../base/metrics/conditions.js";
+import type { ConditionCause, ConditionRow } from "../../base/metrics/conditions.js";
 import type { Micros } from "../../base/units/time.js";
 import type { LeaderOf } from "../observer.js";
 import { REPORT_MIN_US } from "./waiting-owners.js";
 
-type Reason = Pick<ConditionRow, "cause" | "detail">;
 type Component = Exclude<LeaderOf, "etcd">;
 
 interface Gap {
   readonly of: Component;
   readonly fromUs: Micros;
-  readonly reason: Reason;
+  readonly reason: ConditionCause;
   untilUs: Micros | null;
 }
 
@@ -33,7 +32,7 @@ export class LeaderGaps {
    * Records the exit of a process. If it was the leader, a period without a leader begins, and `why` supplies
    * its cause.
    */
-  processExited(process: string, now: Micros, why: (of: Component) => Reason): void {
+  processExited(process: string, now: Micros, why: (of: Component) => ConditionCause): void {
     for (const [of, leading] of this.#leading) {
       if (leading !== process) continue;
       this.#leading.delete(of);

@@ -28,7 +28,7 @@ import type { Quorum } from "../applications/rules/model.js";
 import type { Model } from "../model/model.js";
 import { isForeign } from "../network/rules/locations.js";
 
-export interface PlacedPod {
+export interface ConstrainedPod {
   readonly namespace: string;
   readonly labels: Labels;
   readonly spec: PodSpec;
@@ -50,7 +50,7 @@ export class Placements {
   }
 
   /** Returns the ReadWriteOnce claim that all these pods mount, which keeps them on one node. */
-  sharedClaim([first, ...others]: readonly PlacedPod[]): PlacementCause | undefined {
+  sharedClaim([first, ...others]: readonly ConstrainedPod[]): PlacementCause | undefined {
     if (first === undefined || others.length === 0) return undefined;
     const volume = first.spec.volumes.find(
       ({ claimName, volumeClaimTemplate }) =>
@@ -66,16 +66,16 @@ export class Placements {
   }
 
   /** Returns the nodes that pass all of the pod's rules, whatever else runs on them. */
-  eligibleNodes(pod: PlacedPod): TopologyNode[] {
+  eligibleNodes(pod: ConstrainedPod): TopologyNode[] {
     return this.#nodes.filter(this.nodeTest(pod));
   }
 
-  nodeTest(pod: PlacedPod): NodeTest {
+  nodeTest(pod: ConstrainedPod): NodeTest {
     const tests = this.#rulesOf(pod).map(([, test]) => test);
     return (node) => tests.every((accepts) => accepts(node));
   }
 
-  explain(pod: PlacedPod, hasFailed: NodeTest): PlacementCause {
+  explain(pod: ConstrainedPod, hasFailed: NodeTest): PlacementCause {
     const rules = this.#rulesOf(pod);
     // The sets of rules are bit masks. Of two sets of the same size, the one with the earlier rules has the lower value.
     let best: { readonly rules: NodeRule[]; readonly mask: number } | undefined;
@@ -102,7 +102,7 @@ export class Placements {
   }
 
   /** Explains the loss of a quorum. `pod` stands for all voting members. */
-  explainQuorum(pod: PlacedPod, hasFailed: NodeTest, { members, quorum }: Quorum): PlacementCause {
+  explainQuorum(pod: ConstrainedPod, hasFailed: NodeTest, { members, quorum }: Quorum): PlacementCause {
     if (members - 1 < quorum) return { kind: "tooFewMembers", members, quorum };
     const placement = this.explain(pod, hasFailed);
     if (placement.kind === "pinned" || placement.kind === "nowhereElse") return placement;
@@ -122,8 +122,8 @@ export class Placements {
   /** Adds a workload among `others` that no spread constraint or anti-affinity of the pod selects. */
   withOtherMember(
     cause: PlacementCause,
-    pod: PlacedPod,
-    others: ReadonlyMap<string, PlacedPod>,
+    pod: ConstrainedPod,
+    others: ReadonlyMap<string, ConstrainedPod>,
   ): PlacementCause {
     if (cause.kind !== "notKeptApart" && cause.kind !== "noRule") return cause;
     const { required = [], preferred = [] } = pod.spec.affinity?.podAntiAffinity ?? {};
@@ -140,7 +140,7 @@ export class Placements {
   }
 
   /** A toleration comes last, because a taint usually reserves its nodes for other pods. */
-  #rulesOf(pod: PlacedPod): [NodeRule, NodeTest][] {
+  #rulesOf(pod: ConstrainedPod): [NodeRule, NodeTest][] {
     const { nodeName, nodeSelector, affinity, tolerations } = pod.spec;
     const always = (): boolean => true;
     return [
@@ -154,7 +154,7 @@ export class Placements {
   }
 
   /** Tests whether an empty node could hold the pod. The scheduler may ignore a resource that no node has. */
-  #sizeTest({ spec }: PlacedPod): NodeTest {
+  #sizeTest({ spec }: ConstrainedPod): NodeTest {
     const requests = [...podRequestsOf(spec).effective].filter(([name]) =>
       this.#nodes.some(({ allocatable }) => allocatable[name] !== undefined),
     );
@@ -162,7 +162,7 @@ export class Placements {
   }
 
   /** Tests where the pod's claims can get a volume. */
-  #storageTest({ namespace, spec }: PlacedPod): NodeTest {
+  #storageTest({ namespace, spec }: ConstrainedPod): NodeTest {
     const tests = spec.volumes.flatMap(({ claimName, volumeClaimTemplate }) => {
       const claim = volumeClaimTemplate ?? this.#claim(namespace, claimName);
       return claim === undefined ? [] : this.#claimTest(claim.spec);
@@ -202,7 +202,7 @@ export class Placements {
       .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   }
 
-  #whyNotApart(pod: PlacedPod, failed: readonly TopologyNode[]): PlacementCause {
+  #whyNotApart(pod: ConstrainedPod, failed: readonly TopologyNode[]): PlacementCause {
     const { affinity, topologySpreadConstraints } = pod.spec;
     const { podAffinity, podAntiAffinity } = affinity ?? {};
     /** Whether pods in different domains of this label cannot all be on the failed nodes. */
@@ -261,7 +261,7 @@ export class Placements {
   }
 
   /** Whether the term selects the pod's own replicas, a single pod, or pods that can run only on the failed nodes. */
-  #selectsOnePlace(term: PodAffinityTerm, owner: PlacedPod, failed: readonly TopologyNode[]): boolean {
+  #selectsOnePlace(term: PodAffinityTerm, owner: ConstrainedPod, failed: readonly TopologyNode[]): boolean {
     if (this.#selects(term, owner, owner)) return true;
     const selected = this.#model.objects.flatMap((object) => {
       const { namespace, labels } = object.metadata;
@@ -283,13 +283,13 @@ export class Placements {
     );
   }
 
-  #selects(term: PodAffinityTerm, owner: PlacedPod, pod: Omit<PlacedPod, "spec">): boolean {
+  #selects(term: PodAffinityTerm, owner: ConstrainedPod, pod: Omit<ConstrainedPod, "spec">): boolean {
     const namespace = this.#objects.get("Namespace")?.find(({ metadata }) => metadata.name === pod.namespace);
     return compileAffinityTerm(term, 1, owner).matches(pod, namespace?.metadata.labels ?? {});
   }
 }
 
 /** Such a node is no place to which an application should be moved. */
-function isReservedForControlPlane({ taints }: TopologyNode, { spec }: PlacedPod): boolean {
+function isReservedForControlPlane({ taints }: TopologyNode, { spec }: ConstrainedPod): boolean {
   return untoleratedTaints(spec.tolerations, taints).some(({ key }) => CONTROL_PLANE_TAINTS.includes(key));
 }

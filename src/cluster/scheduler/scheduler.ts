@@ -15,7 +15,7 @@ import { type Micros, SECOND } from "../../base/units/time.js";
 import { Inbox } from "../../engine/paused-process.js";
 import type { Taint } from "../../kube/api/tolerations.js";
 import type { Decision } from "../../policies/framework/decision.js";
-import type { Diagnosis } from "../../policies/framework/diagnosis.js";
+import type { FilterDiagnosis } from "../../policies/framework/diagnosis.js";
 import { pendingReasonsOf } from "../../policies/framework/failure.js";
 import { isGangMember } from "../../policies/framework/gangs.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
@@ -63,7 +63,7 @@ export class Scheduler {
   readonly #retryTimes = new Set<Micros>();
   readonly warnings = new Set<string>();
   /** Called at the start of each scheduling attempt, for tools that compare attempts. */
-  onAttempt: ((pod: PodRecord, diagnose: () => Diagnosis) => void) | undefined;
+  onAttempt: ((pod: PodRecord, diagnose: () => FilterDiagnosis) => void) | undefined;
   /** Called as soon as a node is selected for a pod. */
   onPlaced: ((pod: PodRecord, node: number) => void) | undefined;
 

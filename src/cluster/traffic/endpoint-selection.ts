@@ -3,8 +3,8 @@ import type { ClusterCore } from "../core.js";
 import type { ObservedEndpoints } from "./endpoints.js";
 import {
   clusterEndpoints,
+  type EndpointLocations,
   localEndpoints,
-  type Placement,
   readyEndpoints,
   type ServiceEndpoints,
 } from "./rules/endpoint-choice.js";
@@ -23,7 +23,7 @@ export type UserGroups = (service: number, centre: number) => readonly EndpointG
 export class EndpointSelection {
   readonly #core: ClusterCore;
   readonly #proxies: ObservedEndpoints;
-  readonly #placement: Placement;
+  readonly #placement: EndpointLocations;
   /** Set by the chain of entry points, if the scenario has one. */
   userGroups: UserGroups | undefined;
 

@@ -2,9 +2,9 @@
  * The errors that a member's server returns to clients, with the codes and messages of etcd 3.5
  * (api/v3rpc/rpctypes).
  */
-import type { ErrorCode, Outcome } from "../requests.js";
+import type { ErrorCode, ResponseBody } from "../requests.js";
 
-function error(code: ErrorCode, message: string): Outcome {
+function error(code: ErrorCode, message: string): ResponseBody {
   return Object.freeze({ type: "error", code, message });
 }
 

@@ -2,9 +2,9 @@
 import { assert } from "../../base/assert.js";
 import {
   type ClientMessage,
-  type Outcome,
   RESPONSE_BYTES,
   type Request,
+  type ResponseBody,
   type WatchRequest,
 } from "../requests.js";
 import type { Socket, SocketOwner } from "../tcp/types.js";
@@ -41,7 +41,7 @@ export class ClientConnection implements SocketOwner {
     this.#watches.clear();
   }
 
-  #respond(number: number, request: Request, outcome: Outcome, revision: number): void {
+  #respond(number: number, request: Request, outcome: ResponseBody, revision: number): void {
     if (!this.#socket.isOpen) return;
     if (request.type === "watch" && outcome.type === "watchCreated") {
       // Report the store's current revision, because the watch starts now. The revision may have advanced
@@ -63,7 +63,7 @@ export class ClientConnection implements SocketOwner {
     this.#send(number, typeof opened === "number" ? { type: "watchCreated" } : opened, revision);
   }
 
-  #send(number: number, outcome: Outcome, revision: number): void {
+  #send(number: number, outcome: ResponseBody, revision: number): void {
     const item: ClientMessage = { type: "response", number, response: this.#api.response(outcome, revision) };
     this.#socket.send(item, RESPONSE_BYTES);
   }

@@ -11,9 +11,9 @@ import {
   type ClientMessage,
   type LeaseKeepAliveRequest,
   type LeaseTimeToLiveRequest,
-  type Outcome,
   RESPONSE_BYTES,
   type Request,
+  type ResponseBody,
 } from "../requests.js";
 import * as errors from "./api-errors.js";
 import type { GroupContext } from "./process-types.js";
@@ -60,7 +60,7 @@ export class LeaderRequests {
       return;
     }
     let isDone = false;
-    const done = (outcome: Outcome | undefined): void => {
+    const done = (outcome: ResponseBody | undefined): void => {
       if (isDone) return;
       isDone = true;
       if (outcome === undefined) retry();
@@ -152,6 +152,6 @@ export class LeaseRequests {
 }
 
 /** Whether the error may be due to a change of leader, so that the request should be retried. */
-function isTransient(outcome: Outcome): boolean {
+function isTransient(outcome: ResponseBody): boolean {
   return outcome.type === "error" && outcome.code === "Unavailable";
 }

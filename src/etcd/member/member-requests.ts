@@ -7,7 +7,7 @@ import type {
   MemberPromoteRequest,
   MemberRemoveRequest,
   MemberView,
-  Outcome,
+  ResponseBody,
 } from "../requests.js";
 import * as errors from "./api-errors.js";
 import type { LeaderRequests } from "./leader-requests.js";
@@ -35,7 +35,7 @@ export class MemberRequests {
     this.#leader = leader;
   }
 
-  list(): Outcome {
+  list(): ResponseBody {
     const { configuration, store } = this.#server;
     const members = membersOf(configuration).map(
       (id): MemberView => ({
@@ -91,7 +91,9 @@ export class MemberRequests {
     poll();
   }
 
-  #checkChange(request: MemberAddRequest | MemberRemoveRequest | MemberPromoteRequest): Outcome | undefined {
+  #checkChange(
+    request: MemberAddRequest | MemberRemoveRequest | MemberPromoteRequest,
+  ): ResponseBody | undefined {
     if (request.type === "memberAdd") return this.#checkAdd(request);
     const { configuration } = this.#server;
     const id = raftId(request.member);
@@ -102,7 +104,7 @@ export class MemberRequests {
       : this.#checkRemove(id, isLearner);
   }
 
-  #checkAdd({ member, isLearner }: MemberAddRequest): Outcome | undefined {
+  #checkAdd({ member, isLearner }: MemberAddRequest): ResponseBody | undefined {
     const { configuration } = this.#server;
     const { strictReconfigCheck, maxLearners, addNeedsAllVoters } = this.#group.model;
     if (strictReconfigCheck) {
@@ -116,7 +118,7 @@ export class MemberRequests {
     return isLearner && configuration.learners.length >= maxLearners ? errors.TOO_MANY_LEARNERS : undefined;
   }
 
-  #checkPromote(id: number, isLearner: boolean): Outcome | undefined {
+  #checkPromote(id: number, isLearner: boolean): ResponseBody | undefined {
     if (!isLearner) return errors.MEMBER_NOT_LEARNER;
     const { node } = this.#server.loop;
     const learnerIndex = node.progress(id)?.matchIndex ?? 0;
@@ -126,7 +128,7 @@ export class MemberRequests {
     return isReadyToPromote(this.#voterCounts()) ? undefined : errors.NOT_ENOUGH_STARTED;
   }
 
-  #checkRemove(id: number, isLearner: boolean): Outcome | undefined {
+  #checkRemove(id: number, isLearner: boolean): ResponseBody | undefined {
     if (!this.#group.model.strictReconfigCheck || isLearner) return undefined;
     if (!isReadyToRemoveVoter(this.#voterCounts(id))) return errors.NOT_ENOUGH_STARTED;
     const { configuration, peers, member } = this.#server;

@@ -7,7 +7,7 @@
 import type { Micros } from "../../base/units/time.js";
 import { type ConfigurationChange, NONE } from "../../raft/state.js";
 import { ETCD_LIMITS, raftId, requestTimeoutUs } from "../model.js";
-import type { LoggedRequest, Outcome } from "../requests.js";
+import type { LoggedRequest, ResponseBody } from "../requests.js";
 import * as errors from "./api-errors.js";
 import type { GroupContext, Proposal } from "./process-types.js";
 import { isConnectedSince, quorumOf } from "./reconfiguration.js";
@@ -16,7 +16,7 @@ import type { Server } from "./server.js";
 /** The overhead of a proposal in addition to its key and value. */
 const PROPOSAL_BYTES = 60;
 
-export type Respond = (outcome: Outcome) => void;
+export type Respond = (outcome: ResponseBody) => void;
 /** Cancels a pending request. */
 export type Cancel = () => void;
 
@@ -109,7 +109,7 @@ export class Proposals {
   }
 
   /** Responds to the client if the applied entry was proposed by this process. */
-  onApplied(proposal: Proposal, outcome: Outcome): void {
+  onApplied(proposal: Proposal, outcome: ResponseBody): void {
     const { member, incarnation } = this.#server;
     if (proposal.member !== member || proposal.incarnation !== incarnation) return;
     this.#finish(proposal.id, outcome);
@@ -119,7 +119,7 @@ export class Proposals {
    * Like {@link onApplied}, for an entry that exceeded the database size quota. The NOSPACE alarm is raised
    * before the response is sent.
    */
-  onAppliedOverQuota(proposal: Proposal, outcome: Outcome): void {
+  onAppliedOverQuota(proposal: Proposal, outcome: ResponseBody): void {
     this.raiseAlarm(() => this.onApplied(proposal, outcome));
   }
 
@@ -164,7 +164,7 @@ export class Proposals {
     else loop.proposeChange(change, pending.data);
   }
 
-  #finish(id: number, outcome: Outcome): void {
+  #finish(id: number, outcome: ResponseBody): void {
     const pending = this.#pending(id);
     if (pending === undefined) return;
     this.#requests.delete(id);
@@ -204,7 +204,7 @@ export class Proposals {
    * Chooses the timeout error for a proposal made at `sinceUs`, from what this member knows
    * (parseProposeCtxErr).
    */
-  #timeoutError(sinceUs: Micros): Outcome {
+  #timeoutError(sinceUs: Micros): ResponseBody {
     const { leader, leadElectedUs, peers, configuration, member, isLeader } = this.#server;
     const lostUs = leadElectedUs - 2 * this.#server.loop.electionTicks * this.#group.model.heartbeatUs;
     if (sinceUs > lostUs && sinceUs < leadElectedUs) return errors.TIMED_OUT_LEADER_FAILED;

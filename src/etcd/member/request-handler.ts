@@ -7,7 +7,14 @@ import type { Micros } from "../../base/units/time.js";
 import type { CounterBasedStream } from "../../engine/random.js";
 import { quantile } from "../../engine/variates.js";
 import { NONE } from "../../raft/state.js";
-import type { LoggedRequest, Outcome, RangeRequest, Request, Response, TxnRequest } from "../requests.js";
+import type {
+  LoggedRequest,
+  RangeRequest,
+  Request,
+  Response,
+  ResponseBody,
+  TxnRequest,
+} from "../requests.js";
 import { NO_SPACE } from "../store/store-errors.js";
 import type { Socket, SocketOwner } from "../tcp/types.js";
 import * as errors from "./api-errors.js";
@@ -72,7 +79,7 @@ export class RequestHandler {
    * half afterwards. `respond` receives the outcome and the store's revision at the time when the outcome was
    * produced.
    */
-  handleRequest(request: Request, respond: (outcome: Outcome, revision: number) => void): Cancel {
+  handleRequest(request: Request, respond: (outcome: ResponseBody, revision: number) => void): Cancel {
     let isCanceled = false;
     let cancel: Cancel | undefined;
     const halfUs = this.#halfHandlingUs();
@@ -103,7 +110,7 @@ export class RequestHandler {
     return this.#server.store.revision;
   }
 
-  response(outcome: Outcome, revision: number): Response {
+  response(outcome: ResponseBody, revision: number): Response {
     const { member, loop } = this.#server;
     return { header: { member, term: loop.node.term, revision }, outcome };
   }
@@ -194,29 +201,29 @@ export class RequestHandler {
     }
   }
 
-  #checkLearner(request: Request): Outcome | undefined {
+  #checkLearner(request: Request): ResponseBody | undefined {
     if (!this.#server.isLearner) return undefined;
     const isLocal = request.type === "status" || (request.type === "range" && request.serializable === true);
     return isLocal ? undefined : errors.NOT_SUPPORTED_FOR_LEARNER;
   }
 
   #range(request: RangeRequest, respond: Respond): undefined {
-    const read = (): Outcome => this.#server.store.range(request);
+    const read = (): ResponseBody => this.#server.store.range(request);
     if (request.serializable === true) this.#read(respond, read);
     else this.#afterReadIndex(respond, read);
   }
 
   #readTxn(request: TxnRequest, respond: Respond): undefined {
-    const read = (): Outcome => this.#server.store.readTxn(request);
+    const read = (): ResponseBody => this.#server.store.readTxn(request);
     if (isSerializableTxn(request)) this.#read(respond, read);
     else this.#afterReadIndex(respond, read);
   }
 
-  #read(respond: Respond, read: () => Outcome): void {
+  #read(respond: Respond, read: () => ResponseBody): void {
     this.#server.defragmentation.whenUnlocked(() => respond(read()));
   }
 
-  #afterReadIndex(respond: Respond, read: () => Outcome): void {
+  #afterReadIndex(respond: Respond, read: () => ResponseBody): void {
     this.#server.reads.add((failure) => {
       if (failure === undefined) this.#read(respond, read);
       else respond(failure === "timeout" ? errors.REQUEST_TIMED_OUT : errors.LEADER_CHANGED);
@@ -233,7 +240,7 @@ export class RequestHandler {
     return proposals.raiseAlarm(() => respond(NO_SPACE));
   }
 
-  #status(): Outcome {
+  #status(): ResponseBody {
     const { leader, appliedIndex, committedIndex, store, isLearner } = this.#server;
     return {
       type: "status",

@@ -1,6 +1,6 @@
 /** Delivers the events of a process's watches to the connections on which they were created. */
 
-import type { ClientMessage, Outcome, Response, WatchEvent, WatchRequest } from "../requests.js";
+import type { ClientMessage, Response, ResponseBody, WatchEvent, WatchRequest } from "../requests.js";
 import { RESPONSE_BYTES } from "../requests.js";
 import { WATCH_PROGRESS_US, WATCH_SYNC_US, type WatchDelivery } from "../store/watch.js";
 import type { Socket } from "../tcp/types.js";
@@ -29,7 +29,7 @@ export class WatchStreams {
    * Opens a watch for a request on a connection. Returns the watch id, or the outcome that rejects the
    * request.
    */
-  open(request: WatchRequest, socket: Socket, number: number): number | Outcome {
+  open(request: WatchRequest, socket: Socket, number: number): number | ResponseBody {
     const watch = this.#group.nextId();
     const outcome = this.#server.watches.create(watch, request);
     if (outcome.type !== "watchCreated") return outcome;

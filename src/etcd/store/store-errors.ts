@@ -1,9 +1,9 @@
 /**
  * The errors of etcd's state machine and request validation, as clients see them (api/v3rpc/rpctypes in 3.5).
  */
-import type { ErrorCode, Outcome } from "../requests.js";
+import type { ErrorCode, ResponseBody } from "../requests.js";
 
-export type ErrorOutcome = Extract<Outcome, { readonly type: "error" }>;
+export type ErrorOutcome = Extract<ResponseBody, { readonly type: "error" }>;
 
 export const EMPTY_KEY = errorOutcome("InvalidArgument", "etcdserver: key is not provided");
 export const TOO_MANY_OPERATIONS = errorOutcome(

@@ -18,10 +18,10 @@ import type {
   KeyValue,
   LeaseGrantRequest,
   LoggedRequest,
-  Outcome,
   PutRequest,
   RangeRequest,
   Request,
+  ResponseBody,
   TxnOperation,
   TxnRequest,
   TxnResult,
@@ -45,7 +45,7 @@ export type StoreModel = LessorModel & Pick<EtcdModel, "quotaBytes" | "database"
 
 /** The result of applying an entry. */
 export interface ApplyResult {
-  readonly outcome: Outcome;
+  readonly outcome: ResponseBody;
   /** The changes of the new revision, in order. It is empty if the revision did not change. */
   readonly events: readonly WatchEvent[];
   /**
@@ -73,10 +73,10 @@ export interface StoreSnapshot {
   readonly backendPeakBytes: number;
 }
 
-const PUT: Outcome = Object.freeze({ type: "put" });
+const PUT: ResponseBody = Object.freeze({ type: "put" });
 const PUT_RESULT: TxnResult = Object.freeze({ type: "put" });
-const COMPACT: Outcome = Object.freeze({ type: "compact" });
-const PUBLISHED: Outcome = Object.freeze({ type: "published" });
+const COMPACT: ResponseBody = Object.freeze({ type: "compact" });
+const PUBLISHED: ResponseBody = Object.freeze({ type: "published" });
 const NO_EVENTS: readonly WatchEvent[] = Object.freeze([]);
 
 export class Store {
@@ -203,7 +203,7 @@ export class Store {
     }
   }
 
-  range(request: RangeRequest): Outcome {
+  range(request: RangeRequest): ResponseBody {
     const { key, rangeEnd, revision = 0, limit = 0 } = request;
     const result = this.#keys.range(key, rangeEnd, revision, limit);
     return "type" in result ? result : { type: "range", kvs: result.kvs, count: result.count };
@@ -215,7 +215,7 @@ export class Store {
   }
 
   /** Runs a read-only transaction, which does not go through the log. */
-  readTxn(request: TxnRequest): Outcome {
+  readTxn(request: TxnRequest): ResponseBody {
     assert(isReadOnlyTxn(request), "a transaction that writes must go through the log");
     return this.#txn(request).outcome;
   }
@@ -302,7 +302,7 @@ export class Store {
     return this.#commit(PUT, this.quotaAvailable(request));
   }
 
-  #compact(revision: number): Outcome {
+  #compact(revision: number): ResponseBody {
     const error = this.#keys.compact(revision);
     if (error === undefined) this.#bulk.compact(revision);
     return error ?? COMPACT;
@@ -350,7 +350,7 @@ export class Store {
    * Applies an alarm request. For "get", the outcome lists all members with an alarm. For the other actions,
    * it lists the member whose alarm was set or cleared, if any.
    */
-  #alarm(request: AlarmRequest): Outcome {
+  #alarm(request: AlarmRequest): ResponseBody {
     const { action, member } = request;
     if (action === "get") return { type: "alarm", members: [...this.#alarms].sort(ascending) };
     if (action === "activate") this.#alarms.add(member);
@@ -362,7 +362,7 @@ export class Store {
    * Finishes a request and creates its revision. If the request exceeds this member's quota, it still takes
    * effect, as it does on the other members, but the client gets a NOSPACE error.
    */
-  #commit(outcome: Outcome, isAvailable: boolean): ApplyResult {
+  #commit(outcome: ResponseBody, isAvailable: boolean): ApplyResult {
     const events = this.#keys.commit();
     return { outcome: isAvailable ? outcome : NO_SPACE, events, raisesAlarm: !isAvailable };
   }
@@ -425,7 +425,7 @@ function effectiveQuota(quotaBytes: number): number {
 }
 
 /** Wraps an outcome that creates no new revision. */
-function withoutEvents(outcome: Outcome): ApplyResult {
+function withoutEvents(outcome: ResponseBody): ApplyResult {
   return { outcome, events: NO_EVENTS, raisesAlarm: false };
 }
 

@@ -10,7 +10,7 @@
 import { assert } from "../../base/assert.js";
 import { MILLISECOND, MINUTE, type Micros } from "../../base/units/time.js";
 import { isInRange } from "../member/request-checks.js";
-import type { Key, Outcome, WatchEvent, WatchRequest } from "../requests.js";
+import type { Key, ResponseBody, WatchEvent, WatchRequest } from "../requests.js";
 
 /**
  * The interval at which watches that are behind the store (unsynced watches) are sent the events that they
@@ -68,8 +68,8 @@ interface Watcher {
   isIdle: boolean;
 }
 
-const CREATED: Outcome = Object.freeze({ type: "watchCreated" });
-const REFUSED: Outcome = Object.freeze({ type: "watchCanceled", compactRevision: 0 });
+const CREATED: ResponseBody = Object.freeze({ type: "watchCreated" });
+const REFUSED: ResponseBody = Object.freeze({ type: "watchCanceled", compactRevision: 0 });
 const NO_EVENTS: readonly WatchEvent[] = Object.freeze([]);
 const NO_DELIVERIES: readonly WatchDelivery[] = Object.freeze([]);
 
@@ -103,7 +103,7 @@ export class WatchHub {
   }
 
   /** Creates a watch. The caller chooses `watch`, which must be a unique id. */
-  create(watch: number, request: WatchRequest): Outcome {
+  create(watch: number, request: WatchRequest): ResponseBody {
     assert(!this.#watchers.has(watch), "the watch id is already in use");
     const { rangeEnd, startRevision } = request;
     const { revision } = this.#history;

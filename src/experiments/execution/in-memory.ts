@@ -1,6 +1,6 @@
 /** Runs an experiment with its challenge, but without a journal or result files. */
 import { type RunProgress, runPlan } from "../runner/runner.js";
-import type { Evaluation, Experiment, FollowUpOptions } from "./kind.js";
+import type { Experiment, ExperimentEvaluation, FollowUpOptions } from "./kind.js";
 
 export interface InMemoryOptions extends FollowUpOptions {
   /** Called as each run ends, and from time to time during a long run. */
@@ -11,7 +11,7 @@ export interface InMemoryOptions extends FollowUpOptions {
 export async function evaluateInMemory<Details, Setup, Result>(
   experiment: Experiment<Details, Setup, Result>,
   options: InMemoryOptions,
-): Promise<Omit<Evaluation<Details>, "write">> {
+): Promise<Omit<ExperimentEvaluation<Details>, "write">> {
   const { kind, head, setup, plan } = experiment;
   const { onProgress, ...runner } = options;
   const outcomes = await runPlan(plan, {

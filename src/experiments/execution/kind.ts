@@ -97,7 +97,11 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
   /**
    * Summarises the runs. They are sorted as in the result tables: by variant, then policy, then replication.
    */
-  evaluate(setup: Setup, outcomes: readonly RunOutcome<Result>[], head: ExperimentHead): Evaluation<Details>;
+  evaluate(
+    setup: Setup,
+    outcomes: readonly RunOutcome<Result>[],
+    head: ExperimentHead,
+  ): ExperimentEvaluation<Details>;
   /** The names of the files that the results can have, except the manifest. They are claimed before the runs start. */
   files(setup: Setup, head: ExperimentHead): readonly string[];
   describeFailure(setup: Setup, run: FailedRun, head: ExperimentHead): RunError;
@@ -114,7 +118,7 @@ export interface ExperimentKind<Details = unknown, Setup = unknown, Result = unk
   };
 }
 
-export interface Evaluation<Details> {
+export interface ExperimentEvaluation<Details> {
   readonly details: Details;
   readonly verdicts: readonly VariantVerdict[];
   /** Warnings from the runs. */

@@ -21,7 +21,7 @@ export interface FaultRuns {
   readonly runs: number;
 }
 
-type Run = ScenarioResults["runs"][number];
+type ResultRun = ScenarioResults["runs"][number];
 
 /** Returns nothing if the policy is not ruled out, or if a mean rules it out. */
 export function faultRunsOf(
@@ -29,7 +29,7 @@ export function faultRunsOf(
   choice: PolicyChoice,
   policy: string,
 ): FaultRuns | undefined {
-  const among = (failure: string | undefined, hasFault: (run: Run) => boolean): FaultRuns => {
+  const among = (failure: string | undefined, hasFault: (run: ResultRun) => boolean): FaultRuns => {
     const runs = input.runs.filter((run) => {
       const turn = failureOfRun(run.replication, input.separateFailures ?? []);
       return run.policy === policy && !isChosen(run) && (turn ?? failure) === (failure ?? turn);

@@ -6,8 +6,8 @@ import {
   fails,
   type Judgement,
   judge,
-  type Outcome,
   ofCandidate,
+  type PolicyOutcome,
   withDoubts,
 } from "../judgement/judge.js";
 import { judgeOutcomes } from "../judgement/outcomes.js";
@@ -37,7 +37,7 @@ function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement
   );
 }
 
-function outcomeIn({ failure, result }: LayoutCell): Outcome {
+function outcomeIn({ failure, result }: LayoutCell): PolicyOutcome {
   const [outcome] = outcomesIn(result, present(result.policies[0], "a layout has a policy"));
   const absent = { verdicts: result.objectives, doubts: [{ kind: "didNotOccur", of: failure }] } as const;
   return { ...(outcome?.failure === undefined ? absent : outcome), failure, hasOwnRuns: true };

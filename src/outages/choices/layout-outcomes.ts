@@ -19,10 +19,10 @@ export const SHORTFALLS = [
   "noTraffic",
 ] as const;
 
-export type Shortfall = (typeof SHORTFALLS)[number];
+export type LayoutShortfall = (typeof SHORTFALLS)[number];
 
 /** With these, the Services are not shown to work again. */
-export const OUTAGES: readonly Shortfall[] = ["notRun", "wasDown", "untilRepair", "unknown"];
+export const OUTAGES: readonly LayoutShortfall[] = ["notRun", "wasDown", "untilRepair", "unknown"];
 
 /** It is undefined if no run finished, or if the runs ended before the failure. */
 export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | undefined {
@@ -34,7 +34,7 @@ export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | 
 }
 
 /** Returns the worst that applies, or null if everything recovered by itself in every run, and nothing was lost. */
-export function shortfallOf(outcome: FailureOutcome | undefined): Shortfall | null {
+export function shortfallOf(outcome: FailureOutcome | undefined): LayoutShortfall | null {
   if (outcome === undefined || outcome.didNotOccur) return "notRun";
   const { rto, wasDown, quorums, rows, capacity } = outcome;
   if (wasDown) return "wasDown";

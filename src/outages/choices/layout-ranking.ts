@@ -21,11 +21,11 @@ import {
   failuresOf,
   hasClusters,
   isReplicatedDifferently,
+  type LayoutShortfall,
   lossesOf,
   OUTAGES,
   outcomeOf,
   SHORTFALLS,
-  type Shortfall,
   shortfallOf,
 } from "./layout-outcomes.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
@@ -306,14 +306,17 @@ function priceCriteria(layouts: readonly RatedLayout[]): LayoutCriterion[] {
   return layouts.every(isComparable) ? [{ merit: "price", cost }] : [];
 }
 
-function fewest(shortfalls: readonly Shortfall[], counts = (_failure: string) => true): LayoutCriterion {
+function fewest(
+  shortfalls: readonly LayoutShortfall[],
+  counts = (_failure: string) => true,
+): LayoutCriterion {
   return {
     merit: "survival",
     cost: ({ outcomes }) => outcomes.filter((one) => counts(one.failure) && isOneOf(shortfalls, one)).length,
   };
 }
 
-function isOneOf(shortfalls: readonly Shortfall[], outcome: FailureOutcome): boolean {
+function isOneOf(shortfalls: readonly LayoutShortfall[], outcome: FailureOutcome): boolean {
   return shortfalls.some((one) => one === shortfallOf(outcome));
 }
 

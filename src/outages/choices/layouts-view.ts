@@ -1,14 +1,5 @@
-/**
- * The results of a comparison of layouts, which are alternative arrangements of a cluster across
- * centres and sites.
- */
-import type { Micros } from "../../base/units/time.js";
+import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { ScenarioResults } from "../scenario-results.js";
-
-export interface CommitLatency {
-  readonly centre: string;
-  readonly medianUs: Micros;
-}
 
 export interface LayoutSketch {
   readonly sites: readonly { readonly name: string; readonly centres: readonly SketchCentre[] }[];

@@ -39,7 +39,7 @@ export interface LostPods extends Harm {
   readonly isAll: boolean;
 }
 
-export interface Weakness extends WorseHarm {
+export interface PolicyWeakness extends WorseHarm {
   /** Set if the policy is no worse than its rival, but looked better only because of the place that the scenario fails. */
   readonly isLuck?: true;
 }
@@ -50,7 +50,7 @@ export interface Contender extends TriedPolicy {
 }
 
 /** Returns the most serious respect in which a policy is less safe than its rival. */
-export function weaknessOf(own: Contender, rival: Contender): Weakness | undefined {
+export function weaknessOf(own: Contender, rival: Contender): PolicyWeakness | undefined {
   const found = own.trials.flatMap(({ others, searched, lostPods = [] }, index) => {
     const theirs = rival.trials[index];
     if (theirs === undefined) return [];
@@ -67,7 +67,7 @@ export function weaknessOf(own: Contender, rival: Contender): Weakness | undefin
 }
 
 /** The same for the scenario's own failures. Each class is compared by itself, because no policy survives some of them. */
-export function givenWeaknessOf(own: Contender, rival: Contender): Weakness | undefined {
+export function givenWeaknessOf(own: Contender, rival: Contender): PolicyWeakness | undefined {
   const theirs = groupedBy([...(rival.given ?? []), ...otherOutcomes(rival)], (one) => one.class);
   const [found] = [...groupedBy(own.given ?? [], (one) => one.class)].flatMap(([key, outcomes]) => {
     const bounds = harmsIn(theirs.get(key) ?? outcomes);
@@ -77,7 +77,10 @@ export function givenWeaknessOf(own: Contender, rival: Contender): Weakness | un
 }
 
 /** A risk does not count under a failure for which the rival misses an objective of the same subject at once. */
-function worseThan(harms: readonly Harm[], bounds: readonly Harm[]): Pick<Weakness, "harm" | "rivalValue">[] {
+function worseThan(
+  harms: readonly Harm[],
+  bounds: readonly Harm[],
+): Pick<PolicyWeakness, "harm" | "rivalValue">[] {
   const missed = bounds.filter(({ measure }) => measure === "objective");
   return harmsAbove(harms, bounds)
     .filter(
@@ -91,7 +94,7 @@ function worseThan(harms: readonly Harm[], bounds: readonly Harm[]): Pick<Weakne
 const LEAD_RESOLUTIONS = { ...HARM_RESOLUTIONS, failing: 0.01 };
 
 /** Returns a harm that the policy escapes under the scenario's failure, and that is as bad as its rival's under another. */
-export function luckOf(own: Contender, rival: Contender): Weakness | undefined {
+export function luckOf(own: Contender, rival: Contender): PolicyWeakness | undefined {
   const [given, theirs] = [harmsIn(own.given ?? []), harmsIn(rival.given ?? [])];
   const [others, bounds] = [harmsIn(otherOutcomes(own)), [...theirs, ...harmsIn(otherOutcomes(rival))]];
   const leadsIn = (harms: readonly Harm[], rivals: readonly Harm[]): Set<string> =>

@@ -7,13 +7,13 @@ import type { PolicyRow, PolicyTable } from "./policy-table.js";
 
 export const POLICIES_FILE = "policies.csv";
 
-type Column<Row> = readonly [name: string, cellOf: (row: Row) => TableCell | undefined];
+type PolicyColumn<Row> = readonly [name: string, cellOf: (row: Row) => TableCell | undefined];
 
 export function policiesCsv(table: PolicyTable | undefined): Table[] {
   if (table === undefined) return [];
   const { rows, metrics, failure } = table;
   const baseline = metrics[0]?.rows.find(({ isBaseline }) => isBaseline)?.name;
-  const columns: Column<PolicyRow>[] = [
+  const columns: PolicyColumn<PolicyRow>[] = [
     ["policy", ({ policy }) => policy],
     ["chosen", ({ isChosen }) => isChosen],
     ["result", ({ result }) => result],
@@ -40,7 +40,7 @@ export function policiesCsv(table: PolicyTable | undefined): Table[] {
   return [{ file: POLICIES_FILE, header: columns.map(([name]) => name), rows: rows.map(cellsOf) }];
 }
 
-const NEED_COLUMNS: readonly Column<PolicyRow>[] = [
+const NEED_COLUMNS: readonly PolicyColumn<PolicyRow>[] = [
   ["neededNodes", ({ need }) => need?.nodes],
   ["neededNodesConfirmed", ({ need }) => need && !need.isUnconfirmed],
   ["price", ({ need }) => need?.price?.sum],
@@ -48,19 +48,19 @@ const NEED_COLUMNS: readonly Column<PolicyRow>[] = [
   ["atRisk", ({ planned }) => planned?.risks.map(({ of }) => of).join(" ")],
 ];
 
-const USER_COLUMNS: readonly Column<PolicyRow>[] = [
+const USER_COLUMNS: readonly PolicyColumn<PolicyRow>[] = [
   ["worstUser", ({ worstUser }) => worstUser?.user],
   ["worstUserWaitSeconds", ({ worstUser }) => worstUser?.seconds],
   ["worstUserCensored", ({ worstUser }) => worstUser && worstUser.censored === true],
 ];
 
 /** A column is named like `rto:deployment/shop/web.meanSeconds`. The part before the dot is what `--primary` takes. */
-function metricColumns({ metric, of, unit, rows }: Ranking): Column<PolicyRow>[] {
+function metricColumns({ metric, of, unit, rows }: Ranking): PolicyColumn<PolicyRow>[] {
   const suffix = unit === "s" ? "Seconds" : capitalised(unit);
   const end = ({ mean, halfWidth }: RankedRow, sign: number): TableCell =>
     mean === null || halfWidth === undefined ? null : mean + sign * halfWidth;
-  const waits: Column<RankedRow> = ["untilRepair", ({ untilRepair = 0 }) => untilRepair];
-  const columns: Column<RankedRow>[] = [
+  const waits: PolicyColumn<RankedRow> = ["untilRepair", ({ untilRepair = 0 }) => untilRepair];
+  const columns: PolicyColumn<RankedRow>[] = [
     [`mean${suffix}`, ({ mean }) => mean],
     [`ci95Low${suffix}`, (row) => end(row, -1)],
     [`ci95High${suffix}`, (row) => end(row, 1)],

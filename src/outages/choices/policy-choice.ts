@@ -25,13 +25,13 @@ import { isJobFailure } from "../judgement/states.js";
 import { inputUnder, type ScenarioResults } from "../scenario-results.js";
 import type { Survival } from "../survivals.js";
 import type { FailureOutcome, RecoveryRow } from "../types.js";
-import type { Weakness } from "./loss-trials.js";
+import type { PolicyWeakness } from "./loss-trials.js";
 import { resultsOfPolicy } from "./planned-results.js";
 import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
 import { type UserWait, userWaits } from "./user-waits.js";
 
 /** Why a policy is ruled out, apart from the mean of a metric. */
-export type Fault =
+export type PolicyFault =
   | "finished"
   | "placement"
   | "jobs"
@@ -44,7 +44,7 @@ export type Fault =
   | "survival"
   | "servers";
 
-export interface PolicyChoice extends Choice<string, Fault | MetricRef> {
+export interface PolicyChoice extends Choice<string, PolicyFault | MetricRef> {
   /** In the order of `ranked`. */
   readonly figures: readonly PolicyFigures[];
   /** If fairness decided: a policy whose mean wait is clearly shorter than that of the chosen one. */
@@ -66,7 +66,7 @@ export interface PolicyChallenge {
   readonly survivals: readonly Survival[];
   /** The policies whose `slowest` covers them. */
   readonly policies: readonly string[];
-  readonly weakness: Weakness | undefined;
+  readonly weakness: PolicyWeakness | undefined;
   readonly untried: { readonly policy: string; readonly error: string } | undefined;
 }
 
@@ -114,7 +114,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
   ];
   const needOf = (policy: string) => input.needs?.find((one) => one.policy === policy);
   const servers = { merit: "servers" as const, cost: (policy: string) => costOfNeed(needOf(policy)) };
-  const choice = choose<string, Fault | MetricRef>(
+  const choice = choose<string, PolicyFault | MetricRef>(
     policies,
     [
       {
@@ -180,7 +180,7 @@ export function choosePolicy(input: ScenarioResults): PolicyChoice {
 }
 
 function priceOfFairness(
-  { chosen: [name], steps }: Choice<string, Fault | MetricRef>,
+  { chosen: [name], steps }: Choice<string, PolicyFault | MetricRef>,
   figures: readonly PolicyFigures[],
   rankings: readonly Ranking[],
 ): Pick<PolicyChoice, "quicker" | "isFairByDelay"> {

@@ -3,7 +3,7 @@ import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { isClearlyLower, WORST_RTO_RESOLUTION_SECONDS } from "../../experiments/statistics/clearly-better.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { ScenarioResults } from "../scenario-results.js";
-import { type Fault, type PolicyChoice, type PolicyFigures, recoverySeconds } from "./policy-choice.js";
+import { type PolicyChoice, type PolicyFault, type PolicyFigures, recoverySeconds } from "./policy-choice.js";
 
 export function isChoiceDoubtful(choice: PolicyChoice, results: ScenarioResults): boolean {
   const { rankings = [], lenientPolicies = [], objectives } = results;
@@ -29,7 +29,7 @@ export function idleLeader({ steps }: PolicyChoice, rankings: readonly Ranking[]
 }
 
 /** The last fault that ruled out a policy which has results. */
-export function lastFault({ steps }: PolicyChoice): Exclude<Fault, "finished"> | undefined {
+export function lastFault({ steps }: PolicyChoice): Exclude<PolicyFault, "finished"> | undefined {
   const fault = steps.map(({ merit }) => merit).findLast((one) => typeof one === "string");
   return fault === "finished" ? undefined : fault;
 }

@@ -6,7 +6,7 @@ import { PENDING_METRIC } from "../../experiments/statistics/placed-work.js";
 import { rankAll } from "../../experiments/statistics/ranking.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { brokenRulesIn } from "../judgement/isolation.js";
-import { REASONS, type Result } from "../judgement/reasons.js";
+import { type JudgedResult, REASONS } from "../judgement/reasons.js";
 import { requiresAnything } from "../judgement/requirements.js";
 import { judgePolicy, requirementsIn } from "../judgement/results.js";
 import { type ReportedRisk, reportedFindings } from "../risks.js";
@@ -31,7 +31,7 @@ export interface PolicyRow
   /** Whether it is the best policy or ties with it. None is chosen if none meets the requirements. */
   readonly isChosen: boolean;
   /** The result that it would have if it were run alone. */
-  readonly result: Result;
+  readonly result: JudgedResult;
   /** Whether a result of `warn` is about a risk to its objectives, and not about other harm. */
   readonly isAtRisk: boolean;
   /** The kind of the reason that decides `result`, or the name of its simplification. */

@@ -22,11 +22,11 @@ import { resourceOfPressure } from "./pending-remedies.js";
 import { stagesOf } from "./stages.js";
 import type {
   BlamedField,
+  DiagnosedPeriod,
   DiagnosedRun,
   Diagnosis,
-  Explanation,
+  ExplainedWait,
   OutageDiagnosis,
-  Period,
   RecoveryStep,
   Root,
 } from "./types.js";
@@ -82,7 +82,7 @@ export function diagnose(whole: DiagnosedRun, cause: CauseRow): Diagnosis {
 export function diagnoseOutage(
   run: DiagnosedRun,
   service: string,
-  periods: readonly Period[],
+  periods: readonly DiagnosedPeriod[],
 ): OutageDiagnosis | undefined {
   const own = (run.causes ?? []).filter(({ of }) => of === service);
   const rows = periods.flatMap((period) => rowsWithin(own, period));
@@ -110,7 +110,7 @@ export function diagnosePending(
   conditions: readonly ConditionRow[],
   workload: string,
   reasons: PendingReasons,
-): Explanation {
+): ExplainedWait {
   const chain = pendingChain(conditions, workload, reasons);
   const root = chain.at(-1);
   return { object: workload, chain, field: root && fieldOfRoot(root, workload) };
@@ -124,7 +124,7 @@ export function refusalsToScale({ conditions = [] }: DiagnosedRun): ConditionRow
 /** Returns the conditions that held for more than half of a period. */
 export function conditionsDuring(
   { conditions = [] }: DiagnosedRun,
-  { fromUs, untilUs }: Pick<Period, "fromUs" | "untilUs">,
+  { fromUs, untilUs }: Pick<DiagnosedPeriod, "fromUs" | "untilUs">,
 ): ConditionRow[] {
   return conditions.filter(
     (row) =>

@@ -7,14 +7,14 @@ import { mainCause } from "./main-cause.js";
 import { RunConditions } from "./run-conditions.js";
 import { nextReplacementStep, type OutageStage } from "./stages.js";
 import type { DiagnosedRun } from "./types.js";
-import { explainWait, type Reason } from "./waits.js";
+import { explainWait, type WaitCause } from "./waits.js";
 
 export interface Expiry {
   /** The workload that was not back, which can be a callee of the objective's workload. */
   readonly object: string;
   /** Why requests were failing. */
   readonly cause?: CauseRow | undefined;
-  readonly wait?: (Wait & Reason) | undefined;
+  readonly wait?: (Wait & WaitCause) | undefined;
   /** The step that the replacement of its lost pods had yet to reach. */
   readonly step?: OutageStage | undefined;
   /** Whether the diagnosis of the outage's main cause says the same. */

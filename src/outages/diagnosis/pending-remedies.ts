@@ -16,7 +16,7 @@ export interface PendingRemedy {
   readonly advice?: string;
 }
 
-type Remedies = {
+type RemediesByCode = {
   readonly [Code in ReasonCode]: (
     reason: SchedulerReason & { readonly code: Code },
     binding: Binding,
@@ -34,7 +34,7 @@ export function resourceOfPressure(reason: SchedulerReason): Shortage["resource"
   return reason.code === "taint" ? PRESSURE_TAINTS[reason.taint?.key ?? ""] : undefined;
 }
 
-const REMEDIES: Remedies = {
+const REMEDIES: RemediesByCode = {
   resource: ({ resource }, { isTooLarge }) => ({
     moreNodesHelp: !isTooLarge,
     problem: `no single node has enough free ${resource}`,

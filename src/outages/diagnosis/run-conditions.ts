@@ -5,7 +5,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { databaseChain } from "./diagnose.js";
 import type { Root } from "./types.js";
 
-export type Span = Pick<ConditionRow, "cluster" | "fromUs" | "untilUs">;
+export type ClusterSpan = Pick<ConditionRow, "cluster" | "fromUs" | "untilUs">;
 
 export class RunConditions {
   readonly #byOwner: ReadonlyMap<string, readonly ConditionRow[]>;
@@ -22,24 +22,24 @@ export class RunConditions {
     return this.#byOwner.get(owner) ?? [];
   }
 
-  during(span: Span, owner: string): ConditionRow[] {
+  during(span: ClusterSpan, owner: string): ConditionRow[] {
     return this.of(owner).filter((row) => holdsDuring(row, span));
   }
 
   /** The row of a Service belongs to no cluster, so that the rows of every cluster count. */
-  overlapping(span: Span, owner: string): ConditionRow[] {
+  overlapping(span: ClusterSpan, owner: string): ConditionRow[] {
     return this.of(owner).filter(
       (row) => row.cluster === (span.cluster ?? row.cluster) && overlaps(row, span),
     );
   }
 
   /** Returns the conditions that keep pods from nodes, whatever their workload. */
-  ofNodes(span: Span): ConditionRow[] {
+  ofNodes(span: ClusterSpan): ConditionRow[] {
     return this.#ofNodes.filter((row) => holdsDuring(row, span));
   }
 
   /** A full database comes first, because it takes the leases of the other components. */
-  controlPlaneChain(during: Span & Partial<ConditionRow>, components: readonly string[]): Root[] {
+  controlPlaneChain(during: ClusterSpan & Partial<ConditionRow>, components: readonly string[]): Root[] {
     const rows = components.flatMap((of) => this.during(during, of));
     const full = databaseChain(rows);
     if (full.length > 0 && during.cause !== "quorumLost") return full;
@@ -50,11 +50,11 @@ export class RunConditions {
 }
 
 /** Only a condition that lasts can explain a state that lasts. */
-function holdsDuring(row: ConditionRow, span: Span): boolean {
+function holdsDuring(row: ConditionRow, span: ClusterSpan): boolean {
   return row.cluster === span.cluster && (span.untilUs === null ? row.untilUs === null : overlaps(row, span));
 }
 
-function overlaps(a: Span, b: Span): boolean {
+function overlaps(a: ClusterSpan, b: ClusterSpan): boolean {
   return (
     a.fromUs <= (b.untilUs ?? Number.POSITIVE_INFINITY) && b.fromUs <= (a.untilUs ?? Number.POSITIVE_INFINITY)
   );

@@ -3,7 +3,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { causeText, chainText } from "./root-text.js";
-import { OUTAGE_STAGES, roundedStages, type Stage } from "./stages.js";
+import { OUTAGE_STAGES, roundedStages, type TimedStage } from "./stages.js";
 import type { BlamedField, Diagnosis, OutageDiagnosis } from "./types.js";
 
 export interface ShownStage {
@@ -18,7 +18,7 @@ export interface ShownStage {
 const SHORT_FRACTION = 0.02;
 
 /** Rounds the stages so that what is shown of them still adds up to what is shown of their total. */
-export function shownStages(stages: readonly Stage[]): ShownStage[] {
+export function shownStages(stages: readonly TimedStage[]): ShownStage[] {
   const totalUs = stages.reduce((sum, { durationUs }) => sum + durationUs, 0);
   const rounded = roundedStages(stages, resolutionUs(totalUs)).map(({ stage, durationUs, isOpen }) => ({
     stage,
@@ -53,12 +53,12 @@ export function outageText({ stages, atEnd, field }: OutageDiagnosis): string {
   return stagesText(stages);
 }
 
-export function stagesText(stages: readonly Stage[]): string {
+export function stagesText(stages: readonly TimedStage[]): string {
   return `The outage lasts ${shownStages(stages).map(stageText).join(", then ")}.`;
 }
 
 /** `blamed` is the field that began the outage, whose role the reader already knows. */
-function waitText({ stage }: Stage, atEnd: Diagnosis, blamed: BlamedField | undefined): string {
+function waitText({ stage }: TimedStage, atEnd: Diagnosis, blamed: BlamedField | undefined): string {
   const { cause, chain } = atEnd;
   const isKnown = blamed !== undefined && blamed.setting === atEnd.field?.setting;
   const reason = chain.length === 0 || isKnown ? "" : `: ${chainText(chain)}`;

@@ -14,7 +14,7 @@ import type { FailureRow, StageName } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { PROPAGATION_US } from "../propagation.js";
-import type { DiagnosedRun, Period } from "./types.js";
+import type { DiagnosedPeriod, DiagnosedRun } from "./types.js";
 
 /** Each stage with the event that ends it. */
 export const OUTAGE_STAGES = {
@@ -41,7 +41,7 @@ export const OUTAGE_STAGES = {
 
 export type OutageStage = keyof typeof OUTAGE_STAGES;
 
-export interface Stage {
+export interface TimedStage {
   readonly stage: OutageStage;
   readonly durationUs: Micros;
   /** Set on the last stage of an outage that did not end. Its event never came. */
@@ -94,14 +94,18 @@ const LOST_PODS: readonly CauseKindName[] = [
 const SAME_TIME_US = SECOND / 10;
 
 /** `rows` are the causes of the Service's failed requests in `periods`, which are disjoint and in order. */
-export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: readonly Period[]): Stage[] {
+export function stagesOf(
+  run: DiagnosedRun,
+  rows: readonly CauseRow[],
+  periods: readonly DiagnosedPeriod[],
+): TimedStage[] {
   const last = periods.at(-1);
   if (last === undefined) return [];
   const milestones = periods.flatMap((period) =>
     withNodeRepair(run, rows, period, milestonesOf(run, rows, period)),
   );
   const stages = new Map<OutageStage, Micros>();
-  let open: Stage | undefined;
+  let open: TimedStage | undefined;
   for (const period of periods) {
     let fromUs = period.fromUs;
     for (const { stage, atUs } of milestones) {
@@ -119,8 +123,8 @@ export function stagesOf(run: DiagnosedRun, rows: readonly CauseRow[], periods: 
  * Rounds the stages to multiples of `stepUs` so that they add up to their rounded total. Those with the largest
  * remainders are rounded up, so a timer of exactly 10s stays 10s.
  */
-export function roundedStages(stages: readonly Stage[], stepUs: Micros): Stage[] {
-  const stepsOf = ({ durationUs }: Stage): number => Math.floor(durationUs / stepUs);
+export function roundedStages(stages: readonly TimedStage[], stepUs: Micros): TimedStage[] {
+  const stepsOf = ({ durationUs }: TimedStage): number => Math.floor(durationUs / stepUs);
   const remainderUs = stages.reduce((sum, { durationUs }) => sum + (durationUs % stepUs), 0);
   const missing = Math.round(remainderUs / stepUs);
   const roundedUp = stages
@@ -132,7 +136,11 @@ export function roundedStages(stages: readonly Stage[], stepUs: Micros): Stage[]
 }
 
 /** Returns the events of a period in order, with absolute times. The last one is at its end. */
-function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Period): Milestone<OutageStage>[] {
+function milestonesOf(
+  run: DiagnosedRun,
+  all: readonly CauseRow[],
+  period: DiagnosedPeriod,
+): Milestone<OutageStage>[] {
   const { fromUs, untilUs, ongoing } = period;
   const rows = all.filter((row) => row.fromUs < untilUs && row.untilUs > fromUs);
   const lost = lostPodsRow(run, rows);
@@ -178,7 +186,7 @@ function milestonesOf(run: DiagnosedRun, all: readonly CauseRow[], period: Perio
 function withNodeRepair(
   run: DiagnosedRun,
   rows: readonly CauseRow[],
-  period: Period,
+  period: DiagnosedPeriod,
   milestones: Milestone<OutageStage>[],
 ): Milestone<OutageStage>[] {
   const repair = nodeRepairIn(run, period);
@@ -197,7 +205,7 @@ function withNodeRepair(
 /** Returns the first repair of a node by its provider within the period. */
 export function nodeRepairIn(
   { conditions = [] }: DiagnosedRun,
-  { fromUs, untilUs }: Pick<Period, "fromUs" | "untilUs">,
+  { fromUs, untilUs }: Pick<DiagnosedPeriod, "fromUs" | "untilUs">,
 ) {
   const row = conditions.find((one) => one.facts?.repair && one.fromUs > fromUs && one.fromUs < untilUs);
   return row?.facts?.repair && { ...row.facts.repair, atUs: row.fromUs };
@@ -251,7 +259,7 @@ function replacementSteps(lost: FailureRow | undefined, rows: readonly CauseRow[
 function recoveryRow(
   { failures = [], backends }: DiagnosedRun,
   rows: readonly CauseRow[],
-  { fromUs, untilUs }: Period,
+  { fromUs, untilUs }: DiagnosedPeriod,
 ): FailureRow | undefined {
   const service = rows[0]?.of ?? "";
   const ended = failures.filter((row) => {
@@ -268,7 +276,7 @@ function recoveryRow(
 function lastStage(
   rows: readonly CauseRow[],
   lost: FailureRow | undefined,
-  { untilUs, ongoing }: Period,
+  { untilUs, ongoing }: DiagnosedPeriod,
 ): OutageStage {
   const endUs = rows.reduce((latest, row) => Math.max(latest, Math.min(row.untilUs, untilUs)), 0);
   const rateOf = (row: CauseRow): number => row.failedRequests / Math.max(1, row.untilUs - row.fromUs);
@@ -298,7 +306,7 @@ function inOrder(milestones: readonly Milestone<OutageStage>[]): Milestone<Outag
 }
 
 /** Splits the time from a fault until a workload has a Ready pod again. It needs no requests. */
-export function replacementStages(row: FailureRow | undefined, readyUs: Micros): Stage[] {
+export function replacementStages(row: FailureRow | undefined, readyUs: Micros): TimedStage[] {
   const milestones = REPLACEMENT.flatMap(([stage, column]) => {
     const atUs = row?.stages[column] ?? readyUs;
     return atUs < readyUs ? [{ stage, atUs }] : [];

@@ -24,7 +24,7 @@ import { scalingChain } from "./diagnose.js";
 import { RunConditions } from "./run-conditions.js";
 import { withStoredStall } from "./stored-stalls.js";
 import type { DiagnosedRun, Root, StateDiagnosis } from "./types.js";
-import { explainStall, explainWait, type Reason, UNKNOWN } from "./waits.js";
+import { explainStall, explainWait, UNKNOWN, type WaitCause } from "./waits.js";
 
 /** `endUs` is the end of the run. The diagnoses are in the order of the conditions. */
 export function diagnoseStates(run: DiagnosedRun, endUs: Micros): StateDiagnosis[] {
@@ -92,7 +92,7 @@ function sameState(state: BadState, other: RunConditions, endUs: Micros): BadSta
   return same.find(({ untilUs }) => untilUs === null) ?? same[0];
 }
 
-function reasonFor(row: BadState, conditions: RunConditions): Reason {
+function reasonFor(row: BadState, conditions: RunConditions): WaitCause {
   const { of, cause, facts = {} } = row;
   switch (row.condition) {
     case "restarts":

@@ -24,7 +24,7 @@ import type { CapacityHolder, Slowness } from "../../base/metrics/state-facts.js
 import type { RolloutWait } from "../../base/metrics/wait-reasons.js";
 import type { Micros } from "../../base/units/time.js";
 import type { Binding } from "./binding.js";
-import type { Stage } from "./stages.js";
+import type { TimedStage } from "./stages.js";
 
 /** The tables of a run that a diagnosis reads. */
 export type DiagnosedRun = Partial<
@@ -34,7 +34,7 @@ export type DiagnosedRun = Partial<
   >
 >;
 
-export interface Period {
+export interface DiagnosedPeriod {
   readonly fromUs: Micros;
   readonly untilUs: Micros;
   /** True if the period was cut off at `untilUs`, by the end of the run or of a trial. */
@@ -132,7 +132,7 @@ export interface BlamedField {
 }
 
 /** Why a workload lacks pods, or why an operation waits. */
-export interface Explanation {
+export interface ExplainedWait {
   /** The workload, Service or entry point to look at. */
   readonly object: string;
   /** Each link explains the one before it. The last is the root cause. */
@@ -142,12 +142,12 @@ export interface Explanation {
 }
 
 /** Why requests failed. */
-export interface Diagnosis extends Explanation {
+export interface Diagnosis extends ExplainedWait {
   readonly cause: CauseRow;
 }
 
 /** Why something was in a bad state. If it has neither a cause nor a chain, the model does not know. */
-export interface StateDiagnosis extends Explanation {
+export interface StateDiagnosis extends ExplainedWait {
   readonly row: BadState;
   /** What happened to the pods, if the state does not say so by itself. The chain then explains this. */
   readonly cause?: Cause | undefined;
@@ -162,7 +162,7 @@ export interface StateDiagnosis extends Explanation {
 /** Why a Service went down, and what it then waited for. */
 export interface OutageDiagnosis extends Diagnosis {
   /** In order. They add up to the length of the outage. */
-  readonly stages: readonly Stage[];
+  readonly stages: readonly TimedStage[];
   /** If the outage did not end: why requests were failing at the end. */
   readonly atEnd: Diagnosis | undefined;
 }

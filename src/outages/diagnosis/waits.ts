@@ -11,18 +11,22 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { lostNodesOf, type WaitReason } from "../../base/metrics/wait-reasons.js";
 import { listText } from "../../base/words.js";
 import { CROWDING, pendingChain, shortageRoot, webhookRoot } from "./diagnose.js";
-import type { RunConditions, Span } from "./run-conditions.js";
+import type { ClusterSpan, RunConditions } from "./run-conditions.js";
 import type { Root, StateDiagnosis } from "./types.js";
 
-export type Reason = Pick<StateDiagnosis, "cause" | "chain">;
+export type WaitCause = Pick<StateDiagnosis, "cause" | "chain">;
 
-export const UNKNOWN: Reason = { chain: [] };
+export const UNKNOWN: WaitCause = { chain: [] };
 
 /** The workload that waited, and the period to explain. */
-type Subject = Span & Pick<ConditionRow, "of" | "facts">;
+type WaitingWorkload = ClusterSpan & Pick<ConditionRow, "of" | "facts">;
 
-export function explainWait(reason: WaitReason, subject: Subject, conditions: RunConditions): Reason {
-  const unlessLeaderless = (component: string, root: Root): Reason => {
+export function explainWait(
+  reason: WaitReason,
+  subject: WaitingWorkload,
+  conditions: RunConditions,
+): WaitCause {
+  const unlessLeaderless = (component: string, root: Root): WaitCause => {
     const down = conditions.controlPlaneChain(subject, [component, "etcd"]);
     return { chain: down.length > 0 ? down : [root] };
   };
@@ -58,7 +62,7 @@ export function explainWait(reason: WaitReason, subject: Subject, conditions: Ru
 }
 
 /** Explains a row by its `facts.stall`. */
-export function explainStall(row: Subject, conditions: RunConditions): Reason {
+export function explainStall(row: WaitingWorkload, conditions: RunConditions): WaitCause {
   const { atUs = 0, waits = [] } = row.facts?.stall ?? {};
   const [own, awaited = own] = waits;
   if (own === undefined || awaited === undefined) return UNKNOWN;
@@ -79,7 +83,11 @@ export function explainStall(row: Subject, conditions: RunConditions): Reason {
   return { cause: causeOf(row, "unschedulable"), chain };
 }
 
-function rejectionChain(pending: PendingReasons, subject: Subject, conditions: RunConditions): Root[] {
+function rejectionChain(
+  pending: PendingReasons,
+  subject: WaitingWorkload,
+  conditions: RunConditions,
+): Root[] {
   const own = {
     condition: "unscheduled",
     cause: null,
@@ -103,11 +111,11 @@ function rejectionChain(pending: PendingReasons, subject: Subject, conditions: R
   return added && lacksSpace(before.at(-1)) ? [...before, added] : chain;
 }
 
-function causeOf(row: Subject, kind: CauseKindName, detail?: string): Cause {
+function causeOf(row: WaitingWorkload, kind: CauseKindName, detail?: string): Cause {
   return { kind, object: ownerOf(row), effect: "direct", detail };
 }
 
-function problemReason(row: Subject, { kind, detail, shortage, eviction }: PodProblem): Reason {
+function problemReason(row: WaitingWorkload, { kind, detail, shortage, eviction }: PodProblem): WaitCause {
   if (kind === "unknown") return UNKNOWN;
   const cause = causeOf(row, kind, detail);
   if (shortage !== undefined) return { cause, chain: [shortageRoot(cause.object, shortage)] };
@@ -117,7 +125,7 @@ function problemReason(row: Subject, { kind, detail, shortage, eviction }: PodPr
 }
 
 /** A request that failed says more than one that succeeded. Nodes that joined explain no wait that outlasted them. */
-function newNodesChain(wait: Span, conditions: RunConditions): Extract<Root, { kind: "newNodes" }>[] {
+function newNodesChain(wait: ClusterSpan, conditions: RunConditions): Extract<Root, { kind: "newNodes" }>[] {
   const { cluster, fromUs, untilUs } = wait;
   const row = conditions.of("nodes").find((one) => one.condition === "nodesAdded" && one.cluster === cluster);
   if (row === undefined) return [];

@@ -4,15 +4,15 @@ import { type ClassifiedFailure, selects } from "../../base/failures/failure-sel
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../recovery-time.js";
 import type { FailureFacts, TrialFacts } from "../trial-facts.js";
-import type { Outcome } from "./judge.js";
+import type { PolicyOutcome } from "./judge.js";
 import type { Requirements } from "./requirements.js";
 import { hasRequirement } from "./shortfalls.js";
 
-type Failures = Pick<Outcome, "failure" | "hasOwnRuns" | "occurred" | "absent">;
+type OutcomeFailures = Pick<PolicyOutcome, "failure" | "hasOwnRuns" | "occurred" | "absent">;
 
 /** A failure that shares its runs cannot be judged apart from the others, and so is always covered. */
 export function isCovered(
-  { failure, hasOwnRuns, occurred = [], absent }: Failures,
+  { failure, hasOwnRuns, occurred = [], absent }: OutcomeFailures,
   requirements: Requirements,
 ): boolean {
   const failures = [...occurred, ...(absent ? [absent] : [])];
@@ -37,7 +37,7 @@ export function failuresIn(
   runs: readonly OutageRun[],
   facts: ReadonlyMap<string, FailureFacts>,
   turns: readonly string[],
-): Failures {
+): OutcomeFailures {
   const injected = injectedIn(runs);
   const absent = turns.length > 1 && !injected.includes(failure) && facts.get(failure)?.classified;
   return {

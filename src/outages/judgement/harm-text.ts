@@ -6,11 +6,11 @@ import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import type { Outage } from "../survivals.js";
-import type { Harm } from "./harms.js";
+import type { LastingOutage } from "../survivals.js";
+import type { JudgedHarm } from "./harms.js";
 
 /** Says how a harm misses the requirements. */
-export function harmText(harm: Harm): string {
+export function harmText(harm: JudgedHarm): string {
   const { of, cluster } = harm;
   const until = harm.atRepair ? " until the repair" : "";
   switch (harm.kind) {
@@ -38,7 +38,7 @@ export function harmText(harm: Harm): string {
   }
 }
 
-const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {
+const OUTAGES: Readonly<Record<LastingOutage["kind"], (names: string) => string>> = {
   data: (names) => `no copy of ${names} is left`,
   quorum: (names) => `there is no quorum or primary of ${names} until the repair`,
   service: (names) => `requests to ${names} fail until the repair`,
@@ -46,7 +46,7 @@ const OUTAGES: Readonly<Record<Outage["kind"], (names: string) => string>> = {
 };
 
 /** An application without a copy has no quorum either, so each name appears once. */
-export function outagesText(outages: readonly Outage[]): string {
+export function outagesText(outages: readonly LastingOutage[]): string {
   const first = outages.filter((one) => outages.find(({ of }) => of === one.of) === one);
   return [...groupedBy(first, ({ kind }) => kind)]
     .map(([kind, own]) => OUTAGES[kind](listText(own.map(({ of }) => qualifiedName(of)))))

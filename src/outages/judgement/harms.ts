@@ -14,12 +14,12 @@ import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { capacityLeft, quorumOutcomes } from "../aftermath.js";
 import { type OutageRun, recoveryTimeOf, settledAtUs } from "../recovery-time.js";
 import { failuresOf } from "../simplifications/row.js";
-import type { Outage } from "../survivals.js";
+import type { LastingOutage } from "../survivals.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure, RecoveryTime } from "../types.js";
 import { followsLateRandomFailure } from "./untested-failures.js";
 
-interface Details extends Record<Outage["kind"], unknown> {
+interface HarmDetails extends Record<LastingOutage["kind"], unknown> {
   pending: {
     readonly pods: number;
     /** As `namespace/name`. A run records them only if some pods may stay Pending. */
@@ -38,7 +38,7 @@ interface Details extends Record<Outage["kind"], unknown> {
   growth: { readonly steps: readonly { readonly seconds: number; readonly fraction: number }[] };
 }
 
-export type Harm<Kind extends keyof Details = keyof Details> = {
+export type JudgedHarm<Kind extends keyof HarmDetails = keyof HarmDetails> = {
   [One in Kind]: {
     readonly kind: One;
     readonly of: string;
@@ -51,7 +51,7 @@ export type Harm<Kind extends keyof Details = keyof Details> = {
     readonly isLate?: true;
     /** Set if the harm was there at a repair, and not at the end of the run. */
     readonly atRepair?: true;
-  } & Details[One];
+  } & HarmDetails[One];
 }[Kind];
 
 /** `runs` are those of one policy under one failure. `measured` is undefined if nothing failed. */
@@ -59,17 +59,21 @@ export function harmsIn(
   runs: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
   facts: TrialFacts,
-): Harm[] {
+): JudgedHarm[] {
   if (facts.recovery === undefined || measured?.didNotOccur) return [];
   if (measured === undefined)
     return runs.flatMap((run) => [...pendingIn(run, facts, () => false), ...downIn(run, facts)]);
   const { stores, rows } = measured;
-  const open = (harm: Harm, run: OutageRun): Harm => ({
+  const open = (harm: JudgedHarm, run: OutageRun): JudgedHarm => ({
     ...harm,
     isOpen: true,
     ...(followsLateRandomFailure(harm.of, run, facts) && { isLate: true }),
   });
-  const outage = (kind: Outage["kind"], of: string, { replication, course }: RecoveryTime): Harm | [] => {
+  const outage = (
+    kind: LastingOutage["kind"],
+    of: string,
+    { replication, course }: RecoveryTime,
+  ): JudgedHarm | [] => {
     if (course === "recovers") return [];
     const run = course === "unknown" && runs.find((one) => one.replication === replication);
     return run ? open({ kind, of, replication }, run) : { kind, of, replication };
@@ -85,13 +89,13 @@ export function harmsIn(
       atRepair: run.facts?.atRepair?.filter(({ cluster = "" }) => !lost.includes(cluster)) ?? [],
     };
   });
-  const fractionOf = (harm: Harm): number => (harm.kind === "capacity" ? harm.fraction : 1);
+  const fractionOf = (harm: JudgedHarm): number => (harm.kind === "capacity" ? harm.fraction : 1);
   const injected = injectedIn(runs);
   const sites = facts.recovery.capacities.flatMap(
     ({ failure, site }) => (injected.includes(failure) && site) || [],
   );
   return [
-    ...stores.flatMap(({ store, rpo }): Harm | [] =>
+    ...stores.flatMap(({ store, rpo }): JudgedHarm | [] =>
       rpo?.censored ? { kind: "data", of: store, replication: rpo.replication } : [],
     ),
     ...(hasRandom ? remaining.flatMap((run) => [[run], [endedPartOf(run)]]) : [remaining])
@@ -102,7 +106,7 @@ export function harmsIn(
       const parts = runs.flatMap((run) => [run, endedPartOf(run, of)]);
       return parts.flatMap((part) => outage("service", of, recoveryTimeOf(part, of, facts)));
     }),
-    ...rows.flatMap(({ of, wasDown }): Harm | [] => (wasDown ? { kind: "down", of } : [])),
+    ...rows.flatMap(({ of, wasDown }): JudgedHarm | [] => (wasDown ? { kind: "down", of } : [])),
     ...runs.flatMap((run) => downIn(run, facts)),
     ...remaining
       .flatMap(({ lost, atRepair, ...run }) => {
@@ -112,18 +116,18 @@ export function harmsIn(
           ...capacitiesIn(run, sites),
           ...run.conditions
             .filter(staysLeaderless)
-            .map((row): Harm => ({ kind: "leaderless", ...placeOf(row, run), cause: row.cause })),
+            .map((row): JudgedHarm => ({ kind: "leaderless", ...placeOf(row, run), cause: row.cause })),
           ...pendingIn({ ...run, conditions: [...run.conditions, ...atRepair] }, facts, isIdle),
           // The pods of a lost cluster are never replaced. The Services show whether the other clusters make up for them.
           ...(lost.length > 0 ? [] : [...unreplacedIn(run, facts), ...unreplacedAtRepair(run, facts)]),
-        ].map((harm): Harm => (isOpen && !harm.atRepair ? open(harm, run) : harm));
+        ].map((harm): JudgedHarm => (isOpen && !harm.atRepair ? open(harm, run) : harm));
       })
       .sort((a, b) => fractionOf(a) - fractionOf(b)),
     ...runs.flatMap(growthIn),
   ];
 }
 
-export function isOutage(harm: Harm): harm is Harm<Outage["kind"]> {
+export function isOutage(harm: JudgedHarm): harm is JudgedHarm<LastingOutage["kind"]> {
   return OUTAGE_KINDS.some((kind) => kind === harm.kind);
 }
 
@@ -146,8 +150,8 @@ function endedPartOf(run: OutageRun, service = ""): OutageRun {
 }
 
 /** Finds the Services that went down and still fail at the end, although no failure is to blame. */
-function downIn(run: OutageRun, facts: TrialFacts): Harm[] {
-  return (run.conditions ?? []).flatMap(({ condition, of, amount }): Harm | [] => {
+function downIn(run: OutageRun, facts: TrialFacts): JudgedHarm[] {
+  return (run.conditions ?? []).flatMap(({ condition, of, amount }): JudgedHarm | [] => {
     if (condition !== "unanswered" || recoveryTimeOf(run, of, facts).censored) return [];
     const { minShare = 1 - amount } = run.outages?.find((one) => one.of === of && one.ongoing) ?? {};
     return isDown(minShare) ? { kind: "down", of } : [];
@@ -175,7 +179,11 @@ function placeOf({ of, cluster, untilUs }: ConditionRow, { replication }: Outage
   };
 }
 
-function pendingIn(run: OutageRun, { recovery }: TrialFacts, isIdle: (cluster: string) => boolean): Harm[] {
+function pendingIn(
+  run: OutageRun,
+  { recovery }: TrialFacts,
+  isIdle: (cluster: string) => boolean,
+): JudgedHarm[] {
   const isBatch = (of: string): boolean =>
     ["arrival", "cronjob"].includes(parseSubject(of).kind) ||
     (workloadKindOfSubject(of)?.controller === "Job" && !recovery?.endlessJobs.includes(of));
@@ -203,9 +211,9 @@ function pendingIn(run: OutageRun, { recovery }: TrialFacts, isIdle: (cluster: s
  * A lost pod that gets no replacement leaves no Pending pod. That is normal for a StatefulSet, which waits for the node.
  * Nor does any number of nodes free a volume that is attached to the lost one.
  */
-function unreplacedIn(run: OutageRun, facts: TrialFacts): Harm[] {
+function unreplacedIn(run: OutageRun, facts: TrialFacts): JudgedHarm[] {
   const { workloads, course, replication } = capacityLeft([run], facts);
-  return workloads.flatMap(({ of, missingPods, pendingPods, cause }): Harm | [] => {
+  return workloads.flatMap(({ of, missingPods, pendingPods, cause }): JudgedHarm | [] => {
     const controller = workloadKindOfSubject(of)?.controller;
     const pods = missingPods - pendingPods;
     return (controller === "Deployment" || controller === "ReplicaSet") && pods > 0 && cause !== "silentNode"
@@ -214,13 +222,19 @@ function unreplacedIn(run: OutageRun, facts: TrialFacts): Harm[] {
   });
 }
 
-function unreplacedAtRepair(run: OutageRun, { failures }: TrialFacts): Harm[] {
-  return (run.facts?.atRepair ?? []).flatMap((row): Harm | [] => {
+function unreplacedAtRepair(run: OutageRun, { failures }: TrialFacts): JudgedHarm[] {
+  return (run.facts?.atRepair ?? []).flatMap((row): JudgedHarm | [] => {
     if (row.condition !== "notReplaced") return [];
     const { failure = "", atUs = 0 } = failuresOf(run).find(({ endedUs }) => endedUs === row.untilUs) ?? {};
     const { settlingUs = Infinity } = failures?.find(({ name }) => name === failureNameOf(failure)) ?? {};
     const isLasting = row.fromUs - atUs >= settlingUs;
-    const harm: Harm = { kind: "unreplaced", ...placeOf(row, run), pods: row.amount, cause: null, isLasting };
+    const harm: JudgedHarm = {
+      kind: "unreplaced",
+      ...placeOf(row, run),
+      pods: row.amount,
+      cause: null,
+      isLasting,
+    };
     return isLasting ? harm : { ...harm, isOpen: true };
   });
 }
@@ -230,7 +244,7 @@ function lossesIn({ facts }: OutageRun) {
   return [...new Map(facts?.remainingCapacity?.map((loss) => [loss.atUs, loss])).values()];
 }
 
-function capacitiesIn(run: OutageRun, sites: readonly string[]): Harm[] {
+function capacitiesIn(run: OutageRun, sites: readonly string[]): JudgedHarm[] {
   return lossesIn(run).map(({ fits, repairedUs }) => {
     const fraction = fittingFraction(present(fits.at(-1), "a recorded loss was measured").bottleneck);
     assert(fraction >= 0, "the fraction of the load that fits is a number, and is not negative");
@@ -244,8 +258,8 @@ function capacitiesIn(run: OutageRun, sites: readonly string[]): Harm[] {
   });
 }
 
-function growthIn(run: OutageRun): Harm[] {
-  return lossesIn(run).flatMap(({ atUs, fits, unlimited }): Harm | [] => {
+function growthIn(run: OutageRun): JudgedHarm[] {
+  return lossesIn(run).flatMap(({ atUs, fits, unlimited }): JudgedHarm | [] => {
     if (!fits.some(({ bottleneck }) => bottleneck?.workloads.some((one) => unlimited.includes(one))))
       return [];
     const steps = fits.map(({ fromUs, bottleneck }) => ({

@@ -9,18 +9,18 @@ import type { SimplificationName } from "../../base/simplification-names.js";
 import { isDeepEqual } from "../../base/units/plain-data.js";
 import { DATA_METRICS, type Verdict } from "../../experiments/runner/objectives.js";
 import type { Objective } from "../../scenario/objectives.js";
-import type { Course } from "../types.js";
+import type { RecoveryCourse } from "../types.js";
 import { isCovered } from "./coverage.js";
-import type { Harm } from "./harms.js";
-import { REASONS, RESULTS, type Reason, type Result, ranked } from "./reasons.js";
+import type { JudgedHarm } from "./harms.js";
+import { type JudgedResult, REASONS, RESULTS, type Reason, ranked } from "./reasons.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
 import { mustRecover, unmetRequirements } from "./shortfalls.js";
 
 /** A measured value beside the bound of its objective. */
-export type Measurement = Omit<Verdict, "mean" | "detail">;
+export type ObjectiveMeasurement = Omit<Verdict, "mean" | "detail">;
 
 /** What the runs of one policy showed under one failure, or without any. It is plain data. */
-export interface Outcome {
+export interface PolicyOutcome {
   /** Failures that share their runs share an outcome, with their names joined. */
   readonly failure?: string;
   /** Set if the failures take turns. */
@@ -29,18 +29,18 @@ export interface Outcome {
   readonly occurred?: readonly ClassifiedFailure[];
   /** The failure whose turn it was, if it did not occur. */
   readonly absent?: ClassifiedFailure;
-  readonly verdicts: readonly Measurement[];
+  readonly verdicts: readonly ObjectiveMeasurement[];
   /** The worst course of the Services and the quorums. */
-  readonly course?: Course | undefined;
+  readonly course?: RecoveryCourse | undefined;
   /** The course of the missing and Pending pods. */
-  readonly capacityCourse?: Course | undefined;
+  readonly capacityCourse?: RecoveryCourse | undefined;
   /** What may count against the outcome, depending on the objectives. */
   readonly doubts?: readonly Reason[];
-  readonly harms?: readonly Harm[];
+  readonly harms?: readonly JudgedHarm[];
 }
 
 export interface Judgement {
-  readonly result: Result;
+  readonly result: JudgedResult;
   /** The first decides the result. */
   readonly reasons: readonly Reason[];
   /** The lost data and the lasting outages under failures that nothing covers, if there are any. The worst comes first. */
@@ -53,7 +53,7 @@ export const REQUEST_METRICS: readonly string[] = ["availability", "requestsLost
 /** What flatters one of these can also flatter a required recovery. */
 const RECOVERY_METRICS: readonly string[] = ["rto", "podsPendingAtEnd"];
 
-export function judge(outcome: Outcome, requirements: Requirements): Judgement {
+export function judge(outcome: PolicyOutcome, requirements: Requirements): Judgement {
   const isRequired = requiresAnything(requirements);
   const reasons = reasonsFor(outcome, requirements).filter(({ kind }) => isRequired || REASONS[kind].always);
   const [first] = reasons;
@@ -74,7 +74,7 @@ function gravest(doubts: readonly Reason[]): Pick<Judgement, "uncovered"> {
 }
 
 /** The ranked reasons, including those that count only if something is required. */
-export function reasonsFor(outcome: Outcome, requirements: Requirements): Reason[] {
+export function reasonsFor(outcome: PolicyOutcome, requirements: Requirements): Reason[] {
   const { failure, verdicts } = outcome;
   const doubts = isCovered(outcome, requirements)
     ? (outcome.doubts ?? []).filter((one) => !isMinor(one))
@@ -107,9 +107,9 @@ export function ofCandidate({ result, reasons, uncovered = [] }: Judgement, cand
 }
 
 /** The label of a verdict. There is none if nothing is required and nothing is in doubt. */
-export type Status = "pass" | "warn" | "fail" | "none";
+export type VerdictStatus = "pass" | "warn" | "fail" | "none";
 
-const STATUSES: Readonly<Record<Result, Status>> = {
+const STATUSES: Readonly<Record<JudgedResult, VerdictStatus>> = {
   missed: "fail",
   undecided: "fail",
   untested: "warn",
@@ -118,7 +118,7 @@ const STATUSES: Readonly<Record<Result, Status>> = {
   none: "none",
 };
 
-export function statusOf({ result }: Pick<Judgement, "result">): Status {
+export function statusOf({ result }: Pick<Judgement, "result">): VerdictStatus {
   return STATUSES[result];
 }
 
@@ -142,15 +142,18 @@ export function reliesOn({ reasons }: Judgement, name: SimplificationName): bool
   return reasons.some((one) => one.kind === "simplification" && one.name === name);
 }
 
-export function isMissed({ met, judged }: Measurement): boolean {
+export function isMissed({ met, judged }: ObjectiveMeasurement): boolean {
   return !met && judged !== false;
 }
 
-export function isTested({ runs, unharmed, met }: Measurement): boolean {
+export function isTested({ runs, unharmed, met }: ObjectiveMeasurement): boolean {
   return runs > 0 || unharmed === true || !met;
 }
 
-function reasonOf(verdict: Measurement, { course, capacityCourse }: Outcome): Reason | undefined {
+function reasonOf(
+  verdict: ObjectiveMeasurement,
+  { course, capacityCourse }: PolicyOutcome,
+): Reason | undefined {
   const { objective, of, met, judged, sharedWith, untested, missedRuns, worst } = verdict;
   const { metric, atMost = 0 } = objective;
   if (untested) return { kind: "noSuchFailure", of, failures: untested };
@@ -166,7 +169,7 @@ function reasonOf(verdict: Measurement, { course, capacityCourse }: Outcome): Re
 }
 
 /** Harm that an objective bounds is that objective's business. A simplification matters only to what it can flatter. */
-function counts(doubt: Reason, outcome: Outcome, { objectives, recovery }: Requirements): boolean {
+function counts(doubt: Reason, outcome: PolicyOutcome, { objectives, recovery }: Requirements): boolean {
   const { verdicts } = outcome;
   const needsRecovery = mustRecover(outcome, recovery);
   // An objective for all failures has no verdict under one that did not affect its subject.
@@ -222,7 +225,7 @@ export function isAbout(
   return subjects === undefined || ["cluster", ...subjects].some((subject) => pattern.test(subject));
 }
 
-export function worseStatusFirst(a: Status, b: Status): number {
+export function worseStatusFirst(a: VerdictStatus, b: VerdictStatus): number {
   const order = RESULTS.map((result) => STATUSES[result]);
   return order.indexOf(a) - order.indexOf(b);
 }

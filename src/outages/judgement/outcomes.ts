@@ -11,7 +11,14 @@ import { type MeasuredFailure, worstCourse } from "../types.js";
 import { failureFactsByName, failuresIn } from "./coverage.js";
 import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS } from "./doubts.js";
 import { harmsIn } from "./harms.js";
-import { combined, isTested, type Judgement, judge, type Measurement, type Outcome } from "./judge.js";
+import {
+  combined,
+  isTested,
+  type Judgement,
+  judge,
+  type ObjectiveMeasurement,
+  type PolicyOutcome,
+} from "./judge.js";
 import { type Reason, ranked } from "./reasons.js";
 import type { Requirements } from "./requirements.js";
 import { untriedRequirements } from "./shortfalls.js";
@@ -26,7 +33,7 @@ export function outcomesOf(
   sources: RecoverySources,
   policy: string,
   failures: readonly MeasuredFailure[] = recoveryTable(sources, policy)?.failures ?? [],
-): Outcome[] {
+): PolicyOutcome[] {
   const { separateFailures = [] } = sources;
   const all = sources.runs.filter((run) => run.policy === policy);
   if (all.length === 0) return [];
@@ -47,7 +54,7 @@ export function outcomesOf(
   }
   const turns = groupedBy(all, ({ replication }) => failureOfRun(replication, separateFailures));
   const facts = failureFactsByName(sources);
-  const outcomes = failures.map((measured): Outcome => {
+  const outcomes = failures.map((measured): PolicyOutcome => {
     const runs = turns.get(measured.failure) ?? all;
     return {
       ...failuresIn(measured.failure, runs, facts, separateFailures),
@@ -71,9 +78,9 @@ export function outcomesOf(
 }
 
 /** Joins the outcomes of single runs into those that {@link outcomesOf} finds in all of these runs. */
-export function mergedOutcomes(outcomes: readonly Outcome[]): Outcome[] {
+export function mergedOutcomes(outcomes: readonly PolicyOutcome[]): PolicyOutcome[] {
   const groups = groupedBy(outcomes, ({ failure, hasOwnRuns }) => (hasOwnRuns ? failure : undefined));
-  return Array.from(groups.values(), (same): Outcome => {
+  return Array.from(groups.values(), (same): PolicyOutcome => {
     const injected = same.filter(({ doubts }) => !doubts?.some(({ kind }) => kind === "noFailure"));
     const holds = ({ kind, of }: Reason): boolean =>
       !UNANIMOUS_KINDS.includes(kind) ||
@@ -95,8 +102,8 @@ export function mergedOutcomes(outcomes: readonly Outcome[]): Outcome[] {
 
 /** `verdicts` are all of one policy. They replace those that the outcomes have. */
 export function judgeOutcomes(
-  outcomes: readonly Outcome[],
-  verdicts: readonly Measurement[],
+  outcomes: readonly PolicyOutcome[],
+  verdicts: readonly ObjectiveMeasurement[],
   requirements: Requirements,
 ): Judgement {
   const parts = withVerdicts(outcomes, verdicts);
@@ -114,13 +121,16 @@ export function judgeOutcomes(
 }
 
 /** An objective is tested if it was for any of its subjects, under any of its failures. */
-function unmeasured(verdicts: readonly Measurement[]): Reason[] {
+function unmeasured(verdicts: readonly ObjectiveMeasurement[]): Reason[] {
   return [...groupedBy(verdicts, ({ objective }) => objective)].flatMap(([{ metric, of }, own]): Reason[] =>
     own.some((one) => isTested(one) || one.untested) ? [] : [{ kind: "unmeasured", of, metric }],
   );
 }
 
-function withVerdicts(outcomes: readonly Outcome[], verdicts: readonly Measurement[]): Outcome[] {
+function withVerdicts(
+  outcomes: readonly PolicyOutcome[],
+  verdicts: readonly ObjectiveMeasurement[],
+): PolicyOutcome[] {
   const tried = verdicts.filter(({ untested }) => untested === undefined);
   const byFailure = groupedBy(tried, ({ failure }) => failure);
   return outcomes.map((outcome) => ({

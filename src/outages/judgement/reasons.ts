@@ -6,7 +6,7 @@ import type { Objective } from "../../scenario/objectives.js";
 import type { RiskPlacement } from "../risks.js";
 import type { Reliance } from "../simplifications/table.js";
 import type { ReportedDoubt } from "../tried-doubts.js";
-import type { Harm } from "./harms.js";
+import type { JudgedHarm } from "./harms.js";
 
 /**
  * From the worst to the best:
@@ -18,10 +18,10 @@ import type { Harm } from "./harms.js";
  * - `none`: nothing is required
  */
 export const RESULTS = ["missed", "undecided", "untested", "warn", "met", "none"] as const;
-export type Result = (typeof RESULTS)[number];
+export type JudgedResult = (typeof RESULTS)[number];
 
 export interface ReasonRule {
-  readonly result: Exclude<Result, "met" | "none">;
+  readonly result: Exclude<JudgedResult, "met" | "none">;
   /** Set if the reason counts even if nothing is required. */
   readonly always?: true;
   /** Set if a `warn` is about harm that the runs showed, and not about a risk. */
@@ -97,19 +97,19 @@ export type PlanReasonKind = {
 /** An earlier row outranks a later one. */
 export const REASONS: Readonly<Record<ReasonKind, ReasonRule>> = TABLE;
 
-interface Details {
+interface ReasonDetails {
   objective: { readonly metric: string };
   runTooShort: { readonly metric: string };
   sharedRuns: { readonly metric: string };
   unmeasured: { readonly metric: string };
   missedRuns: { readonly metric: string };
-  requirement: { readonly harm: Harm };
+  requirement: { readonly harm: JudgedHarm };
   noSuchFailure: { readonly failures?: readonly FailureSelector[] };
   untriedRecovery: { readonly failures: readonly FailureSelector[] };
-  untriedCapacity: Details["untriedRecovery"];
-  openRequirement: Details["requirement"];
-  lateHarm: Details["requirement"];
-  earlyRepair: Details["requirement"];
+  untriedCapacity: ReasonDetails["untriedRecovery"];
+  openRequirement: ReasonDetails["requirement"];
+  lateHarm: ReasonDetails["requirement"];
+  earlyRepair: ReasonDetails["requirement"];
   doubt: Omit<ReportedDoubt, "policy" | "candidate">;
   simplification: Reliance;
   /** Without `objective`, `spec.requirements` is at risk. */
@@ -120,7 +120,7 @@ interface Details {
   unchallenged: { readonly variant?: number };
   overload: { readonly seconds: number };
   /** `isMinor` is set if the pods only wait for a repair. Shards of version 0.5.0 have `measuredBy` instead. */
-  badState: Details["obstacle"] & { readonly measuredBy?: readonly string[] };
+  badState: ReasonDetails["obstacle"] & { readonly measuredBy?: readonly string[] };
   obstacle: { readonly condition: ConditionName; readonly isMinor?: true };
 }
 
@@ -133,7 +133,7 @@ export type Reason<Kind extends ReasonKind = ReasonKind> = {
     readonly failure?: string;
     /** In a comparison: the policy, variant or layout. */
     readonly candidate?: string;
-  } & (One extends keyof Details ? Details[One] : unknown);
+  } & (One extends keyof ReasonDetails ? ReasonDetails[One] : unknown);
 }[Kind];
 
 export function isOfPlan(reason: Reason): reason is Reason<PlanReasonKind> {

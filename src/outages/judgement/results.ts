@@ -2,16 +2,16 @@
 import { assert } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
-import type { Omission } from "../risks.js";
+import type { ChallengeOmission } from "../risks.js";
 import { areObjectivesAssumed, type ScenarioResults } from "../scenario-results.js";
 import type { TrialFacts } from "../trial-facts.js";
 import {
   combined,
   fails,
   type Judgement,
-  type Measurement,
-  type Outcome,
+  type ObjectiveMeasurement,
   ofCandidate,
+  type PolicyOutcome,
   withDoubts,
 } from "./judge.js";
 import { judgeOutcomes, outcomesOf } from "./outcomes.js";
@@ -52,7 +52,7 @@ export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
 export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
 
 /** A challenge that was interrupted must not look like one that found nothing. */
-export function stoppedDoubts(omission: Omission | undefined): Reason[] {
+export function stoppedDoubts(omission: ChallengeOmission | undefined): Reason[] {
   return omission?.kind === "stopped" ? [{ kind: "unchallenged", of: "cluster" }] : [];
 }
 
@@ -79,7 +79,7 @@ export const NO_TEST: readonly Reason["kind"][] = ["lateFailure", "didNotOccur",
 /** Judges the verdicts of one objective alone. Of the doubts, only those about its own result count. */
 export function judgeObjective(
   results: ScenarioResults,
-  verdicts: readonly Measurement[],
+  verdicts: readonly ObjectiveMeasurement[],
   chosen = results.policies,
 ): Judgement {
   const objectives = verdicts.slice(0, 1).map(({ objective }) => objective);
@@ -107,7 +107,11 @@ export function judgeObjective(
 }
 
 /** A failure that prolongs a Service's start has an RTO, although that Service was down before. */
-function hasRtoOf(service: string, verdicts: readonly Measurement[], results: ScenarioResults): boolean {
+function hasRtoOf(
+  service: string,
+  verdicts: readonly ObjectiveMeasurement[],
+  results: ScenarioResults,
+): boolean {
   return verdicts.some(
     ({ objective, of, runs }) =>
       objective.metric === "rto" &&
@@ -117,7 +121,7 @@ function hasRtoOf(service: string, verdicts: readonly Measurement[], results: Sc
 }
 
 /** Judges bounds alone, for runs of which nothing else is known. */
-export function judgeVerdicts(verdicts: readonly Measurement[]): Judgement {
+export function judgeVerdicts(verdicts: readonly ObjectiveMeasurement[]): Judgement {
   return judgeOutcomes([], verdicts, { objectives: verdicts.map(({ objective }) => objective) });
 }
 
@@ -127,16 +131,16 @@ export function requirementsIn(results: ScenarioResults): Requirements {
 }
 
 /** Finding the doubts takes a diagnosis of every run, and a summary asks for them once for each objective. */
-const KNOWN = new WeakMap<ScenarioResults, Map<string, Outcome[]>>();
+const KNOWN = new WeakMap<ScenarioResults, Map<string, PolicyOutcome[]>>();
 
-export function outcomesIn(results: ScenarioResults, policy: string): Outcome[] {
-  const known = KNOWN.get(results) ?? new Map<string, Outcome[]>();
+export function outcomesIn(results: ScenarioResults, policy: string): PolicyOutcome[] {
+  const known = KNOWN.get(results) ?? new Map<string, PolicyOutcome[]>();
   const outcomes = known.get(policy) ?? findOutcomes(results, policy);
   KNOWN.set(results, known.set(policy, outcomes));
   return outcomes;
 }
 
-function findOutcomes(results: ScenarioResults, policy: string): Outcome[] {
+function findOutcomes(results: ScenarioResults, policy: string): PolicyOutcome[] {
   const { runs, objectives: verdicts, recovery, separateFailures, placements } = results;
   const { failures = [] } = recovery?.find((table) => table.policy === policy) ?? {};
   const own = failures.filter(({ failure }) => failure === (results.failure ?? failure));

@@ -4,17 +4,17 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { EXCUSABLE_HARMS } from "../../cluster/model/requirements.js";
 import type { RequiredRecovery } from "../trial-facts.js";
-import type { Harm } from "./harms.js";
-import type { Outcome } from "./judge.js";
+import type { JudgedHarm } from "./harms.js";
+import type { PolicyOutcome } from "./judge.js";
 import type { Reason } from "./reasons.js";
 import type { Requirements } from "./requirements.js";
 
-export function unmetRequirements(outcome: Outcome, { recovery }: Requirements): Reason[] {
+export function unmetRequirements(outcome: PolicyOutcome, { recovery }: Requirements): Reason[] {
   if (recovery === undefined || !hasRequirement(outcome, recovery)) return [];
   const needsRecovery = mustRecover(outcome, recovery);
   const exceptions = recovery.except.filter(({ under }) => isUnder(under, outcome));
   // The capacity has fields of its own.
-  const isExcused = ({ kind, of }: Harm): boolean =>
+  const isExcused = ({ kind, of }: JudgedHarm): boolean =>
     exceptions.some(
       (one) => (one.harms ?? EXCUSABLE_HARMS).some((harm) => harm === kind) && namePattern(one.of).test(of),
     );
@@ -33,7 +33,10 @@ export function failsRequirement(reason?: Reason): reason is Reason<"requirement
 }
 
 /** Returns a doubt for each requirement whose failure none of the outcomes had. */
-export function untriedRequirements(outcomes: readonly Outcome[], { recovery }: Requirements): Reason[] {
+export function untriedRequirements(
+  outcomes: readonly PolicyOutcome[],
+  { recovery }: Requirements,
+): Reason[] {
   const { recoverFrom = [], sites = [], needsLoss } = recovery ?? {};
   const required = outcomes.filter((one) => mustRecover(one, recovery));
   const measured = required.flatMap(({ harms = [] }) => harms.filter((harm) => harm.kind === "capacity"));
@@ -47,13 +50,16 @@ export function untriedRequirements(outcomes: readonly Outcome[], { recovery }: 
 }
 
 export function untriedRecoveries(
-  outcomes: readonly Outcome[],
+  outcomes: readonly PolicyOutcome[],
   required: readonly FailureSelector[],
 ): Reason[] {
   return doubt("untriedRecovery", untried(required, outcomes));
 }
 
-function untried(selectors: readonly FailureSelector[], outcomes: readonly Outcome[]): FailureSelector[] {
+function untried(
+  selectors: readonly FailureSelector[],
+  outcomes: readonly PolicyOutcome[],
+): FailureSelector[] {
   return selectors.filter((one) => !outcomes.some((outcome) => isUnder([one], outcome)));
 }
 
@@ -63,7 +69,7 @@ function doubt(kind: "untriedRecovery" | "untriedCapacity", failures: FailureSel
 
 /** `capacityWithout` applies to the loss of its sites, even if no recovery from that is required. */
 export function hasRequirement(
-  outcome: Pick<Outcome, "failure" | "occurred">,
+  outcome: Pick<PolicyOutcome, "failure" | "occurred">,
   recovery: RequiredRecovery | undefined,
 ): boolean {
   return mustRecover(outcome, recovery) || isUnder(recovery?.sites?.map((site) => ({ site })) ?? [], outcome);
@@ -71,14 +77,14 @@ export function hasRequirement(
 
 /** What must work after a failure must also work without one. */
 export function mustRecover(
-  outcome: Pick<Outcome, "failure" | "occurred">,
+  outcome: Pick<PolicyOutcome, "failure" | "occurred">,
   recovery: Pick<RequiredRecovery, "recoverFrom"> | undefined,
 ): boolean {
   return recovery !== undefined && (outcome.failure === undefined || isUnder(recovery.recoverFrom, outcome));
 }
 
 /** Without a load model, a few pods answer all requests. A recovery counts only once there is capacity for the others. */
-export function secondsUntilCapacity(outcome: Outcome, recovery: RequiredRecovery): number {
+export function secondsUntilCapacity(outcome: PolicyOutcome, recovery: RequiredRecovery): number {
   const capacity = capacityUnder(outcome, recovery) ?? 0;
   const times = outcome.harms?.map((harm) =>
     harm.kind === "growth" ? (stepTo(capacity, harm)?.seconds ?? 0) : 0,
@@ -87,7 +93,11 @@ export function secondsUntilCapacity(outcome: Outcome, recovery: RequiredRecover
 }
 
 /** Returns the part of the harm that is not allowed. */
-function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Harm | undefined {
+function excessOf(
+  harm: JudgedHarm,
+  outcome: PolicyOutcome,
+  recovery: RequiredRecovery,
+): JudgedHarm | undefined {
   const capacity = capacityUnder(outcome, recovery);
   const waiting = outcome.failure === undefined ? [] : recovery.allowPending.map(namePattern);
   const mayWait = (pod: string): boolean => waiting.some((pattern) => pattern.test(pod));
@@ -122,20 +132,23 @@ function excessOf(harm: Harm, outcome: Outcome, recovery: RequiredRecovery): Har
 const ROUNDING = 1e-9;
 
 /** Returns the step from which the required capacity stays available, or the final capacity if that is less. */
-function stepTo(capacity: number, { steps }: Harm<"growth">) {
+function stepTo(capacity: number, { steps }: JudgedHarm<"growth">) {
   const needed = Math.min(capacity, steps.at(-1)?.fraction ?? 0) - ROUNDING;
   return steps[steps.findLastIndex(({ fraction }) => fraction < needed) + 1];
 }
 
 /** If failures share their runs, the capacity is what the largest of them leaves. */
-function capacityUnder({ occurred = [] }: Outcome, { capacities }: RequiredRecovery): number | undefined {
+function capacityUnder(
+  { occurred = [] }: PolicyOutcome,
+  { capacities }: RequiredRecovery,
+): number | undefined {
   const own = capacities.filter(({ failure }) => occurred.some(({ name }) => name === failure));
   return own.length === 0 ? undefined : Math.min(...own.map(({ fraction }) => fraction));
 }
 
 function isUnder(
   selectors: readonly FailureSelector[] | undefined,
-  { occurred = [] }: Pick<Outcome, "occurred">,
+  { occurred = [] }: Pick<PolicyOutcome, "occurred">,
 ): boolean {
   return selectors?.some((selector) => occurred.some((failure) => selects(selector, failure))) ?? true;
 }

@@ -9,7 +9,7 @@ import type { PolicyModel, ScenarioModel } from "../../cluster/model/model.js";
 import { clustersIn, createRun, type Simulated } from "../../cluster/simulate.js";
 import type { PodRecord } from "../../cluster/store/records.js";
 import { registryFor } from "../../experiments/runner/simulate-cluster.js";
-import type { Diagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
+import type { FilterDiagnosis, ScoreDetail } from "../../policies/framework/diagnosis.js";
 import type { registryWith } from "../../policies/registry.js";
 
 export interface NodeScore {
@@ -20,7 +20,7 @@ export interface NodeScore {
 }
 
 /** What one of the two policies did with the pod on which they first differ. */
-export interface Side {
+export interface DivergenceSide {
   readonly policy: string;
   /** Undefined if the pod was never scheduled. */
   readonly node: string | undefined;
@@ -36,7 +36,7 @@ export interface Divergence {
   readonly pod: string;
   /** The number of identical decisions before this one. */
   readonly same: number;
-  readonly sides: readonly [Side, Side];
+  readonly sides: readonly [DivergenceSide, DivergenceSide];
 }
 
 /** Simulates one replication under the first two policies. Returns undefined if they never differ. */
@@ -57,7 +57,7 @@ export async function firstDivergence(
   const differing = before[same] ?? after[same];
   if (differing === undefined) return undefined;
   const { pod, cluster } = differing;
-  const sideOf = (run: PolicyRun, placements: readonly Placement[]): Side => {
+  const sideOf = (run: PolicyRun, placements: readonly PodBinding[]): DivergenceSide => {
     const own = placements.findIndex(
       (one, index) => index >= same && one.pod === pod && one.cluster === cluster,
     );
@@ -67,7 +67,7 @@ export async function firstDivergence(
   return { pod, same, sides: [sideOf(first, before), sideOf(second, after)] };
 }
 
-interface Placement {
+interface PodBinding {
   readonly pod: string;
   /** The index of its cluster. Pods of different clusters can have the same name. */
   readonly cluster: number;
@@ -91,8 +91,8 @@ class PolicyRun {
   }
 
   /** Returns the placements in the order in which the scheduler made them. */
-  placements(): Placement[] {
-    const placements: Placement[] = [];
+  placements(): PodBinding[] {
+    const placements: PodBinding[] = [];
     const run = this.#newRun();
     for (const [index, cluster] of clustersIn(run).entries()) {
       cluster.scheduler.onPlaced = (pod, node) => {
@@ -108,10 +108,10 @@ class PolicyRun {
    * Returns the nodes' scores and filter rejections from the last attempt to schedule the pod `wanted`. The
    * run is simulated up to `untilUs`, or to its end if that is undefined.
    */
-  diagnose(wanted: Placement, untilUs: Micros | undefined): Pick<Side, "nodes" | "refused"> {
+  diagnose(wanted: PodBinding, untilUs: Micros | undefined): Pick<DivergenceSide, "nodes" | "refused"> {
     const run = this.#newRun();
     const cluster = present(clustersIn(run)[wanted.cluster], "the pod's cluster is simulated");
-    let seen: Diagnosis | undefined;
+    let seen: FilterDiagnosis | undefined;
     cluster.scheduler.onAttempt = (pod, diagnose) => {
       if (keyOf(pod) === wanted.pod) seen = diagnose();
     };

@@ -26,7 +26,7 @@ import { withDerivedScenario } from "../../scenario/scenario.js";
 import { parseFailures } from "../../scenario/schema/failures.js";
 import { compileWithFailures } from "../compile-failures.js";
 import { harmText } from "../judgement/harm-text.js";
-import { isMissed, isTested, judge, type Outcome } from "../judgement/judge.js";
+import { isMissed, isTested, judge, type PolicyOutcome } from "../judgement/judge.js";
 import { outcomesOf } from "../judgement/outcomes.js";
 import type { Reason } from "../judgement/reasons.js";
 import { requirementsOf } from "../judgement/requirements.js";
@@ -52,7 +52,7 @@ export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {
 }
 
 /** `detail` describes the objective that was missed, and `tried` counts the schedules that were simulated. */
-export type WorstCase =
+export type WorstCaseResult =
   | { readonly kind: "missedWithoutFailure"; readonly detail: string }
   | {
       readonly kind: "found";
@@ -69,7 +69,7 @@ export type WorstCase =
       readonly simplifications: readonly Reason[];
     };
 
-interface Miss {
+interface ScheduleMiss {
   /** It is absent for a miss of `spec.requirements`. */
   readonly objective?: Objective;
   readonly detail: string;
@@ -77,10 +77,10 @@ interface Miss {
   readonly isUndecided: boolean;
 }
 
-type Schedule = readonly ScheduledFailure[];
+type FailureSchedule = readonly ScheduledFailure[];
 
 interface ScheduleRun {
-  readonly failures: Schedule;
+  readonly failures: FailureSchedule;
   /** Set if the run must be longer than the scenario's. */
   readonly horizonUs?: Micros | undefined;
 }
@@ -100,11 +100,11 @@ function primaryMetricFor(metric: string): string {
 }
 
 /** Throws {@link BadInput} if the scenario is invalid or has no objectives, and the signal's reason if it is aborted. */
-export function searchWorstCase(file: string, options: WorstCaseOptions): Promise<WorstCase> {
+export function searchWorstCase(file: string, options: WorstCaseOptions): Promise<WorstCaseResult> {
   return keepingWorkers(() => search(file, options));
 }
 
-async function search(file: string, options: WorstCaseOptions): Promise<WorstCase> {
+async function search(file: string, options: WorstCaseOptions): Promise<WorstCaseResult> {
   const opened = await openScenario(file, options, "first");
   const { compiled: scenario, objectives } = await compileWithFailures(opened);
   const [firstObjective] = objectives;
@@ -118,7 +118,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
   const untested = new Set(objectives);
   const policy = present(scenario.policies[0], "a scenario has a policy").name;
   const simplifications = new Map<string, Reason>();
-  const missesIn = async (candidates: readonly ScheduleRun[]): Promise<Miss[][]> =>
+  const missesIn = async (candidates: readonly ScheduleRun[]): Promise<ScheduleMiss[][]> =>
     (await runCandidates(opened, candidates, options)).map(({ rows, context, facts, outcome }) => {
       const applicable = objectives.filter((objective) => !isUntested(objective, rows));
       const verdicts = evaluateObjectives(applicable, [policy], rows, context);
@@ -137,7 +137,7 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
       }));
       return [...missed, ...unmet];
     });
-  const missedBy = (schedules: readonly Schedule[]) => firstMisses(opened, schedules, missesIn);
+  const missedBy = (schedules: readonly FailureSchedule[]) => firstMisses(opened, schedules, missesIn);
   const [withoutFailure] = await missedBy([[]]);
   if (withoutFailure !== undefined) return { kind: "missedWithoutFailure", detail: withoutFailure.detail };
   const { warmUpUs, horizonUs, seed } = scenario.model;
@@ -183,8 +183,8 @@ async function search(file: string, options: WorstCaseOptions): Promise<WorstCas
  */
 async function firstMisses(
   opened: OpenedScenario,
-  schedules: readonly Schedule[],
-  missesIn: (candidates: readonly ScheduleRun[]) => Promise<Miss[][]>,
+  schedules: readonly FailureSchedule[],
+  missesIn: (candidates: readonly ScheduleRun[]) => Promise<ScheduleMiss[][]>,
 ): Promise<({ readonly detail: string; readonly horizonUs?: Micros } | undefined)[]> {
   const first = await missesIn(schedules.map((failures) => ({ failures })));
   const longer = schedules.flatMap((failures, index) => {
@@ -216,9 +216,9 @@ interface ScheduleFacts {
   readonly facts: TrialFacts;
 }
 
-interface ScheduleResult {
+interface ScheduleOutcome {
   readonly rows: readonly SummaryRow[];
-  readonly outcome: Outcome;
+  readonly outcome: PolicyOutcome;
 }
 
 /** Simulates one replication for each failure schedule. */
@@ -226,10 +226,10 @@ async function runCandidates(
   opened: OpenedScenario,
   candidates: readonly ScheduleRun[],
   options: PoolOptions,
-): Promise<(ScheduleFacts & ScheduleResult)[]> {
+): Promise<(ScheduleFacts & ScheduleOutcome)[]> {
   const known: ScheduleFacts[] = [];
   const factsOf = (variant: number): ScheduleFacts => present(known[variant], "the schedule was compiled");
-  const outcomes = await runPlan<"clusterSummary", ScheduleResult>(
+  const outcomes = await runPlan<"clusterSummary", ScheduleOutcome>(
     {
       variantCount: candidates.length,
       simulation: (variant) => {

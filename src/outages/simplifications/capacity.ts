@@ -21,7 +21,7 @@ import {
   RESPONSE_TIMES,
   SERVING,
   type Simplification,
-  type Use,
+  type SimplificationUse,
 } from "./row.js";
 
 export const unlimitedPods: Simplification = {
@@ -38,14 +38,14 @@ export const unlimitedPods: Simplification = {
     const short = (bottleneck?.workloads ?? []).filter((of) => isAssumed && unlimited.has(of));
     if (short.length + unreplaced.length === 0) return [];
     const serving = servingFractions(run, facts);
-    const limitOf = ({ of, kept = 1 }: Shortfall): number =>
+    const limitOf = ({ of, kept = 1 }: CapacityGap): number =>
       busyLimit(of, Math.min(kept, serving.get(of) ?? 1), run, facts);
     const all = [
       ...short.map((of) => ({ of, kept: fraction })),
       ...Array.from(serving.keys(), (of) => ({ of })),
     ];
     const common = Math.min(fraction, ...[...all, ...unreplaced].map(limitOf));
-    const useOf = ({ of, kept = 0 }: Shortfall, pods: string, limit: number): Use => ({
+    const useOf = ({ of, kept = 0 }: CapacityGap, pods: string, limit: number): SimplificationUse => ({
       of,
       limit,
       ...(Math.min(kept, limit) >= CAPACITY_MIN && { isMinor: true }),
@@ -145,7 +145,7 @@ export const busyControlPlane: Simplification = {
 };
 
 /** Returns the recoveries, of requests and of capacity, that still waited for pods at `us`. */
-export function waitsForPods(rows: readonly FailureRow[], us: Micros, text: string): Use[] {
+export function waitsForPods(rows: readonly FailureRow[], us: Micros, text: string): SimplificationUse[] {
   return rows.flatMap((row) => {
     const { workload: of, atUs, rtoUs, users = [], capacity } = row;
     const neededPods = users.some(({ stage }) => stage === "podsReady" || stage === "load");
@@ -164,20 +164,20 @@ function newNodeUsedUs({ conditions = [] }: OutageRun, afterUs: Micros): Micros 
     .reduce((first, us) => (us > afterUs ? Math.min(first, us) : first), Infinity);
 }
 
-interface Shortfall {
+interface CapacityGap {
   readonly of: string;
   /** The fraction of the capacity that remains. A stored result can lack it. */
   readonly kept?: number | undefined;
 }
 
-function smallerClusters(run: OutageRun, facts: SimplificationFacts): Shortfall[] {
+function smallerClusters(run: OutageRun, facts: SimplificationFacts): CapacityGap[] {
   return Object.values(run.facts?.serviceUses ?? {})
     .flatMap(({ short, keptFractions }) => short.map((of) => ({ of, kept: keptFractions?.[of] })))
     .filter(({ of }) => isUnlimited(of, facts));
 }
 
 /** `isMeasured` says that the capacity of the remaining nodes is known, as after the loss of a centre. */
-function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: boolean): Shortfall[] {
+function unreplacedPods(run: OutageRun, facts: SimplificationFacts, isMeasured: boolean): CapacityGap[] {
   const losses = groupedBy(
     run.failures.filter(({ lostClusters }) => !lostClusters),
     ({ workload }) => workload,

@@ -6,7 +6,13 @@ import type { HiddenDependency, Needed } from "../../cluster/model/dependencies.
 import type { OutageRun } from "../recovery-time.js";
 import { waitsForPods } from "./capacity.js";
 import type { SimplificationFacts } from "./facts.js";
-import { hasTerminatedPods, lostPodsAt, REQUESTS, type Simplification, type Use } from "./row.js";
+import {
+  hasTerminatedPods,
+  lostPodsAt,
+  REQUESTS,
+  type Simplification,
+  type SimplificationUse,
+} from "./row.js";
 
 export const singleNode: Simplification = {
   limit:
@@ -66,7 +72,7 @@ export const earlyProxy: Simplification = {
   metrics: ["availability", "requestsLost"],
 };
 
-type Period = Pick<InjectedFailure, "atUs" | "endedUs">;
+type FailurePeriod = Pick<InjectedFailure, "atUs" | "endedUs">;
 
 function reporting(name: SimplificationName): Pick<Simplification, "metrics" | "find"> {
   return {
@@ -78,7 +84,11 @@ function reporting(name: SimplificationName): Pick<Simplification, "metrics" | "
   };
 }
 
-function usesDuring({ atUs, endedUs }: Period, dependency: HiddenDependency, run: OutageRun): Use[] {
+function usesDuring(
+  { atUs, endedUs }: FailurePeriod,
+  dependency: HiddenDependency,
+  run: OutageRun,
+): SimplificationUse[] {
   const { users, isForStart, text } = dependency;
   if (!isForStart) return users.map((of) => ({ of, text }));
   const rows = run.failures
@@ -92,7 +102,7 @@ function usesDuring({ atUs, endedUs }: Period, dependency: HiddenDependency, run
   });
 }
 
-function lossesOf(needs: Needed, run: OutageRun, facts: SimplificationFacts): readonly Period[] {
+function lossesOf(needs: Needed, run: OutageRun, facts: SimplificationFacts): readonly FailurePeriod[] {
   switch (needs.kind) {
     case "absent":
       return [{ atUs: 0, endedUs: null }];
@@ -124,7 +134,7 @@ function totalLosses(
   workloads: readonly string[],
   run: OutageRun,
   { stores }: SimplificationFacts,
-): Period[] {
+): FailurePeriod[] {
   const rows = rowsWithLosses(workloads, run);
   const isLost = (of: string, { atUs, kind }: FailureRow): boolean => {
     const count = run.facts?.workloadPods?.find((one) => one.of === of)?.countBefore ?? Infinity;

@@ -6,13 +6,13 @@ import type { HiddenDependency } from "../../cluster/model/dependencies.js";
 import type { Model } from "../../cluster/model/model.js";
 import { workloadsBehind } from "../../cluster/model/request-rates.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../kube/api/well-known.js";
-import type { Reading } from "./readings.js";
+import type { DoubtReading } from "./readings.js";
 
 /** The namespace of the stand-ins, which no quota or NetworkPolicy of the user's applies to. */
 const NAMESPACE = "stand-ins";
 const NAME_MAX = 63;
 
-export function dependencyReading(dependency: HiddenDependency, model: Model): Reading | undefined {
+export function dependencyReading(dependency: HiddenDependency, model: Model): DoubtReading | undefined {
   const { users, needs, text, worse } = dependency;
   const fields = worse === undefined ? undefined : fieldsOf(dependency, model);
   const [of] = users;
@@ -20,7 +20,7 @@ export function dependencyReading(dependency: HiddenDependency, model: Model): R
   return { of, use: text, worse, fields, ...("workloads" in needs && { isTriedAlways: true }) };
 }
 
-function fieldsOf(dependency: HiddenDependency, model: Model): Reading["fields"] | undefined {
+function fieldsOf(dependency: HiddenDependency, model: Model): DoubtReading["fields"] | undefined {
   const { name, users, needs, call, isApi } = dependency;
   const callers = users.includes("cluster")
     ? model.traffic.flatMap((one) => workloadsBehind(one, model))
@@ -79,7 +79,7 @@ function serviceOf(workload: string, model: Model): string | undefined {
 function withCalls(
   callers: readonly string[],
   callees: readonly NonNullable<HiddenDependency["call"]>[],
-): Reading["fields"] {
+): DoubtReading["fields"] {
   const added = [...new Set(callers)].flatMap((from) => callees.map((callee) => ({ from, ...callee })));
   return ({ workload }) => ({ workload: { calls: withAdded(workload?.calls, added) } });
 }
@@ -90,7 +90,7 @@ function withStandIns(
   prefix: string,
   label: string,
   values: readonly string[],
-): Reading["fields"] {
+): DoubtReading["fields"] {
   const nameOf = (value: string): string =>
     `${prefix}-${value.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`.slice(0, NAME_MAX).replace(/-$/, "");
   const objects = values.flatMap((value) => {

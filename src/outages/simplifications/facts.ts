@@ -20,7 +20,7 @@ import { interchangeableWorkloads } from "./shared-services.js";
 
 export interface SimplificationFacts {
   readonly accepted: readonly string[];
-  readonly stores: readonly Store[];
+  readonly stores: readonly StoreFacts[];
   /** For each Service that is called, the workloads that call it and those behind it. */
   readonly calls: readonly { readonly from: readonly string[]; readonly to: readonly string[] }[];
   /** The sets of workloads that stand in for each other behind a Service. */
@@ -56,7 +56,7 @@ export interface SimplificationFacts {
 }
 
 /** An application, or a workload with `copies`. */
-export interface Store {
+export interface StoreFacts {
   readonly of: string;
   readonly workloads: readonly string[];
   readonly isCache: boolean;
@@ -174,7 +174,7 @@ function peakFactorsOf({ load, warmUpUs, horizonUs }: Model): Record<string, num
   return Object.fromEntries(entries);
 }
 
-function applicationStore(application: ApplicationModel): Store {
+function applicationStore(application: ApplicationModel): StoreFacts {
   const { name, profile, serves, election } = application;
   const members = instancesOf(application).flatMap((one) => one.members);
   return {
@@ -204,7 +204,7 @@ function laggingRpoUs({
   return replication.lagUs > limitUs ? 0 : limitUs + Math.min(lock.ttlUs, mean(stepDownUs));
 }
 
-function declaredStore({ of, source, isCache }: DataModel): Store[] {
+function declaredStore({ of, source, isCache }: DataModel): StoreFacts[] {
   if (source === undefined) return [];
   const centres = [source, ...source.copies].map(({ centre }) => centre);
   return [{ of, workloads: [of], centres, isCache: isCache === true }];

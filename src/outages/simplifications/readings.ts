@@ -17,7 +17,7 @@ import { dependencyReading } from "./dependency-readings.js";
 import { type SimplificationFacts, simplificationFactsOf, WRITE_BYTES_MIN } from "./facts.js";
 import { useOf } from "./store-settings.js";
 
-export interface Reading {
+export interface DoubtReading {
   readonly of: string;
   /** The text of the one use that it settles. Without it, it settles every use that its own runs no longer make. */
   readonly use?: string;
@@ -31,11 +31,11 @@ export interface Reading {
   fields(spec: ScenarioSpec): ScenarioFields;
 }
 
-export interface Doubt extends Reading {
+export interface Doubt extends DoubtReading {
   readonly name: SimplificationName;
 }
 
-interface Sources {
+interface ReadingSources {
   readonly spec: ScenarioSpec;
   readonly model: Model;
   readonly facts: SimplificationFacts;
@@ -50,7 +50,7 @@ interface DoubtRow {
   readonly canRelieve?: true;
   /** Set if its readings can also lessen the harm of each other. */
   readonly isEachAlone?: true;
-  find(sources: Sources): Reading[];
+  find(sources: ReadingSources): DoubtReading[];
 }
 
 /** The row `slowRequests` finds paths from this round trip on. */
@@ -235,7 +235,7 @@ function hasAutoscaler(model: Model): boolean {
 }
 
 /** Requests for a host can go to any Service. A shorter timeout stays. */
-function withTimeout(us: Micros, isAffected: (service: string) => boolean): Reading["fields"] {
+function withTimeout(us: Micros, isAffected: (service: string) => boolean): DoubtReading["fields"] {
   const limited = <Caller extends { readonly timeout?: string | undefined }>(
     one: Caller,
     to?: string,
@@ -254,7 +254,7 @@ function withTimeout(us: Micros, isAffected: (service: string) => boolean): Read
 
 type DataEntry = NonNullable<ScenarioSpec["data"]>[number];
 
-function withData(owners: readonly string[], settings: Partial<DataEntry>): Reading["fields"] {
+function withData(owners: readonly string[], settings: Partial<DataEntry>): DoubtReading["fields"] {
   return ({ data = [] }) => ({
     data: data.map((one) =>
       owners.includes(fullReference(one.of)) ? { ...one, ...settings, of: one.of } : one,
@@ -262,9 +262,9 @@ function withData(owners: readonly string[], settings: Partial<DataEntry>): Read
   });
 }
 
-type Rule = NonNullable<NonNullable<ScenarioSpec["applications"]>["rules"]>[number];
+type ApplicationRuleSpec = NonNullable<NonNullable<ScenarioSpec["applications"]>["rules"]>[number];
 
-function withRule(rule: Rule): Reading["fields"] {
+function withRule(rule: ApplicationRuleSpec): DoubtReading["fields"] {
   return ({ applications }) => ({
     applications: { ...applications, rules: [...(applications?.rules ?? []), rule] },
   });

@@ -20,11 +20,15 @@ export interface Simplification {
   readonly remedy?: { readonly field: string; readonly text: string; readonly page?: string };
   /** The metrics that it can flatter. */
   readonly metrics: readonly string[];
-  find(run: OutageRun, facts: SimplificationFacts, measured: MeasuredFailure | undefined): Use[];
+  find(
+    run: OutageRun,
+    facts: SimplificationFacts,
+    measured: MeasuredFailure | undefined,
+  ): SimplificationUse[];
 }
 
 /** One use that a run made of a simplification. */
-export interface Use {
+export interface SimplificationUse {
   /** A workload or a store also stands for its callers, and `cluster` for every subject. */
   readonly of: string;
   /** Continues "This assumes that", without a full stop. */

@@ -3,7 +3,7 @@ import { hasRecordedTrait } from "../../base/failures/failure-kinds.js";
 import { listText, nameText } from "../../base/words.js";
 import { topicsOf } from "../../cluster/applications/rules/model.js";
 import type { OutageRun } from "../recovery-time.js";
-import type { Store } from "./facts.js";
+import type { StoreFacts } from "./facts.js";
 import {
   conditionsOf,
   dependentsOf,
@@ -16,7 +16,7 @@ import {
   REQUESTS,
   SERVING,
   type Simplification,
-  type Use,
+  type SimplificationUse,
 } from "./row.js";
 
 export const survivingVolume: Simplification = {
@@ -28,21 +28,21 @@ export const survivingVolume: Simplification = {
   find: (run) => [...unplacedVolumes(run), ...exposedVolumes(run), ...divergedVolumes(run)],
 };
 
-function exposedVolumes(run: OutageRun): Use[] {
+function exposedVolumes(run: OutageRun): SimplificationUse[] {
   return (run.facts?.exposedVolumes ?? []).flatMap(({ of: storage, workloads }) => {
     const text = `the lost nodes did not hold the replicas that a volume of ${nameText(storage)} needs`;
     return [...workloads, storage].map((of) => ({ of, text, lacksRemedy: true }));
   });
 }
 
-function divergedVolumes(run: OutageRun): Use[] {
+function divergedVolumes(run: OutageRun): SimplificationUse[] {
   return (run.facts?.divergedVolumes ?? []).flatMap(({ of: storage, workloads }) => {
     const text = `nothing was written to a volume of ${nameText(storage)} while its pod was cut off with a replica`;
     return [...workloads, storage].map((of) => ({ of, text, metrics: LOST_WRITES, lacksRemedy: true }));
   });
 }
 
-function unplacedVolumes(run: OutageRun): Use[] {
+function unplacedVolumes(run: OutageRun): SimplificationUse[] {
   return (run.facts?.centreLosses ?? []).flatMap(({ seenFrom, atUs, endedUs, centres, withSite, places }) => {
     const lostIn = { anywhere: centres, multiZone: withSite, replaced: [] as number[] };
     const lost = new Set(
@@ -154,7 +154,7 @@ export const lostPartitions: Simplification = {
   ],
 };
 
-function averagedStops(run: OutageRun): Use[] {
+function averagedStops(run: OutageRun): SimplificationUse[] {
   return (run.facts?.partlyStopped ?? [])
     .filter((of) => metricOf(run, "writesStopped", of))
     .map((of) => ({
@@ -164,7 +164,7 @@ function averagedStops(run: OutageRun): Use[] {
     }));
 }
 
-function survivingPartitions(run: OutageRun, store: Store): Use[] {
+function survivingPartitions(run: OutageRun, store: StoreFacts): SimplificationUse[] {
   const { of, profile = "", holders = [] } = store;
   if (!PARTITIONED.includes(profile)) return [];
   const gaps = conditionsOf(run, of, "noQuorum");
@@ -203,7 +203,7 @@ export function memberLosses(run: OutageRun, holders: readonly string[]) {
 
 /** Returns what the outcome of losing this many members rests on. `zones` has the centre of each member. */
 function assumptionOn(
-  { of, profile, partitions }: Store,
+  { of, profile, partitions }: StoreFacts,
   lost: number,
   zones: readonly number[],
 ): string | undefined {

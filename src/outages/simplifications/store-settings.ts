@@ -13,7 +13,7 @@ import {
   podsDuring,
   SERVING,
   type Simplification,
-  type Use,
+  type SimplificationUse,
 } from "./row.js";
 import { memberLosses } from "./storage.js";
 
@@ -33,7 +33,7 @@ export const storeSetting: Simplification = {
     }),
 };
 
-export function useOf({ of, setting, effect, harms, client }: StoreRisk): Use {
+export function useOf({ of, setting, effect, harms, client }: StoreRisk): SimplificationUse {
   return {
     of: client ?? of,
     text: `${nameText(of)} is safe with ${setting}, although ${effect}`,

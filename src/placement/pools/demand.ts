@@ -21,24 +21,24 @@ import { DeviceDemand } from "./device-demand.js";
 import { drainable } from "./drains.js";
 
 /** Amounts by resource name, in millicores for CPU and in whole units otherwise. `pods` counts pod slots. */
-export type Amounts = ReadonlyMap<string, number>;
+export type ResourceAmounts = ReadonlyMap<string, number>;
 
 /** One node of a pool, or a node that belongs to no pool. */
 export interface Supplier {
   /** `centre/pool`, or the node's name. */
   readonly name: string;
   readonly node: Node;
-  readonly allocatable: Amounts;
+  readonly allocatable: ResourceAmounts;
   /** The allocatable resources less the requests of DaemonSet pods. */
-  readonly free: Amounts;
+  readonly free: ResourceAmounts;
 }
 
 /** Pods with the same scheduling requirements. */
-export interface PodClass {
+export interface DemandClass {
   /** `namespace/name` */
   readonly workload: string;
   readonly pods: readonly string[];
-  readonly requests: Amounts;
+  readonly requests: ResourceAmounts;
   /** False for pods that are not replaced when their node is lost, such as those of a StatefulSet. */
   readonly isReplaced: boolean;
   /** False for pods that may wait after an eviction, or that no controller creates again. */
@@ -53,7 +53,7 @@ export interface PodClass {
 
 export interface Demand {
   readonly suppliers: readonly Supplier[];
-  readonly classes: readonly PodClass[];
+  readonly classes: readonly DemandClass[];
 }
 
 export interface PodRules {
@@ -110,7 +110,7 @@ export function demandOf(
     (pod) => `${pod.info.shape.id} ${rules.isReplaced(pod)} ${rules.isReplacedInDrain(pod)}`,
   );
   const classes = [...byClass.values()].flatMap((pods) =>
-    pods.slice(0, 1).map((first): PodClass => {
+    pods.slice(0, 1).map((first): DemandClass => {
       const { shape } = first.info;
       const filters = filtersOf(cluster, shape);
       const requests = filters.has("NodeResourcesFit") ? requestsOf(first) : new Map<string, number>();
@@ -139,7 +139,7 @@ export function demandOf(
   return { suppliers, classes };
 }
 
-export function copiesIn(free: Amounts, requests: Amounts): number {
+export function copiesIn(free: ResourceAmounts, requests: ResourceAmounts): number {
   return Math.min(
     ...[...requests].map(([resource, amount]) => Math.floor((free.get(resource) ?? 0) / amount)),
   );

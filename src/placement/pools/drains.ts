@@ -62,7 +62,7 @@ export function permanentRefusals(placed: PlacementCluster, objects: readonly Ku
   return [...new Set(pods.filter(isDrained).flatMap((pod) => budgets.refusal(pod) ?? []))];
 }
 
-export interface Drain {
+export interface DrainedCluster {
   /** The cluster when the drain has ended or can go no further. */
   readonly cluster: PlacementCluster;
   /** The Pending pods for which a budget waits before it allows the next eviction. */
@@ -74,7 +74,7 @@ export function drainOf(
   placed: PlacementCluster,
   objects: readonly KubernetesObject[],
   nodes: readonly string[],
-): Drain {
+): DrainedCluster {
   const cluster = placed.copy(podsToPlace(placed, nodes));
   const pods = [...placed.pods];
   const budgets = budgetsOf(

@@ -3,7 +3,7 @@
  * placements miss a rare one. This check constructs the hard case instead. The scheduler places all other pods anew on
  * the remaining nodes, in the hard orders, and the largest lost pods then need the gaps.
  */
-import type { Loss } from "../../outages/survivals.js";
+import type { NamedLoss } from "../../outages/survivals.js";
 import { displace } from "../after-loss.js";
 import type { PlacementCluster } from "../cluster.js";
 import { Displacement } from "../displacement.js";
@@ -41,7 +41,7 @@ export class EvenSpread {
 
   #left(
     cluster: PlacementCluster,
-    loss: Loss,
+    loss: NamedLoss,
     drained: readonly string[],
     last: ReadonlySet<string>,
   ): PendingPod[] {

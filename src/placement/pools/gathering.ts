@@ -6,25 +6,25 @@
  * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
  */
 import { groupedBy } from "../../base/units/lists.js";
-import type { KnownOutage, Loss } from "../../outages/survivals.js";
-import type { Layout } from "../sampling/placer.js";
+import type { KnownOutage, NamedLoss } from "../../outages/survivals.js";
+import type { PodLayout } from "../sampling/placer.js";
 import type { ReplicaRule } from "./replica-rules.js";
 
 /** One placement, and what it becomes in each drain that is checked. */
-export interface Sample {
-  readonly layout: Layout;
-  readonly drained?: readonly Layout[];
+export interface LayoutSample {
+  readonly layout: PodLayout;
+  readonly drained?: readonly PodLayout[];
 }
 
 /** How well the placements of some nodes keep one rule under the losses of one scope. */
-export interface Exposure {
+export interface RuleExposure {
   readonly rule: ReplicaRule;
-  readonly scope: Loss["scope"];
+  readonly scope: NamedLoss["scope"];
   readonly isDrained: boolean;
-  readonly samples: readonly Risk[];
+  readonly samples: readonly SampleRisk[];
 }
 
-interface Risk {
+interface SampleRisk {
   /** Higher is worse. It counts the `fatal` losses, or for `spread` the replicas without a domain of their own. */
   readonly severity: number;
   /** The names of the losses that break the rule. For `spread`, they are those of the domains with several replicas. */
@@ -33,7 +33,7 @@ interface Risk {
 
 /** A rule that today's nodes keep, and the planned ones do not. */
 export interface Gathering extends Pick<ReplicaRule, "of" | "keeps" | "workloads"> {
-  readonly scope: Loss["scope"];
+  readonly scope: NamedLoss["scope"];
   /** The name of a loss that shows it. */
   readonly lost: string | undefined;
   readonly isDrained: boolean;
@@ -41,13 +41,16 @@ export interface Gathering extends Pick<ReplicaRule, "of" | "keeps" | "workloads
 
 export function exposuresOf(
   rules: readonly ReplicaRule[],
-  losses: readonly Loss[],
-  samples: readonly Sample[],
-): Exposure[] {
+  losses: readonly NamedLoss[],
+  samples: readonly LayoutSample[],
+): RuleExposure[] {
   return [...groupedBy(losses, ({ scope }) => scope)].flatMap(([scope, own]) => {
     const lossOf = new Map(own.flatMap(({ name, nodes }) => nodes.map((node) => [node, name])));
     return rules.flatMap((rule) => {
-      const exposure = (isDrained: boolean, layoutsOf: (sample: Sample) => readonly Layout[]): Exposure[] => {
+      const exposure = (
+        isDrained: boolean,
+        layoutsOf: (sample: LayoutSample) => readonly PodLayout[],
+      ): RuleExposure[] => {
         const risks = samples.flatMap((sample) =>
           layoutsOf(sample)
             .map((layout) => riskOf(rule, layout, lossOf))
@@ -61,7 +64,7 @@ export function exposuresOf(
   });
 }
 
-function riskOf(rule: ReplicaRule, layout: Layout, lossOf: ReadonlyMap<string, string>): Risk {
+function riskOf(rule: ReplicaRule, layout: PodLayout, lossOf: ReadonlyMap<string, string>): SampleRisk {
   const { keeps, workloads, pods, size, needed } = rule;
   const own = layout.filter(
     ({ workload, pod }) => workloads.includes(workload) && (pods?.includes(pod) ?? true),
@@ -76,7 +79,10 @@ function riskOf(rule: ReplicaRule, layout: Layout, lossOf: ReadonlyMap<string, s
 }
 
 /** Returns the first rule that the planned placements keep less well than today's. */
-export function gatheringOf(today: readonly Exposure[], planned: readonly Exposure[]): Gathering | undefined {
+export function gatheringOf(
+  today: readonly RuleExposure[],
+  planned: readonly RuleExposure[],
+): Gathering | undefined {
   const byRule = groupedBy(today, ({ rule }) => rule);
   for (const { rule, scope, isDrained, samples } of planned) {
     const before = byRule
@@ -107,7 +113,7 @@ const SAMPLES_FOR_ALWAYS = 4;
 /** The difference of two means that chance explains, in standard errors. */
 const ERRORS_MAX = 3;
 
-function isWorse(planned: readonly Risk[], today: readonly Risk[]): boolean {
+function isWorse(planned: readonly SampleRisk[], today: readonly SampleRisk[]): boolean {
   const mean = (values: readonly number[]): number =>
     values.reduce((sum, one) => sum + one, 0) / values.length;
   const [after = [], before = []] = [planned, today].map((risks) => risks.map(({ severity }) => severity));
@@ -117,14 +123,14 @@ function isWorse(planned: readonly Risk[], today: readonly Risk[]): boolean {
 }
 
 /** Returns the fewest failure domains in which the pods can keep the rule as well as in today's worst placement. */
-export function domainsNeeded({ rule: { keeps, size, needed }, samples }: Exposure): number {
+export function domainsNeeded({ rule: { keeps, size, needed }, samples }: RuleExposure): number {
   const worst = Math.max(...samples.map(({ severity }) => severity));
   if (keeps === "spread") return size - worst;
   return worst > 0 || needed >= size ? 0 : Math.ceil(size / (size - needed));
 }
 
 /** Returns the applications that a loss stops in each of the placements. */
-export function outagesOf(exposures: readonly Exposure[]): KnownOutage[] {
+export function outagesOf(exposures: readonly RuleExposure[]): KnownOutage[] {
   const outages = exposures.flatMap(({ rule: { of, keeps }, isDrained, samples }): KnownOutage | [] => {
     if (keeps === "spread" || keeps === "syncCopy" || isDrained) return [];
     const lost = samples.every(({ fatal }) => fatal.length > 0) ? samples[0]?.fatal[0] : undefined;

@@ -1,6 +1,6 @@
 /** After a loss, the pods that are hardest to replace are the largest of each pool, while their largest nodes are drained. */
 import { groupedBy } from "../../base/units/lists.js";
-import type { Loss } from "../../outages/survivals.js";
+import type { NamedLoss } from "../../outages/survivals.js";
 import type { PlacedPod, PlacementCluster } from "../cluster.js";
 import { asCreated, fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { largestFirst } from "../orders.js";
@@ -8,28 +8,28 @@ import { poolOf } from "./drains.js";
 import type { PendingPod, PendingRules } from "./pending-pods.js";
 
 export interface LossRules {
-  readonly losses: readonly Loss[];
+  readonly losses: readonly NamedLoss[];
   readonly drainCount: number;
   readonly objectAt: ObjectLookup;
   readonly pending: PendingRules;
   /** Whether counting shows that the pod finds a node after the loss, in every order. */
-  readonly alwaysFits?: (pod: PlacedPod, loss: Loss) => boolean;
+  readonly alwaysFits?: (pod: PlacedPod, loss: NamedLoss) => boolean;
 }
 
 /** The placement before a loss or a drain, and the one in which pods stay Pending. */
-export type Placements = readonly [before: PlacementCluster, after: PlacementCluster];
+export type BeforeAndAfter = readonly [before: PlacementCluster, after: PlacementCluster];
 
 export interface LossShortfall {
-  readonly loss: Loss;
+  readonly loss: NamedLoss;
   readonly drained: readonly string[];
   readonly left: readonly PendingPod[];
   readonly isRare?: true;
   /** It is undefined with `isRare`, which is an estimate. */
-  readonly placements?: Placements;
+  readonly placements?: BeforeAndAfter;
 }
 
 export interface HardCase {
-  readonly loss: Loss;
+  readonly loss: NamedLoss;
   readonly largest: PlacedPod;
   /** The lost pods of the same shape, including `largest`. */
   readonly alike: readonly PlacedPod[];
@@ -74,7 +74,7 @@ export function addCopy({ object }: PlacedPod, index: number, cluster: Placement
 }
 
 /** Returns the nodes outside the loss on which the pod's replacement could run. */
-export function nodesFor(pod: PlacedPod, placed: PlacementCluster, loss: Loss): string[] {
+export function nodesFor(pod: PlacedPod, placed: PlacementCluster, loss: NamedLoss): string[] {
   // An ephemeral volume ties the pod to its zone, but not its replacement.
   const cluster = pod.object.spec.volumes.some(({ ephemeral }) => ephemeral) ? placed.copy(1) : placed;
   const { info } = cluster === placed ? pod : addCopy(pod, 0, cluster);

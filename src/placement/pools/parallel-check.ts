@@ -8,9 +8,9 @@ import { outcomesOf } from "../../experiments/runner/concurrency.js";
 import type { PoolOptions } from "../../experiments/runner/pool.js";
 import { workerCount } from "../../experiments/runner/worker-count.js";
 import { FITS, type FitResult, type PlanCluster, type PlanClusterData } from "./plan-cluster.js";
-import type { CheckJob, Found } from "./task.js";
+import type { CheckJob, StepShortfall } from "./task.js";
 
-type Check = Omit<CheckJob, "group">;
+type SharedCheck = Omit<CheckJob, "group">;
 
 /** A search takes about as long as the start of a worker for each of this many pods. */
 const PODS_PER_START = 25;
@@ -18,7 +18,7 @@ const PODS_PER_START = 25;
 /** Returns the same as `cluster.answer`. A check that has begun is never interrupted. */
 export async function answerInWorkers(
   cluster: PlanCluster,
-  check: Check,
+  check: SharedCheck,
   podCount: number,
   { signal: _, ...pool }: PoolOptions,
 ): Promise<FitResult> {
@@ -33,14 +33,14 @@ export async function answerInWorkers(
 
 async function shortfallOf(
   cluster: PlanCluster,
-  check: Check,
+  check: SharedCheck,
   pool: PoolOptions,
 ): Promise<FitResult | undefined> {
   const { data } = cluster;
   const all = Array.from(cluster.steps(check.counts, check.first), ({ group }) => group);
   const jobs = [...new Set(all)].flatMap((group) => (group === "main" ? [] : { ...check, group }));
-  let others: Promise<Found[]> | undefined;
-  let own: Found;
+  let others: Promise<StepShortfall[]> | undefined;
+  let own: StepShortfall;
   let position = 0;
   // The steps are listed again, because a list of them would keep every placement in memory.
   for (const { group, run } of cluster.steps(check.counts, check.first)) {
@@ -61,8 +61,8 @@ async function foundInWorkers(
   data: PlanClusterData,
   jobs: readonly CheckJob[],
   pool: PoolOptions,
-): Promise<Found[]> {
-  const outcomes = await outcomesOf<PlanClusterData, CheckJob, Found>(
+): Promise<StepShortfall[]> {
+  const outcomes = await outcomesOf<PlanClusterData, CheckJob, StepShortfall>(
     data,
     jobs,
     { bundle: "node-counts" },

@@ -15,9 +15,9 @@ import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import {
   type KnownOutage,
-  type Loss,
+  type LastingOutage,
   lossesOf,
-  type Outage,
+  type NamedLoss,
   type Survival,
 } from "../../outages/survivals.js";
 import { POLICY_REGISTRY } from "../../policies/registry.js";
@@ -28,7 +28,7 @@ import { Counting } from "../counting.js";
 import { fateOnFailedNode, type ObjectLookup } from "../displacement.js";
 import { isDrained } from "../nodes.js";
 import { HARD_ORDERS, inHardOrder, largestFirst, randomOrder, type Sorting } from "../orders.js";
-import { type Layout, Placer } from "../sampling/placer.js";
+import { Placer, type PodLayout } from "../sampling/placer.js";
 import { pendingPods as pendingInCluster } from "../schedule.js";
 import { smallLosses } from "../small-losses.js";
 import { type ChangedSnapshot, whatIf } from "../what-if.js";
@@ -37,14 +37,14 @@ import { type Demand, demandOf } from "./demand.js";
 import { drainOf, drainSets, mayMoveTracked, permanentRefusals } from "./drains.js";
 import { EvenSpread } from "./even-spread.js";
 import {
-  type Exposure,
   exposuresOf,
   type Gathering,
   gatheringOf,
+  type LayoutSample,
   outagesOf,
-  type Sample,
+  type RuleExposure,
 } from "./gathering.js";
-import type { LossRules, LossShortfall, Placements } from "./hard-cases.js";
+import type { BeforeAndAfter, LossRules, LossShortfall } from "./hard-cases.js";
 import {
   type PendingPod,
   type PendingRuleOptions,
@@ -91,7 +91,7 @@ export interface FitResult extends Partial<ClusterPart> {
   /** Set if all pods fit, but a loss would take more replicas of an application than it does today. */
   readonly gathering?: Gathering;
   /** Set if a simulation showed outages that today's nodes do not have. */
-  readonly outages?: readonly Outage[];
+  readonly outages?: readonly LastingOutage[];
 }
 
 export interface PlanClusterOptions extends ClusterOptions, PendingRuleOptions {
@@ -99,7 +99,7 @@ export interface PlanClusterOptions extends ClusterOptions, PendingRuleOptions {
   /** The names of the losses of centres and sites that need not be survived, such as `site city`. */
   readonly exemptLosses?: readonly string[];
   /** They replace those of `survive`, and are valid for only one set of counts. */
-  readonly losses?: readonly Loss[];
+  readonly losses?: readonly NamedLoss[];
   readonly part?: ClusterPart;
   /**
    * The number of nodes that are drained for maintenance when the failure happens. `drainSets` chooses them.
@@ -118,7 +118,7 @@ export interface PlanClusterOptions extends ClusterOptions, PendingRuleOptions {
 
 interface Today {
   readonly rules: readonly ReplicaRule[];
-  readonly exposures: readonly Exposure[];
+  readonly exposures: readonly RuleExposure[];
   /** The number of placements of other node counts that are compared with today's. */
   readonly samples: number;
 }
@@ -148,7 +148,7 @@ export interface CheckStep {
 
 type LossCheck = (placed: PlacementCluster) => LossShortfall | undefined;
 
-type OnPending = (placements: Placements, drained: readonly string[], loss?: Loss) => void;
+type OnPending = (placements: BeforeAndAfter, drained: readonly string[], loss?: NamedLoss) => void;
 
 export class PlanCluster {
   readonly #topology: Topology;
@@ -219,7 +219,7 @@ export class PlanCluster {
   }
 
   /** How well today's nodes keep the rules for replicas, under the losses to survive and in the drain, if there is one. */
-  get today(): readonly Exposure[] {
+  get today(): readonly RuleExposure[] {
     const exposures = this.survive.length === 0 ? [] : (this.#options.today?.exposures ?? []);
     return exposures.filter(({ isDrained }) => !isDrained || this.drained > 0);
   }
@@ -263,7 +263,7 @@ export class PlanCluster {
   }
 
   /** Says how well the placements keep the rules for replicas. */
-  exposures(counts: Counts, samples: readonly Sample[]): Exposure[] {
+  exposures(counts: Counts, samples: readonly LayoutSample[]): RuleExposure[] {
     return exposuresOf(this.#options.today?.rules ?? [], this.losses(counts), samples);
   }
 
@@ -273,7 +273,7 @@ export class PlanCluster {
     return outagesOf(this.exposures(counts, this.#samples(counts, length)));
   }
 
-  #samples(counts: Counts, length: number, rules = this.#options.today?.rules ?? []): Sample[] {
+  #samples(counts: Counts, length: number, rules = this.#options.today?.rules ?? []): LayoutSample[] {
     if (length === 0) return [];
     const unplaced = this.#unplaced(this.expand(counts), rules);
     return Array.from({ length }, (_, index) => this.#sampleOf(this.#place(unplaced, index)));
@@ -403,7 +403,7 @@ export class PlanCluster {
   *steps(counts: Counts, first?: string, onPending?: OnPending): Generator<CheckStep> {
     const { reshuffles = 0, today } = this.#options;
     const wanted = this.today.length === 0 ? 0 : (today?.samples ?? 0);
-    const samples: Sample[] = [];
+    const samples: LayoutSample[] = [];
     const expanded = once(() => this.expand(counts));
     const unplaced = once(() => this.#unplaced(expanded(), today?.rules));
     const open = once(() => this.#unproven(unplaced().cluster, counts));
@@ -430,7 +430,7 @@ export class PlanCluster {
     };
     for (let index = 0; index <= reshuffles || index < wanted; index++) {
       const placer = index === 0 ? usual : once(() => this.#place(unplaced(), index));
-      const drained: Layout[] = [];
+      const drained: PodLayout[] = [];
       const onDrained = (after: PlacementCluster) => drained.push(placer().layout(after));
       if (index <= reshuffles) {
         yield {
@@ -501,10 +501,10 @@ export class PlanCluster {
   }
 
   /** `known` has the outcomes of the drains, if the caller has computed them anyway. */
-  #sampleOf(placer: Placer, known: readonly Layout[] = []): Sample {
+  #sampleOf(placer: Placer, known: readonly PodLayout[] = []): LayoutSample {
     const layout = placer.layout();
     if (this.drained === 0 || known.length > 0) return { layout, drained: known };
-    const after = (nodes: readonly string[]): Layout =>
+    const after = (nodes: readonly string[]): PodLayout =>
       mayMoveTracked(placer, nodes) ? placer.layout(this.lose(placer.cluster, [], nodes)) : layout;
     return { layout, drained: drainSets(placer.cluster, this.drained).map(after) };
   }
@@ -539,7 +539,7 @@ export class PlanCluster {
 
   /** With `isHard`, the lost pods are replaced in the hard order. */
   #lossShortfall(
-    open: readonly Loss[],
+    open: readonly NamedLoss[],
     placed: PlacementCluster,
     first: string | undefined,
     isHard: boolean,
@@ -547,7 +547,7 @@ export class PlanCluster {
     const count = this.drained;
     const losses = open.toSorted((a, b) => Number(b.name === first) - Number(a.name === first));
     const rehearse = count === 0 && losses.length > COPIED_LOSSES_MAX ? smallLosses(placed) : undefined;
-    const survives = ({ nodes }: Loss) =>
+    const survives = ({ nodes }: NamedLoss) =>
       rehearse?.({ nodes, objectAt: this.#objectAt }, isHard ? inHardOrder : undefined).pending.every(
         ({ key, object }) => this.#pending.mayStayPending(key, object),
       );
@@ -562,7 +562,7 @@ export class PlanCluster {
     return undefined;
   }
 
-  losses(counts: Counts): Loss[] {
+  losses(counts: Counts): NamedLoss[] {
     const { losses = lossesOf(this.nodes(counts), this.survive) } = this.#options;
     return losses.filter(({ name }) => !this.exemptLosses.includes(name));
   }

@@ -6,7 +6,7 @@ import { assert } from "../../base/assert.js";
 import type { ClusterModel } from "../../cluster/model/clusters.js";
 import type { Model } from "../../cluster/model/model.js";
 import { isScalable, withSize } from "../../kube/rules/workload-kinds.js";
-import { type KnownOutage, type Loss, lossName, type Survival } from "../../outages/survivals.js";
+import { type KnownOutage, lossName, type NamedLoss, type Survival } from "../../outages/survivals.js";
 import { clusterNames } from "../../topology/topology.js";
 import type { Counts } from "./counts.js";
 import { FITS, type FitResult, PlanCluster, type PlanClusterOptions } from "./plan-cluster.js";
@@ -64,9 +64,9 @@ export class PlanClusters extends PlanCluster {
     return [...new Set(this.#parts.flatMap((part) => part.blockedDrains(counts)))];
   }
 
-  override losses(counts: Counts): Loss[] {
+  override losses(counts: Counts): NamedLoss[] {
     const whole = this.survive.includes("anyCluster") ? this.#parts : [];
-    const ofClusters = whole.flatMap((one): Loss | [] => {
+    const ofClusters = whole.flatMap((one): NamedLoss | [] => {
       if (one.part === undefined || one.part.isScaledUp) return [];
       const nodes = one.nodes(counts).map(({ metadata }) => metadata.name);
       return { name: lossName("cluster", one.part.cluster), scope: "cluster", of: one.part.cluster, nodes };

@@ -17,12 +17,12 @@ import { managedBy, subjectOf } from "../../kube/rules/workload-kinds.js";
  *
  * What a StatefulSet without a profile needs is unknown, so it keeps its `spread` over the failure domains.
  */
-export type Kept = "quorum" | "copy" | "candidate" | "confirmations" | "syncCopy" | "spread";
+export type MustKeep = "quorum" | "copy" | "candidate" | "confirmations" | "syncCopy" | "spread";
 
 export interface ReplicaRule {
   /** The application or the StatefulSet. */
   readonly of: string;
-  readonly keeps: Kept;
+  readonly keeps: MustKeep;
   readonly workloads: readonly string[];
   /** The names of the pods, if the rule is about only some pods of the workloads. */
   readonly pods?: readonly string[];
@@ -49,7 +49,7 @@ export function replicaRules({
 
 function rulesOf(application: ApplicationModel): ReplicaRule[] {
   const { name: of, members, election, replication, shards } = application;
-  const rule = (keeps: Kept, trait: keyof typeof ROLES.member, needed: number): ReplicaRule => {
+  const rule = (keeps: MustKeep, trait: keyof typeof ROLES.member, needed: number): ReplicaRule => {
     const own = members.filter(({ role }) => ROLES[role][trait]);
     const size = own.reduce((sum, { replicas }) => sum + replicas, 0);
     return { of, keeps, workloads: own.map(({ workload }) => workload), size, needed };

@@ -5,14 +5,14 @@
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import { topControllers } from "../../kube/rules/snapshot/workloads.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
-import type { Loss } from "../../outages/survivals.js";
+import type { NamedLoss } from "../../outages/survivals.js";
 import { podKey } from "../cluster.js";
-import type { Layout } from "../sampling/placer.js";
-import type { Placements } from "./hard-cases.js";
+import type { PodLayout } from "../sampling/placer.js";
+import type { BeforeAndAfter } from "./hard-cases.js";
 
 export interface PinnedShortage {
-  readonly layout: Layout;
-  readonly loss: Loss | undefined;
+  readonly layout: PodLayout;
+  readonly loss: NamedLoss | undefined;
   readonly drained: readonly string[];
 }
 
@@ -21,10 +21,10 @@ const PINNED_KINDS: readonly string[] = ["Deployment", "StatefulSet", "ReplicaSe
 
 /** `objects` has the pods in the order of their ordinals. */
 export function shortageOf(
-  [before, after]: Placements,
+  [before, after]: BeforeAndAfter,
   objects: readonly KubernetesObject[],
   drained: readonly string[],
-  loss: Loss | undefined,
+  loss: NamedLoss | undefined,
 ): PinnedShortage {
   const emptied = [...(loss?.nodes ?? []), ...drained];
   const controllerAbove = topControllers(objects);

@@ -37,12 +37,12 @@ const DEVIATIONS_MIN = 3.2;
 /** A case needs no further order once its mean is this many standard errors above that. */
 const ERRORS_MIN = 2;
 
-interface Case extends HardCase {
+interface NodesCase extends HardCase {
   /** The nodes outside the loss on which the largest pod could run. */
   readonly nodes: readonly string[];
 }
 
-interface Attempt {
+interface DrainAttempt {
   readonly after: PlacementCluster;
   readonly drained: readonly string[];
   /** How many more of the largest pods would fit. */
@@ -51,17 +51,17 @@ interface Attempt {
 }
 
 /** Returns a new placement of the same pods on the same nodes. */
-export type Place = (index: number, order: Sorting) => PlacementCluster;
+export type PlaceAgain = (index: number, order: Sorting) => PlacementCluster;
 
 /** `first` is a placement in which the pods fit. */
 export function rareShortfall(
   first: PlacementCluster,
-  place: Place,
+  place: PlaceAgain,
   rules: LossRules,
 ): LossShortfall | undefined {
   const random = new RandomStreams("orders").stream("pods");
   const orders = Math.max(ORDERS_MIN, Math.min(ORDERS_MAX, ORDERED_PODS_MAX / first.podCount));
-  let open = casesOf(first, rules).map((one) => ({ one, attempts: [] as Attempt[] }));
+  let open = casesOf(first, rules).map((one) => ({ one, attempts: [] as DrainAttempt[] }));
   for (let index = 0; index < orders && open.length > 0; index++) {
     const placed = index === 0 ? first : place(index, randomOrder(index, random));
     if (index > 0 && rules.pending.left(placed, true).length > 0) continue;
@@ -92,19 +92,19 @@ export function rareShortfall(
 }
 
 /** Slots are whole numbers, so a lack begins half a slot below 0. */
-function marginOf(attempts: readonly Attempt[]): number {
+function marginOf(attempts: readonly DrainAttempt[]): number {
   return (mean(attempts, ({ spareSlots }) => spareSlots) ?? 0) + 0.5;
 }
 
 /** Each node rounds its slots down, which has a variance of 1/12. */
-function roundingDeviation({ nodes }: Case): number {
+function roundingDeviation({ nodes }: NodesCase): number {
   return Math.sqrt(nodes.length / 12);
 }
 
 /** Uses up the spare slots, and asks the scheduler about one more pod. It may still preempt pods that are allowed to wait. */
 function leftWithoutSlots(
   largest: PlacedPod,
-  { after, spareSlots }: Attempt,
+  { after, spareSlots }: DrainAttempt,
   { pending }: LossRules,
 ): PendingPod[] {
   const copies = range(spareSlots + 1).map((index) => addCopy(largest, index, after));
@@ -124,8 +124,8 @@ function largestInEachResource(pods: readonly PlacedPod[]): PlacedPod[] {
 }
 
 /** Leaves out the cases whose pods all have one size, because their order changes nothing. */
-function casesOf(placed: PlacementCluster, rules: LossRules): Case[] {
-  const cases: Case[] = [];
+function casesOf(placed: PlacementCluster, rules: LossRules): NodesCase[] {
+  const cases: NodesCase[] = [];
   for (const [one] of groupedBy(
     [...hardCases(placed, rules, largestInEachResource)],
     ({ kind }) => kind,
@@ -140,11 +140,11 @@ function casesOf(placed: PlacementCluster, rules: LossRules): Case[] {
 
 /** Replaces the lost pods in a random order, but one of the largest last. */
 function attempt(
-  { loss, nodes, largest }: Case,
+  { loss, nodes, largest }: NodesCase,
   placed: PlacementCluster,
   { objectAt, pending, drainCount }: LossRules,
   random: RandomStream,
-): Attempt {
+): DrainAttempt {
   const { requests } = largest.info.shape;
   // Pods with volumes each have a shape of their own.
   const isAlike = ({ object }: PlacedPod): boolean =>

@@ -8,9 +8,12 @@ export interface CheckJob extends Pick<CheckStep, "group"> {
 }
 
 /** The shortfall that a step has found, with the step's position among all steps. */
-export type Found = { readonly position: number; readonly shortfall: FitResult } | undefined;
+export type StepShortfall = { readonly position: number; readonly shortfall: FitResult } | undefined;
 
-export async function runJob(data: PlanClusterData, { counts, first, group }: CheckJob): Promise<Found> {
+export async function runJob(
+  data: PlanClusterData,
+  { counts, first, group }: CheckJob,
+): Promise<StepShortfall> {
   let position = 0;
   for (const step of new PlanCluster(data, data.options).steps(counts, first)) {
     const shortfall = step.group === group && step.run();

@@ -11,7 +11,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import type { History } from "../../outages/risks.js";
+import type { PlacementHistory } from "../../outages/risks.js";
 import { podKey } from "../cluster.js";
 import { Displacement, fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";
@@ -20,7 +20,7 @@ import type { Rehearsal } from "./rehearsal.js";
 import type { MovableWorkload } from "./started-cluster.js";
 
 /** Each entry changes the rehearsal. Only `new` starts from a cluster without replicas. */
-export const HISTORIES: Readonly<Record<History, (rehearsal: Rehearsal) => void>> = {
+export const HISTORIES: Readonly<Record<PlacementHistory, (rehearsal: Rehearsal) => void>> = {
   new: build,
   upgrade,
   rollout: (rehearsal) => {
@@ -39,7 +39,13 @@ export const HISTORIES: Readonly<Record<History, (rehearsal: Rehearsal) => void>
   },
 };
 
-const YEAR_OF_EVENTS: readonly History[] = ["upgrade", "rollout", "nodeLoss", "nodeLoss", "centreLoss"];
+const YEAR_OF_EVENTS: readonly PlacementHistory[] = [
+  "upgrade",
+  "rollout",
+  "nodeLoss",
+  "nodeLoss",
+  "centreLoss",
+];
 
 /**
  * The workloads are applied in any order. Their pods are either created one workload after the other, or all at once, in

@@ -8,7 +8,7 @@ import type { Sorting } from "../orders.js";
 import { schedulePending } from "../schedule.js";
 
 /** The pods that have a node. `pod` is the name without the namespace. */
-export type Layout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];
+export type PodLayout = readonly { readonly pod: string; readonly workload: string; readonly node: string }[];
 
 export class Placer {
   readonly cluster: PlacementCluster;
@@ -46,7 +46,7 @@ export class Placer {
   }
 
   /** Returns the tracked pods of the cluster, or of a changed copy of it, in order of creation. */
-  layout({ pods } = this.cluster): Layout {
+  layout({ pods } = this.cluster): PodLayout {
     return [...pods].flatMap(({ key, object: { metadata }, node }) => {
       const workload = this.tracked.get(key)?.workload;
       return workload === undefined || node === undefined ? [] : { pod: metadata.name, workload, node };

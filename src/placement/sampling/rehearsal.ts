@@ -8,13 +8,13 @@ import { linkBetween } from "../../topology/topology.js";
 import { type ClusterOptions, PlacementCluster, podKey } from "../cluster.js";
 import { slotsOn } from "../counting.js";
 import { Placer } from "./placer.js";
-import { firstRoles, type Roles, rolesAfterAbsence, type Surroundings } from "./roles.js";
-import type { Replica, StartedCluster } from "./started-cluster.js";
+import { type AssignedRoles, firstRoles, type RoleContext, rolesAfterAbsence } from "./roles.js";
+import type { ReplacedPod, StartedCluster } from "./started-cluster.js";
 
 export class Rehearsal extends Placer {
   readonly started: StartedCluster;
   readonly random: RandomStream;
-  roles: readonly Roles[];
+  roles: readonly AssignedRoles[];
   /** The current pod of each replica, by the replica's key. */
   readonly #pods: Map<string, Pod>;
   readonly #pendingAtFirst: number;
@@ -43,22 +43,22 @@ export class Rehearsal extends Placer {
     return this.pending.length > this.#pendingAtFirst;
   }
 
-  podOf({ key }: Pick<Replica, "key">): Pod {
+  podOf({ key }: Pick<ReplacedPod, "key">): Pod {
     return present(this.#pods.get(key), "the replica was created");
   }
 
-  nodeOf(replica: Pick<Replica, "key">): string | undefined {
+  nodeOf(replica: Pick<ReplacedPod, "key">): string | undefined {
     return this.cluster.find(podKey(this.podOf(replica)))?.node;
   }
 
-  replicasOn(nodes: readonly string[]): Replica[] {
+  replicasOn(nodes: readonly string[]): ReplacedPod[] {
     return nodes
       .flatMap((node) => this.cluster.podsOn(node))
       .flatMap(({ key }) => this.started.replicas.get(key) ?? []);
   }
 
   /** Creates a pod for the replica. Without `node`, it is Pending until {@link schedule} is called. */
-  create(replica: Replica, pod = replica.revisions[0], node?: string): void {
+  create(replica: ReplacedPod, pod = replica.revisions[0], node?: string): void {
     this.#pods.set(replica.key, pod);
     const added = this.cluster.addPod(pod);
     if (node === undefined) this.enqueue([added]);
@@ -87,7 +87,7 @@ export class Rehearsal extends Placer {
   }
 
   /** Deletes the pods at the same time, and schedules their replacements in this order. */
-  replace(replicas: readonly Replica[]): void {
+  replace(replicas: readonly ReplacedPod[]): void {
     for (const replica of replicas) {
       this.delete(this.podOf(replica));
       this.create(replica, this.podOf(replica));
@@ -97,25 +97,25 @@ export class Rehearsal extends Placer {
 
   /** Gives the stores the roles of a new cluster, unless their pods are pinned. */
   elect(): void {
-    const isPinned = ({ group }: Roles): boolean =>
+    const isPinned = ({ group }: AssignedRoles): boolean =>
       group.application.primaryOn !== undefined ||
       this.started.workloads.some((one) => one.name === group.application.name && one.isPinned);
     this.roles = this.roles.map((one) => (isPinned(one) ? one : firstRoles(one, this.#surroundings)));
   }
 
   /** Moves the roles away from replicas that go down together. */
-  failOver(replicas: readonly Replica[]): void {
+  failOver(replicas: readonly ReplacedPod[]): void {
     const [away, around] = [new Set(replicas.map(({ key }) => key)), this.#surroundings];
     this.roles = this.roles.map((one) => rolesAfterAbsence(one, away, around));
   }
 
-  get #surroundings(): Surroundings {
+  get #surroundings(): RoleContext {
     const { topology } = this.started.model;
-    const centreOf: Surroundings["centreOf"] = (member) => {
+    const centreOf: RoleContext["centreOf"] = (member) => {
       const node = this.nodeOf(member);
       return topology.nodes.find(({ name }) => name === node)?.centre ?? 0;
     };
-    const distanceUs: Surroundings["distanceUs"] = (from, to) =>
+    const distanceUs: RoleContext["distanceUs"] = (from, to) =>
       centreOf(from) === centreOf(to)
         ? 0
         : mean(linkBetween(topology, centreOf(from), centreOf(to)).oneWayUs);

@@ -10,11 +10,11 @@ import { objectsOf } from "../../cluster/store/objects-at.js";
 import type { PodRecord } from "../../cluster/store/records.js";
 import { type ClusterOptions, PlacementCluster } from "../cluster.js";
 import { asCreated } from "../displacement.js";
-import { type Layout, Placer } from "./placer.js";
+import { Placer, type PodLayout } from "./placer.js";
 import { keyOfRecord, objectsBeforeStart } from "./started-cluster.js";
 
 /** Returns undefined if a pod finds no node. The scheduler must not decide by time or by random numbers. */
-export type RepeatedStart = (scheduler: ClusterOptions) => Layout | undefined;
+export type RepeatedStart = (scheduler: ClusterOptions) => PodLayout | undefined;
 
 /** Returns undefined if only a whole run gives the placement. `rows` are the results of the cluster's own run. */
 export function repeatedStart(cluster: Cluster, rows: readonly PodRow[]): RepeatedStart | undefined {

@@ -6,7 +6,7 @@ import type { ApplicationModel, ROLES } from "../../cluster/applications/rules/m
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
 import { type RandomStream, shuffled } from "../../engine/random.js";
 
-export interface Member {
+export interface RoleMember {
   /** `namespace/name` */
   readonly key: string;
   readonly traits: (typeof ROLES)[keyof typeof ROLES];
@@ -17,24 +17,24 @@ export interface Member {
 /** The members that elect one primary: those of a store, or of one of its shards. */
 export interface RoleGroup {
   readonly application: ApplicationModel;
-  readonly members: readonly Member[];
+  readonly members: readonly RoleMember[];
 }
 
-export interface Roles {
+export interface AssignedRoles {
   readonly group: RoleGroup;
-  readonly primary: Member;
+  readonly primary: RoleMember;
   /** It is empty unless the primary chooses the replicas that confirm its writes. */
-  readonly synchronous: readonly Member[];
+  readonly synchronous: readonly RoleMember[];
 }
 
-export interface Surroundings {
+export interface RoleContext {
   readonly random: RandomStream;
-  centreOf(member: Member): number;
-  distanceUs(from: Member, to: Member): number;
+  centreOf(member: RoleMember): number;
+  distanceUs(from: RoleMember, to: RoleMember): number;
 }
 
 /** In a new cluster, the primary is in its preferred centre, and the nearest replicas confirm its writes. */
-export function firstRoles(usual: Roles, around: Surroundings): Roles {
+export function firstRoles(usual: AssignedRoles, around: RoleContext): AssignedRoles {
   const { group } = usual;
   const members = shuffled(group.members, around.random);
   const earlyFirst = members.toSorted((a, b) => Number(b.startsFirst) - Number(a.startsFirst));
@@ -44,10 +44,14 @@ export function firstRoles(usual: Roles, around: Surroundings): Roles {
 }
 
 /** Returns the roles after these pods were away at the same time. No role moves back when they return. */
-export function rolesAfterAbsence(roles: Roles, away: ReadonlySet<string>, around: Surroundings): Roles {
+export function rolesAfterAbsence(
+  roles: AssignedRoles,
+  away: ReadonlySet<string>,
+  around: RoleContext,
+): AssignedRoles {
   const { group, synchronous } = roles;
   const { election, replication, quorum, shards } = group.application;
-  const stays = ({ key }: Member): boolean => !away.has(key);
+  const stays = ({ key }: RoleMember): boolean => !away.has(key);
   if ([roles.primary, ...synchronous].every(stays)) return roles;
   const voters = group.members.filter(({ traits }) => traits.votes);
   const lacksQuorum =
@@ -64,19 +68,23 @@ export function rolesAfterAbsence(roles: Roles, away: ReadonlySet<string>, aroun
 
 /** Ties go to the first member. */
 function preferred(
-  members: readonly Member[],
+  members: readonly RoleMember[],
   { application }: RoleGroup,
-  around: Surroundings,
-): Member | undefined {
+  around: RoleContext,
+): RoleMember | undefined {
   const { primaryIn } = application;
-  const rank = (member: Member): number => {
+  const rank = (member: RoleMember): number => {
     const index = primaryIn.indexOf(around.centreOf(member));
     return index < 0 ? primaryIn.length : index;
   };
   return members.filter(({ traits }) => traits.canLead).sort((a, b) => rank(a) - rank(b))[0];
 }
 
-function withStandbys({ group, synchronous }: Roles, primary: Member, bestFirst: readonly Member[]): Roles {
+function withStandbys(
+  { group, synchronous }: AssignedRoles,
+  primary: RoleMember,
+  bestFirst: readonly RoleMember[],
+): AssignedRoles {
   const replicas = bestFirst.filter((one) => one !== primary && one.traits.holdsData);
   return { group, primary, synchronous: replicas.slice(0, synchronous.length) };
 }

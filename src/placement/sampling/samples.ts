@@ -4,19 +4,25 @@ import { range } from "d3-array";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
-import type { History } from "../../outages/risks.js";
+import type { PlacementHistory } from "../../outages/risks.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { HARD_ORDERS } from "../orders.js";
 import { settleDescheduler } from "./descheduling.js";
 import { buildInOrder, HISTORIES } from "./histories.js";
-import type { Layout } from "./placer.js";
+import type { PodLayout } from "./placer.js";
 import { Rehearsal } from "./rehearsal.js";
-import type { Roles } from "./roles.js";
-import { drainsWithLosses, type Loss, LossProofs, type Shortage, shortagesOf } from "./shortages.js";
-import { type Replica, type StartedCluster, startedClusters } from "./started-cluster.js";
+import type { AssignedRoles } from "./roles.js";
+import {
+  type DomainLoss,
+  drainsWithLosses,
+  LossProofs,
+  type LossShortage,
+  shortagesOf,
+} from "./shortages.js";
+import { type ReplacedPod, type StartedCluster, startedClusters } from "./started-cluster.js";
 
 export interface ClusterPlacement {
-  readonly layout: Layout;
+  readonly layout: PodLayout;
   /** The nodes of the roles in each store or shard. */
   readonly roles: readonly {
     readonly of: string;
@@ -24,11 +30,11 @@ export interface ClusterPlacement {
     readonly synchronous: readonly string[];
   }[];
   /** They are known only for a placement without a simulated start. */
-  readonly shortages?: readonly Shortage[];
+  readonly shortages?: readonly LossShortage[];
 }
 
 export interface SampledPlacement {
-  readonly history: History;
+  readonly history: PlacementHistory;
   readonly clusters: readonly ClusterPlacement[];
   /** Set if the placement is that of the scenario's first run with this seed. */
   readonly seed?: string;
@@ -45,14 +51,14 @@ export interface SampleOptions {
    * Whether a sample needs its shortage after this loss, which takes a copy of the cluster. Without it, every loss is
    * rehearsed, even one that counting decides.
    */
-  readonly needsShortage?: ((loss: Loss, history: History) => boolean) | undefined;
+  readonly needsShortage?: ((loss: DomainLoss, history: PlacementHistory) => boolean) | undefined;
 }
 
 /**
  * With 100 samples, a placement with a probability of 5 % is overlooked once in 170 times. An outage or a rollout has
  * fewer different outcomes than a start or an upgrade.
  */
-const SAMPLE_COUNTS: ReadonlyMap<History, number> = new Map([
+const SAMPLE_COUNTS: ReadonlyMap<PlacementHistory, number> = new Map([
   ["new", 100],
   ["upgrade", 100],
   ["rollout", 20],
@@ -98,7 +104,7 @@ export function samplingSteps(
   const workloads = started.flatMap((one) => one.workloads);
   const size = workloads.reduce((sum, { replicas }) => sum + replicas.length, 0);
   if (size === 0) return [];
-  const countOf = (history: History, cost = 1): number => {
+  const countOf = (history: PlacementHistory, cost = 1): number => {
     const fraction = Math.min(
       1,
       (history === "new" ? REPLICAS_MAX : REPLICAS_WITH_HISTORY_MAX) / (size * cost),
@@ -110,7 +116,7 @@ export function samplingSteps(
   const actual = empty.map(asSimulated);
   const proofs = actual.map(({ cluster }) => new LossProofs(cluster, drains));
   const after = (
-    history: History,
+    history: PlacementHistory,
     index: number,
     before: readonly Rehearsal[],
     event = HISTORIES[history],
@@ -189,8 +195,8 @@ function asSimulated(empty: Rehearsal): Rehearsal {
 
 function placementOf(
   { workloads }: StartedCluster,
-  roles: readonly Roles[],
-  nodeOf: (replica: Pick<Replica, "key">) => string | undefined,
+  roles: readonly AssignedRoles[],
+  nodeOf: (replica: Pick<ReplacedPod, "key">) => string | undefined,
 ): ClusterPlacement {
   return {
     layout: workloads.flatMap(({ name, replicas }) =>

@@ -17,12 +17,12 @@ import { pendingPods } from "../schedule.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** The loss of the nodes that share a label with `node`. */
-export interface Loss {
+export interface DomainLoss {
   readonly topologyKey: string;
   readonly node: string;
 }
 
-export interface Shortage extends Loss {
+export interface LossShortage extends DomainLoss {
   readonly pendingPods: number;
   /** The workloads that can be left without any pod. In a race, that depends on which replacements come first. */
   readonly stopped: readonly { readonly workload: string; readonly isRace: boolean }[];
@@ -39,8 +39,8 @@ export function shortagesOf(
   rehearsal: Rehearsal,
   countsPods: boolean,
   drains: Drains,
-  isWanted: (loss: Loss, nodes: readonly string[]) => boolean = () => true,
-): Shortage[] {
+  isWanted: (loss: DomainLoss, nodes: readonly string[]) => boolean = () => true,
+): LossShortage[] {
   const { cluster, started } = rehearsal;
   const keysOf = new Map(
     started.workloads.flatMap(({ name, replicas, rollout }) => {
@@ -69,7 +69,7 @@ export function shortagesOf(
       domain !== undefined && domains.size > 1 && (countsPods || gathered.has(domain)) ? [nodes] : [],
     );
     const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
-    return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): Shortage | [] => {
+    return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): LossShortage | [] => {
       const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
       if (!isWanted(loss, nodes)) return [];
       const drained = drainedWith(nodes, drains);

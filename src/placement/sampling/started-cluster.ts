@@ -19,10 +19,10 @@ import type { ReplicaSet } from "../../kube/api/workloads.js";
 import { Budgets } from "../budgets.js";
 import { podKey } from "../cluster.js";
 import { asCreated } from "../displacement.js";
-import type { Roles } from "./roles.js";
+import type { AssignedRoles } from "./roles.js";
 
 /** A pod that its controller replaces. The replacement keeps its key. */
-export interface Replica {
+export interface ReplacedPod {
   /** `namespace/name` */
   readonly key: string;
   readonly workload: string;
@@ -37,7 +37,7 @@ export interface Replica {
 export interface MovableWorkload {
   readonly name: string;
   /** In the order of their ordinals. */
-  readonly replicas: readonly Replica[];
+  readonly replicas: readonly ReplacedPod[];
   /** Set if a snapshot or `workload.placement` says where the pods start. */
   readonly isPinned: boolean;
   /** Set if each pod is created only when the previous one is Ready. */
@@ -57,8 +57,8 @@ export interface StartedCluster {
   /** By name, so that the order of the manifests changes no sample. */
   readonly workloads: readonly MovableWorkload[];
   /** By the key of the pod of either revision. */
-  readonly replicas: ReadonlyMap<string, Replica>;
-  readonly roles: readonly Roles[];
+  readonly replicas: ReadonlyMap<string, ReplacedPod>;
+  readonly roles: readonly AssignedRoles[];
 }
 
 const BOUND_KINDS: readonly string[] = ["PersistentVolumeClaim", "PersistentVolume"];
@@ -142,7 +142,7 @@ function workloadsOf(
     const { owner, services, readyUs } = present(own[0], "a group is not empty");
     const deployment =
       owner.kind === "ReplicaSet" ? store.deployments[store.replicaSet(owner.id).deployment] : undefined;
-    const replicas = own.map((record): Replica => {
+    const replicas = own.map((record): ReplacedPod => {
       const key = keyOfRecord(record);
       const pod = present(pods.get(key), "a live pod has an object");
       const pending = beforeKubeletAdmission({ ...asCreated(pod), spec: replacementSpec(record, store) });
@@ -205,7 +205,7 @@ function rolesOf(
   { model: application, officeHolders, members: running }: Application,
   records: readonly PodRecord[],
   cluster: number,
-): Roles[] {
+): AssignedRoles[] {
   const { shards, partitions, election, firstPrimary } = application;
   if (running.primary.instance.cluster !== cluster) return [];
   const all = application.members.flatMap(({ workload, role }) =>
@@ -215,7 +215,7 @@ function rolesOf(
   );
   const holders = officeHolders.map(keyOfRecord);
   const groups = shards?.pods.map((names) => all.filter(({ pod }) => names.includes(pod.name))) ?? [all];
-  return groups.flatMap((own): Roles | [] => {
+  return groups.flatMap((own): AssignedRoles | [] => {
     const readyUs = own.flatMap(({ pod, traits }) => (traits.votes ? pod.readyUs : [])).sort((a, b) => a - b);
     const electedUs = readyUs[election === "members" ? majorityOf(readyUs.length) - 1 : 0] ?? 0;
     const members = own.map(({ pod, traits }) => {

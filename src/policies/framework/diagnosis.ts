@@ -26,7 +26,7 @@ export type NodeDiagnosis =
       readonly scores: readonly ScoreDetail[];
     };
 
-export interface Diagnosis {
+export interface FilterDiagnosis {
   /** Set if PreFilter rejected the pod for all nodes. `nodes` is then empty. */
   readonly preFilter: Rejection | undefined;
   /**
@@ -49,7 +49,7 @@ export function diagnosisOf(
   scan: ScanResult,
   totals: Float64Array,
   details: readonly PluginScores[],
-): Diagnosis {
+): FilterDiagnosis {
   const nodes: NodeDiagnosis[] = scan.rejections.map((rejection, i) => {
     return { kind: "rejected", node: scan.rejected[i] as number, rejection };
   });

@@ -14,7 +14,7 @@ import { withOwnShortcuts } from "../fast/plugin-shortcuts.js";
 import type { SchedulerCache } from "./cache.js";
 import type { ClusterEvent, QueueEvent } from "./cluster-events.js";
 import { type Decision, isLackOfResources, type Rejection } from "./decision.js";
-import { type Diagnosis, diagnosisOf } from "./diagnosis.js";
+import { diagnosisOf, type FilterDiagnosis } from "./diagnosis.js";
 import { excludedByPreFilter } from "./failure.js";
 import { FilterRunner, type ScanResult } from "./filter-runner.js";
 import { gpuFit } from "./gpu-fit.js";
@@ -257,7 +257,7 @@ export class SchedulingFramework {
    * node's scores. It changes no state. It evaluates all nodes unless `sampled` is set, which applies
    * `percentageOfNodesToScore`. Unlike a real attempt, it also scores a node that is the only feasible one.
    */
-  diagnose(pod: PodInfo, options: { readonly sampled?: boolean } = {}): Diagnosis {
+  diagnose(pod: PodInfo, options: { readonly sampled?: boolean } = {}): FilterDiagnosis {
     const scan = this.#runReferenceScan(pod, options.sampled === true);
     const details: PluginScores[] = [];
     const { cache } = this.#context;

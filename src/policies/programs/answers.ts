@@ -114,7 +114,7 @@ export function readHolds(holds: unknown, waiting: readonly PolicyJob[]): Map<Po
   return new Map(readJobs("hold", ids, waiting, "waiting").map((job, index) => [job, reasons[index] ?? ""]));
 }
 
-export interface Placement {
+export interface NodeRating {
   readonly reason: string | undefined;
   readonly score: number;
   readonly gpus: readonly number[] | undefined;
@@ -125,7 +125,7 @@ export function readPlacements(
   answer: Fields,
   candidates: readonly string[],
   isScoring: boolean,
-): Placement[] {
+): NodeRating[] {
   const [reasons, scores, choices] = DECISIONS.place.map((field): readonly unknown[] => {
     const list = answer[field] ?? undefined;
     if (list === undefined && !(field === "score" && isScoring)) return [];

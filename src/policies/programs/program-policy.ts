@@ -17,7 +17,7 @@ import {
   type Fields,
   fail,
   type Greeting,
-  type Placement,
+  type NodeRating,
   QUEUE_RULES,
   type RequestType,
   readGreeting,
@@ -165,9 +165,9 @@ function queuePlans({ jobs, view }: PolicyContext, ask: Ask): () => QueuePlan {
 function placements(context: PolicyContext, changes: Changes, ask: Ask, isScoring: boolean) {
   const attempts = new WeakMap<
     SchedulerView,
-    { pod: PodInfo; version: number; atUs: number; answers: Map<number, Placement> }
+    { pod: PodInfo; version: number; atUs: number; answers: Map<number, NodeRating> }
   >();
-  return (view: SchedulerView, pod: PodInfo, node: number, next?: Iterable<number>): Placement => {
+  return (view: SchedulerView, pod: PodInfo, node: number, next?: Iterable<number>): NodeRating => {
     // Both versions only increase, so their sum changes whenever one of them does.
     const [version, atUs] = [view.version + context.jobs.version, context.now()];
     let attempt = attempts.get(view);

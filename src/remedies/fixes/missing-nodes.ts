@@ -8,7 +8,7 @@ import { groupedBy, sumOf } from "../../base/units/lists.js";
 import { nodesOf } from "../../cluster/failures/failure-targets.js";
 import { type ClusterModel, clustersOf } from "../../cluster/model/clusters.js";
 import { lostCentresOf, requiredCapacity } from "../../cluster/model/requirements.js";
-import { type PlacedPod, Placements } from "../../cluster/results/placement.js";
+import { type ConstrainedPod, Placements } from "../../cluster/results/placement.js";
 import { compileLabelSelector } from "../../kube/api/selectors.js";
 import { isScalable, isWorkload, subjectOf } from "../../kube/rules/workload-kinds.js";
 import { bindingOf } from "../../outages/diagnosis/binding.js";
@@ -31,7 +31,7 @@ interface Option extends Pool {
 
 interface NewNode {
   readonly pool: Option;
-  readonly pods: PlacedPod[];
+  readonly pods: ConstrainedPod[];
 }
 
 /** Returns the pool of each missing node. */
@@ -106,7 +106,7 @@ class Estimate {
         ? { row, pod }
         : [];
     });
-    const size = (pod: PlacedPod): number => requested([pod], "cpu");
+    const size = (pod: ConstrainedPod): number => requested([pod], "cpu");
     for (const { row, pod } of pending.sort((a, b) => size(b.pod) - size(a.pod))) {
       const options = this.#optionsFor(pod, row);
       if (
@@ -149,7 +149,7 @@ class Estimate {
   }
 
   /** A centre gets a pool that it lacks only if no other pool will do. */
-  #optionsFor(pod: PlacedPod, row?: ConditionRow): Option[] {
+  #optionsFor(pod: ConstrainedPod, row?: ConditionRow): Option[] {
     const { pending } = row?.facts ?? {};
     const codes = (pending && bindingOf(pending)?.reasons.map(({ code }) => code)) ?? [];
     // The pod's volume is in the zone of the node that it has lost.
@@ -169,11 +169,11 @@ class Estimate {
       : all;
   }
 
-  #survivorsFor(pod: PlacedPod): TopologyNode[] {
+  #survivorsFor(pod: ConstrainedPod): TopologyNode[] {
     return this.#placements.eligibleNodes(pod).filter((node) => !this.#lost.includes(node));
   }
 
-  #fits(pod: PlacedPod, { pool, pods }: NewNode): boolean {
+  #fits(pod: ConstrainedPod, { pool, pods }: NewNode): boolean {
     const daemons = this.#cluster.model.objects.flatMap((one) =>
       one.kind === "DaemonSet" ? { namespace: one.metadata.namespace, ...one.template } : [],
     );
@@ -203,7 +203,7 @@ class Estimate {
     return pool && this.added.at(-1);
   }
 
-  #podOf(subject: string): PlacedPod | undefined {
+  #podOf(subject: string): ConstrainedPod | undefined {
     const workload = this.#cluster.model.objects.filter(isWorkload).find((one) => subjectOf(one) === subject);
     return workload?.kind === "DaemonSet"
       ? undefined
@@ -216,13 +216,13 @@ class Estimate {
 }
 
 /** Returns the labels of the domains that can hold only one such pod. */
-function exclusiveKeys({ spec, labels }: PlacedPod): string[] {
+function exclusiveKeys({ spec, labels }: ConstrainedPod): string[] {
   return (spec.affinity?.podAntiAffinity?.required ?? []).flatMap(({ labelSelector, topologyKey }) =>
     compileLabelSelector(labelSelector)(labels) ? topologyKey : [],
   );
 }
 
-function requested(pods: readonly PlacedPod[], resource: string): number {
+function requested(pods: readonly ConstrainedPod[], resource: string): number {
   return sumOf(pods, ({ spec }) => roundedAmount(podRequestsOf(spec).effective, resource));
 }
 

@@ -3,7 +3,7 @@ import type { CompactRun } from "../../base/metrics/replication.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { resultOf, scenarioOutcome } from "../../experiments/runner/experiment.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
-import { type Challenged, challengedResults } from "../../outages/challenged-results.js";
+import { type ChallengedPart, challengedResults } from "../../outages/challenged-results.js";
 import { judgePolicy } from "../../outages/judgement/results.js";
 import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import type { VersionResults } from "./effects.js";
@@ -12,7 +12,7 @@ export function versionResults(
   version: Version,
   ended: readonly RunOutcome<CompactRun>[],
   isEachFailure: boolean,
-  challenged?: Challenged,
+  challenged?: ChallengedPart,
 ): VersionResults {
   const { model } = version.compiled;
   const own = resultOf(version.compiled, ended.map(scenarioOutcome));

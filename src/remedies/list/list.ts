@@ -3,7 +3,7 @@
 import type { Cause, CauseRow } from "../../base/metrics/causes.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { subjectText } from "../../base/words.js";
-import type { Explanation, Root } from "../../outages/diagnosis/types.js";
+import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import { CAUSE_REMEDIES } from "./causes.js";
 import { externalAdvice } from "./external.js";
 import type { RunCauses } from "./quorum.js";
@@ -11,7 +11,7 @@ import { fix, listed, type Need, type Remedies, textOf, type Words } from "./rem
 import { leaveCluster } from "./requests.js";
 import { ROOT_REMEDIES } from "./roots.js";
 
-type Diagnosed = Explanation & { readonly cause?: Cause | CauseRow | undefined };
+type Diagnosed = ExplainedWait & { readonly cause?: Cause | CauseRow | undefined };
 
 /** Returns an imperative clause, or "" if the model knows of nothing that would help in this case. */
 export function adviceFor(diagnosis: Diagnosed, causes: RunCauses = []): string {

@@ -4,7 +4,7 @@
  */
 import type { CauseFacts, Safeguard } from "../../base/metrics/cause-facts.js";
 import type { CauseRow, Effect } from "../../base/metrics/causes.js";
-import type { Explanation, Root } from "../../outages/diagnosis/types.js";
+import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
 import type { RiskNeed } from "../../outages/risks.js";
 import type { RunCauses } from "./quorum.js";
 
@@ -141,7 +141,7 @@ export interface Words {
   readonly detail: string;
   readonly effect: Effect;
   readonly facts: CauseFacts;
-  readonly field: Explanation["field"];
+  readonly field: ExplainedWait["field"];
   readonly causes: RunCauses;
   /** The Service that the users call, and the one whose pods have failed. Both are absent for a bad state. */
   readonly service?: string | undefined;

@@ -9,7 +9,7 @@ import { Problems } from "../../kube/read/problems.js";
 import { longestUs, settlingUs, withoutRunbooks } from "../../outages/settling.js";
 import type { Input } from "./inputs.js";
 
-export interface Challenge {
+export interface WorseInput {
   readonly input: Input;
   readonly value: number;
   /** False for a metric that depends on the length of the run, such as the availability. */
@@ -20,7 +20,7 @@ export interface Challenge {
 export function challengedScenario(
   opened: OpenedScenario<ExperimentInputOptions>,
   original: ScenarioModel,
-  { input, value, mayLengthen }: Challenge,
+  { input, value, mayLengthen }: WorseInput,
 ): ScenarioModel {
   const change = (model: Model): Model => {
     const clusters = model.clusters?.map((one) => ({ ...one, model: change(one.model) }));

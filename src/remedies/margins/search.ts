@@ -20,7 +20,7 @@ import { fails, isTested } from "../../outages/judgement/judge.js";
 import { judgeVerdicts } from "../../outages/judgement/results.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
-import type { Challenge } from "./challenge.js";
+import type { WorseInput } from "./challenge.js";
 import { type Baseline, groupsOf, readingOf, type Sample, samplesOf } from "./groups.js";
 import { type Input, inputsOf } from "./inputs.js";
 import { AIM, findLimit, type Point } from "./limit.js";
@@ -40,7 +40,7 @@ export interface Original {
 }
 
 /** Returns a sample of each replication. Throws `BadInput` if it cannot. */
-export type SimulateChallenge = (challenge: Challenge, replications: readonly number[]) => Promise<Sample[]>;
+export type SimulateChallenge = (challenge: WorseInput, replications: readonly number[]) => Promise<Sample[]>;
 
 interface Group extends Baseline {
   readonly failure: string;

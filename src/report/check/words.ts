@@ -28,7 +28,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
 import { checkStatus, isSerious } from "../../check/status.js";
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import { intentText } from "./gate.js";
 import {
   hasOtherEnvironments,
@@ -49,7 +49,7 @@ const SEVERITY_NOUNS: Readonly<Record<Severity, string>> = {
 const COMMIT_LENGTH = 8;
 
 export interface CheckVerdict {
-  readonly status: Status;
+  readonly status: VerdictStatus;
   readonly label: string;
   /** One sentence that says whether the check passes. */
   readonly headline: string;

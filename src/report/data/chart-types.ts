@@ -92,7 +92,7 @@ export interface ResponsePoint {
 }
 
 /** How a value compares with its baseline. `changed` is for a metric that is neither good nor bad. */
-export type Outcome = "better" | "worse" | "changed" | "same" | "unclear";
+export type ComparisonOutcome = "better" | "worse" | "changed" | "same" | "unclear";
 
 /** The effect of changing one parameter at a time. */
 export interface TornadoChartData extends Chart, Quantity {
@@ -105,7 +105,7 @@ export interface TornadoBar {
   readonly to: string;
   /** Null if a run on either side ended before the value could be measured. */
   readonly difference: RankedDifference | null;
-  readonly outcome: Outcome;
+  readonly outcome: ComparisonOutcome;
 }
 
 export interface HeatMapData extends Chart {
@@ -152,7 +152,7 @@ export interface DifferenceRow extends Quantity {
   readonly after: Estimate;
   /** Over the replications that have a value on both sides. Null if there is none, or one is censored. */
   readonly difference: RankedDifference | null;
-  readonly outcome: Outcome;
+  readonly outcome: ComparisonOutcome;
   /** The outcome in words, such as "better" or "no clear difference". */
   readonly outcomeText: string;
 }

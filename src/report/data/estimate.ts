@@ -4,7 +4,7 @@ import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { unrecoveredFirst } from "../../base/metrics/run-values.js";
 import type { EvaluatedObjective, MetricSummary } from "../../outages/scenario-results.js";
-import type { Estimate, Limit, Outcome } from "./chart-types.js";
+import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.js";
 
 /** More single runs than this cannot be told apart in a chart. */
 const RUNS_MAX = 40;
@@ -44,14 +44,14 @@ export function worseRunFirst(metric: string): (a: RunValue, b: RunValue) => num
   return unrecoveredFirst(betterOf(metric) === "lower" ? "lower" : "higher");
 }
 
-export function outcomeOf(metric: string, difference: RankedDifference | null): Outcome {
+export function outcomeOf(metric: string, difference: RankedDifference | null): ComparisonOutcome {
   if (difference === null) return "unclear";
   if (difference.mean === 0 && !difference.margin) return "same";
   return difference.significant ? directionOf(metric, difference.mean) : "unclear";
 }
 
 /** Whether a change by `amount` is an improvement. */
-export function directionOf(metric: string, amount: number): Outcome {
+export function directionOf(metric: string, amount: number): ComparisonOutcome {
   const better = betterOf(metric);
   // Replacements count as scheduled pods too, so more of them can be the result of more harm.
   if (better === "neither" || metric === "podsPlaced") return "changed";

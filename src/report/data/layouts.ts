@@ -11,9 +11,9 @@ import {
   cellOf,
   hasClusters,
   isScaledDown,
+  type LayoutShortfall,
   lossesOf,
   outcomeOf,
-  type Shortfall,
   shortfallOf,
 } from "../../outages/choices/layout-outcomes.js";
 import {
@@ -171,7 +171,7 @@ function replicationCell({ sketch }: LayoutView, application: string): HeatCell 
   return own === undefined ? null : { text: countText(own.pods, "pod"), note: own.mode };
 }
 
-const HEALTH: Readonly<Record<Shortfall, Health>> = {
+const HEALTH: Readonly<Record<LayoutShortfall, Health>> = {
   notRun: "unknown",
   noTraffic: "unknown",
   wasDown: "down",

@@ -1,6 +1,6 @@
 /** The data that a report embeds. It is plain JSON, and `kind` selects the page that renders it. */
 import type { TextTable } from "../../base/text-table.js";
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import type { CheckReport } from "./check.js";
 import type { CompareReport } from "./compare.js";
 import type { EtcdReport } from "./etcd.js";
@@ -26,7 +26,7 @@ export interface ReportBase {
 export type Health = "ok" | "degraded" | "down" | "unknown";
 
 export interface VerdictData {
-  readonly status: Status;
+  readonly status: VerdictStatus;
   /** Replaces PASS, WARN or FAIL in the badge. */
   readonly label?: string;
   /** The question that the file's author wrote, or "". */

@@ -2,7 +2,7 @@
 
 import { secondsText } from "../../base/units/duration-text.js";
 import { countText, listText } from "../../base/words.js";
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";
@@ -21,7 +21,7 @@ export interface Brief {
     readonly result: string;
     /** Such as `34s to spare`, or "". */
     readonly spare: string;
-    readonly status: Status;
+    readonly status: VerdictStatus;
   }[];
   /** A sentence that counts the others, or "". */
   readonly hiddenObjectives: string;

@@ -7,7 +7,7 @@ import { countText, listText } from "../../base/words.js";
 import { worstLike } from "../../capacity/designs/misses.js";
 import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
-import type { Alternative } from "../../capacity/designs/trade-offs.js";
+import type { DesignAlternative } from "../../capacity/designs/trade-offs.js";
 import { judgeDesign } from "../../capacity/status.js";
 import type { Reason } from "../../outages/judgement/reasons.js";
 import { addedLatencyText } from "../added-latency.js";
@@ -141,7 +141,7 @@ function tradeOffTable(best: RatedDesign, plan: DesignPlan): TextTable {
   const rows = plan.goal.objectives.map((objective, index) => {
     const { value, looser } = plan.tradeOffs[index] ?? {};
     const stricter = stricterOf(index, plan);
-    const cell = ({ assessment, value: reached }: Alternative): string => {
+    const cell = ({ assessment, value: reached }: DesignAlternative): string => {
       const change = monthly(assessment) - monthly(best);
       return `${reached === undefined ? "dropped" : metricValue(reached, objective)}: ${change < 0 ? "-" : "+"}${moneyText(Math.abs(change), plan)}${assessment.design.fixes ? "*" : ""}`;
     };

@@ -1,7 +1,7 @@
 /** Says what the known fixes reach on the chosen design, or on the nearest one. */
 import { listText } from "../../base/words.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
-import { type Alternative, worstValue } from "../../capacity/designs/trade-offs.js";
+import { type DesignAlternative, worstValue } from "../../capacity/designs/trade-offs.js";
 import { changeText } from "../../remedies/fixes/change-set.js";
 import { designPhrase, metricValue, monthlyPriceText, objectiveText } from "./words.js";
 
@@ -9,7 +9,7 @@ import { designPhrase, metricValue, monthlyPriceText, objectiveText } from "./wo
 export function stricterOf(
   index: number,
   { tradeOffs, improvement }: DesignPlan,
-): Alternative | null | undefined {
+): DesignAlternative | null | undefined {
   const { stricter } = tradeOffs[index] ?? {};
   const { assessment, values = [] } = improvement?.reached ?? {};
   const value = values[index];

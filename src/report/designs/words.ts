@@ -10,9 +10,9 @@ import { termFor } from "../../base/topology-terms.js";
 import { sumOf } from "../../base/units/lists.js";
 import { HOURS_PER_MONTH } from "../../base/units/time.js";
 import { countText, listText, nameText } from "../../base/words.js";
-import type { Omission } from "../../capacity/designs/candidates.js";
+import type { LayoutOmission } from "../../capacity/designs/candidates.js";
 import { type Design, hasOneCluster } from "../../capacity/designs/design.js";
-import type { Miss } from "../../capacity/designs/misses.js";
+import type { DesignMiss } from "../../capacity/designs/misses.js";
 import type { DesignPlan } from "../../capacity/designs/plan-designs.js";
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import { NO_FAILURE } from "../../capacity/designs/trial.js";
@@ -145,13 +145,13 @@ export function changedObjectiveText(objective: Objective, value: number | undef
 }
 
 /** A clause, such as `under centre a lost, the RTO of shop/web is 47m (objective: 5m)`. */
-export function missText(miss: Miss, plan: Context): string {
+export function missText(miss: DesignMiss, plan: Context): string {
   const when =
     miss.failure === NO_FAILURE.name ? "even without a failure" : miss.failure && `under ${miss.failure}`;
   return `${when ? `${when}, ` : ""}${causeText(miss, plan)}`;
 }
 
-function causeText(miss: Miss, plan: Context): string {
+function causeText(miss: DesignMiss, plan: Context): string {
   switch (miss.kind) {
     case "objective": {
       const objective = plan.goal.objectives[miss.objective];
@@ -206,7 +206,7 @@ function reasonText({ reasons }: PendingPod): string {
 }
 
 /** Returns undefined if the reason is plain from the topology, or is the user's own choice. */
-export function omissionText(omission: Omission): string | undefined {
+export function omissionText(omission: LayoutOmission): string | undefined {
   switch (omission.cause) {
     case "managed":
       return "a managed control plane stays in one region";

@@ -13,7 +13,7 @@ import { counterpartId, isAmount } from "../../drill/stages.js";
 import type { DrillComparison, Prediction } from "../../drill/types.js";
 import { seconds, type Table, type TableCell } from "../../experiments/results/columns.js";
 import { formatProblem } from "../../kube/read/problems.js";
-import { fails, type Measurement } from "../../outages/judgement/judge.js";
+import { fails, type ObjectiveMeasurement } from "../../outages/judgement/judge.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { reasonSentence } from "../summary/reason-text.js";
 import { modelVerdict, timeText } from "./sheet.js";
@@ -119,7 +119,7 @@ export function expectedTotalUs({ stage }: Total, { expectation, objectives }: P
   return printedTimes(expectation, objectives)(hasLength ? counterpartId(stage) : stage.id).endUs;
 }
 
-export function missText({ of, objective, worst, unit }: Measurement): string {
+export function missText({ of, objective, worst, unit }: ObjectiveMeasurement): string {
   const { value, censored } = present(worst, "a measured miss has a value");
   const measured =
     value < Infinity ? `${censored ? "at least " : ""}${valueText(value, unit)}` : "no recovery";

@@ -3,7 +3,7 @@
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import type { ProjectionReport } from "../../capacity/months/exceptions.js";
-import type { Growth } from "../../capacity/months/timeline.js";
+import type { GrowthReach } from "../../capacity/months/timeline.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { autoscalerAssumptions } from "./autoscalers.js";
 import { procurementAssumptions } from "./procurement.js";
@@ -17,7 +17,7 @@ export function growthText({ rate, rateOf, hasForecast }: ProjectionReport): str
   return `${percent(rate)} growth per month${named.length === 0 ? "" : ` (${listText(named)})`}`;
 }
 
-export function lastingText({ months, limited }: Pick<Growth, "months" | "limited">): string {
+export function lastingText({ months, limited }: Pick<GrowthReach, "months" | "limited">): string {
   return `${limited ? "more than " : ""}${counted(months, "month")}`;
 }
 

@@ -3,7 +3,7 @@
 import { greatest, sum } from "d3-array";
 import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
-import type { Order } from "../../capacity/months/orders.js";
+import type { NodeOrder } from "../../capacity/months/orders.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolReport } from "../../capacity/multi-pool-report.js";
 import { type PlanPool, workersIn } from "../../capacity/pools.js";
@@ -24,7 +24,7 @@ export function orderTable(
 ): PlanTable {
   const { orders, nodes, cost } = purchasesOf(plan);
   const kinds = kindsOf(report, plan);
-  const kindOf = ({ pool }: Order) => kinds.find(({ pools }) => pools.some(({ name }) => name === pool));
+  const kindOf = ({ pool }: NodeOrder) => kinds.find(({ pools }) => pools.some(({ name }) => name === pool));
   const hasLeadTime = orders.some(({ month, orderBy }) => orderBy < month);
   const hasCost = cost !== undefined || money.isPriced;
   const row = ([orderBy, month, count, zones, price, why]: readonly string[]): string[] =>
@@ -76,7 +76,7 @@ export function orderTable(
 }
 
 /** For example `cpu, zone a lost`. */
-export function neededFor({ isReplacement, isForDrain, limit }: Order, terms: Terms): string {
+export function neededFor({ isReplacement, isForDrain, limit }: NodeOrder, terms: Terms): string {
   if (isReplacement) return "end of life";
   if (isForDrain) return "only the drain";
   return limit === undefined

@@ -6,7 +6,7 @@ import { termFor } from "../../base/topology-terms.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
-import type { Alternative, MultiPoolReport } from "../../capacity/multi-pool-report.js";
+import type { MultiPoolReport, PlanAlternative } from "../../capacity/multi-pool-report.js";
 import { workersIn } from "../../capacity/pools.js";
 import type { Proof } from "../../capacity/verifier.js";
 import type { Counts } from "../../placement/pools/counts.js";
@@ -194,13 +194,13 @@ function onePoolNotes({ now, plan }: MultiPoolReport): Note[] {
   ];
 }
 
-function alternativeText({ nodes, cost }: Alternative, money: Money): string {
+function alternativeText({ nodes, cost }: PlanAlternative, money: Money): string {
   return counted(nodes, "node") + (money.isPriced ? ` (${money.text(cost)})` : "");
 }
 
 function alternativeLines(report: MultiPoolReport, money: Money, terms: Terms): string[] {
   const { withoutLosses, atHpaMax, autoscaled, survive, plan } = report;
-  const text = (alternative: Alternative): string => alternativeText(alternative, money);
+  const text = (alternative: PlanAlternative): string => alternativeText(alternative, money);
   const lines: string[] = [];
   if (withoutLosses !== undefined) {
     const { cost } = plan.search;

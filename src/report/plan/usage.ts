@@ -4,8 +4,8 @@ import { sum } from "d3-array";
 import { counted } from "../../base/text-table.js";
 import { listText, rangeText } from "../../base/words.js";
 import {
+  type MeasuredResource,
   RESOURCES,
-  type Resource,
   type UsageReport,
   type WorkloadUsage,
 } from "../../capacity/measured-use.js";
@@ -64,7 +64,7 @@ export function usageTable({ workloads, percentile, unmeasured }: UsageReport): 
     });
     return [one.workload, String(one.pods), ...cells];
   });
-  const total = (resource: Resource): number => sum(workloads, ({ saving }) => saving[resource]);
+  const total = (resource: MeasuredResource): number => sum(workloads, ({ saving }) => saving[resource]);
   const totals = RESOURCES.flatMap((resource) => ["", "", amountText(total(resource), resource)]);
   const samples = workloads.flatMap(({ cpu, memory }) => (cpu ?? memory)?.samples ?? []);
   const hasPercentile =
@@ -113,7 +113,7 @@ function savingText(report: MultiPoolReport): string | false {
   return `${need} (${money.format(other.figure)}${period}); ${change} and ${cost}.`;
 }
 
-function spikesText(workloads: readonly WorkloadUsage[], resource: Resource): string | false {
+function spikesText(workloads: readonly WorkloadUsage[], resource: MeasuredResource): string | false {
   const excessOf = ({ pods, ...one }: WorkloadUsage): number => {
     const { use = 0, withoutSpikes = use } = one[resource] ?? {};
     return pods * (use - withoutSpikes);
@@ -135,7 +135,7 @@ function isAboveRequest({ saving }: WorkloadUsage): boolean {
 }
 
 /** In cores, or in Mi or Gi. */
-export function amountText(value: number, resource: Resource): string {
+export function amountText(value: number, resource: MeasuredResource): string {
   const [size, unit] =
     resource === "cpu" ? [1, ""] : Math.abs(value) < 2 ** 30 ? [2 ** 20, "Mi"] : [2 ** 30, "Gi"];
   const scaled = value / size;

@@ -21,7 +21,7 @@ import type { Period, Playback, PlaybackCause } from "./playback.js";
 export type ClusterState = { readonly [Table in keyof States]: TableState<States[Table]> } & {
   readonly playback: Playback;
   readonly seconds: number;
-  readonly placement: Placement;
+  readonly placement: PodsByNode;
   /** The largest group comes first. */
   readonly pending: readonly PendingGroup[];
 };
@@ -51,7 +51,9 @@ export function stateAt(playback: Playback, seconds: number): ClusterState {
   const pods = tableAt("pods", playback.pods.name.length);
   const nodes = tableAt("nodes", playback.nodes.name.length);
   const placement =
-    before?.pods === pods && before.nodes === nodes ? before.placement : new Placement(playback, pods, nodes);
+    before?.pods === pods && before.nodes === nodes
+      ? before.placement
+      : new PodsByNode(playback, pods, nodes);
   const state = {
     playback,
     seconds,
@@ -121,7 +123,7 @@ export class TableState<State> {
 }
 
 /** Which pods are on each node, what they request, and which pods have no node. */
-export class Placement {
+export class PodsByNode {
   readonly pending: readonly PendingGroup[];
   /** The number of pods that have a node but have not been Ready yet. */
   readonly starting: number;

@@ -3,7 +3,7 @@ import { amountText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
-import type { Weakness } from "../../outages/choices/loss-trials.js";
+import type { PolicyWeakness } from "../../outages/choices/loss-trials.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { lossesText } from "../plan/words.js";
@@ -25,12 +25,12 @@ export function untriedSentence(policy: string, error: string): string {
   return `${policy} was not tried under the other losses (${error}).`;
 }
 
-export function weaknessSentence(weakness: Weakness): string {
+export function weaknessSentence(weakness: PolicyWeakness): string {
   const { name, isLuck } = weakness;
   return `${name} ${isLuck ? "leads only under this failure" : "is less safe"}: ${weaknessClause(weakness)}.`;
 }
 
-export function weaknessClause({ harm, rival, rivalValue }: Weakness): string {
+export function weaknessClause({ harm, rival, rivalValue }: PolicyWeakness): string {
   const { measure, of, metric = "", value, failure, isSampled } = harm;
   const subject = nameText(of) || "the cluster";
   const when = `${failure === undefined ? "" : whenText({ failure })}${isSampled ? ", on some placements" : ""}`;

@@ -13,9 +13,9 @@ import type { SlowerRecovery } from "../../experiments/statistics/slower-recover
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import type { FaultRuns } from "../../outages/choices/fault-runs.js";
 import {
-  type Fault,
   MEAN_WAIT,
   type PolicyChoice,
+  type PolicyFault,
   type PolicyFigures,
   recoverySeconds,
 } from "../../outages/choices/policy-choice.js";
@@ -41,7 +41,9 @@ import type { Headline, Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
 
 /** Follows "it" or "each". */
-const MERITS: Readonly<Record<Exclude<Fault, "finished" | "recovery" | "survival" | "servers">, string>> = {
+const MERITS: Readonly<
+  Record<Exclude<PolicyFault, "finished" | "recovery" | "survival" | "servers">, string>
+> = {
   placement: "places the most of the workload",
   jobs: "completes the most jobs",
   work: "does the most work",
@@ -330,7 +332,7 @@ export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]
 
 /** Only the first of the policies is described, unless all have the same fault. */
 function avoidSentence(
-  fault: Exclude<Fault, "servers">,
+  fault: Exclude<PolicyFault, "servers">,
   names: readonly string[],
   choice: PolicyChoice,
   { rows }: PolicyTable,

@@ -6,10 +6,10 @@ import { isMissedIn, isUndecidedIn, judgeLayouts, missedIn } from "../../outages
 import {
   hasClusters,
   isReplicatedDifferently,
+  type LayoutShortfall,
   OUTAGES,
   outcomeOf,
   SHORTFALLS,
-  type Shortfall,
   shortfallOf,
 } from "../../outages/choices/layout-outcomes.js";
 import {
@@ -34,7 +34,7 @@ import {
 import { availabilityText, horizonText, METRIC_NAMES, selectionSentences } from "../recovery-text.js";
 import { chooseText, nearestSentence, TESTED, undecidedSentence } from "./choice-text.js";
 
-const CLAUSES: Readonly<Record<Shortfall, string>> = {
+const CLAUSES: Readonly<Record<LayoutShortfall, string>> = {
   notRun: "nothing was tested",
   wasDown: "a Service was already down",
   untilRepair: "requests fail until the repair",
@@ -193,7 +193,7 @@ const SHORTFALLS_MAX = 3;
 /** Says what remains wrong with the best layout. */
 function shortfallSentences([best]: readonly RatedLayout[]): string[] {
   // A runbook can move the users to a standby, and leave the first cluster without its quorum.
-  const has = (outcome: FailureOutcome | undefined, shortfall: Shortfall): boolean =>
+  const has = (outcome: FailureOutcome | undefined, shortfall: LayoutShortfall): boolean =>
     shortfall === "manual" ? timeParts(outcome)[1] === shortfall : shortfallOf(outcome) === shortfall;
   const sentences = SHORTFALLS.flatMap((shortfall) => {
     const cells = best?.cells.filter((cell) => has(outcomeOf(cell), shortfall)) ?? [];

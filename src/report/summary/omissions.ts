@@ -1,18 +1,18 @@
 /** Gives an answer its label, and says so if it lacks the challenge. */
 import { labelOf } from "../../assessment/label.js";
 import { unreachable } from "../../base/assert.js";
-import type { Omission } from "../../outages/risks.js";
+import type { ChallengeOmission } from "../../outages/risks.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";
 
 /** `failure` is set if the others were not run. */
 export function withLabel<Result extends Answer>(
   answer: Result,
-  omission: Omission | undefined,
+  omission: ChallengeOmission | undefined,
   failure?: string,
 ): Result {
   const { verdict, judgement } = answer;
-  const others: Omission[] = failure === undefined ? [] : [{ kind: "oneFailure", failure }];
+  const others: ChallengeOmission[] = failure === undefined ? [] : [{ kind: "oneFailure", failure }];
   const label = labelOf(judgement, omission ?? others[0]);
   // A WARN for the missing challenge has its own sentence. Without a label, a single run needs no reservation.
   const isSilent =
@@ -25,14 +25,14 @@ export function withLabel<Result extends Answer>(
   return { ...answer, verdict: { ...verdict, ...worded, ...label }, unchallenged };
 }
 
-export function omissionSentence(omission: Omission): string {
+export function omissionSentence(omission: ChallengeOmission): string {
   if (omission.kind === "splitFailures")
     return "Each failure was tried alone, whereas seatrial run combines those without separateRuns.";
   if (omission.kind === "oneFailure") return `Only ${omission.failure} was run, and not the other failures.`;
   return `Not challenged on other placements of the pods, because ${causeOf(omission)}.`;
 }
 
-function causeOf(omission: Exclude<Omission, { kind: "splitFailures" | "oneFailure" }>): string {
+function causeOf(omission: Exclude<ChallengeOmission, { kind: "splitFailures" | "oneFailure" }>): string {
   switch (omission.kind) {
     case "declined":
       return "of --no-challenge";

@@ -3,12 +3,12 @@
 import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";
 
-export const STATUS_LABELS: Readonly<Record<Status, string>> = {
+export const STATUS_LABELS: Readonly<Record<VerdictStatus, string>> = {
   pass: "PASS",
   warn: "WARN",
   fail: "FAIL",
@@ -31,7 +31,7 @@ export function objectiveResultCell({
 }
 
 /** The first of the sentences becomes the headline. */
-export function verdictOf(status: Status, sentences: readonly string[]): Headline {
+export function verdictOf(status: VerdictStatus, sentences: readonly string[]): Headline {
   const [headline = "", ...others] = sentences;
   return { status, headline, detail: others.join(" "), text: sentences.join(" "), sentences };
 }

@@ -5,7 +5,7 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { isOfPlannedClusters } from "../../outages/choices/policy-table.js";
-import { type Judgement, type Status, statusOf } from "../../outages/judgement/judge.js";
+import { type Judgement, statusOf, type VerdictStatus } from "../../outages/judgement/judge.js";
 import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { requirementsIn } from "../../outages/judgement/results.js";
@@ -292,7 +292,7 @@ function reasonStatements(reason: Reason, policies: readonly PolicyFacts[]): Sta
 }
 
 function verdictFrom(
-  status: Status,
+  status: VerdictStatus,
   statements: readonly Statement[],
   objectives: readonly ObjectiveResult[],
   warnings: readonly Statement[],

@@ -11,7 +11,7 @@ import type { Unmodelled } from "../../base/unmodelled.js";
 import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
 import type { PolicyTable } from "../../outages/choices/policy-table.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import type { Judgement, Status } from "../../outages/judgement/judge.js";
+import type { Judgement, VerdictStatus } from "../../outages/judgement/judge.js";
 import type { ReportedFindings, WitnessFile } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
@@ -22,7 +22,7 @@ import type { ExplainedState } from "../states.js";
 import type { RankedFact } from "./facts/table.js";
 
 export interface Headline {
-  readonly status: Status;
+  readonly status: VerdictStatus;
   /** Replaces the status where it is shown, if that concerns only some of the candidates, or was not challenged. */
   readonly label?: string;
   /** False if a placement that was not tried could change the status. An EtcdStudy has no placements. */
@@ -195,7 +195,7 @@ export interface ObjectiveResult extends MetricRef {
   /** For a met bound on a time after a failure: how far the deciding value is below it. */
   readonly spareSeconds?: number;
   /** It is `none` for an objective that is met but that the user did not choose. */
-  readonly status: Status;
+  readonly status: VerdictStatus;
   /** For example `at most 2m`. */
   readonly bound: string;
   /** The metric, its subject and the bound. */

@@ -2,7 +2,7 @@ import type { Severity } from "../../base/check/result.js";
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
 import { withProgram } from "../../base/command-line.js";
 import { listText, nameText } from "../../base/words.js";
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
 import { gateText } from "../check/gate.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";
@@ -40,7 +40,7 @@ const SEVERITY_STYLES: Readonly<Record<Severity, Style>> = {
   warning: "warning",
   info: "dim",
 };
-const STATUS_STYLES: Readonly<Record<Status, Style>> = {
+const STATUS_STYLES: Readonly<Record<VerdictStatus, Style>> = {
   pass: "good",
   warn: "warning",
   fail: "bad",

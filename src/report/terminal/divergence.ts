@@ -3,7 +3,7 @@
 import { counted, tableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND } from "../../base/units/time.js";
-import type { Divergence, NodeScore, Side } from "../../outages/search/divergence.js";
+import type { Divergence, DivergenceSide, NodeScore } from "../../outages/search/divergence.js";
 
 /** The number of top-scoring nodes shown for each policy. */
 const NODES_SHOWN = 3;
@@ -21,7 +21,7 @@ export function divergenceLines(found: Divergence | undefined, policies: readonl
   ];
 }
 
-function outcomeText({ node, atUs, nodes }: Side): string {
+function outcomeText({ node, atUs, nodes }: DivergenceSide): string {
   if (node === undefined) return "finds no feasible node";
   const at = atUs === undefined ? "" : ` at ${durationText(atUs, MILLISECOND)}`;
   const [best] = nodes;

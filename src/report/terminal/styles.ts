@@ -1,10 +1,10 @@
 /** Lines of terminal output with styles. The CLI turns the styles into colours, or drops them. */
-import type { Status } from "../../outages/judgement/judge.js";
+import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import { wrapped } from "./wrap.js";
 
 export type Style = "good" | "warning" | "bad" | "bold" | "dim";
 
-export const STATUS_STYLES: Readonly<Record<Status, Style | undefined>> = {
+export const STATUS_STYLES: Readonly<Record<VerdictStatus, Style | undefined>> = {
   pass: "good",
   warn: "warning",
   fail: "bad",

@@ -135,13 +135,13 @@ function axisLines(model: Model, replications: readonly CompactRun[], label: num
   ];
 }
 
-interface ScheduledFailure {
+interface TimelineFailure {
   readonly name: string;
   readonly atUs: Micros;
   readonly repairedUs: Micros | undefined;
 }
 
-function scheduledFailures(model: Model): ScheduledFailure[] {
+function scheduledFailures(model: Model): TimelineFailure[] {
   return model.failures.flatMap(({ name, occurrence, repairUs }) => {
     if (occurrence.kind !== "at") return [];
     return occurrence.timesUs
@@ -155,7 +155,7 @@ function scheduledFailures(model: Model): ScheduledFailure[] {
 }
 
 function failureLine(
-  { name, atUs, repairedUs }: ScheduledFailure,
+  { name, atUs, repairedUs }: TimelineFailure,
   binOf: (atUs: Micros) => number,
   columns: number,
   label: number,

@@ -10,7 +10,7 @@ import { durationUs } from "../scalars.js";
 import type { ApplicationSettings } from "../schema/applications.js";
 import { type FoundApplication, settingsOf } from "./detect.js";
 import { cephRisks } from "./settings/ceph.js";
-import { type Doubt, loses } from "./settings/row.js";
+import { loses, type SettingDoubt } from "./settings/row.js";
 import { risksOfInstance, risksOfVolumes } from "./settings/table.js";
 import { workloadsOf } from "./workloads.js";
 
@@ -47,7 +47,11 @@ export function storeRisks(
 }
 
 /** `unreplicatedWrites` is what a leader loses when it fails. One that is cut off goes on acknowledging such writes. */
-function cutOffLeader({ serves, replication, unreplicatedWrites = "0s" }: ApplicationSettings): Doubt[] {
+function cutOffLeader({
+  serves,
+  replication,
+  unreplicatedWrites = "0s",
+}: ApplicationSettings): SettingDoubt[] {
   const { mode = "async", lag } = replication ?? {};
   if (durationUs(unreplicatedWrites) === 0 || (serves === "primary" && mode === "async")) return [];
   const effect = "a leader that is cut off acknowledges more of them";

@@ -22,7 +22,7 @@ interface Context {
   readonly problems: Problems;
 }
 
-interface Placement {
+interface ControlPlanePlacement {
   readonly hosts: readonly ControlPlaneHost[];
   readonly members: readonly EtcdMemberModel[];
   readonly servers: readonly Instance[];
@@ -30,7 +30,7 @@ interface Placement {
   readonly schedulers: readonly number[];
 }
 
-export function placeControlPlane(input: ControlPlaneInput, context: Context): Placement {
+export function placeControlPlane(input: ControlPlaneInput, context: Context): ControlPlanePlacement {
   const { topology, place, problems, standby } = context;
   const serverNodes = nodesNamed(input.nodes ?? [], ["nodes"], context);
   const isExternal = input.managed === true || input.etcd?.external === true;

@@ -26,11 +26,11 @@ import {
   allowsAbsence,
   conflictingKey,
   intersects,
+  type LabelRequirements,
   labelRequirements,
   narrowed,
   oneOf,
   type Requirement,
-  type Requirements,
   WELL_KNOWN_LABELS,
 } from "../../cluster/autoscaling/rules/karpenter/requirements.js";
 import { poolRequirementsOf } from "../../cluster/autoscaling/rules/karpenter/templates.js";
@@ -202,7 +202,7 @@ export function acceptedAs(spec: PodSpec, pool: NodePool, allowed = allowedBy(po
   return rest && acceptedAs(rest, pool, allowed);
 }
 
-function allowedBy(pool: NodePool): Requirements {
+function allowedBy(pool: NodePool): LabelRequirements {
   return narrowed(poolRequirementsOf(pool), [[LABEL_NODE_POOL, oneOf([pool.metadata.name])]]);
 }
 
@@ -219,7 +219,7 @@ function batchesOf(demands: readonly TemplateDemand[]): Amounts[] {
 
 interface Offer {
   /** A label that the type is known not to have allows no value. */
-  readonly labels: Requirements;
+  readonly labels: LabelRequirements;
   readonly allocatable: ResourceList;
   readonly amounts: Amounts;
   readonly price: number;
@@ -269,7 +269,7 @@ function offerOf(type: MachineType, nodeClassGroup: string): Offer {
 /** A label that the type does not decide gets the first value that the NodePool and the pod allow. */
 function machineOf(
   { labels, allocatable, isAssumed }: Offer,
-  wanted: Requirements,
+  wanted: LabelRequirements,
   { taints }: NodePool,
 ): Machine {
   const chosen = [...wanted, ...labels].flatMap(([key, requirement]) => {

@@ -280,7 +280,7 @@ export const applicationProfile = z.strictObject({
 });
 
 export type ApplicationsInput = z.infer<typeof applications>;
-export type Risk = z.infer<typeof risk>;
+export type RiskInput = z.infer<typeof risk>;
 export type ApplicationSettings = z.infer<typeof settings>;
 export type ApplicationProfile = z.infer<typeof profileSpec> & { readonly name: string };
 

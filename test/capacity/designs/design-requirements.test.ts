@@ -1,11 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { Basis } from "../../../src/capacity/designs/basis.js";
+import type { DesignBasis } from "../../../src/capacity/designs/basis.js";
 import { withRequirements } from "../../../src/capacity/designs/design-requirements.js";
 import type { Goal } from "../../../src/capacity/designs/goal.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
 import { DB, type Partly, partly } from "../../hand-made.js";
 
-function requirementsOf(spec: Partly<ScenarioSpec>, goal: Partly<Goal> = {}, basis: Partly<Basis> = {}) {
+function requirementsOf(
+  spec: Partly<ScenarioSpec>,
+  goal: Partly<Goal> = {},
+  basis: Partly<DesignBasis> = {},
+) {
   return withRequirements(
     partly(spec),
     partly({ homeSite: "metro", home: ["a", "b"], model: {}, stores: [], ...basis }),
@@ -73,7 +77,7 @@ it.each([
 });
 
 describe("the exceptions of a design", () => {
-  const basis: Partly<Basis> = {
+  const basis: Partly<DesignBasis> = {
     model: { applications: [{ name: DB }, { name: "cache", isCache: true }], data: [{ of: "etcd" }] },
     stores: [
       { of: DB, isPlaced: true },

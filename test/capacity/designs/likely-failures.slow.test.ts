@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import { type DesignPlan, findDesign } from "../../../src/capacity/designs/plan-designs.js";
-import { Rejections } from "../../../src/capacity/designs/rejections.js";
+import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
 import { designAnswer } from "../../../src/report/designs/answer.js";
 import { designRow } from "../../../src/report/designs/table.js";
 import { Workspace } from "../../app/cli/harness.js";
@@ -65,7 +65,7 @@ it.each([
   ["a conflict", CONFLICTING, { runs: 40, untilAnswer: 0, alone: 8 }],
 ])("finds %s with the same verdicts, prices and tables in fewer runs", async (_, company, expected) => {
   const { plan, counts } = await searched(company);
-  const suspect = vi.spyOn(Rejections.prototype, "suspect").mockReturnValue(undefined);
+  const suspect = vi.spyOn(DesignRejections.prototype, "suspect").mockReturnValue(undefined);
   const plain = await searched(company).finally(() => suspect.mockRestore());
   expect(resultsOf(plan)).toEqual(resultsOf(plain.plan));
   expect(counts.runs).toBeLessThan(plain.counts.runs);

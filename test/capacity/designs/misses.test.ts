@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import {
+  type DesignMiss,
   isMissed,
   lastingMisses,
-  type Miss,
   missedObjectives,
   missesIn,
   recoverySeconds,
@@ -15,7 +15,7 @@ import { DB, type Partly, partly, SERVICE, WEB } from "../../hand-made.js";
 
 it("states the worst value among the trials of one failure, as the table of designs does", () => {
   const of = "service/default/web";
-  const miss = (failure: string, value: number): Miss => ({
+  const miss = (failure: string, value: number): DesignMiss => ({
     kind: "objective",
     objective: 0,
     of,
@@ -33,7 +33,7 @@ const BOUNDS = [
 ];
 const [RTO, RPO, AVAILABILITY] = [0, 1, 2];
 
-function missOf(objective: number, value: number | null, failure = "a"): Miss {
+function missOf(objective: number, value: number | null, failure = "a"): DesignMiss {
   return { kind: "objective", objective, of: SERVICE, value, failure };
 }
 
@@ -44,7 +44,7 @@ it("takes the lowest value for the worst of a lower bound, and no recovery for t
 });
 
 it("counts each missed objective once, and takes an unmeasured one for not met", () => {
-  const misses: Miss[] = [
+  const misses: DesignMiss[] = [
     missOf(RTO, 70),
     missOf(RTO, 80),
     { kind: "unmeasured", objective: RPO },
@@ -63,9 +63,9 @@ it.each([
     missOf(RPO, 5),
     missOf(RTO, 70),
     missOf(RTO, null, "b"),
-    partly<Miss>({ kind: "unreplaced" }),
+    partly<DesignMiss>({ kind: "unreplaced" }),
   ];
-  const curable = [partly<Miss>({ kind, failure: "a" }), missOf(RTO, null), missOf(AVAILABILITY, 0.5)];
+  const curable = [partly<DesignMiss>({ kind, failure: "a" }), missOf(RTO, null), missOf(AVAILABILITY, 0.5)];
   expect(lastingMisses([...lasting, ...curable], BOUNDS)).toEqual(lasting);
 });
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Design, TODAY } from "../../../src/capacity/designs/design.js";
-import { Rejections } from "../../../src/capacity/designs/rejections.js";
+import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
 
 const STRETCHED: Design = { ...TODAY, layout: "stretched", etcd: { a: 1, far: 2 } };
 const CASES = ["a", "b", "far"].map((name) => ({
@@ -9,7 +9,7 @@ const CASES = ["a", "b", "far"].map((name) => ({
 }));
 
 it("suspects the failure that rejected the most similar design, and the latest among equals", () => {
-  const rejections = new Rejections();
+  const rejections = new DesignRejections();
   rejections.add({ ...STRETCHED, addsNodes: true }, "centres", "far");
   rejections.add(TODAY, "centres", "a");
   expect(rejections.suspect(STRETCHED, CASES)?.failure.name).toBe("far");
@@ -18,7 +18,7 @@ it("suspects the failure that rejected the most similar design, and the latest a
 });
 
 it("does not suspect a failure that rejected a design only in another stage", () => {
-  const rejections = new Rejections();
+  const rejections = new DesignRejections();
   rejections.add(STRETCHED, "newSeed", "a");
   expect(rejections.suspect(STRETCHED, CASES)).toBeUndefined();
 });

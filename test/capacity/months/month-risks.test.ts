@@ -8,7 +8,7 @@ import {
 import type { Timeline } from "../../../src/capacity/months/timeline.js";
 import { decidingMisses, type PlanRisks } from "../../../src/capacity/risks.js";
 import type { Proof } from "../../../src/capacity/verifier.js";
-import type { History, Risk } from "../../../src/outages/risks.js";
+import type { PlacementHistory, Risk } from "../../../src/outages/risks.js";
 import { DB, partly, WEB } from "../../hand-made.js";
 import { demandWith } from "../demands.js";
 
@@ -58,7 +58,7 @@ it("blames a missed objective on a workload that has shrunk to one replica", () 
 });
 
 describe("the risks of several months", () => {
-  const risk = (of: string, history: History): Risk =>
+  const risk = (of: string, history: PlacementHistory): Risk =>
     partly({ of, history, misses: [{ of }], witness: { file: "risks/a.yaml" } });
   const found = (inNewCluster: PlanRisks["inNewCluster"], ...risks: Risk[]): PlanRisks =>
     partly({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { scarceResources } from "../../../src/capacity/months/scarcity.js";
-import type { Step } from "../../../src/capacity/months/schedule.js";
+import type { MonthStep } from "../../../src/capacity/months/schedule.js";
 import type { Planner } from "../../../src/capacity/plan.js";
 import type { FitResult } from "../../../src/placement/pools/plan-cluster.js";
 import { type Partly, partly } from "../../hand-made.js";
@@ -14,7 +14,7 @@ interface Plan {
   readonly web: number[];
   readonly db: number[];
   readonly isDbReplaced?: boolean;
-  readonly steps?: Partly<Step>[];
+  readonly steps?: Partly<MonthStep>[];
   readonly orders?: Partly<Parameters<typeof scarceResources>[2]>;
   readonly today?: Partly<FitResult>;
 }

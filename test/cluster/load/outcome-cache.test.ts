@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { OutcomeCache } from "../../../src/cluster/load/outcome-cache.js";
 import { fixed } from "../../../src/cluster/network/rules/durations.js";
 import {
-  type Outcome,
+  type OutcomeTimes,
   oneOf,
   sequence,
   successAfter,
@@ -10,7 +10,7 @@ import {
 } from "../../../src/cluster/network/rules/outcome.js";
 
 const [A, B, C] = [successAfter(fixed(1e3)), successAfter(fixed(2e4)), successAfter(fixed(3e5))];
-const mixOf = (weight: number, ...others: Outcome[]): WeightedOutcome[] => [
+const mixOf = (weight: number, ...others: OutcomeTimes[]): WeightedOutcome[] => [
   [1, A],
   ...others.map((one): WeightedOutcome => [weight, one]),
 ];

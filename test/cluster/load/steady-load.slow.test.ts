@@ -7,7 +7,7 @@ import { ResponseOutcomes } from "../../../src/cluster/load/response-outcomes.js
 import { SteadyLoad } from "../../../src/cluster/load/steady-load.js";
 import type { RunOptions } from "../../../src/cluster/model/model.js";
 import { binsOf } from "../../../src/cluster/network/rules/durations.js";
-import type { Outcome } from "../../../src/cluster/network/rules/outcome.js";
+import type { OutcomeTimes } from "../../../src/cluster/network/rules/outcome.js";
 import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
 import { testLaw } from "../../laws/law.js";
 import { combinationOf } from "../fuzz/combinations/features.js";
@@ -51,7 +51,7 @@ testLaw("deferred distributions give the results of computed ones", {
     const fast = runOf(seed, WITH_CALLS);
     // Only queues begin a deferred distribution, so there is none if theirs have bins.
     const { ofQueue } = ResponseOutcomes.prototype;
-    const computed = new Map<Outcome, Outcome>();
+    const computed = new Map<OutcomeTimes, OutcomeTimes>();
     const spy = vi.spyOn(ResponseOutcomes.prototype, "ofQueue");
     spy.mockImplementation(function (this: ResponseOutcomes, pod) {
       const outcome = ofQueue.call(this, pod);

@@ -4,7 +4,7 @@ import type { CauseFacts, PlacementCause } from "../../../src/base/metrics/cause
 import type { CauseRow } from "../../../src/base/metrics/causes.js";
 import type { Model } from "../../../src/cluster/model/model.js";
 import { withFacts } from "../../../src/cluster/results/cause-facts.js";
-import { type PlacedPod, Placements } from "../../../src/cluster/results/placement.js";
+import { type ConstrainedPod, Placements } from "../../../src/cluster/results/placement.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
 import type { ClusterStore } from "../../../src/cluster/store/store.js";
 import {
@@ -44,7 +44,7 @@ function deployment(name: string, replicas: number, spec: object = {}): object {
   );
 }
 
-function webPod(spec: object = {}): PlacedPod {
+function webPod(spec: object = {}): ConstrainedPod {
   return {
     namespace: "shop",
     ...objectOf("Deployment", JSON.stringify(deployment("web", 2, spec))).template,

@@ -6,7 +6,13 @@ import { SlotTable } from "../../../src/engine/slots.js";
 import { ClientHost } from "../../../src/etcd/clients/client.js";
 import { ETCD_EVENTS, type EtcdEvent } from "../../../src/etcd/events.js";
 import type { HostId } from "../../../src/etcd/model.js";
-import type { ClientMessage, Outcome, Request, Response, WatchResponse } from "../../../src/etcd/requests.js";
+import type {
+  ClientMessage,
+  Request,
+  Response,
+  ResponseBody,
+  WatchResponse,
+} from "../../../src/etcd/requests.js";
 import type { CloseReason, Network, Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
 
 export const DELAY_US: Micros = 1000;
@@ -21,7 +27,7 @@ export interface Behaviour {
     request: Request,
     number: number,
     link: FakeSocket,
-  ) => { readonly afterUs: Micros; readonly outcome: Outcome } | undefined;
+  ) => { readonly afterUs: Micros; readonly outcome: ResponseBody } | undefined;
 }
 
 class FakeSocket implements Socket {
@@ -159,7 +165,7 @@ export class FakeNetwork implements Pick<Network, "dial"> {
     });
   }
 
-  response(member: number, outcome: Outcome): Response {
+  response(member: number, outcome: ResponseBody): Response {
     return { header: { member, term: 1, revision: ++this.revision }, outcome };
   }
 }
@@ -169,7 +175,7 @@ export function respondingAfter(afterUs: Micros): Behaviour {
   return { answer: (request) => ({ afterUs, outcome: plainOutcome(request) }) };
 }
 
-export function plainOutcome(request: Request): Outcome {
+export function plainOutcome(request: Request): ResponseBody {
   switch (request.type) {
     case "put":
       return { type: "put" };

@@ -5,12 +5,12 @@
 import { describe, expect, it } from "vitest";
 import { NOT_PRIMARY } from "../../../src/etcd/member/api-errors.js";
 import { ETCD_LIMITS } from "../../../src/etcd/model.js";
-import type { Outcome, WatchResponse } from "../../../src/etcd/requests.js";
+import type { ResponseBody, WatchResponse } from "../../../src/etcd/requests.js";
 import { constant, MS, modelOf, type PendingCall, S, TestGroup } from "../groups.js";
 
 const TIMEOUT_US = 7 * S;
 
-function errorOf(outcome: Outcome): string {
+function errorOf(outcome: ResponseBody): string {
   return outcome.type === "error" ? `${outcome.code}: ${outcome.message}` : outcome.type;
 }
 

@@ -8,8 +8,8 @@ import type {
   Key,
   KeyValue,
   LoggedRequest,
-  Outcome,
   RangeRequest,
+  ResponseBody,
   TxnOperation,
   TxnRequest,
   TxnResult,
@@ -22,22 +22,22 @@ interface Change {
   readonly put?: { readonly value: string; readonly lease: number };
 }
 
-export const COMPACTED: Outcome = {
+export const COMPACTED: ResponseBody = {
   type: "error",
   code: "OutOfRange",
   message: "etcdserver: mvcc: required revision has been compacted",
 };
-export const FUTURE: Outcome = {
+export const FUTURE: ResponseBody = {
   type: "error",
   code: "OutOfRange",
   message: "etcdserver: mvcc: required revision is a future revision",
 };
-export const NO_LEASE: Outcome = {
+export const NO_LEASE: ResponseBody = {
   type: "error",
   code: "NotFound",
   message: "etcdserver: requested lease not found",
 };
-export const NO_SPACE: Outcome = {
+export const NO_SPACE: ResponseBody = {
   type: "error",
   code: "ResourceExhausted",
   message: "etcdserver: mvcc: database space exceeded",
@@ -50,7 +50,7 @@ export class NaiveStore {
   readonly leases = new Map<number, number>();
   readonly alarms = new Set<number>();
 
-  apply(request: LoggedRequest): Outcome {
+  apply(request: LoggedRequest): ResponseBody {
     const outcome = this.#apply(request);
     if (this.changes.at(-1)?.revision === this.revision + 1) this.revision++;
     return outcome;
@@ -75,7 +75,7 @@ export class NaiveStore {
     return kv;
   }
 
-  range(request: RangeRequest): Outcome {
+  range(request: RangeRequest): ResponseBody {
     const now = this.#now();
     const revision = request.revision ?? 0;
     if (revision > now) return FUTURE;
@@ -110,7 +110,7 @@ export class NaiveStore {
     return events;
   }
 
-  #apply(request: LoggedRequest): Outcome {
+  #apply(request: LoggedRequest): ResponseBody {
     switch (request.type) {
       case "bulkWrite":
       case "bulkDelete":
@@ -156,7 +156,7 @@ export class NaiveStore {
     }
   }
 
-  #txn(request: TxnRequest): Outcome {
+  #txn(request: TxnRequest): ResponseBody {
     const takesSpace = [...request.success, ...request.failure].some(({ type }) => type === "put");
     if (this.alarms.size > 0 && takesSpace) return NO_SPACE;
     const succeeded = request.compare.every((compare) => this.#evaluateCompare(compare));

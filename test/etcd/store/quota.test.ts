@@ -1,7 +1,7 @@
 /** Tests the database size, the quota and the NOSPACE alarm. */
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../../src/base/units/time.js";
-import type { LoggedRequest, Outcome } from "../../../src/etcd/requests.js";
+import type { LoggedRequest, ResponseBody } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { NO_SPACE } from "./naive-store.js";
 
@@ -11,7 +11,7 @@ function storeOf(quotaBytes: number): Store {
   return new Store({ electionUs: SECOND, heartbeatUs: 100 * MILLISECOND, quotaBytes });
 }
 
-function apply(store: Store, request: LoggedRequest): Outcome {
+function apply(store: Store, request: LoggedRequest): ResponseBody {
   return store.apply(request, store.appliedIndex + 1, 0).outcome;
 }
 
@@ -157,7 +157,7 @@ describe("while the NOSPACE alarm is active", () => {
 
   it("the alarm stays active until it is cleared for every member that raised it", () => {
     const store = alarmed();
-    const alarm = (action: "get" | "activate" | "deactivate", member: number): Outcome =>
+    const alarm = (action: "get" | "activate" | "deactivate", member: number): ResponseBody =>
       apply(store, { type: "alarm", action, alarm: "nospace", member });
     expect(alarm("activate", 0)).toEqual({ type: "alarm", members: [0] });
     expect(alarm("get", 0)).toEqual({ type: "alarm", members: [0, 2] });

@@ -7,7 +7,7 @@ import {
   isSerializableTxn,
   validateRequest,
 } from "../../../src/etcd/member/request-checks.js";
-import type { KeyValue, LoggedRequest, Outcome, Request } from "../../../src/etcd/requests.js";
+import type { KeyValue, LoggedRequest, Request, ResponseBody } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.js";
 
@@ -18,7 +18,7 @@ const log = fc.array(anyRequest, { minLength: 1, maxLength: 60 }).map((requests)
   requests.filter((request) => request.type === "publish" || validateRequest(request) === undefined),
 );
 
-function applied(requests: readonly LoggedRequest[], store = new Store(MODEL)): Outcome[] {
+function applied(requests: readonly LoggedRequest[], store = new Store(MODEL)): ResponseBody[] {
   return requests.map((request) => store.apply(request, store.appliedIndex + 1, 0).outcome);
 }
 
@@ -244,7 +244,7 @@ describe("a transaction", () => {
     const store = new Store(MODEL);
     applied([put("a"), put("a"), { type: "compact", revision: 3 }], store);
     const { revision } = store;
-    const refused: [LoggedRequest, Outcome][] = [
+    const refused: [LoggedRequest, ResponseBody][] = [
       [
         {
           type: "txn",

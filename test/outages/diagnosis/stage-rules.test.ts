@@ -8,8 +8,8 @@ import { outageText, shownStages } from "../../../src/outages/diagnosis/stage-te
 import {
   type OutageStage,
   replacementStages,
-  type Stage,
   stagesOf,
+  type TimedStage,
 } from "../../../src/outages/diagnosis/stages.js";
 import type { Diagnosis, Root } from "../../../src/outages/diagnosis/types.js";
 import {
@@ -24,7 +24,7 @@ import {
   WEB,
 } from "../../hand-made.js";
 
-const textOf = (stages: readonly Stage[]): string =>
+const textOf = (stages: readonly TimedStage[]): string =>
   stages
     .map(({ stage, durationUs, isOpen }) => `${stage} ${durationUs / 1e6}${isOpen ? "+" : ""}`)
     .join(", ");
@@ -295,8 +295,8 @@ describe("the stages that are shown", () => {
   it("do not repeat the reason that the reader already knows, and say nothing without a named stage", () => {
     const field = { object: WEB, setting: "volumes" } as const;
     const atEnd: Diagnosis = { cause: causeRow("unschedulable", 0, 1), object: WEB, chain: [FULL], field };
-    const textFor = (...stages: Stage[]) => outageText({ ...atEnd, atEnd, stages });
-    const recovered: Stage = { stage: "recovered", durationUs: seconds(20) };
+    const textFor = (...stages: TimedStage[]) => outageText({ ...atEnd, atEnd, stages });
+    const recovered: TimedStage = { stage: "recovered", durationUs: seconds(20) };
     expect(textFor({ stage: "scheduled", durationUs: 1, isOpen: true })).toBe("The new pods stay Pending.");
     expect(textFor(recovered)).toBe("");
     expect(textFor({ stage: "created", durationUs: seconds(10) }, recovered)).toMatch(

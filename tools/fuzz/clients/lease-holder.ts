@@ -12,7 +12,7 @@ import {
   recordOf,
   type WorkloadOptions,
 } from "../../../src/etcd/clients/workloads.js";
-import type { LeaseKeepAliveRequest, Outcome } from "../../../src/etcd/requests.js";
+import type { LeaseKeepAliveRequest, ResponseBody } from "../../../src/etcd/requests.js";
 
 export interface LeaseHolderOptions extends WorkloadOptions {
   readonly targets: readonly Target[];
@@ -221,7 +221,7 @@ function renewalDueUs(tenure: Tenure): Micros {
  * Whether the outcome reports a missing lease: a renewal returns a TTL of 0 or less, and a put fails with
  * NotFound.
  */
-function isLeaseNotFound(outcome: Outcome): boolean {
+function isLeaseNotFound(outcome: ResponseBody): boolean {
   if (outcome.type === "error") return outcome.code === "NotFound";
   return outcome.type === "lease" && outcome.ttl <= 0;
 }

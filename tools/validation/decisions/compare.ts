@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { SchedulerCache } from "../../../src/policies/framework/cache.js";
 import type { Decision, Rejection } from "../../../src/policies/framework/decision.js";
-import type { Diagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.js";
+import type { FilterDiagnosis, NodeDiagnosis } from "../../../src/policies/framework/diagnosis.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
 import {
   type DryRun,
@@ -14,7 +14,7 @@ import type { RecordedNode, RecordedPreemption, RecordedRejection, RecordedStep 
 
 /** Compares the feasible nodes, the rejections of the other nodes, the scores and the best nodes. */
 export function compareDiagnosis(
-  diagnosis: Diagnosis,
+  diagnosis: FilterDiagnosis,
   step: RecordedStep,
   detail: "full" | "summary",
   cache: SchedulerCache,
@@ -46,7 +46,7 @@ export function compareDiagnosis(
     compareNodes(nodes, step.nodes ?? {}, diagnosis.limited !== undefined, cache, differences);
 }
 
-function rejectedBy({ nodes, limited }: Diagnosis, cache: SchedulerCache): Record<string, number> {
+function rejectedBy({ nodes, limited }: FilterDiagnosis, cache: SchedulerCache): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const node of nodes) {
     if (node.kind === "rejected") counts[node.rejection.plugin] = (counts[node.rejection.plugin] ?? 0) + 1;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { MONTHS_MAX } from "../../../capacity/months/projection.js";
-import { type PlanExecution, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
+import { type PlanHooks, type PlanOptions, PlanStopped } from "../../../capacity/plan-options.js";
 import { isRefuted } from "../../../capacity/status.js";
 import { REPORT_FILE } from "../../../report/report-file-name.js";
 import {
@@ -243,7 +243,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
   return interruptible(({ signal }) =>
     withProgress(terminal, flags, "Planning", async (display) => {
       try {
-        const execution: PlanExecution = {
+        const execution: PlanHooks = {
           ...poolOf(flags),
           signal,
           onSearching: searchProgress(terminal, isSilent),
@@ -266,7 +266,7 @@ async function plan(file: string, flags: Flags, terminal: Terminal): Promise<num
 async function planNodes(
   file: string,
   options: PlanOptions & Omit<Flags, "policy">,
-  execution: PlanExecution,
+  execution: PlanHooks,
   terminal: Terminal,
 ): Promise<number> {
   let remainingLines = planLines;
@@ -292,7 +292,7 @@ async function planNodes(
 async function planLayouts(
   file: string,
   options: PlanOptions & Omit<Flags, "policy">,
-  execution: PlanExecution,
+  execution: PlanHooks,
   terminal: Terminal,
 ): Promise<number> {
   const [{ designJson, planDesign }, { chosenLines, designLines }] = await Promise.all([
@@ -319,14 +319,14 @@ function printsText({ quiet, json }: Pick<Flags, "quiet" | "json">): boolean {
   return quiet !== true && json !== true;
 }
 
-function simulationProgress(display: ProgressDisplay): Partial<PlanExecution> {
+function simulationProgress(display: ProgressDisplay): Partial<PlanHooks> {
   return { onPhase: (phase) => display.begin(phase), onSimulating: (label) => display.progressOf(label) };
 }
 
 /** A search that takes longer than this prints each improvement. A quicker one prints only its result. */
 const QUIET_MS = 3_000;
 
-function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanExecution["onSearching"]> {
+function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<PlanHooks["onSearching"]> {
   const startedMs = Date.now();
   let printed = "";
   return async (best) => {
@@ -340,7 +340,7 @@ function searchProgress(terminal: Terminal, isSilent: boolean): NonNullable<Plan
   };
 }
 
-function searchOutput(terminal: Terminal, isSimulated: boolean): Partial<PlanExecution> {
+function searchOutput(terminal: Terminal, isSimulated: boolean): Partial<PlanHooks> {
   const startedMs = Date.now();
   return {
     onPlaced: (totals, prices) => {

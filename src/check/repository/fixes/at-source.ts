@@ -10,7 +10,7 @@ import type { RenderedRepository } from "../repository.js";
 import type { EditedTexts, Environment, Render } from "../types.js";
 import { outcomesOf } from "./added-budgets.js";
 import { type Need, type Origin, type Place, together } from "./origins.js";
-import { type Placement, place, type Wish, writesOf } from "./placement.js";
+import { type PlacedWrites, place, type Wish, writesOf } from "./placement.js";
 import type { SourceFiles } from "./source-files.js";
 import { trace } from "./trace.js";
 import { lineageOf, type Verify, verifier } from "./verify.js";
@@ -129,7 +129,7 @@ async function settle(
   const obstacles = new Map<Change, string>();
   for (;;) {
     const open = choices.filter((forms) => forms.every(({ change }) => !obstacles.has(change)));
-    const placed = (applicability: string, earlier: Placement): Promise<Placement> =>
+    const placed = (applicability: string, earlier: PlacedWrites): Promise<PlacedWrites> =>
       place(
         open.filter(([wish]) => wish?.applicability === applicability),
         earlier,

@@ -32,7 +32,7 @@ export interface WriteAttempt {
   readonly budgets: Map<Wish, ExpectedEdit>;
 }
 
-export interface Placement {
+export interface PlacedWrites {
   readonly accepted: readonly WriteAttempt[];
   /** For each change that cannot be written, one of its forms and the reason. */
   readonly obstacles: ReadonlyMap<Wish, string>;
@@ -53,10 +53,10 @@ interface Attempt {
 /** Places one form of each change, in the order of the changes and on top of an `earlier` placement. */
 export async function place(
   choices: readonly Choice[],
-  earlier: Placement,
+  earlier: PlacedWrites,
   files: SourceFiles,
   verify: Verify,
-): Promise<Placement> {
+): Promise<PlacedWrites> {
   const accepted = [...earlier.accepted];
   const obstacles = new Map(earlier.obstacles);
   const open = new Map<Choice, readonly Attempt[]>();

@@ -32,7 +32,7 @@ interface PartitionState {
 
 type TopicState = PartitionState & TopicModel;
 
-interface Placement {
+interface ReplicaAssignment {
   readonly replicas: readonly Broker[];
   readonly fraction: number;
 }
@@ -87,7 +87,7 @@ function planTopic(state: TopicState): Map<number, WritePlan> {
   const { brokers, factor, minInSync } = state;
   const partitions = { ...factsOf(state), ...remedyFor(state) };
   const failing: WritePart[] = [];
-  const working: Placement[] = [];
+  const working: ReplicaAssignment[] = [];
   for (const { replicas, fraction: all } of placements(brokers, factor)) {
     const isr = replicas.filter((one) => one.state !== "lost");
     const answering = isr.filter(({ centre }) => centre >= 0);
@@ -133,7 +133,7 @@ function isOffline(replicas: readonly Broker[]): boolean {
   return states.includes("lost") && !states.includes("inSync") && !states.includes("silent");
 }
 
-function placements(brokers: readonly Broker[], factor: number): Placement[] {
+function placements(brokers: readonly Broker[], factor: number): ReplicaAssignment[] {
   const kindOf = ({ centre, state }: Broker): number =>
     brokers.findIndex((one) => one.centre === centre && one.state === state);
   const racks = Array.from(groupedBy(brokers, ({ rack }) => rack).values(), (rack) => rack.map(kindOf));

@@ -124,15 +124,15 @@ function auditedNode(name: string, labels: Labels, node: Node | undefined) {
   return { name, labels, taints, allocatable, exists: true, up: ready };
 }
 
-interface PlacedPod {
+interface WorkloadPod {
   readonly pod: Pod;
   readonly workload: string;
 }
 
 /** Returns the pods that are bound to a node and neither terminating nor finished. */
-function placedPods(objects: readonly KubernetesObject[]): PlacedPod[] {
+function placedPods(objects: readonly KubernetesObject[]): WorkloadPod[] {
   const homes = new WorkloadResolver(objects);
-  return objects.flatMap((object): PlacedPod[] => {
+  return objects.flatMap((object): WorkloadPod[] => {
     if (object.kind !== "Pod" || object.spec.nodeName === undefined || isTerminal(object.status)) return [];
     if (object.metadata.deletionTimestamp !== undefined) return [];
     return [{ pod: object, workload: workloadKeyOf(object, homes) }];
@@ -165,7 +165,7 @@ export function snapshotWorkloads(objects: readonly KubernetesObject[]): Workloa
     ({ key }) => parseSubject(key).kind !== "pod" || homes.has(key),
   );
   const known = new Set(written.map(({ key }) => key));
-  const found = new Map<string, PlacedPod[]>();
+  const found = new Map<string, WorkloadPod[]>();
   for (const one of pods) {
     if (known.has(one.workload)) continue;
     const others = found.get(one.workload);

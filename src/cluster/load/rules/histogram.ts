@@ -12,7 +12,7 @@ import {
   probabilityAbove,
   probabilityOf,
 } from "../../network/rules/durations.js";
-import type { Outcome } from "../../network/rules/outcome.js";
+import type { OutcomeTimes } from "../../network/rules/outcome.js";
 import type { ResponseTime } from "./queue.js";
 import { slowerThan, waitingProbability } from "./waiting.js";
 
@@ -72,7 +72,7 @@ export class Successes implements Responded {
   readonly #durations: Durations;
   #spread: ResponseDistribution | undefined;
 
-  constructor({ succeeds, fails }: Outcome) {
+  constructor({ succeeds, fails }: OutcomeTimes) {
     this.#durations = isEmpty(fails) ? succeeds : blend([[1 / probabilityOf(succeeds), succeeds]]);
     this.meanUs = expectedUs(this.#durations);
   }

@@ -1,6 +1,6 @@
 /** The time that a request spends in a pod, apart from its calls, as an outcome for the timeout rule. */
 import { exponential, fixed } from "../../network/rules/durations.js";
-import { type Outcome, sequence, sometimes, successAfter } from "../../network/rules/outcome.js";
+import { type OutcomeTimes, sequence, sometimes, successAfter } from "../../network/rules/outcome.js";
 import { type QueueState, responseTime } from "./queue.js";
 import { waitingProbability } from "./waiting.js";
 
@@ -8,7 +8,7 @@ import { waitingProbability } from "./waiting.js";
 export function queueOutcome(
   { curve, inSystem, load, serviceUs, blockedUs = 0 }: QueueState,
   exponentialOf = exponential,
-): Outcome {
+): OutcomeTimes {
   const { backlogDelay, utilisation } = responseTime(curve, inSystem, load, serviceUs, Infinity);
   const wait = successAfter(exponentialOf(serviceUs / (curve.servers * (1 - utilisation))));
   return [

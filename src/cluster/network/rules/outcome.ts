@@ -21,29 +21,29 @@ import {
 } from "./durations.js";
 
 /** The times until success and until failure. Their probabilities together sum to 1. */
-export interface Outcome {
+export interface OutcomeTimes {
   readonly succeeds: Durations;
   readonly fails: Durations;
 }
 
-export type WeightedOutcome = readonly [weight: number, outcome: Outcome];
+export type WeightedOutcome = readonly [weight: number, outcome: OutcomeTimes];
 
-export const INSTANT: Outcome = { succeeds: fixed(0), fails: [] };
-export const REFUSED: Outcome = failureAfter(0);
+export const INSTANT: OutcomeTimes = { succeeds: fixed(0), fails: [] };
+export const REFUSED: OutcomeTimes = failureAfter(0);
 
 /** How long a client without a timeout is assumed to wait for a peer that sends nothing at all. */
 export const SILENCE_US = 5 * SECOND;
 
-export function successAfter(durations: Durations): Outcome {
+export function successAfter(durations: Durations): OutcomeTimes {
   return { succeeds: durations, fails: [] };
 }
 
-export function failureAfter(us: Micros): Outcome {
+export function failureAfter(us: Micros): OutcomeTimes {
   return { succeeds: [], fails: fixed(us) };
 }
 
 /** The second part starts when the first has succeeded. */
-export function sequence(first: Outcome, second: Outcome): Outcome {
+export function sequence(first: OutcomeTimes, second: OutcomeTimes): OutcomeTimes {
   if (first === INSTANT || second === INSTANT) return first === INSTANT ? second : first;
   return {
     succeeds: sum(first.succeeds, second.succeeds),
@@ -52,14 +52,14 @@ export function sequence(first: Outcome, second: Outcome): Outcome {
 }
 
 /** The part happens `times` times in a row, unless it fails. */
-export function repeated(times: number, outcome: Outcome): Outcome {
+export function repeated(times: number, outcome: OutcomeTimes): OutcomeTimes {
   if (times === 1) return outcome;
   const half = repeated(Math.floor(times / 2), outcome);
   return sequence(sequence(half, half), times % 2 === 1 ? outcome : INSTANT);
 }
 
 /** The parts run side by side until `count` have succeeded. If too few do, the whole fails with the last of them. */
-export function fastestOf(count: number, parts: readonly Outcome[]): Outcome {
+export function fastestOf(count: number, parts: readonly OutcomeTimes[]): OutcomeTimes {
   assert(count <= parts.length, "no more parts are awaited than there are");
   if (count === 0 || parts.length === 1) return parts[count - 1] ?? INSTANT;
   const succeeds = untilEnded(
@@ -72,10 +72,10 @@ export function fastestOf(count: number, parts: readonly Outcome[]): Outcome {
 }
 
 /** One of the parts happens, with a probability in proportion to its weight. */
-export function oneOf(parts: readonly WeightedOutcome[]): Outcome {
+export function oneOf(parts: readonly WeightedOutcome[]): OutcomeTimes {
   const only = parts.length === 1 ? parts[0] : undefined;
   if (only !== undefined && only[0] > 0) return only[1];
-  const weights = new Map<Outcome, number>();
+  const weights = new Map<OutcomeTimes, number>();
   let total = 0;
   for (const [weight, outcome] of parts) {
     if (weight <= 0) continue;
@@ -93,7 +93,7 @@ export function oneOf(parts: readonly WeightedOutcome[]): Outcome {
 }
 
 /** The part happens with this probability, and is skipped otherwise. */
-export function sometimes(probability: number, outcome: Outcome): Outcome {
+export function sometimes(probability: number, outcome: OutcomeTimes): OutcomeTimes {
   return oneOf([
     [probability, outcome],
     [1 - probability, INSTANT],
@@ -101,7 +101,7 @@ export function sometimes(probability: number, outcome: Outcome): Outcome {
 }
 
 /** Whatever has not ended at the timeout fails then. */
-export function withTimeout(outcome: Outcome, timeoutUs: number): Outcome {
+export function withTimeout(outcome: OutcomeTimes, timeoutUs: number): OutcomeTimes {
   const { succeeds, fails } = outcome;
   const late = probabilityAbove(succeeds, timeoutUs) + probabilityAbove(fails, timeoutUs);
   if (late === 0) return outcome;
@@ -109,7 +109,7 @@ export function withTimeout(outcome: Outcome, timeoutUs: number): Outcome {
 }
 
 /** A failed attempt is repeated at once, up to `retries` times. */
-export function withRetries(attempt: Outcome, retries: number): Outcome {
+export function withRetries(attempt: OutcomeTimes, retries: number): OutcomeTimes {
   let { succeeds, fails } = attempt;
   if (retries === 0 || isEmpty(fails)) return attempt;
   for (let retry = 0; retry < retries; retry++) {
@@ -120,7 +120,7 @@ export function withRetries(attempt: Outcome, retries: number): Outcome {
 }
 
 /** Returns the mean number of attempts that {@link withRetries} makes. */
-export function meanAttempts(attempt: Outcome, retries: number): number {
+export function meanAttempts(attempt: OutcomeTimes, retries: number): number {
   const failing = probabilityOf(attempt.fails);
   let attempts = 1;
   for (let retry = 0; retry < retries; retry++) attempts = 1 + failing * attempts;
@@ -128,12 +128,12 @@ export function meanAttempts(attempt: Outcome, retries: number): number {
 }
 
 /** Returns the probability that the part fails or takes longer than the timeout. */
-export function failureProbability({ succeeds, fails }: Outcome, timeoutUs = Infinity): number {
+export function failureProbability({ succeeds, fails }: OutcomeTimes, timeoutUs = Infinity): number {
   return Math.min(1, probabilityOf(fails) + probabilityAbove(succeeds, timeoutUs));
 }
 
 /** Returns the mean time until the part has ended in either way. */
-export function meanDurationUs({ succeeds, fails }: Outcome): number {
+export function meanDurationUs({ succeeds, fails }: OutcomeTimes): number {
   return expectedUs(succeeds) + expectedUs(fails);
 }
 

@@ -8,7 +8,7 @@ import {
   failureAfter,
   failureProbability,
   INSTANT,
-  type Outcome,
+  type OutcomeTimes,
   oneOf,
   SILENCE_US,
   sequence,
@@ -47,7 +47,7 @@ export interface Direction {
  */
 export type Transport = "newConnection" | "keepAlive" | "stream" | "serialStream" | "datagram";
 
-export function exchange(transport: Transport, there: Direction, back: Direction): Outcome {
+export function exchange(transport: Transport, there: Direction, back: Direction): OutcomeTimes {
   const roundTrip = successAfter(sum(there.delays, back.delays));
   const roundTripLoss = 1 - (1 - there.loss) * (1 - back.loss);
   if (transport === "datagram") return unlessLost(roundTrip, roundTripLoss);
@@ -68,7 +68,7 @@ export function exchange(transport: Transport, there: Direction, back: Direction
  * A client closes a connection whose request has timed out, so its next request needs a new one. In the long run, as
  * many connections are closed as are opened successfully.
  */
-export function withReconnects(kept: Outcome, fresh: Outcome, timeoutUs: Micros): Outcome {
+export function withReconnects(kept: OutcomeTimes, fresh: OutcomeTimes, timeoutUs: Micros): OutcomeTimes {
   const closed = failureProbability(kept, timeoutUs);
   if (closed === 0) return kept;
   return oneOf([
@@ -88,7 +88,7 @@ export function congestedBytesPerSecond(loss: number, roundTripUs: Micros): numb
 }
 
 /** A fraction of the requests gets no response at all. */
-export function unlessLost(outcome: Outcome, lost: number): Outcome {
+export function unlessLost(outcome: OutcomeTimes, lost: number): OutcomeTimes {
   return oneOf([
     [1 - lost, outcome],
     [lost, failureAfter(SILENCE_US)],
@@ -101,8 +101,8 @@ export function unlessLost(outcome: Outcome, lost: number): Outcome {
  * one minimum timeout in which the stream flows. Once half of the round trips fail, which is at 29 % loss each way,
  * the intervals grow faster than they become rare, and the stream is stalled most of the time.
  */
-function restOfStall(roundTripLoss: number, firstTimeoutUs: Micros): Outcome {
-  const parts: [number, Outcome][] = [[RETRANSMISSION_US, INSTANT]];
+function restOfStall(roundTripLoss: number, firstTimeoutUs: Micros): OutcomeTimes {
+  const parts: [number, OutcomeTimes][] = [[RETRANSMISSION_US, INSTANT]];
   let [reached, timeoutUs] = [1, firstTimeoutUs];
   for (let lost = 0; lost < LOSSES_BEFORE_STALL; lost++) reached *= roundTripLoss;
   for (let sent = 1; sent <= DATA_RETRIES; sent++) {
@@ -114,13 +114,13 @@ function restOfStall(roundTripLoss: number, firstTimeoutUs: Micros): Outcome {
   return oneOf(parts);
 }
 
-function anyTimeUpTo(limitUs: Micros): Outcome {
+function anyTimeUpTo(limitUs: Micros): OutcomeTimes {
   const at = (nth: number): Durations => fixed((limitUs * (nth + 0.5)) / ARRIVALS);
   return successAfter(blend(Array.from({ length: ARRIVALS }, (_, nth) => [1 / ARRIVALS, at(nth)])));
 }
 
 /** The time until one transmission of a packet gets through. The timeout doubles after each loss. */
-function retransmissions(loss: number, firstTimeoutUs: Micros, retries: number): Outcome {
+function retransmissions(loss: number, firstTimeoutUs: Micros, retries: number): OutcomeTimes {
   const parts: [number, Durations][] = [];
   let [allLost, waitedUs, timeoutUs] = [1, 0, firstTimeoutUs];
   for (let sent = 0; sent <= retries; sent++) {

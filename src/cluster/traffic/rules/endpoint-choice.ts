@@ -15,7 +15,7 @@ export interface ServiceEndpoints {
   readonly details: EndpointDetails | undefined;
 }
 
-export interface Placement {
+export interface EndpointLocations {
   nodeOf(pod: number): number;
   centreOf(pod: number): number;
 }
@@ -46,7 +46,7 @@ export function clusterEndpoints(
   endpoints: ServiceEndpoints,
   routing: ServiceRouting | undefined,
   { centre, node }: { readonly centre: number; readonly node: number },
-  placement: Placement,
+  placement: EndpointLocations,
 ): readonly number[] {
   const { pods, details } = endpoints;
   if (routing === undefined) return pods;

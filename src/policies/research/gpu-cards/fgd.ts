@@ -22,7 +22,7 @@ export const fgd = defineGpuPolicy({
   },
 });
 
-interface Placement {
+interface ScoredCards {
   readonly score: number;
   readonly cards: readonly number[];
 }
@@ -31,7 +31,7 @@ interface Placement {
  * Returns the GPU cards on this node that the pod should use, and the score of that placement. Ties go to the
  * card with the lowest index.
  */
-function bestPlacement(node: GpuNode, demand: GpuPodDemand, fragmentation: Fragmentation): Placement {
+function bestPlacement(node: GpuNode, demand: GpuPodDemand, fragmentation: Fragmentation): ScoredCards {
   const before = fragmentation.of(node);
   const free = [...node.free];
   const shared = demand.gpus === 1 && demand.gpuMilli < GPU_MILLI_PER_GPU;

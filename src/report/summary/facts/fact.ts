@@ -3,7 +3,7 @@ import type { ConditionName } from "../../../base/metrics/conditions.js";
 import { secondsText } from "../../../base/units/duration-text.js";
 import type { ReasonKind } from "../../../outages/judgement/reasons.js";
 import type { ScenarioResults } from "../../../outages/scenario-results.js";
-import type { Course, FailureOutcome, RecoveryTable } from "../../../outages/types.js";
+import type { FailureOutcome, RecoveryCourse, RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";
 import type { StageGroup } from "../../data/timeline-types.js";
@@ -113,7 +113,11 @@ export function worstNumber(
 }
 
 /** Like {@link worstNumber}, for a harm with this course. The length of the run or of the repair is no result. */
-export function durationNumber(label: string, spread: Spread, course: Course | undefined): FactNumber {
+export function durationNumber(
+  label: string,
+  spread: Spread,
+  course: RecoveryCourse | undefined,
+): FactNumber {
   const { worst, median } = spread;
   if (course !== "untilRepair" && !worst.censored) return worstNumber(label, spread, "s");
   const number = worstNumber(label, { ...spread, median: median.censored ? worst : median }, "s");

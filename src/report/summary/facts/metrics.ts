@@ -11,7 +11,7 @@ import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
 import { isMissed, REQUEST_METRICS } from "../../../outages/judgement/judge.js";
 import { importantStoreFirst } from "../../../outages/recovery-table.js";
 import { areObjectivesAssumed, type EvaluatedObjective } from "../../../outages/scenario-results.js";
-import type { Course } from "../../../outages/types.js";
+import type { RecoveryCourse } from "../../../outages/types.js";
 import { measuredText } from "../../recovery-text.js";
 import { objectiveHealth, worstVerdict } from "../objectives.js";
 import { isHarmed } from "../services.js";
@@ -219,7 +219,10 @@ function spreadFor(
 }
 
 /** Returns the course that the recovery table has for the worst value of a recovery time. */
-function courseOf(sources: FactSources, { metric, of, worst, failure }: KeyNumber): Course | undefined {
+function courseOf(
+  sources: FactSources,
+  { metric, of, worst, failure }: KeyNumber,
+): RecoveryCourse | undefined {
   const outcome = outcomeIn(sources, failure);
   if (outcome === undefined) return undefined;
   if (metric === "fullCapacity")

@@ -1,13 +1,13 @@
 /** The parts that several charts draw. */
 import type { Axis } from "../../data/chart-axis.js";
 import { quantityText } from "../../data/chart-text.js";
-import type { Estimate, Outcome, Quantity } from "../../data/chart-types.js";
+import type { ComparisonOutcome, Estimate, Quantity } from "../../data/chart-types.js";
 import type { Health } from "../../data/report.js";
 import { HEALTH_PATHS } from "../common/badge.js";
 import { tip } from "./frame.js";
 import { fittedText, textWidth } from "./text.js";
 
-export const OUTCOME_HEALTH: Readonly<Record<Outcome, Health>> = {
+export const OUTCOME_HEALTH: Readonly<Record<ComparisonOutcome, Health>> = {
   better: "ok",
   worse: "down",
   changed: "unknown",

@@ -9,7 +9,7 @@ import type { PodConfiguration } from "../../../kube/read/pod-configuration.js";
 import { groupOf } from "../../../kube/read/unmodelled.js";
 import { usersOfClass } from "../../../kube/rules/storage-class-users.js";
 import type { Topology } from "../../../topology/topology.js";
-import type { Risk } from "../../schema/applications.js";
+import type { RiskInput } from "../../schema/applications.js";
 import { countAt, nameOf } from "./row.js";
 
 const GROUP = "ceph.rook.io";
@@ -119,8 +119,8 @@ function poolOf(resource: Field, pool: Field, isUsed = true): Pool {
 }
 
 /** Nothing says which nodes have the OSDs, so their loss is not simulated. */
-function poolRisks({ name, size, needed, domain }: Pool, hostsPerZone: number): Risk[] {
-  const blocks = (setting: string, place: "node" | "zone"): Risk[] => [
+function poolRisks({ name, size, needed, domain }: Pool, hostsPerZone: number): RiskInput[] {
+  const blocks = (setting: string, place: "node" | "zone"): RiskInput[] => [
     {
       setting: `volumes in ${name} (${setting})`,
       effect: `the loss of one ${place} can block them all`,
@@ -132,7 +132,7 @@ function poolRisks({ name, size, needed, domain }: Pool, hostsPerZone: number): 
   return domain === "host" && hostsPerZone > size - needed ? blocks("failureDomain=host", "zone") : [];
 }
 
-function monitorRisks(cluster: Field): Risk[] {
+function monitorRisks(cluster: Field): RiskInput[] {
   const count = countAt(cluster.in("spec", "mon", "count")) ?? 3;
   if (count >= 3 && cluster.in("spec", "mon", "allowMultiplePerNode").value !== true) return [];
   const setting = `volumes in ${nameOf(cluster)} (mon.${count < 3 ? `count=${count}` : "allowMultiplePerNode"})`;

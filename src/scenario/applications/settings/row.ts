@@ -6,7 +6,7 @@ import { nameText } from "../../../base/words.js";
 import { ROLES, type Role } from "../../../cluster/applications/rules/model.js";
 import type { Field } from "../../../kube/read/field.js";
 import { APPLICATION_DEFAULTS } from "../../defaults.js";
-import type { ApplicationSettings, Risk } from "../../schema/applications.js";
+import type { ApplicationSettings, RiskInput } from "../../schema/applications.js";
 import { topicsIn } from "../partitions.js";
 import type { Workload } from "../workloads.js";
 import type { Connection, SettingsText } from "./reader.js";
@@ -21,14 +21,14 @@ export interface SettingRow {
 }
 
 /** A finding that is not simulated is a risk. */
-export interface Finding extends Doubt {
+export interface Finding extends SettingDoubt {
   /** It is simulated, unless the user's rule contradicts it. */
   readonly rule?: ApplicationSettings | undefined;
   /** It is simulated too, unless the scenario states `risks` or accepts `storeSetting`. `check` simulates only `topics`. */
   readonly fact?: ApplicationSettings | undefined;
 }
 
-export interface Doubt extends Risk {
+export interface SettingDoubt extends RiskInput {
   /** Set if the effect is not certain, and a rule with these settings does at least as much harm. */
   readonly worse?: (ApplicationSettings & { readonly roles?: Readonly<Record<string, Role>> }) | undefined;
 }
@@ -94,7 +94,7 @@ export function unreplicated({ rule, stated }: Store): ApplicationSettings | und
   return { unreplicatedWrites: rule.replication?.lag ?? APPLICATION_DEFAULTS.lag };
 }
 
-export function loses(setting: string, effect: string, after: Risk["after"], tolerates = 0): Finding {
+export function loses(setting: string, effect: string, after: RiskInput["after"], tolerates = 0): Finding {
   return { setting, effect, harms: "data", after, tolerates: Math.max(0, tolerates) };
 }
 

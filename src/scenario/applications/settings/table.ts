@@ -10,14 +10,14 @@ import { ROLES } from "../../../cluster/applications/rules/model.js";
 import type { Service } from "../../../kube/api/services.js";
 import { subjectOf } from "../../../kube/rules/workload-kinds.js";
 import type { Facts } from "../../evidence/facts.js";
-import type { ApplicationSettings, Risk } from "../../schema/applications.js";
+import type { ApplicationSettings, RiskInput } from "../../schema/applications.js";
 import type { Workload } from "../workloads.js";
 import { KAFKA_ROWS, NATS_ROWS, RABBITMQ_ROWS } from "./brokers.js";
 import { COMMON_ROWS, COORDINATION_ROWS, SHARDED_ROWS } from "./clusters.js";
 import { MONGODB_ROWS, MYSQL_ROWS, POSTGRESQL_ROWS, REDIS_ROWS } from "./databases.js";
 import { ORDERED_START_ROWS } from "./ordered-start.js";
 import { SettingsText } from "./reader.js";
-import type { Doubt, Finding, SettingRow, Store } from "./row.js";
+import type { Finding, SettingDoubt, SettingRow, Store } from "./row.js";
 import { VOLUME_ROWS } from "./volumes.js";
 
 const ROWS = [
@@ -39,9 +39,9 @@ type Members = readonly Pick<Store["members"][number], "workload" | "role">[];
 export interface AppliedSettings {
   readonly settings: ApplicationSettings;
   /** The findings that have changed the rule, each with the setting of a rule that overrides it. */
-  readonly simulated: readonly (Risk & { readonly overriddenBy: string })[];
+  readonly simulated: readonly (RiskInput & { readonly overriddenBy: string })[];
   /** The `risks` of these settings, with their worse readings. */
-  readonly risks: readonly Doubt[];
+  readonly risks: readonly SettingDoubt[];
 }
 
 /** `stated` is the part of `rule` that the user wrote. No row changes it. */
@@ -66,13 +66,13 @@ export function risksOfVolumes(
   members: Members,
   rule: ApplicationSettings,
   profile?: string,
-): readonly Risk[] {
+): readonly RiskInput[] {
   if (rule.serves === "any") return [];
   return applied(VOLUME_ROWS, members, { ...rule, risks: [] }, {}, profile).risks;
 }
 
 /** For a workload that belongs to no application. */
-export function risksOfInstance(workload: Workload): readonly Risk[] {
+export function risksOfInstance(workload: Workload): readonly RiskInput[] {
   const members = [{ workload, role: "member" }] as const;
   return applied(rowsForImages(members), members, {}, {}).risks;
 }
@@ -94,7 +94,7 @@ function applied(
   const given = base.risks ?? [];
   if (store === undefined) return { settings, simulated: [], risks: given };
   const simulated: AppliedSettings["simulated"][number][] = [];
-  const risks: Doubt[] = [...given];
+  const risks: SettingDoubt[] = [...given];
   for (const row of rows) {
     for (const finding of [row.find({ ...store, profile, stated, rule: settings }) || []].flat()) {
       const { rule, fact, worse: _, ...risk } = finding;
@@ -115,7 +115,10 @@ function applied(
 }
 
 /** A worse reading of both requests and data would need a second mechanism, so the data keeps its warning. */
-function doubtsOf({ rule, fact: _, worse: given, ...risk }: Finding, settings: ApplicationSettings): Doubt[] {
+function doubtsOf(
+  { rule, fact: _, worse: given, ...risk }: Finding,
+  settings: ApplicationSettings,
+): SettingDoubt[] {
   const reading = given ?? (rule?.replication && rule);
   if (!reading || (reading.replication && settings.serves !== "primary")) return [risk];
   const { lag } = settings.replication ?? {};

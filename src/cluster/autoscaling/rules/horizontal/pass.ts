@@ -79,7 +79,7 @@ function hasObjectOrExternalMetric({ metrics }: HorizontalFacts["spec"]): boolea
   return metrics.some(({ type }) => type === "Object" || type === "External");
 }
 
-interface Evaluation {
+interface MetricsEvaluation {
   readonly proposals?: readonly Proposal[] | undefined;
   readonly active: Condition;
   /**
@@ -93,7 +93,7 @@ interface Evaluation {
  * Computes the replica count that each metric proposes, and recommends the highest. Metrics that cannot be
  * read are skipped, but any such failure prevents scaling down.
  */
-function evaluate(facts: HorizontalFacts): Evaluation {
+function evaluate(facts: HorizontalFacts): MetricsEvaluation {
   if (facts.ambiguousSelector) return { active: condition(false, "AmbiguousSelector") };
   const { metrics } = facts.spec;
   const proposals = metrics.map((metric) => proposalOf(metric, facts));

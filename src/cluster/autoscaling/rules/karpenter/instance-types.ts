@@ -3,14 +3,14 @@ import { LABEL_CAPACITY_TYPE } from "../../../../kube/api/karpenter.js";
 import type { Labels } from "../../../../kube/api/metadata.js";
 import { LABEL_ZONE } from "../../../../kube/api/well-known.js";
 import { LABEL_INSTANCE_TYPE } from "../../../../kube/machines/allocatable.js";
-import { intersects, labelRequirements, narrowed, oneOf, type Requirements } from "./requirements.js";
+import { intersects, type LabelRequirements, labelRequirements, narrowed, oneOf } from "./requirements.js";
 import type { InstanceType, Offering, PlannedClaim } from "./types.js";
 import { sortLikeGo } from "./unstable-sort.js";
 
 /** Describes a type whose offerings differ only in zone, capacity type and price. */
 export function instanceTypeOf(
   type: Pick<InstanceType, "name" | "capacity" | "allocatable">,
-  labels: Requirements,
+  labels: LabelRequirements,
   offerings: readonly Omit<Offering, "requirements">[],
 ): InstanceType {
   const available = offerings.filter((offering) => offering.available);
@@ -33,27 +33,30 @@ export function instanceTypeOf(
 }
 
 /** Returns the available offerings that the requirements allow. */
-export function offeringsOf({ offerings }: InstanceType, requirements: Requirements): Offering[] {
+export function offeringsOf({ offerings }: InstanceType, requirements: LabelRequirements): Offering[] {
   return offerings.filter((offering) => isAllowed(offering, requirements));
 }
 
-export function isLaunchable(type: InstanceType, requirements: Requirements): boolean {
+export function isLaunchable(type: InstanceType, requirements: LabelRequirements): boolean {
   return (
     intersects(type.requirements, requirements) &&
     type.offerings.some((offering) => isAllowed(offering, requirements))
   );
 }
 
-function isAllowed(offering: Offering, requirements: Requirements): boolean {
+function isAllowed(offering: Offering, requirements: LabelRequirements): boolean {
   return offering.available && intersects(offering.requirements, requirements);
 }
 
-export function cheapestFirst(types: readonly InstanceType[], requirements: Requirements): InstanceType[] {
+export function cheapestFirst(
+  types: readonly InstanceType[],
+  requirements: LabelRequirements,
+): InstanceType[] {
   return sortLikeGo([...types], (type) => Math.min(...pricesOf(offeringsOf(type, requirements))));
 }
 
 /** The highest price that a launch can have. Providers prefer reserved capacity, and then spot. */
-export function worstLaunchPrice(type: InstanceType, requirements: Requirements): number {
+export function worstLaunchPrice(type: InstanceType, requirements: LabelRequirements): number {
   const offerings = offeringsOf(type, requirements);
   for (const preferred of ["reserved", "spot", "on-demand"]) {
     const prices = pricesOf(offerings.filter(({ capacityType }) => capacityType === preferred));
@@ -76,7 +79,7 @@ function pricesOf(offerings: readonly Offering[]): number[] {
 /** For each label with too few different values among the types (minValues), returns how many it has. */
 export function unmetMinValues(
   types: readonly InstanceType[],
-  requirements: Requirements,
+  requirements: LabelRequirements,
 ): [string, number][] {
   const unmet: [string, number][] = [];
   for (const [key, { minValues }] of requirements) {

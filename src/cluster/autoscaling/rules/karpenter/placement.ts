@@ -11,8 +11,8 @@ import { untoleratedTaint } from "./pods.js";
 import {
   ANY_VALUE,
   conflictingKey,
+  type LabelRequirements,
   narrowed,
-  type Requirements,
   requirementsOf,
   requirementText,
 } from "./requirements.js";
@@ -28,9 +28,9 @@ export interface Attempt {
   readonly spec: PodSpec;
   readonly requests: Amounts;
   readonly ports: readonly HostPort[];
-  readonly requirements: Requirements;
+  readonly requirements: LabelRequirements;
   /** The requirements without the preferred node affinity. */
-  readonly strict: Requirements;
+  readonly strict: LabelRequirements;
   readonly groups: readonly TopologyGroup[];
 }
 
@@ -117,12 +117,17 @@ export function addToClaim(
 
 /** Narrows `base` by the pod's node requirements, volumes and topology, and passes the result to `finish`. */
 function withRequirements<Result>(
-  base: Requirements,
+  base: LabelRequirements,
   { pod, requirements, strict, groups }: Attempt,
   open: ReadonlySet<string> | undefined,
-  finish: (requirements: Requirements) => Result | Rejection,
+  finish: (requirements: LabelRequirements) => Result | Rejection,
 ): Result | Rejection {
-  const narrow = (from: Requirements, by: Requirements, reason: Refusal["reason"], purpose = "") => {
+  const narrow = (
+    from: LabelRequirements,
+    by: LabelRequirements,
+    reason: Refusal["reason"],
+    purpose = "",
+  ) => {
     const key = conflictingKey(from, by, open);
     if (key === undefined) return narrowed(from, by);
     return new Rejection(
@@ -156,7 +161,7 @@ function withPorts(used: UsedPorts, { ports }: Attempt): UsedPorts {
   return all;
 }
 
-function noTypeText(claim: OpenClaim, requirements: Requirements, requests: Amounts): string {
+function noTypeText(claim: OpenClaim, requirements: LabelRequirements, requests: Amounts): string {
   const allowed = claim.instanceTypes.filter((type) => isLaunchable(type, requirements));
   if (allowed.length === 0) {
     const added = [...requirements].filter(([key, one]) => one !== claim.requirements.get(key));

@@ -5,14 +5,14 @@ import { DO_NOT_DISRUPT, LABEL_CAPACITY_TYPE, LABEL_NODE_POOL } from "../../../.
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import { isTolerated, type Taint, type Toleration } from "../../../../kube/api/tolerations.js";
 import { LABEL_HOSTNAME } from "../../../../kube/api/well-known.js";
-import { labelRequirements, narrowed, type Requirements, requirementsOf } from "./requirements.js";
+import { type LabelRequirements, labelRequirements, narrowed, requirementsOf } from "./requirements.js";
 import type { PodState } from "./types.js";
 
 export interface PodRequirements {
   /** The node selector and the first required node affinity term. */
-  readonly strict: Requirements;
+  readonly strict: LabelRequirements;
   /** These and the heaviest preferred term. */
-  readonly preferred: Requirements;
+  readonly preferred: LabelRequirements;
 }
 
 const requirementsBySpec = new WeakMap<PodSpec, PodRequirements>();

@@ -27,7 +27,7 @@ export interface Requirement {
 }
 
 /** By label key. */
-export type Requirements = ReadonlyMap<string, Requirement>;
+export type LabelRequirements = ReadonlyMap<string, Requirement>;
 
 export const ANY_VALUE: Requirement = {
   isComplement: true,
@@ -68,7 +68,7 @@ export function oneOf(values: Iterable<string>): Requirement {
   return { ...ANY_VALUE, isComplement: false, values: new Set(values) };
 }
 
-export function requirementsOf(terms: readonly NodePoolRequirement[]): Requirements {
+export function requirementsOf(terms: readonly NodePoolRequirement[]): LabelRequirements {
   const all = new Map<string, Requirement>();
   for (const term of terms) {
     const key = normalizedKey(term.key);
@@ -78,9 +78,9 @@ export function requirementsOf(terms: readonly NodePoolRequirement[]): Requireme
   return all;
 }
 
-const byLabels = new WeakMap<Labels, Requirements>();
+const byLabels = new WeakMap<Labels, LabelRequirements>();
 
-export function labelRequirements(labels: Labels): Requirements {
+export function labelRequirements(labels: Labels): LabelRequirements {
   let all = byLabels.get(labels);
   if (all === undefined) {
     const entries = Object.entries(labels).filter(([key]) => !Object.hasOwn(labels, ALIASES.get(key) ?? ""));
@@ -135,7 +135,10 @@ export function intersection(a: Requirement, b: Requirement): Requirement {
 }
 
 /** Intersects the requirements key by key. Returns `base` itself if nothing changes. */
-export function narrowed(base: Requirements, by: Iterable<readonly [string, Requirement]>): Requirements {
+export function narrowed(
+  base: LabelRequirements,
+  by: Iterable<readonly [string, Requirement]>,
+): LabelRequirements {
   let result: Map<string, Requirement> | undefined;
   for (const [key, requirement] of by) {
     const before = (result ?? base).get(key);
@@ -161,7 +164,7 @@ function overlap(a: Requirement, b: Requirement): boolean {
 }
 
 /** Whether some value is allowed by both, for each key that both have (Requirements.Intersects). */
-export function intersects(a: Requirements, b: Requirements): boolean {
+export function intersects(a: LabelRequirements, b: LabelRequirements): boolean {
   if (a.size > b.size) return intersects(b, a);
   for (const [key, requirement] of a) {
     const other = b.get(key);
@@ -175,8 +178,8 @@ export function intersects(a: Requirements, b: Requirements): boolean {
  * (Requirements.Compatible). A label that `offered` lacks can have any value if it is in `open`, and else none.
  */
 export function conflictingKey(
-  offered: Requirements,
-  wanted: Requirements,
+  offered: LabelRequirements,
+  wanted: LabelRequirements,
   open?: ReadonlySet<string>,
 ): string | undefined {
   for (const [key, requirement] of wanted) {

@@ -15,17 +15,17 @@ import {
 } from "./pods.js";
 import {
   conflictingKey,
+  type LabelRequirements,
   labelRequirements,
   narrowed,
   oneOf,
-  type Requirements,
   requirementsOf,
 } from "./requirements.js";
 import type { InstanceType, KarpenterState, NodeState, PodVolumes, PoolState } from "./types.js";
 
 /** What a node or a new NodeClaim has before a pass adds pods to it. */
 interface Start {
-  readonly requirements: Requirements;
+  readonly requirements: LabelRequirements;
   readonly ports: UsedPorts;
 }
 
@@ -43,7 +43,7 @@ export interface ExistingNode extends Start {
   readonly attached: PodVolumes["drivers"];
 }
 
-export function poolRequirementsOf({ requirements, labels }: NodePool): Requirements {
+export function poolRequirementsOf({ requirements, labels }: NodePool): LabelRequirements {
   return narrowed(requirementsOf(requirements), labelRequirements(labels));
 }
 

@@ -13,10 +13,10 @@ import { untoleratedTaint } from "./pods.js";
 import {
   allows,
   conflictingKey,
+  type LabelRequirements,
   labelRequirements,
   narrowed,
   type Requirement,
-  type Requirements,
   requirementsOf,
 } from "./requirements.js";
 import type { PodState } from "./types.js";
@@ -35,7 +35,7 @@ export interface Constraint {
   /** Whether the domains of a NodePool or node with these taints count. */
   readonly acceptsTaints: (taints: readonly Taint[]) => boolean;
   /** Whether the pods on a node or NodeClaim with these labels count. */
-  readonly acceptsLabels: (node: Requirements) => boolean;
+  readonly acceptsLabels: (node: LabelRequirements) => boolean;
 }
 
 const ALWAYS = (): boolean => true;

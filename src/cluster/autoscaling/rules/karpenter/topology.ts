@@ -11,10 +11,10 @@ import { isActive } from "./pods.js";
 import {
   ANY_VALUE,
   intersection,
+  type LabelRequirements,
   labelRequirements,
   oneOf,
   type Requirement,
-  type Requirements,
 } from "./requirements.js";
 import { poolRequirementsOf } from "./templates.js";
 import { affinityConstraint, type Constraint, spreadConstraint, TopologyGroup } from "./topology-group.js";
@@ -138,7 +138,7 @@ export class Topology {
   }
 
   /** Counts a pod that was placed on a node or NodeClaim with these taints and requirements. */
-  record(pod: PodState, taints: readonly Taint[], node: Requirements): void {
+  record(pod: PodState, taints: readonly Taint[], node: LabelRequirements): void {
     for (const group of this.#groups.values()) {
       const { kind, key, selects, acceptsTaints, acceptsLabels } = group.constraint;
       if (!selects(pod) || !acceptsTaints(taints) || !acceptsLabels(node)) continue;
@@ -192,9 +192,9 @@ export class Topology {
 export function domainsFor(
   groups: readonly TopologyGroup[],
   pod: PodState,
-  ofPod: Requirements,
-  ofNode: Requirements,
-): Requirements | TopologyGroup {
+  ofPod: LabelRequirements,
+  ofNode: LabelRequirements,
+): LabelRequirements | TopologyGroup {
   const domains = new Map<string, Requirement>();
   for (const group of groups) {
     const { key } = group.constraint;

@@ -10,7 +10,7 @@ import type { Labels } from "../../../../kube/api/metadata.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import type { Taint } from "../../../../kube/api/tolerations.js";
 import type { Amounts } from "./amounts.js";
-import type { Requirements } from "./requirements.js";
+import type { LabelRequirements } from "./requirements.js";
 
 export interface KarpenterSettings {
   /** --preference-policy */
@@ -53,7 +53,7 @@ export interface PoolState {
 export interface InstanceType {
   readonly name: string;
   /** The label values that an instance of this type can have. */
-  readonly requirements: Requirements;
+  readonly requirements: LabelRequirements;
   readonly capacity: Amounts;
   readonly allocatable: Amounts;
   readonly offerings: readonly Offering[];
@@ -63,7 +63,7 @@ export interface InstanceType {
 export interface Offering {
   readonly zone: string;
   readonly capacityType: string;
-  readonly requirements: Requirements;
+  readonly requirements: LabelRequirements;
   /** The price per hour. */
   readonly price: number;
   readonly available: boolean;
@@ -153,7 +153,7 @@ export interface PlannedClaim {
   readonly pods: readonly PodState[];
   /** The requests of the pods and of the DaemonSets. */
   readonly requests: Amounts;
-  readonly requirements: Requirements;
+  readonly requirements: LabelRequirements;
   /** The cheapest type comes first. */
   readonly instanceTypes: readonly InstanceType[];
   readonly isMinValuesRelaxed: boolean;
