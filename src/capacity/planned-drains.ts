@@ -2,7 +2,7 @@
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { groupedBy } from "../base/units/lists.js";
-import { nodesOf } from "../cluster/failures/failure-targets.js";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import type { NamedLoss, Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
@@ -14,8 +14,6 @@ import { HeadroomCalculator } from "./headroom.js";
 export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: Topology): ActorInput[] {
   if (cluster.drained === 0) return [];
   const targets = cluster.survive.flatMap((kind) => targetsOf(kind, topology));
-  const namesOf = (target: FailureTarget) =>
-    nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
   // The last part of a cluster has the most pods.
   const parts = new Map(cluster.parts.map((one) => [one.part?.cluster, one]));
   return [...parts].flatMap(([name, part]) => {
@@ -27,7 +25,9 @@ export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: To
     });
     if (targets.length === 0) return remaining.worstDrain([]).map(actorOf);
     const drains = targets.flatMap((target) =>
-      remaining.worstDrain(namesOf(target)).map((node) => ({ node, ...placeOf(topology, target) })),
+      remaining
+        .worstDrain(nodeNamesOf(topology, target))
+        .map((node) => ({ node, ...placeOf(topology, target) })),
     );
     return Array.from(
       groupedBy(drains, ({ node }) => node),

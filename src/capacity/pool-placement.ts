@@ -1,5 +1,5 @@
 /** Lets the search for one pool place the pods that the scenario's failures displace, as a plan for all pools does. */
-import { nodesOf } from "../cluster/failures/failure-targets.js";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
 import { mustRecover } from "../outages/judgement/shortfalls.js";
@@ -38,9 +38,7 @@ export async function poolPlacement(
     !requirements?.except.length;
   const losses = model.failures.flatMap((failure) => {
     const { name, kind, targets, repairUs } = failure;
-    const nodes = targets.map((one) =>
-      nodesOf(topology, one).flatMap((id) => topology.nodes[id]?.name ?? []),
-    );
+    const nodes = targets.map((one) => nodeNamesOf(topology, one));
     if (kind !== "power" || repairUs !== undefined || !nodes[0]?.length) return [];
     const { scope, of } = placeOf(topology, targets[0]);
     const outcome = { failure: name, occurred: [classifyFailure(failure, topology)] };

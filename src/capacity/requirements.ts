@@ -50,7 +50,7 @@ interface SupplyMeasure {
 
 /** A loss, as the fraction of each supplier's nodes that remains. */
 interface SupplyLoss {
-  /** The name of the `Loss`, if it stands for a single one. */
+  /** The name of the `NamedLoss`, if it stands for a single one. */
   readonly name?: string;
   readonly text: string;
   readonly remaining: readonly number[];

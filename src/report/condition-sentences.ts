@@ -14,6 +14,7 @@ import {
 import { percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { durationText } from "../base/units/duration-text.js";
+import { meanOf } from "../base/units/lists.js";
 import { SECOND } from "../base/units/time.js";
 import {
   boundsText,
@@ -150,7 +151,7 @@ function textOf(group: ConditionGroup): string {
       return `${rangeText(amounts, "healthy node")} ${was} marked NotReady ${period}${during === "" ? "" : ` (during ${during})`}: the control plane received no heartbeat from ${isOne ? "its kubelet" : "their kubelets"} within node-monitor-grace-period${consequence}${suffix}`;
     }
     case "unanswered":
-      return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(mean(ofOwnRuns(amounts, group)))} of the requests to ${nameText(of)} failed`;
+      return `${fromUs === 0 ? "over the whole run" : `from ${from} to the end of the run`}, ${percentText(meanOf(ofOwnRuns(amounts, group)))} of the requests to ${nameText(of)} failed`;
     case "notReplaced":
       if (untilUs !== null) {
         return `${subjectText(of)} waited ${length} for its node ${detail}: no replacement is created until the old pod terminates on that node or is removed by an operator`;
@@ -353,7 +354,7 @@ function textOf(group: ConditionGroup): string {
         const environmentNote = isFoundByEnvironment
           ? "; its address is set in a container's environment variables only when the container starts"
           : "";
-        return `requests to ${nameText(of)} failed until ${at(fromUs + mean(lengthsUs))}: they need ${name}, a Service that was created at ${at(createdUs)}${environmentNote}`;
+        return `requests to ${nameText(of)} failed until ${at(fromUs + meanOf(lengthsUs))}: they need ${name}, a Service that was created at ${at(createdUs)}${environmentNote}`;
       }
       return `the run started with an empty cluster, so requests to ${listText(subjects.map(nameText))} failed for the first ${durationText((untilUs ?? fromUs) - fromUs)} and are included in the results (${fromUs === 0 ? "" : "a longer "}--warm-up excludes this period)`;
   }
@@ -382,7 +383,7 @@ function problemText({ row, rows, amounts }: ConditionGroup): string {
  * second.
  */
 function wasEmptyDrain(group: ConditionGroup): boolean {
-  return group.row.condition === "drain" && group.row.untilUs !== null && mean(lengthsOf(group)) < SECOND;
+  return group.row.condition === "drain" && group.row.untilUs !== null && meanOf(lengthsOf(group)) < SECOND;
 }
 
 /** The duration of each row that ended before its run did. */
@@ -495,8 +496,4 @@ function ofOwnRuns(values: readonly number[], { rows, firstOfRuns }: ConditionGr
   const chosen = new Set<unknown>(firstOfRuns.flatMap(({ run }) => (isChosen(run) && run.conditions) || []));
   const own = values.filter((_, index) => !chosen.has(rows[index]));
   return own.length > 0 ? own : values;
-}
-
-function mean(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

@@ -11,7 +11,7 @@ import {
 import type { Workload } from "../cluster/isolation/rules/workloads.js";
 import { hasExclusiveCores, isGuaranteed } from "../kube/api/qos.js";
 import { securityViolation } from "../kube/api/security.js";
-import { isTolerated } from "../kube/api/tolerations.js";
+import { toleratesAll } from "../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../policies/framework/node-selector.js";
 import type { TopologyNode } from "../topology/topology.js";
 
@@ -111,11 +111,7 @@ function collisions(rule: IsolationRule, workload: Workload): string[] {
 function nodesFor({ spec }: Workload, nodes: readonly TopologyNode[]): readonly TopologyNode[] {
   const allows = compileRequiredNodeAffinity(spec.nodeSelector, spec.affinity?.nodeAffinity);
   return nodes.filter(
-    (node) =>
-      (allows === undefined || allows(node)) &&
-      node.taints.every(
-        (taint) => taint.effect === "PreferNoSchedule" || isTolerated(spec.tolerations, taint),
-      ),
+    (node) => (allows === undefined || allows(node)) && toleratesAll(spec.tolerations, node.taints),
   );
 }
 

@@ -17,7 +17,8 @@ export function durationText(durationUs: number, resolutionUs: Micros = SECOND):
   return `${durationUs < 0 ? "-" : ""}${inUnits(roundedUs)}`;
 }
 
-function defaultResolutionUs(sizeUs: number): Micros {
+/** The precision with which {@link durationText} shows a duration: whole seconds, or three digits below 10 s. */
+export function defaultResolutionUs(sizeUs: number): Micros {
   if (sizeUs >= 10 * SECOND) return SECOND;
   let stepUs = 1;
   while (sizeUs >= 1_000 * stepUs) stepUs *= 10;

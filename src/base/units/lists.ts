@@ -78,3 +78,8 @@ export function everyPair<Item>(
 export function sumOf<Item>(items: readonly Item[], valueFor: (item: Item) => number): number {
   return items.reduce((sum, item) => sum + valueFor(item), 0);
 }
+
+/** The mean of no values is NaN. */
+export function meanOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}

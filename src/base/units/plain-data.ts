@@ -49,6 +49,18 @@ export function mappingAt(
   return isMapping(value) ? value : {};
 }
 
+/** Returns the list at a path, or an empty one. */
+export function listAt(data: unknown, ...path: readonly (string | number)[]): readonly unknown[] {
+  const value = valueAt(data, path);
+  return Array.isArray(value) ? value : [];
+}
+
+/** Returns the string at a path, or an empty one. */
+export function textAt(data: unknown, ...path: readonly (string | number)[]): string {
+  const value = valueAt(data, path);
+  return typeof value === "string" ? value : "";
+}
+
 /** Returns a copy of `data` with the value at the path. Missing parents are created. */
 export function withValue(
   data: unknown,

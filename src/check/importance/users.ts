@@ -2,7 +2,7 @@
 
 import { withNamespace } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, listAt, valueAt } from "../../base/units/plain-data.js";
 import type { WorkloadObject } from "../../kube/api/workloads.js";
 import { Field } from "../../kube/read/field.js";
 import { Problems } from "../../kube/read/problems.js";
@@ -13,7 +13,7 @@ import { runs, TELEMETRY_KEY } from "../../scenario/evidence/infer-calls.js";
 import { serviceGraph } from "../../scenario/evidence/service-graph.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { CheckedCluster } from "../cluster.js";
-import { listAt, textAt } from "../repository/deployers/context.js";
+import { textAt } from "../repository/deployers/context.js";
 import { manifestsIn } from "../unread.js";
 
 export interface Use {

@@ -62,6 +62,10 @@ export function nodesOf(topology: Topology, target: FailureTarget): number[] {
     .map((node) => node.id);
 }
 
+export function nodeNamesOf(topology: Topology, target: FailureTarget): string[] {
+  return nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
+}
+
 /** Returns the centres and the control plane nodes that the target covers, as locations. */
 export function locationsOf(model: Model, target: FailureTarget): number[] {
   if (target.kind === "cluster") {

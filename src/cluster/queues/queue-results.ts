@@ -2,7 +2,7 @@
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import type { QueuePreemptions, QueueRow } from "../../base/metrics/queues.js";
 import { counted } from "../../base/text-table.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, meanOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { whyWaiting } from "../../policies/kueue/explain.js";
 import type { Kueue, Preemption } from "../../policies/kueue/kueue.js";
@@ -201,7 +201,7 @@ export class QueueResults {
       waitingAtEnd: sum(({ waitingSinceUs }) => waitingSinceUs >= 0),
       preemptions: sum(({ preemptions }) => preemptions.length),
       readinessTimeouts: sum(({ timedOut }) => timedOut),
-      waitMeanUs: isEmpty ? null : Math.round(waits.reduce((total, wait) => total + wait, 0) / waits.length),
+      waitMeanUs: isEmpty ? null : Math.round(meanOf(waits)),
       waitMaxUs: isEmpty ? null : waits.reduce((max, wait) => Math.max(max, wait), 0),
     };
   }

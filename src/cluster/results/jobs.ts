@@ -5,7 +5,7 @@
 
 import { type Measurement, measurement } from "../../base/metrics/metric-table.js";
 import { quantileSorted } from "../../base/metrics/quantiles.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, meanOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { DURATION_ANNOTATION } from "../../kube/api/well-known.js";
 import { managedBy } from "../../kube/rules/workload-kinds.js";
@@ -188,8 +188,4 @@ export function slowdownOf({ createdUs, untilUs, state, waitUs, runTimeUs }: Job
   const elapsedUs = untilUs - createdUs;
   const totalUs = state === "succeeded" ? elapsedUs : Math.max(elapsedUs, waitUs + runTimeUs);
   return Math.max(1, totalUs / Math.max(runTimeUs, SLOWDOWN_BOUND_US));
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

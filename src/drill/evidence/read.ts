@@ -2,7 +2,7 @@
  * Reads a cluster's events and a later snapshot as changes of nodes and pods. Only names, UIDs and times are kept,
  * because a message or a pod's specification can hold a credential.
  */
-import { valueAt } from "../../base/units/plain-data.js";
+import { listAt, valueAt } from "../../base/units/plain-data.js";
 import { MILLISECOND, type Micros, parseDuration, SECOND } from "../../base/units/time.js";
 import { Field } from "../../kube/read/field.js";
 import type { FileSource } from "../../kube/read/files.js";
@@ -223,11 +223,6 @@ function podTransitions(pod: unknown, source: string): PodTransition[] {
 
 function conditionOf(object: unknown, type: string): unknown {
   return listAt(object, "status", "conditions").find((one) => textAt(one, "type") === type);
-}
-
-function listAt(data: unknown, ...path: string[]): readonly unknown[] {
-  const value = valueAt(data, path);
-  return Array.isArray(value) ? value : [];
 }
 
 function textAt(data: unknown, ...path: string[]): string | undefined {

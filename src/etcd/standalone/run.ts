@@ -5,6 +5,7 @@
 import { present } from "../../base/assert.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type EtcdMetricName, etcdMeasurement, type Measurement } from "../../base/metrics/metric-table.js";
+import { meanOf } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { RunDigest } from "../../engine/digest.js";
 import type { ClientHost } from "../clients/client.js";
@@ -303,7 +304,7 @@ function spanMetrics(
 ): Measurement<EtcdMetricName>[] {
   const known = spans.map(({ us, atUs }) => us ?? horizonUs - atUs);
   const isOpen = spans.some(({ us }) => us === null);
-  const mean = known.reduce((sum, us) => sum + us, 0) / known.length;
+  const mean = meanOf(known);
   const values: [EtcdMetricName, number][] = [[metric, mean]];
   if (known.length > 1) values.push([`${metric}Max`, Math.max(...known)]);
   return values.map(([name, us]) => etcdMeasurement(name, of, us / SECOND, isOpen));

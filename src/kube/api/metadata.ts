@@ -5,6 +5,10 @@ export type Labels = Readonly<Record<string, string>>;
 /** Exact quantities by resource name. */
 export type ResourceList = Readonly<Record<string, Quantity>>;
 
+export function addResources(sum: Record<string, Quantity>, amounts: ResourceList): void {
+  for (const [name, amount] of Object.entries(amounts)) sum[name] = (sum[name] ?? 0n) + amount;
+}
+
 export interface OwnerReference {
   readonly apiVersion: string;
   readonly kind: string;

@@ -45,6 +45,11 @@ export function isTolerated(tolerations: readonly Toleration[], taint: Taint): b
   return false;
 }
 
+/** Whether the tolerations match every NoSchedule and NoExecute taint. */
+export function toleratesAll(tolerations: readonly Toleration[], taints: readonly Taint[]): boolean {
+  return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
+}
+
 /** Returns the NoSchedule and NoExecute taints that keep a pod with these tolerations off a node. */
 export function untoleratedTaints(tolerations: readonly Toleration[], taints: readonly Taint[]): Taint[] {
   return taints.filter((taint) => taint.effect !== "PreferNoSchedule" && !isTolerated(tolerations, taint));

@@ -5,7 +5,7 @@
  */
 import { counted } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, textAt } from "../../base/units/plain-data.js";
 import type { Problem, Problems } from "./problems.js";
 import type { YamlDocument } from "./yaml-document.js";
 
@@ -36,13 +36,13 @@ export function withReleaseNamespaces(
   const changed = new Map<YamlDocument, YamlDocument>();
   for (const members of hasOneRelease ? [documents] : releases.values()) {
     const namespace = onlyNamespaceOf(members);
-    const lacking = members.filter((one) => textAt(one, "metadata", "namespace") === "");
+    const lacking = members.filter((one) => textAt(one.data, "metadata", "namespace") === "");
     if (namespace === undefined || namespace === "default") continue;
     for (const document of lacking) changed.set(document, inNamespace(document, namespace));
-    const [first, ...others] = lacking.filter((one) => WORKLOAD_OR_SERVICE.test(textAt(one, "kind")));
+    const [first, ...others] = lacking.filter((one) => WORKLOAD_OR_SERVICE.test(textAt(one.data, "kind")));
     if (first === undefined) continue;
     const more = others.length === 0 ? "" : ` and ${counted(others.length, "more object")}`;
-    const subject = `${textAt(first, "kind")} ${textAt(first, "metadata", "name")}${more}`;
+    const subject = `${textAt(first.data, "kind")} ${textAt(first.data, "metadata", "name")}${more}`;
     const message = `no namespace is set for ${subject}; using ${namespace}, ${REASON}`;
     problems.add({
       file: first.file,
@@ -56,17 +56,19 @@ export function withReleaseNamespaces(
 }
 
 function onlyNamespaceOf(documents: readonly YamlDocument[]): string | undefined {
-  const written = documents.filter(isInReleaseNamespace).map((one) => textAt(one, "metadata", "namespace"));
+  const written = documents
+    .filter(isInReleaseNamespace)
+    .map((one) => textAt(one.data, "metadata", "namespace"));
   const [only, other] = new Set(written.filter((name) => name !== "" && name !== "kube-system"));
   return other === undefined ? only : undefined;
 }
 
 function isInReleaseNamespace(document: YamlDocument): boolean {
-  return IN_RELEASE_NAMESPACE.test(textAt(document, "kind"));
+  return IN_RELEASE_NAMESPACE.test(textAt(document.data, "kind"));
 }
 
 function releaseOf(document: YamlDocument): string {
-  const label = (key: string): string => textAt(document, "metadata", "labels", key);
+  const label = (key: string): string => textAt(document.data, "metadata", "labels", key);
   return label("app.kubernetes.io/instance") || label("release");
 }
 
@@ -78,9 +80,4 @@ function inNamespace(document: YamlDocument, namespace: string): YamlDocument {
   if ((data.metadata.namespace ?? "") !== "") return document;
   const placed = { ...data, metadata: { ...data.metadata, namespace } };
   return { ...document, data: placed };
-}
-
-function textAt({ data }: YamlDocument, ...path: string[]): string {
-  const value = valueAt(data, path);
-  return typeof value === "string" ? value : "";
 }

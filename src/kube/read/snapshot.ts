@@ -4,6 +4,7 @@
  */
 
 import { groupedBy } from "../../base/units/lists.js";
+import { mappingAt } from "../../base/units/plain-data.js";
 import { LABEL_REGION, LABEL_ZONE } from "../../topology/topology.js";
 import { LABEL_NODE_POOL } from "../api/karpenter.js";
 import type { Node } from "../api/nodes.js";
@@ -91,7 +92,7 @@ export function readWithRaw(
     claims: (object, kind) => {
       if (kind === "VerticalPodAutoscaler") resized.push(...resizedBy(object));
       if (topicOf(object) !== undefined && effectOf(object, kind) !== undefined) {
-        const manifest = asPlain(object.value);
+        const manifest = mappingAt(object.value);
         leftOut.push(isReadByOperator(manifest) ? reducedManifest(manifest) : stubOf(manifest));
       }
       return options.claims?.(object, kind) === true;
@@ -232,7 +233,7 @@ function cleaned(
 ): Plain {
   const raw = reducedManifest(written);
   const { status, metadata, ...rest } = raw;
-  const meta: Plain = { ...asPlain(metadata) };
+  const meta: Plain = { ...mappingAt(metadata) };
   // The oldest of two equal routes wins, and the newest of two default classes. Karpenter's nodes expire.
   const expires = object.kind === "Node" && LABEL_NODE_POOL in object.metadata.labels;
   const isDefault = object.kind === "StorageClass" && object.isDefault;
@@ -240,25 +241,25 @@ function cleaned(
     delete meta.creationTimestamp;
   if (object.kind !== "Pod" && object.kind !== "ReplicaSet") delete meta.ownerReferences;
   delete meta.finalizers;
-  const annotations: Plain = { ...asPlain(meta.annotations) };
+  const annotations: Plain = { ...mappingAt(meta.annotations) };
   if (object.kind === "Pod" && (state.faults.has(object) || state.unscheduled.has(object)))
     annotations[ANNOTATION_STUCK] = "true";
   if (object.kind === "Node" && state.joining.has(object)) annotations[ANNOTATION_JOINING] = "true";
   // A ReplicaSet's revision tells which one of a Deployment is the newest.
   if (object.kind !== "ReplicaSet") delete annotations[ANNOTATION_REVISION];
   if (owned && isWorkload(object) && meta.ownerReferences === undefined)
-    annotations[ANNOTATION_SNAPSHOT_TEMPLATE] ??= templateStamp(asPlain(raw.spec).template);
+    annotations[ANNOTATION_SNAPSHOT_TEMPLATE] ??= templateStamp(mappingAt(raw.spec).template);
   if (Object.keys(annotations).length === 0) delete meta.annotations;
   else meta.annotations = annotations;
   if (object.kind === "Node") {
     const { zone, region } = placeOf(object);
-    meta.labels = { ...asPlain(meta.labels), [LABEL_ZONE]: zone, [LABEL_REGION]: region };
+    meta.labels = { ...mappingAt(meta.labels), [LABEL_ZONE]: zone, [LABEL_REGION]: region };
   }
   const { apiVersion, kind, ...body } = rest;
   const kept =
     object.kind === "ResourceClaim" && owned
-      ? claimStatus(asPlain(status))
-      : keptStatus(object, asPlain(status), state);
+      ? claimStatus(mappingAt(status))
+      : keptStatus(object, mappingAt(status), state);
   return {
     // Fill in apiVersion and kind, which the items of a typed list such as DeploymentList do not have.
     apiVersion: apiVersion ?? workloadKindOf(object.kind)?.apiVersion ?? apiVersionOf(object.kind),
@@ -341,8 +342,4 @@ function nodeStatus(node: Node, status: Plain): Plain {
   ];
   if (conditions.length > 0) kept.conditions = conditions;
   return kept;
-}
-
-function asPlain(value: unknown): Plain {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Plain) : {};
 }

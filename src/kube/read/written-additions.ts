@@ -1,5 +1,5 @@
 /** Writes what admission added to a workload's pods into its manifest, for a copy of a snapshot that lacks the pods. */
-import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { isMapping, mappingAt, valueAt } from "../../base/units/plain-data.js";
 import { formatQuantity } from "../../base/units/quantity.js";
 import type { ResourceRequirements } from "../api/containers.js";
 import type { ResourceList } from "../api/metadata.js";
@@ -22,11 +22,11 @@ export function withWrittenAdditions({ objects, raw }: Snapshot): Snapshot {
     const object = changed[index];
     const template = valueAt(manifest, ["spec", "template"]);
     if (!object || object === objects[index] || !isWorkload(object) || !isMapping(template)) return manifest;
-    const spec = writtenSpec(object.template.spec, mappingOf(template.spec));
+    const spec = writtenSpec(object.template.spec, mappingAt(template.spec));
     return {
       ...manifest,
-      metadata: { ...mappingOf(manifest.metadata), annotations: object.metadata.annotations },
-      spec: { ...mappingOf(manifest.spec), template: { ...template, spec } },
+      metadata: { ...mappingAt(manifest.metadata), annotations: object.metadata.annotations },
+      spec: { ...mappingAt(manifest.spec), template: { ...template, spec } },
     };
   });
   return { objects, raw: written };
@@ -44,7 +44,7 @@ function writtenSpec(spec: PodSpec, written: Mapping): Mapping {
       }),
       ...[written[list]]
         .flat()
-        .map(mappingOf)
+        .map((one) => mappingAt(one))
         .find((own) => own.name === name),
       resources: writtenResources(resources),
     }));
@@ -71,8 +71,4 @@ function withoutEmpty(fields: object): Mapping {
   const isEmpty = (value: unknown): boolean =>
     typeof value === "object" ? Object.keys(value ?? {}).length === 0 : value === "" || value === undefined;
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
-}
-
-function mappingOf(value: unknown): Mapping {
-  return isMapping(value) ? value : {};
 }

@@ -5,7 +5,7 @@
 
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
 import type { Container } from "../api/containers.js";
-import type { ResourceList } from "../api/metadata.js";
+import { addResources, type ResourceList } from "../api/metadata.js";
 import type { LimitRange } from "../api/namespaces.js";
 import type { KubernetesObject } from "../api/objects.js";
 import type { PodSpec } from "../api/pods.js";
@@ -160,20 +160,16 @@ function sumOf(
   const sum: Record<string, Quantity> = {};
   const steps: ResourceList[] = [];
   for (const { resources, restartPolicy } of initContainers) {
-    if (restartPolicy === "Always") add(sum, resources[which]);
+    if (restartPolicy === "Always") addResources(sum, resources[which]);
     else {
       const during = { ...resources[which] };
-      add(during, sum);
+      addResources(during, sum);
       steps.push(during);
     }
   }
-  for (const { resources } of containers) add(sum, resources[which]);
+  for (const { resources } of containers) addResources(sum, resources[which]);
   for (const step of steps) {
     for (const [name, amount] of Object.entries(step)) if (amount > (sum[name] ?? 0n)) sum[name] = amount;
   }
   return sum;
-}
-
-function add(sum: Record<string, Quantity>, amounts: ResourceList): void {
-  for (const [name, amount] of Object.entries(amounts)) sum[name] = (sum[name] ?? 0n) + amount;
 }

@@ -4,7 +4,7 @@
  */
 
 import { formatQuantity, type Quantity } from "../../base/units/quantity.js";
-import type { ResourceList } from "../api/metadata.js";
+import { addResources, type ResourceList } from "../api/metadata.js";
 import type { QuotaScope, ResourceQuota } from "../api/namespaces.js";
 import type { KubernetesObject } from "../api/objects.js";
 import type { PodSpec } from "../api/pods.js";
@@ -64,13 +64,13 @@ export class Quotas {
     for (const pod of objects) {
       if (pod.kind !== "Pod" || pod.status.phase === "Succeeded" || pod.status.phase === "Failed") continue;
       for (const { used } of matchingQuotas(uncounted, pod.spec, pod.metadata.namespace))
-        take(used, usageOf(pod.spec));
+        addResources(used, usageOf(pod.spec));
     }
   }
 
   /** Adds the usage of an existing pod, even if that exceeds a quota. */
   take(spec: PodSpec, namespace: string): void {
-    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) take(used, usageOf(spec));
+    for (const { used } of matchingQuotas(this.#quotas, spec, namespace)) addResources(used, usageOf(spec));
   }
 
   /** Subtracts the usage of a pod that no longer runs. Its object still counts towards `count/pods`. */
@@ -84,7 +84,7 @@ export class Quotas {
   /** Subtracts a deleted Pod object from `count/pods`. */
   remove(spec: PodSpec, namespace: string): void {
     for (const { used } of matchingQuotas(this.#quotas, spec, namespace))
-      take(used, { [OBJECT_COUNT]: -ONE });
+      addResources(used, { [OBJECT_COUNT]: -ONE });
   }
 
   /**
@@ -100,7 +100,7 @@ export class Quotas {
         const reason = missingResourcesMessage(quota, spec) ?? exceededMessage(quota, used, usage);
         if (reason !== undefined) return { pods, reason, quota };
       }
-      for (const { used } of own) take(used, usage);
+      for (const { used } of own) addResources(used, usage);
     }
     return { pods: count, reason: undefined };
   }
@@ -190,8 +190,4 @@ function exceededMessage(
   const list = (amountOf: (name: string) => Quantity): string =>
     over.map(([name]) => `${name}=${formatQuantity(amountOf(name))}`).join(",");
   return `exceeded quota: ${metadata.name}, requested: ${list((name) => usage[name] ?? 0n)}, used: ${list((name) => used[name] ?? 0n)}, limited: ${list((name) => hard[name] ?? 0n)}`;
-}
-
-function take(used: Record<string, Quantity>, usage: Readonly<Record<string, Quantity>>): void {
-  for (const [name, amount] of Object.entries(usage)) used[name] = (used[name] ?? 0n) + amount;
 }

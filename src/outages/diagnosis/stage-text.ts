@@ -1,6 +1,6 @@
 /** Puts the stages of an outage into words. */
-import { durationText } from "../../base/units/duration-text.js";
-import { type Micros, SECOND } from "../../base/units/time.js";
+import { defaultResolutionUs, durationText } from "../../base/units/duration-text.js";
+import { SECOND } from "../../base/units/time.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
 import { causeText, chainText } from "./root-text.js";
 import { OUTAGE_STAGES, roundedStages, type TimedStage } from "./stages.js";
@@ -20,24 +20,18 @@ const SHORT_FRACTION = 0.02;
 /** Rounds the stages so that what is shown of them still adds up to what is shown of their total. */
 export function shownStages(stages: readonly TimedStage[]): ShownStage[] {
   const totalUs = stages.reduce((sum, { durationUs }) => sum + durationUs, 0);
-  const rounded = roundedStages(stages, resolutionUs(totalUs)).map(({ stage, durationUs, isOpen }) => ({
-    stage,
-    us: durationUs,
-    text: `${isOpen ? "and still waiting " : ""}until ${OUTAGE_STAGES[stage]}`,
-    isShort: !isOpen && durationUs < SHORT_FRACTION * totalUs,
-  }));
+  const rounded = roundedStages(stages, defaultResolutionUs(totalUs)).map(
+    ({ stage, durationUs, isOpen }) => ({
+      stage,
+      us: durationUs,
+      text: `${isOpen ? "and still waiting " : ""}until ${OUTAGE_STAGES[stage]}`,
+      isShort: !isOpen && durationUs < SHORT_FRACTION * totalUs,
+    }),
+  );
   const short = rounded.filter(({ isShort }) => isShort);
   const other = { stage: "other", us: short.reduce((sum, { us }) => sum + us, 0), text: "in shorter stages" };
   const shown = short.length < 2 ? rounded : [...rounded.filter(({ isShort }) => !isShort), other];
   return shown.map(({ stage, us, text }) => ({ stage, seconds: us / SECOND, text }));
-}
-
-/** The precision with which {@link durationText} shows this total: whole seconds, or three digits below 10 s. */
-function resolutionUs(totalUs: Micros): Micros {
-  if (totalUs >= 10 * SECOND) return SECOND;
-  let stepUs = 1;
-  while (totalUs >= 1000 * stepUs) stepUs *= 10;
-  return stepUs;
 }
 
 /** For example `45s until the lost pods are marked not Ready`. */

@@ -5,7 +5,7 @@
  * placements. If today's placements all keep a rule, the planned ones must all keep it. If today's differ from each
  * other, the planned ones may be worse by as much as chance explains, so that a plan buys no nodes for luck.
  */
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, meanOf } from "../../base/units/lists.js";
 import type { KnownOutage, NamedLoss } from "../../outages/survivals.js";
 import type { PodLayout } from "../sampling/placer.js";
 import type { ReplicaRule } from "./replica-rules.js";
@@ -114,12 +114,10 @@ const SAMPLES_FOR_ALWAYS = 4;
 const ERRORS_MAX = 3;
 
 function isWorse(planned: readonly SampleRisk[], today: readonly SampleRisk[]): boolean {
-  const mean = (values: readonly number[]): number =>
-    values.reduce((sum, one) => sum + one, 0) / values.length;
   const [after = [], before = []] = [planned, today].map((risks) => risks.map(({ severity }) => severity));
-  const variance = mean(before.map((value) => (value - mean(before)) * (value - mean(before))));
+  const variance = meanOf(before.map((value) => (value - meanOf(before)) * (value - meanOf(before))));
   const error = Math.sqrt(variance * (1 / after.length + 1 / before.length));
-  return Math.min(...after) > Math.max(...before) || mean(after) - mean(before) > ERRORS_MAX * error;
+  return Math.min(...after) > Math.max(...before) || meanOf(after) - meanOf(before) > ERRORS_MAX * error;
 }
 
 /** Returns the fewest failure domains in which the pods can keep the rule as well as in today's worst placement. */

@@ -1,9 +1,8 @@
 /** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
 import { max, sum } from "d3-array";
 import { present } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
-import { nodesOf } from "../../cluster/failures/failure-targets.js";
+import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
@@ -137,16 +136,17 @@ function hardOrders(keys: readonly string[]): (typeof pendingPods)[] {
 
 /** A sample has no failure, so it lacks the drains that come only with one, as those of a plan do. */
 export function drainsWithLosses({ actors, topology }: Model): Drains {
-  const namesOf = (target: FailureTarget): string[] =>
-    nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
   const drains = new Map<string, string[]>();
   for (const { onlyWith = [], steps } of actors) {
     const targets = steps.flatMap((step) =>
       step.kind === "drain" && step.nodes !== "observed" ? step.nodes : [],
     );
     for (const loss of onlyWith) {
-      const key = sortTexts(namesOf(loss)).join();
-      drains.set(key, [...(drains.get(key) ?? []), ...targets.flatMap(namesOf)]);
+      const key = sortTexts(nodeNamesOf(topology, loss)).join();
+      drains.set(key, [
+        ...(drains.get(key) ?? []),
+        ...targets.flatMap((target) => nodeNamesOf(topology, target)),
+      ]);
     }
   }
   return drains;

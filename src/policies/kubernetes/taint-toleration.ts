@@ -1,8 +1,7 @@
 import { untoleratedTaintReason } from "../../base/metrics/pending-reasons.js";
-import { isTolerated, type Taint, type Toleration } from "../../kube/api/tolerations.js";
+import { isTolerated, type Taint, type Toleration, toleratesAll } from "../../kube/api/tolerations.js";
 import { type Rejection, unresolvable } from "../framework/decision.js";
 import type { Plugin, PluginFactory } from "../framework/plugin.js";
-import type { NodeInfo } from "../framework/view.js";
 
 /**
  * TaintToleration rejects nodes with a NoSchedule or NoExecute taint that the pod does not tolerate. It
@@ -50,16 +49,14 @@ export const taintToleration: PluginFactory = {
       requeueOn: ["NodeAdd", "NodeTaintUpdate"],
       queueingHint(pod, event) {
         const { tolerations } = pod.shape;
-        if (event.kind === "NodeAdd") return tolerates(tolerations, event.node.info);
+        if (event.kind === "NodeAdd") return toleratesAll(tolerations, event.node.info.taints);
         if (event.kind !== "NodeTaintUpdate") return false;
-        return tolerates(tolerations, event.node.info) && !tolerates(tolerations, event.before.info);
+        return (
+          toleratesAll(tolerations, event.node.info.taints) &&
+          !toleratesAll(tolerations, event.before.info.taints)
+        );
       },
     };
     return plugin;
   },
 };
-
-/** Returns true if the pod tolerates all NoSchedule and NoExecute taints of the node. */
-function tolerates(tolerations: readonly Toleration[], { taints }: NodeInfo): boolean {
-  return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
-}

@@ -11,7 +11,7 @@ import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { outageStartUs, type RunValue } from "../../base/metrics/replication.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { groupedBy, meanOf } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised } from "../../base/words.js";
 import { rowsOf } from "../../outages/recovery-time.js";
@@ -133,7 +133,7 @@ function outageOf(results: PolicyResults, service: ServiceRow, harm: RunHarm): O
   });
   const incidents = incidentsNamed(run, blamed);
   const rates = isDown(minShare) ? successRates(run, service, fromUs, untilUs) : [];
-  const stayedDown = rates.length > 0 && isDown(rates.reduce((sum, rate) => sum + rate, 0) / rates.length);
+  const stayedDown = rates.length > 0 && isDown(meanOf(rates));
   const longestDownUs = longestDownCount(rates) * (run.series?.intervalUs ?? 0);
   const isLater = fromUs > row.atUs;
   return { ...recovery, lowestSuccess: minShare, stayedDown, isLater, longestDownUs, incidents };

@@ -1,5 +1,6 @@
 /** Writes placed pods as manifests: the simulated fields of the pod spec as its author wrote them, plus `spec.nodeName`. */
 
+import { mappingAt } from "../../base/units/plain-data.js";
 import type { KubernetesObject } from "../../kube/api/objects.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { reducedManifest, reducedYaml } from "../../kube/read/reduce/reduce.js";
@@ -55,9 +56,9 @@ class WrittenSpecs {
   constructor(objects: readonly KubernetesObject[], files: readonly ReadObjects[]) {
     for (const { raw } of files) {
       for (const [object, value] of raw) {
-        const spec = asObject(value.spec);
+        const spec = mappingAt(value.spec);
         if (object.kind === "Pod") this.#specs.set(keyOf(object), spec);
-        else if (isWorkload(object)) this.#specs.set(keyOf(object), asObject(asObject(spec.template).spec));
+        else if (isWorkload(object)) this.#specs.set(keyOf(object), mappingAt(mappingAt(spec.template).spec));
       }
     }
     for (const object of objects) {
@@ -71,8 +72,4 @@ class WrittenSpecs {
     const deployment = this.#deployments.get(owner) ?? "";
     return this.#specs.get(keyOf(pod)) ?? this.#specs.get(owner) ?? this.#specs.get(deployment) ?? {};
   }
-}
-
-function asObject(value: unknown): RawObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as RawObject) : {};
 }

@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path";
 import { sortTexts } from "../../../base/units/lists.js";
-import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, listAt, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
@@ -15,7 +15,6 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
-  listAt,
   localPath,
   mergePatch,
   OTHER_REPOSITORY,

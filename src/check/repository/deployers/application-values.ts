@@ -1,6 +1,6 @@
 /** The values of an Application's chart, in Argo CD's order: files, then `valuesObject` or `values`, then parameters. */
 import { posix } from "node:path";
-import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, listAt, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import { filesIn } from "../discovery/walk.js";
 import type { ChartSource, Values } from "../types.js";
 import type { ApplicationSource } from "./application.js";
@@ -8,7 +8,6 @@ import {
   assignmentOf,
   type DeployerContext,
   exists,
-  listAt,
   localPath,
   type Obstacle,
   obstacleOfChart,

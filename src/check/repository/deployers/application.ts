@@ -1,7 +1,7 @@
 /** Argo CD's Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/). */
 
 import { posix } from "node:path";
-import { mappingAt } from "../../../base/units/plain-data.js";
+import { listAt, mappingAt } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { filesIn } from "../discovery/walk.js";
@@ -15,7 +15,6 @@ import {
   type Deployment,
   fieldsOf,
   isOtherRepository,
-  listAt,
   localFolder,
   mergePatch,
   type Obstacle,

@@ -1,6 +1,6 @@
 /** What the readers of Flux's and Argo CD's objects are given, and what they return. */
 import { posix } from "node:path";
-import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, listAt, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { Problems } from "../../../kube/read/problems.js";
@@ -103,11 +103,6 @@ export function exists(path: string, from: FileSource): boolean {
 export function textAt(data: unknown, ...path: YamlPath): string {
   const value = valueAt(data, path);
   return typeof value === "string" || typeof value === "number" ? String(value) : "";
-}
-
-export function listAt(data: unknown, ...path: YamlPath): readonly unknown[] {
-  const value = valueAt(data, path);
-  return Array.isArray(value) ? value : [];
 }
 
 export function namespaceOf(data: unknown): string {

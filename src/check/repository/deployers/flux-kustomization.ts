@@ -1,6 +1,6 @@
 /** Flux's Kustomization (https://fluxcd.io/flux/components/kustomize/kustomizations/). */
 import { posix } from "node:path";
-import { mappingAt } from "../../../base/units/plain-data.js";
+import { listAt, mappingAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import { isEncryptedValue } from "../../../kube/read/sops.js";
 import { workloadKindOf } from "../../../kube/rules/workload-kinds.js";
@@ -10,7 +10,6 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
-  listAt,
   OTHER_REPOSITORY,
   parseValues,
   textAt,

@@ -1,14 +1,13 @@
 /** Resolves what Flux's objects refer to: their sources, and the ConfigMaps and Secrets that hold their settings. */
 
 import { posix } from "node:path";
-import { mappingAt } from "../../../base/units/plain-data.js";
+import { listAt, mappingAt } from "../../../base/units/plain-data.js";
 import { isEncryptedDocument } from "../../../kube/read/sops.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { foldersAbove, isInside } from "../discovery/walk.js";
 import {
   type DeployerContext,
   fieldsOf,
-  listAt,
   localFolder,
   localPath,
   mergePatch,

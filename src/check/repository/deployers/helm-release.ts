@@ -1,6 +1,6 @@
 /** Flux's HelmRelease (https://fluxcd.io/flux/components/helm/helmreleases/). */
 import { posix } from "node:path";
-import { mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { listAt, mappingAt, valueAt } from "../../../base/units/plain-data.js";
 import { isEncryptedValue } from "../../../kube/read/sops.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import { mayDecideFindings, PLACEHOLDER } from "../render/placeholders.js";
@@ -9,7 +9,6 @@ import {
   type DeployerContext,
   type DeployerReader,
   fieldsOf,
-  listAt,
   localPath,
   namespaceOf,
   type Obstacle,

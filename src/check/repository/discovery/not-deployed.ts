@@ -6,11 +6,11 @@
 
 import { posix } from "node:path";
 import { PRODUCTION } from "../../../base/check/production-name.js";
-import { valueAt } from "../../../base/units/plain-data.js";
+import { listAt, valueAt } from "../../../base/units/plain-data.js";
 import { Problems } from "../../../kube/read/problems.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
 import { readManifestYaml } from "../../../kube/read/yaml-reader.js";
-import { listAt, localPath, OTHER_REPOSITORY, type RepositoryLayout, textAt } from "../deployers/context.js";
+import { localPath, OTHER_REPOSITORY, type RepositoryLayout, textAt } from "../deployers/context.js";
 import { deployersIn } from "../deployers/registry.js";
 import { sourceFolder } from "../environments.js";
 import type { Tree } from "../expand.js";

@@ -2,11 +2,10 @@
  * Many charts add a PodDisruptionBudget as soon as a workload has several replicas. Such a budget becomes part of the
  * change, and is simulated with it.
  */
-import { valueAt } from "../../../base/units/plain-data.js";
+import { textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { changesPods, keyOfManifest } from "../../../remedies/manifests/edits.js";
 import type { Change } from "../../../remedies/workloads/candidates.js";
-import { textAt } from "../render/documents.js";
 import { selects, subjectOfManifest } from "./differences.js";
 import type { Wish, WriteAttempt } from "./placement.js";
 import type { ExpectedEdit, Mismatch } from "./verify.js";

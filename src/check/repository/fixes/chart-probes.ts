@@ -2,9 +2,9 @@
  * Finds the values of a chart that decide fields of its output. Each candidate gets a marker of its own, and one render
  * shows which marker arrives in which field. Names only choose and order the candidates.
  */
-import { isDeepEqual, isMapping, valueAt, withValue } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, textAt, valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
-import { listOf, textAt } from "../render/documents.js";
+import { listOf } from "../render/documents.js";
 import {
   budgetCandidates,
   budgetSwitches,

@@ -1,8 +1,7 @@
 /** Traces fields of a chart's output to its values, and those to the layers that set them. */
-import { isDeepEqual, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, textAt, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import { formatPath } from "../../../kube/read/field.js";
-import { textAt } from "../render/documents.js";
 import type { ChartSource, Release } from "../types.js";
 import { REPLICA_NAMES, relatedValues } from "./chart-candidates.js";
 import { type Assignment, findValues, type OwnBudget } from "./chart-probes.js";

@@ -3,9 +3,8 @@
  * therefore not depend on that name. A second render under another name shows what does.
  */
 import { groupedBy } from "../../../base/units/lists.js";
-import { isDeepEqual, isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { YamlDocument, YamlPath } from "../../../kube/read/yaml-document.js";
-import { textAt } from "../render/documents.js";
 import type { ChartSource, EditedTexts, Render } from "../types.js";
 import { entriesBelow, identityOf, isScalar } from "./data.js";
 import { type Difference, isSelectedBy, nameOf, podLabelsOf } from "./differences.js";

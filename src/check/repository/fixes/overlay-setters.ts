@@ -1,8 +1,8 @@
 /** Lists the places in a kustomization's files that may set a field. It only preselects: kustomize itself decides. */
 import { posix } from "node:path";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { YamlPath } from "../../../kube/read/yaml-document.js";
-import { listOf, originalPath, textAt } from "../render/documents.js";
+import { listOf, originalPath } from "../render/documents.js";
 import type { Release } from "../types.js";
 import { dataIn, startsWith } from "./data.js";
 import type { Need, Spot } from "./origins.js";

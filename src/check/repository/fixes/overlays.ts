@@ -1,9 +1,8 @@
 /** Traces fields of a kustomization's output to the `replicas`, the patch or the base that decides them. */
 import { posix } from "node:path";
-import { valueAt, withValue } from "../../../base/units/plain-data.js";
+import { textAt, valueAt, withValue } from "../../../base/units/plain-data.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isKustomization } from "../../../kube/read/unrendered-sources.js";
-import { textAt } from "../render/documents.js";
 import type { KustomizationSource, Release } from "../types.js";
 import { deepValue, isScalar, stringDepth } from "./data.js";
 import { counterpartOf } from "./differences.js";

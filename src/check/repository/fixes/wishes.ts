@@ -1,5 +1,5 @@
 /** Turns the findings and changes of an environment into the fields that must be traced. */
-import { isMapping, mappingAt, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, mappingAt, textAt, valueAt } from "../../../base/units/plain-data.js";
 import {
   type Edit,
   editedObject,
@@ -7,7 +7,7 @@ import {
   type ObjectField,
 } from "../../../remedies/manifests/edits.js";
 import type { Change } from "../../../remedies/workloads/candidates.js";
-import { objectsOf, textAt } from "../render/documents.js";
+import { objectsOf } from "../render/documents.js";
 import type { Environment, Release, Render } from "../types.js";
 import {
   asItIs,

@@ -5,6 +5,7 @@
  */
 import { posix } from "node:path";
 import type { Unchecked } from "../../../base/check/result.js";
+import { textAt } from "../../../base/units/plain-data.js";
 import { decodeText } from "../../../base/units/text.js";
 import { encryptionOf } from "../../../kube/read/encrypted-files.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
@@ -18,7 +19,7 @@ import {
   selfContainedSchema,
   subchartsOf,
 } from "./chart-files.js";
-import { listOf, parseMapping, textAt } from "./documents.js";
+import { listOf, parseMapping } from "./documents.js";
 import { RenderFailure } from "./failure.js";
 import type { Stage } from "./programs.js";
 import type { RepositoryFiles } from "./repository-files.js";

@@ -1,6 +1,6 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
 import type { Unchecked } from "../../../base/check/result.js";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { readDocuments } from "../../../kube/read/json-documents.js";
 import { CLUSTER_SCOPED, omittedPath } from "../../../kube/read/omissions.js";
@@ -36,11 +36,6 @@ export function parseMapping(text: string, file: string): Mapping {
   const data = parseRequired(text, file)[0]?.data ?? {};
   if (!isMapping(data)) throw new RenderFailure(`${file}: expected a mapping`);
   return data;
-}
-
-export function textAt(data: unknown, ...path: string[]): string {
-  const value = valueAt(data, path);
-  return typeof value === "string" ? value : "";
 }
 
 export function listOf(value: unknown): readonly unknown[] {

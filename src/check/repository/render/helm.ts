@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { Unchecked } from "../../../base/check/result.js";
-import { mappingAt } from "../../../base/units/plain-data.js";
+import { mappingAt, textAt } from "../../../base/units/plain-data.js";
 import { decodeText } from "../../../base/units/text.js";
 import { listText } from "../../../base/words.js";
 import { encryptionOf } from "../../../kube/read/encrypted-files.js";
@@ -15,7 +15,7 @@ import type { ChartSource, DuplicateKey, Values } from "../types.js";
 import { apiVersionsFor, hideRemovedVersions } from "./capabilities.js";
 import { chartInFolder } from "./chart-files.js";
 import { ChartStage, type Download } from "./chart-stage.js";
-import { objectsOf, textAt } from "./documents.js";
+import { objectsOf } from "./documents.js";
 import { missingPath, missingProgram, type Output, RenderFailure } from "./failure.js";
 import { helmMessage } from "./helm-wording.js";
 import { missingValuesIn } from "./missing-values.js";

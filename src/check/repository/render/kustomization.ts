@@ -1,13 +1,13 @@
 /** Reads the kustomization of a folder, for both the renderer that runs kustomize and the one that does not. */
 import { posix } from "node:path";
 import type { Unchecked } from "../../../base/check/result.js";
-import { isMapping } from "../../../base/units/plain-data.js";
+import { isMapping, textAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { isKustomization, isRemoteReference } from "../../../kube/read/unrendered-sources.js";
 import type { KustomizationSource } from "../types.js";
-import { listOf, parseMapping, readPlainFile, textAt } from "./documents.js";
+import { listOf, parseMapping, readPlainFile } from "./documents.js";
 import { missingPath, RenderFailure } from "./failure.js";
 
 export interface Kustomization {

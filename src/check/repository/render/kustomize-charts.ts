@@ -3,9 +3,9 @@
  * repository's text to helm as arguments, so they are rendered like any other chart and become resources.
  */
 import { posix } from "node:path";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { Values } from "../types.js";
-import { listOf, textAt } from "./documents.js";
+import { listOf } from "./documents.js";
 import type { Output } from "./failure.js";
 import { type RenderContext, renderChart } from "./helm.js";
 import { type Kustomization, pathIn } from "./kustomization.js";

@@ -5,6 +5,7 @@
  */
 import { posix } from "node:path";
 import type { Unchecked } from "../../../base/check/result.js";
+import { textAt } from "../../../base/units/plain-data.js";
 import { encryptionOf } from "../../../kube/read/encrypted-files.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
@@ -14,7 +15,7 @@ import { isRemoteReference } from "../../../kube/read/unrendered-sources.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
 import { OF_HELM_CHARTS, unappliedFields } from "../deployers/fields.js";
-import { listOf, objectsOf, parseRequired, readPlainFile, textAt } from "./documents.js";
+import { listOf, objectsOf, parseRequired, readPlainFile } from "./documents.js";
 import { missingPath, RenderFailure } from "./failure.js";
 import type { RenderContext } from "./helm.js";
 import {

@@ -1,7 +1,7 @@
 /** Builds a kustomization with `kustomize build` or `kubectl kustomize`. */
-import { isMapping } from "../../../base/units/plain-data.js";
+import { isMapping, textAt } from "../../../base/units/plain-data.js";
 import { generatedDocument, type YamlDocument } from "../../../kube/read/yaml-document.js";
-import { derivedFrom, parseRequired, textAt } from "./documents.js";
+import { derivedFrom, parseRequired } from "./documents.js";
 import { missingProgram, type Output, RenderFailure } from "./failure.js";
 import type { RenderContext } from "./helm.js";
 import type { Kustomization } from "./kustomization.js";

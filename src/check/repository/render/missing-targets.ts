@@ -4,12 +4,12 @@
  * the names that an object has had, so its error decides which change is removed before the next attempt.
  */
 
-import { isDeepEqual, mappingAt } from "../../../base/units/plain-data.js";
+import { isDeepEqual, mappingAt, textAt } from "../../../base/units/plain-data.js";
 import { decodeText } from "../../../base/units/text.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
 import type { Mapping } from "../../../kube/read/operators/manifest.js";
 import { writeYaml } from "../../../kube/read/yaml.js";
-import { listOf, objectsOf, parseMapping, parseRequired, textAt } from "./documents.js";
+import { listOf, objectsOf, parseMapping, parseRequired } from "./documents.js";
 import { type KustomizeStage, scopeOf } from "./kustomize-stage.js";
 
 /** The errors of PatchTransformer, ReplicaCountTransformer and `appendReplaceOrMerge` in kustomize v5.8. */

@@ -1,13 +1,13 @@
 /** Renders the sources that need no program: manifests, and kustomizations that only list them. */
 import type { Unchecked } from "../../../base/check/result.js";
-import { valueAt } from "../../../base/units/plain-data.js";
+import { textAt, valueAt } from "../../../base/units/plain-data.js";
 import { listText } from "../../../base/words.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { omittedPath } from "../../../kube/read/omissions.js";
 import { recorded, withTexts } from "../../../kube/read/texts.js";
 import type { YamlDocument } from "../../../kube/read/yaml-document.js";
 import type { Render, Source } from "../types.js";
-import { inNamespace, objectsOf, readPlainFile, textAt } from "./documents.js";
+import { inNamespace, objectsOf, readPlainFile } from "./documents.js";
 import { missingPath, missingProgram, type Output, renderedBy } from "./failure.js";
 import {
   includedKustomization,

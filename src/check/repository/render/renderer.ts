@@ -2,11 +2,11 @@
 
 import { resolve } from "node:path";
 import type { Unchecked } from "../../../base/check/result.js";
-import { valueAt } from "../../../base/units/plain-data.js";
+import { textAt, valueAt } from "../../../base/units/plain-data.js";
 import { DEFAULT_KUBERNETES_VERSION } from "../../../kube/api/version.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import type { ChartSource, Render, Rendered, Source } from "../types.js";
-import { inNamespace, textAt } from "./documents.js";
+import { inNamespace } from "./documents.js";
 import { downloader } from "./download.js";
 import { type Output, renderedBy } from "./failure.js";
 import { type RenderContext, renderChart } from "./helm.js";

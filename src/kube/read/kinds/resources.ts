@@ -2,7 +2,7 @@
 
 import type { Quantity } from "../../../base/units/quantity.js";
 import type { Container, ResourceRequirements } from "../../api/containers.js";
-import type { ResourceList } from "../../api/metadata.js";
+import { addResources, type ResourceList } from "../../api/metadata.js";
 import { withDefaults } from "./metadata.js";
 
 /**
@@ -42,25 +42,21 @@ function aggregateRequests(
   const running: Record<string, Quantity> = {};
   const sidecars: Record<string, Quantity> = {};
   const initPeak: Record<string, Quantity> = {};
-  for (const container of containers) addTo(running, container.resources.requests);
+  for (const container of containers) addResources(running, container.resources.requests);
   for (const container of initContainers) {
     const { requests } = container.resources;
     if (container.restartPolicy === "Always") {
-      addTo(running, requests);
-      addTo(sidecars, requests);
+      addResources(running, requests);
+      addResources(sidecars, requests);
       raiseTo(initPeak, sidecars);
     } else {
       const during = { ...requests };
-      addTo(during, sidecars);
+      addResources(during, sidecars);
       raiseTo(initPeak, during);
     }
   }
   raiseTo(running, initPeak);
   return running;
-}
-
-function addTo(sum: Record<string, Quantity>, amounts: ResourceList): void {
-  for (const [name, amount] of Object.entries(amounts)) sum[name] = (sum[name] ?? 0n) + amount;
 }
 
 function raiseTo(peak: Record<string, Quantity>, amounts: ResourceList): void {

@@ -2,7 +2,7 @@
 import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import { labelOf } from "../../../../kube/api/selectors.js";
-import { isTolerated, type Taint } from "../../../../kube/api/tolerations.js";
+import { type Taint, toleratesAll } from "../../../../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
 import type { NodeInfo } from "../../../../policies/framework/view.js";
 
@@ -124,7 +124,7 @@ export class EligibleNodes {
   #tolerates(taints: readonly Taint[]): boolean {
     const tolerations = this.#tolerations;
     if (tolerations === undefined) return true;
-    return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
+    return toleratesAll(tolerations, taints);
   }
 }
 

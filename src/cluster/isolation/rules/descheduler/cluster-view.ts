@@ -3,7 +3,7 @@ import type { Micros } from "../../../../base/units/time.js";
 import type { Labels, ResourceList } from "../../../../kube/api/metadata.js";
 import type { PodSpec } from "../../../../kube/api/pods.js";
 import { compileLabelSelector, labelOf } from "../../../../kube/api/selectors.js";
-import { isTolerated } from "../../../../kube/api/tolerations.js";
+import { toleratesAll } from "../../../../kube/api/tolerations.js";
 import { compileRequiredNodeAffinity } from "../../../../policies/framework/node-selector.js";
 import { amountOf, podRequestsOf } from "../../../../policies/framework/pod-requests.js";
 import type { NodeInfo } from "../../../../policies/framework/view.js";
@@ -109,7 +109,7 @@ export function matchesNode(spec: PodSpec, node: NodeInfo): boolean {
 }
 
 export function toleratesNode({ tolerations }: PodSpec, { taints }: NodeInfo): boolean {
-  return taints.every((taint) => taint.effect === "PreferNoSchedule" || isTolerated(tolerations, taint));
+  return toleratesAll(tolerations, taints);
 }
 
 /** Unlike the scheduler, the descheduler looks only at the pods on the node itself, whatever the topology key. */
