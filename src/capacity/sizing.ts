@@ -35,7 +35,6 @@ export interface Autoscaled {
 }
 
 export interface Sizing {
-  readonly isChanged: boolean;
   readonly autoscaled: readonly Autoscaled[];
   readonly measured?: MeasuredSpecs | undefined;
   /** What was changed, as phrases for the plan's list of assumptions. */
@@ -83,7 +82,6 @@ export function sizingOf(
   });
   const isChanged = isPinned || fixedLoad !== undefined || measured !== undefined || foreign.size > 0;
   return {
-    isChanged,
     autoscaled: [...autoscaled.values()],
     measured,
     assumptions: [

@@ -13,7 +13,7 @@ import {
   type Stage,
 } from "./stages.js";
 
-export const SECTIONS = ["Recovery", "The way back", "Harm", "Failover", "Kubernetes"] as const;
+const SECTIONS = ["Recovery", "The way back", "Harm", "Failover", "Kubernetes"] as const;
 export type Section = (typeof SECTIONS)[number];
 
 export interface SheetStage extends Stage {

@@ -8,19 +8,13 @@
  */
 import { assert, unreachable } from "../base/assert.js";
 import type { Variate } from "../base/units/variate.js";
-import { type RandomStream, uniformOf } from "./random.js";
+import { uniformOf } from "./random.js";
 import { inverseLowerGamma, logGamma, normalQuantile } from "./special-functions.js";
 
 export type { Variate } from "../base/units/variate.js";
-export type VariateKind = Variate["kind"];
 
 /** The largest gamma shape for which the accuracy of the quantiles is known. */
 const GAMMA_SHAPE_MAX = 10_000;
-
-/** Samples one value, using exactly one uniform number from the stream. */
-export function sample(variate: Variate, stream: Pick<RandomStream, "uniform">): number {
-  return quantile(variate, stream.uniform());
-}
 
 /**
  * Returns the value below which the fraction `u` of all samples lies, for 0 ≤ u < 1. It is non-decreasing in

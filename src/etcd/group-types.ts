@@ -1,6 +1,5 @@
 /** The interfaces for controlling and observing an etcd group from outside. */
 
-import type { Micros } from "../base/units/time.js";
 import type { Message } from "../raft/messages.js";
 import type { Role } from "../raft/state.js";
 import type { MemberNumber } from "./model.js";
@@ -23,7 +22,6 @@ export interface StartOptions {
 /** A saved database (etcdctl snapshot save) or a copy of a member's database file. */
 export interface Backup {
   readonly revision: number;
-  readonly takenUs: Micros;
   readonly store: StoreSnapshot;
 }
 

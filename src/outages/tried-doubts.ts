@@ -24,7 +24,7 @@ export interface OpenDoubt {
 export interface SettledDoubt {
   readonly policy: string;
   readonly name: SimplificationName;
-  /** See `Reading`. */
+  /** See `DoubtReading`. */
   readonly use?: string;
   readonly metrics?: readonly string[];
   /** The failures under which that holds, and whether it is still open under others. */

@@ -95,15 +95,6 @@ export function defaultProfile(
   };
 }
 
-/** Returns the profile of a built-in policy in a cluster without a scheduler configuration. */
-export function profileOf(
-  policy: string,
-  schedulerName = DEFAULT_SCHEDULER_NAME,
-  kubernetesVersion = DEFAULT_KUBERNETES_VERSION,
-): ProfileSpec {
-  return withPolicy(defaultProfile(schedulerName, kubernetesVersion), policy);
-}
-
 /**
  * Returns the profile in which a built-in policy is compared with others. It keeps the cluster's filters and
  * preemption, so that the same pods fit. A policy that orders the queue replaces the cluster's order. Any other policy,

@@ -43,16 +43,8 @@ export function lastHeartbeatWithin(leader: RaftCore, count: number): number {
   return Math.max(0, count - ((leader.heartbeatElapsed + count) % leader.config.heartbeatTicks));
 }
 
-/**
- * Advances the leader by `count` ticks in which `followers` respond to every heartbeat. If responses take
- * longer than a tick, `responded` lists the followers whose response has arrived since the last quorum check.
- */
-export function skipTicksAsLeader(
-  leader: RaftCore,
-  followers: readonly RaftCore[],
-  count: number,
-  responded: readonly RaftCore[] = followers,
-): void {
+/** Advances the leader by `count` ticks in which `followers` respond to every heartbeat. */
+export function skipTicksAsLeader(leader: RaftCore, followers: readonly RaftCore[], count: number): void {
   assert(Number.isSafeInteger(count) && count > 0, `cannot skip ${count} ticks`);
   assert(isIdle(leader, followers), `member ${leader.id} does not lead an idle group`);
   const { electionTicks, heartbeatTicks, checkQuorum } = leader.config;
@@ -63,7 +55,7 @@ export function skipTicksAsLeader(
   const lastCheck = checkQuorum ? count - leader.electionElapsed : 0;
   for (const progress of leader.progress) {
     if (lastCheck > 0) progress.recentActive = false;
-    if (lastHeartbeat > 0 && lastHeartbeat >= lastCheck && includesMember(responded, progress))
+    if (lastHeartbeat > 0 && lastHeartbeat >= lastCheck && includesMember(followers, progress))
       progress.recentActive = true;
   }
 }

@@ -394,8 +394,8 @@ export class RaftNode {
    * Updates the leader of an idle group as if `count` ticks had passed, with all their heartbeats and
    * responses.
    */
-  skipTicksAsLeader(followers: readonly RaftNode[], count: number, responded = followers): void {
-    skipTicksAsLeader(this.#core, RaftNode.#cores(followers), count, RaftNode.#cores(responded));
+  skipTicksAsLeader(followers: readonly RaftNode[], count: number): void {
+    skipTicksAsLeader(this.#core, RaftNode.#cores(followers), count);
   }
 
   /**

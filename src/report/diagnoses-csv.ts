@@ -7,7 +7,7 @@ import type { ExplainedState } from "./states.js";
 
 export const DIAGNOSES_FILE = "diagnoses.csv";
 
-export const DIAGNOSIS_COLUMNS = [
+const DIAGNOSIS_COLUMNS = [
   "of",
   "state",
   "fromSeconds",

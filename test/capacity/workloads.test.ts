@@ -117,14 +117,14 @@ describe("the sizing of a plan", () => {
     [{ load: 0.1 }, [10, 4, 0, 2], /^only autoscaled/],
     [{ load: 3, scaleFixed: true }, [30, 20, 0, 2], /^stateful workloads follow/],
   ])("with %j has the replicas %j", (options, replicas, assumption) => {
-    const { applyTo, isChanged, assumptions } = sizing(options);
+    const { applyTo, assumptions } = sizing(options);
     expect(sizesOf(applyTo(modelWith({ objects })).objects)).toEqual(replicas);
     expect(assumptions.join()).toMatch(assumption);
-    expect(isChanged).toBe(Object.keys(options).length > 0);
   });
 
   it("changes nothing without an autoscaler, except that the pods of an unknown scheduler get the first one", () => {
-    expect(sizing({ hpaMax: true }, web()).isChanged).toBe(false);
+    const model = modelWith({ objects: web() });
+    expect(sizing({ hpaMax: true }, web()).applyTo(model)).toBe(model);
     const foreign = web(1, { schedulerName: "other" });
     const { applyTo, assumptions } = sizing({}, foreign);
     expect(overridesBetween(foreign, applyTo(modelWith({ objects: foreign })).objects)).toMatchObject([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Simulation } from "../../src/engine/simulation.js";
-import { sample, type Variate } from "../../src/engine/variates.js";
+import { quantile, type Variate } from "../../src/engine/variates.js";
 
 const SECOND = 1_000_000;
 
@@ -51,7 +51,7 @@ function simulate(queue: Queue, customers: number, warmUp: number, seed: string)
       waits += wait;
       if (wait > 0) waited++;
     }
-    simulation.after(Math.round(sample(queue.service, services)), leave, customer);
+    simulation.after(Math.round(quantile(queue.service, services.uniform())), leave, customer);
   };
   simulation.handle({
     arrive: (customer) => {
@@ -60,7 +60,8 @@ function simulate(queue: Queue, customers: number, warmUp: number, seed: string)
       arrivedAt[customer] = simulation.now;
       if (busy < queue.servers) serve(customer);
       else waitingCustomers.push(customer);
-      if (customer + 1 < customers) simulation.after(Math.round(sample(between, gaps)), arrive, customer + 1);
+      if (customer + 1 < customers)
+        simulation.after(Math.round(quantile(between, gaps.uniform())), arrive, customer + 1);
     },
     leave: (customer) => {
       count(-1);

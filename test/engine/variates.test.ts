@@ -13,10 +13,8 @@ import {
   logNormalOf,
   mean,
   quantile,
-  sample,
   upperBound,
   type Variate,
-  type VariateKind,
   variance,
 } from "../../src/engine/variates.js";
 
@@ -51,9 +49,9 @@ const TABLE: readonly (readonly [Variate, number, number])[] = [
 ];
 
 /**
- * Lists every kind of distribution. Adding a kind to `VariateKind` is a compile error until it is added here.
+ * Lists every kind of distribution. Adding a kind to `Variate` is a compile error until it is added here.
  */
-const KINDS: Readonly<Record<VariateKind, true>> = {
+const KINDS: Readonly<Record<Variate["kind"], true>> = {
   constant: true,
   uniform: true,
   exponential: true,
@@ -79,7 +77,7 @@ describe("variates", () => {
   it.each(named)("%s gives samples with that mean and variance", (name, variate, m, v) => {
     const n = 40_000;
     const stream = new RandomStreams("moments").stream(name);
-    const samples = Array.from({ length: n }, () => sample(variate, stream));
+    const samples = Array.from({ length: n }, () => quantile(variate, stream.uniform()));
     const sampleMean = samples.reduce((sum, x) => sum + x, 0) / n;
     const squares = samples.map((x) => (x - m) ** 2);
     const sampleVariance = squares.reduce((sum, x) => sum + x, 0) / n;
@@ -120,20 +118,9 @@ describe("variates", () => {
   it("give bit-identical samples on every Node version and machine", () => {
     const stream = new RandomStreams("pinned").stream("variates");
     const digest = new RunDigest();
-    for (let i = 0; i < 2_000; i++) for (const [variate] of TABLE) digest.add(sample(variate, stream));
+    for (let i = 0; i < 2_000; i++)
+      for (const [variate] of TABLE) digest.add(quantile(variate, stream.uniform()));
     expect(digest.hex()).toBe("3f59054875328b21");
-  });
-
-  it("use one uniform number per sample", () => {
-    for (const [variate] of TABLE) {
-      let samples = 0;
-      const uniform = (): number => {
-        samples++;
-        return 0.3;
-      };
-      sample(variate, { uniform });
-      expect(samples, variate.kind).toBe(1);
-    }
   });
 
   it("have the medians of their closed forms", () => {

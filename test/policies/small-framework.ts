@@ -20,7 +20,7 @@ import type { ProfileSpec } from "../../src/policies/framework/profile-spec.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import { compileShape } from "../../src/policies/framework/shape.js";
 import type { SchedulerView } from "../../src/policies/framework/view.js";
-import { defaultProfile, profileOf } from "../../src/policies/profiles.js";
+import { defaultProfile, withPolicy } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
 
 /** Quantity strings by resource name. */
@@ -125,7 +125,8 @@ export class SmallFramework {
   }
 
   framework(fixture: FrameworkFixture = {}): SchedulingFramework {
-    const profile = fixture.only === undefined ? defaultProfile() : profileOf(fixture.only);
+    const profile =
+      fixture.only === undefined ? defaultProfile() : withPolicy(defaultProfile(), fixture.only);
     return new SchedulingFramework({ ...profile, ...fixture.profile }, registryWith(fixture.own), {
       cache: this.cache,
       nominator: this.nominator,

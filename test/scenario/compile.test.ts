@@ -3,7 +3,7 @@ import { formatQuantity } from "../../src/base/units/quantity.js";
 import { MILLISECOND, MINUTE, SECOND } from "../../src/base/units/time.js";
 import type { Model, ScenarioModel } from "../../src/cluster/model/model.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
-import { defaultProfile, profileOf, withUserPolicy } from "../../src/policies/profiles.js";
+import { defaultProfile, withPolicy, withUserPolicy } from "../../src/policies/profiles.js";
 import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
 import { edited, memory, messages, WEB_MANIFEST } from "./support.js";
@@ -495,7 +495,7 @@ profiles:
     // configuration.
     expect(policies[1]).toEqual({
       name: "BestFit",
-      profiles: [profileOf("BestFit"), profileOf("BestFit", "second")],
+      profiles: [withPolicy(defaultProfile(), "BestFit"), withPolicy(defaultProfile("second"), "BestFit")],
     });
     expect(compiled.controlPlane.scheduler).toMatchObject({
       backoffMaxUs: 20 * SECOND,
@@ -549,7 +549,7 @@ profiles:
       {},
       { ownPlugins: ["Mine"] },
     );
-    expect(policies[0]?.profiles).toEqual([profileOf("Mine")]);
+    expect(policies[0]?.profiles).toEqual([withPolicy(defaultProfile(), "Mine")]);
   });
 
   it("warn about pods whose schedulerName has no profile", () => {

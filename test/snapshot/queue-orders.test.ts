@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { schedulePending } from "../../src/placement/schedule.js";
 import { definePolicy } from "../../src/policies/policy.js";
-import { profileOf } from "../../src/policies/profiles.js";
+import { defaultProfile, withPolicy } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
 import { clusterOf, type Json, nodeJson, objectsOf } from "./support.js";
 
@@ -15,7 +15,9 @@ const pod = (namespace: string, name: string, requests: Json, labels: Json = {})
 
 /** Returns the names of the scheduled pods, in the order in which they were bound. */
 function placedBy(policy: string, items: readonly Json[]): string[] {
-  const cluster = clusterOf(objectsOf(items), { profiles: [{ ...profileOf(policy), tieBreak: "name" }] });
+  const cluster = clusterOf(objectsOf(items), {
+    profiles: [{ ...withPolicy(defaultProfile(), policy), tieBreak: "name" }],
+  });
   const { placements } = schedulePending(cluster);
   return placements.flatMap(({ pod: key, outcome }) => (outcome.kind === "placed" ? [key] : []));
 }
@@ -51,7 +53,7 @@ describe("a policy that holds jobs back", () => {
       nodeJson("n", { cpu: "9" }),
       ...["a0", "a1", "b0"].map((name) => pod(name[0] ?? "", name, {})),
     ];
-    const options = { profiles: [profileOf("OneEach")], registry: registryWith([own]) };
+    const options = { profiles: [withPolicy(defaultProfile(), "OneEach")], registry: registryWith([own]) };
     const { placements } = schedulePending(clusterOf(objectsOf(items), options));
     expect(placements.map(({ outcome }) => ("message" in outcome ? outcome.message : outcome.kind))).toEqual([
       "placed",

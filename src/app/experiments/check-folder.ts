@@ -24,7 +24,7 @@ import { REPORT_FILE } from "../../report/report-file-name.js";
 import { reportFile } from "./report-page.js";
 
 /** The file that holds each format in the results folder. */
-export const CHECK_FILES = {
+const CHECK_FILES = {
   json: "findings.json",
   sarif: "findings.sarif",
   junit: "junit.xml",

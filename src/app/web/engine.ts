@@ -26,7 +26,7 @@ import { enterValues } from "./values/enter.js";
  * The first message that the page sends to this worker. It carries the worker's own script, so that the
  * worker can start more workers.
  */
-export interface ScriptMessage {
+interface ScriptMessage {
   readonly kind: "script";
   readonly script: Blob;
 }

@@ -2,7 +2,6 @@
  * Chooses the zones and nodes to fail. A trial is skipped if it cannot affect a target, or if it is equivalent to
  * one that runs. A node is also skipped if the loss of its whole zone did no harm.
  */
-import type { TrialKind } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { holdings, type StartingPlacement } from "./placement.js";
 import type { PlannedTrial } from "./plans.js";
@@ -31,8 +30,8 @@ export function nodeFailureRuns(
 ): PlannedTrial[][] {
   const { job, model, targets } = setup;
   const zoneByNode = new Map(setup.nodes.map((node) => [node.name, zoneOf(model, node)]));
-  const planned = (node: string, observed: readonly TrialTarget[], kind: TrialKind = "nodeFailure") => ({
-    trial: { kind, target: node },
+  const planned = (node: string, observed: readonly TrialTarget[]): PlannedTrial => ({
+    trial: { kind: "nodeFailure", target: node },
     targets: observed,
   });
   const candidates = [...zoneByNode].filter(([, zone]) => zones.includes(zone)).map(([node]) => node);

@@ -307,7 +307,7 @@ export class WorkloadStorage {
  * Returns the highest revision that the Deployment has ever had. After an undo, its current revision is
  * lower.
  */
-export function latestRevision(
+function latestRevision(
   tables: { readonly replicaSets: readonly ReplicaSetRecord[] },
   { revision, replicaSets }: DeploymentRecord,
 ): number {

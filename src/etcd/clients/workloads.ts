@@ -56,10 +56,6 @@ export interface SequentialOptions extends WorkloadOptions {
 export interface WriteOptions {
   /** Returns the key for an operation number. By default, every write uses the client's name as its key. */
   readonly keyFor?: ((number: number) => string) | undefined;
-  /**
-   * Returns the value for an operation number. By default, it is the client's name followed by that number.
-   */
-  readonly valueFor?: ((number: number) => string) | undefined;
   /** The simulated size of a value, if it is larger than the length of its text. */
   readonly valueBytes?: number | undefined;
 }
@@ -221,10 +217,6 @@ export class OpenLoopWriter implements Sleeper {
     host.wakeAt(options.startUs ?? host.now, this);
   }
 
-  get begun(): number {
-    return this.#number;
-  }
-
   /** Whether the writer has stopped or reached its operation count, and has no operation in flight. */
   get isFinished(): boolean {
     return this.#inFlight === 0 && (this.#isStopped || this.#number === this.#options.count);
@@ -289,10 +281,6 @@ export class LatencyProbe {
   get isFinished(): boolean {
     return this.#client.isFinished;
   }
-
-  stop(): void {
-    this.#client.stop();
-  }
 }
 
 /** Creates the record for an operation that is starting. */
@@ -329,10 +317,9 @@ function fixedTargetSource(
 function putsOf(options: WriteOptions & { readonly client: string }): (number: number) => PlannedOperation {
   const { client, valueBytes } = options;
   const keyFor = options.keyFor ?? (() => client);
-  const valueFor = options.valueFor ?? ((number: number) => `${client}:${number}`);
   return (number) => {
     const key = keyFor(number);
-    const value = valueFor(number);
+    const value = `${client}:${number}`;
     return {
       op: "put",
       key,

@@ -237,7 +237,7 @@ export class Member implements MemberState {
     const server = this.#server;
     const disk = server === undefined ? this.#disk : diskOf(server, true);
     const store = this.#stateAt(disk, disk.backendIndex);
-    return { revision: store.revision, takenUs: this.#group.clock.now, store: store.snapshot() };
+    return { revision: store.revision, store: store.snapshot() };
   }
 
   #sampleBootUs(): number {

@@ -274,19 +274,6 @@ export class Store {
     return toNumber(digest);
   }
 
-  /**
-   * etcd's HashKV: a hash of the key history through `revision` (0 means the latest). It is equal on all
-   * members with the same compaction revision.
-   */
-  hashKv(revision: number): number | ErrorOutcome {
-    if (revision > 0 && revision < this.compactRevision) return COMPACTED;
-    if (revision > this.revision) return FUTURE_REVISION;
-    const digest = new RunDigest();
-    const last = revision === 0 ? this.revision : revision;
-    for (const kv of this.#keys.changesThrough(last)) addChange(digest, kv);
-    return toNumber(digest);
-  }
-
   #put(request: PutRequest): ApplyResult {
     if (this.#alarms.size > 0) return withoutEvents(NO_SPACE);
     if (!this.#hasLeaseOf(request)) return withoutEvents(LEASE_NOT_FOUND);

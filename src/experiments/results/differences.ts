@@ -10,7 +10,7 @@ import { variantNamer } from "./rankings.js";
 
 export const DIFFERENCES_FILE = "differences.csv";
 
-export const DIFFERENCE_COLUMNS = [
+const DIFFERENCE_COLUMNS = [
   "table",
   "metric",
   "of",

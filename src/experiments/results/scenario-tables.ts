@@ -28,7 +28,7 @@ import { JOBS_FILE, jobTables } from "./job-table.js";
 import { byRuns, chunksOf, type WritableRun } from "./run-table.js";
 
 export const QUEUES_FILE = "queues.csv";
-export const RUNBOOKS_FILE = "runbooks.csv";
+const RUNBOOKS_FILE = "runbooks.csv";
 export const EVENTS_FILE = "events.csv";
 
 /** The files of {@link tablesOf}, as far as they can be known before the runs. */

@@ -203,7 +203,7 @@ export function decidingCell(
 }
 
 /** It is 0 for a failure that the layout survives unharmed. */
-export function severityOf(cell: LayoutCell): number {
+function severityOf(cell: LayoutCell): number {
   const shortfall = shortfallOf(outcomeOf(cell));
   return shortfall === null ? 0 : SHORTFALLS.length - SHORTFALLS.indexOf(shortfall);
 }

@@ -1,3 +1,7 @@
+/**
+ * The results of a comparison of layouts, which are alternative arrangements of a cluster across
+ * centres and sites.
+ */
 import type { CommitLatency } from "../../cluster/etcd/commit-latency.js";
 import type { ScenarioResults } from "../scenario-results.js";
 

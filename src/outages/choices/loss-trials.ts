@@ -148,7 +148,7 @@ function harmsIn(outcomes: readonly FailureOutcome[], isSampled = false): Harm[]
 
 export const LOSSES_FILE = "losses.csv";
 
-export const LOSS_COLUMNS = RECOVERY_COLUMNS.flatMap((name): readonly string[] =>
+const LOSS_COLUMNS = RECOVERY_COLUMNS.flatMap((name): readonly string[] =>
   name === "atRisk" ? [name, "placement", "failingShare"] : [name],
 );
 

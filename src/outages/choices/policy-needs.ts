@@ -25,15 +25,7 @@ export function costOfNeed(need: PolicyNeed | undefined): number {
 
 export const NEEDS_FILE = "needs.csv";
 
-export const NEED_COLUMNS = [
-  "policy",
-  "survive",
-  "nodes",
-  "price",
-  "pricePerMonth",
-  "result",
-  "folder",
-] as const;
+const NEED_COLUMNS = ["policy", "survive", "nodes", "price", "pricePerMonth", "result", "folder"] as const;
 
 export function needsCsv(needs: readonly PolicyNeed[] = []): Table[] {
   const rows = needs.map(({ policy, survive, nodes, price, result, folder }) => [

@@ -97,7 +97,7 @@ export interface Reliance {
   readonly subjects?: readonly string[];
   /** Continues "This assumes that", without a full stop. */
   readonly text: string;
-  /** See `Use.worstSeconds`. */
+  /** See `SimplificationUse.worstSeconds`. */
   readonly worstSeconds?: number;
   /** Set if it is an assumption, and no reason for a WARN. `limit` is then the upper limit that `text` states. */
   readonly isMinor?: true;

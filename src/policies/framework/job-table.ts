@@ -193,7 +193,7 @@ export class JobTable implements PolicyJobs {
 }
 
 /** Without a `queueSort`, higher priority goes first. NaN, as from two endless run times, counts as equal. */
-export function compareJobs({ queueSort }: JobRules, a: PolicyJob, b: PolicyJob): number {
+function compareJobs({ queueSort }: JobRules, a: PolicyJob, b: PolicyJob): number {
   const order = queueSort === undefined ? b.priority - a.priority : queueSort(a, b);
   return order || a.submittedUs - b.submittedUs || a.sequence - b.sequence || a.id - b.id;
 }

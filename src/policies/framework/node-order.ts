@@ -13,10 +13,6 @@ export class NodeTree {
   readonly #zones = new Map<string, number[]>();
   #size = 0;
 
-  get size(): number {
-    return this.#size;
-  }
-
   add(node: number, zone: string): void {
     const nodes = this.#zones.get(zone);
     if (nodes === undefined) this.#zones.set(zone, [node]);

@@ -176,13 +176,13 @@ class Assigner {
     const quota = node.quota(pair);
     const taken = this.#taken.get(pair) ?? 0;
     const total = taken + amount;
-    const rated = (grade: number, level = quota.lenderOf(total).height): Choice => ({
+    const rated = (grade: number): Choice => ({
       flavor,
       resource,
       pair,
       amount,
       grade,
-      level,
+      level: quota.lenderOf(total).height,
     });
     const text = (value: number): string => amountText(resource, value);
     if (total > quota.capacity) {

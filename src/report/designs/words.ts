@@ -91,7 +91,7 @@ export function designPhrase(design: Design, plan: Context): string {
   }[design.layout];
 }
 
-export function metricName({ metric }: Objective): string {
+function metricName({ metric }: Objective): string {
   return metric === "rto" || metric === "rpo"
     ? metric.toUpperCase()
     : (METRICS.Scenario.find(metric)?.label.toLowerCase() ?? metric);

@@ -46,7 +46,6 @@ const COMMANDS = {
 };
 
 export type CommandName = keyof typeof COMMANDS;
-export const COMMAND_NAMES = Object.keys(COMMANDS) as CommandName[];
 
 /** Returns the command between backticks, which mark it on the page. */
 export function command<Name extends CommandName>(

@@ -321,7 +321,7 @@ function lossIn(ranking: Ranking, name: string, rival: string): { text: string; 
 }
 
 /** Describes the slowest recovery of a chosen policy, if that of any other policy is clearly shorter. */
-export function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]): string | undefined {
+function slowerRecoveryText(choice: PolicyChoice, name = choice.chosen[0]): string | undefined {
   const { own, fastest } = slowerThanRival(choice, name) ?? {};
   return (
     own &&

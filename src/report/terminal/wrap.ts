@@ -95,22 +95,3 @@ function filledLines(words: readonly string[], firstWidth: number, otherWidth: n
   }
   return lines;
 }
-
-export const PARAGRAPH_LINES = 3;
-
-/** Fills paragraphs of at most three lines with whole sentences. A sentence that is longer by itself is cut short. */
-export function paragraphLines(sentences: readonly string[], width: number, indent = ""): string[] {
-  const paragraphs: string[] = [];
-  for (const sentence of sentences.filter((one) => one !== "")) {
-    const joined = `${paragraphs.at(-1)} ${sentence}`;
-    const fits = paragraphs.length > 0 && wrapped(joined, width, indent).length <= PARAGRAPH_LINES;
-    if (fits) paragraphs.pop();
-    paragraphs.push(fits ? joined : sentence);
-  }
-  return paragraphs.flatMap((text, index) => {
-    const lines = wrapped(text, width, indent);
-    const kept = lines.slice(0, PARAGRAPH_LINES);
-    if (kept.length < lines.length) kept.push(`${kept.pop()?.replace(/ \S+$/, "")} …`);
-    return index === 0 ? kept : ["", ...kept];
-  });
-}

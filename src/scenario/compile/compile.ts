@@ -119,14 +119,10 @@ export function compile(
  * Returns the scenario with `cpu` in the place of `busy`. A derived scenario needs this before it is written to a file
  * or validated again, because `busy` would then refer to its own replicas and traffic.
  */
-export function withExplicitLoad(
-  parsed: ScenarioFile,
-  from: FileSource,
-  overrides: CompileOverrides = {},
-): Scenario {
+export function withExplicitLoad(parsed: ScenarioFile, from: FileSource): Scenario {
   const { scenario } = parsed;
   if (!hasBusy(scenario.spec)) return scenario;
-  const { model, calibration } = compileCalibrated(parsed, from, overrides);
+  const { model, calibration } = compileCalibrated(parsed, from, {});
   if (model === undefined) return scenario;
   const { workload } = scenario.spec;
   const load = explicitEntries(workload?.load ?? [], model.objects, calibration).map(({ entry }) => entry);

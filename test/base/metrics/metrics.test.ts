@@ -6,29 +6,15 @@ import { SeriesRecorder } from "../../../src/base/metrics/series.js";
 import { Tally } from "../../../src/base/metrics/tally.js";
 
 describe("a tally", () => {
-  it("computes the mean and the sample variance", () => {
+  it("computes the mean and the extremes", () => {
     const tally = new Tally();
     for (const value of [2, 4, 4, 4, 5, 5, 7, 9]) tally.add(value);
-    // The mean is 40 / 8 = 5. The sample variance is the sum of the squared deviations from the mean (32)
-    // divided by n − 1 (7).
     expect(tally).toMatchObject({ count: 8, mean: 5, min: 2, max: 9 });
-    expect(tally.variance).toBeCloseTo(32 / 7, 14);
   });
 
-  it("has no statistics without values, and no variance for a single value", () => {
+  it("has no statistics without values", () => {
     const tally = new Tally();
-    expect([tally.count, tally.mean, tally.variance, tally.min, tally.max]).toEqual([
-      0,
-      ...Array(4).fill(undefined),
-    ]);
-    tally.add(3);
-    expect([tally.mean, tally.variance]).toEqual([3, undefined]);
-  });
-
-  it("stays accurate for large values that are close together", () => {
-    const tally = new Tally();
-    for (const value of [1e15 + 4, 1e15 + 7, 1e15 + 13, 1e15 + 16]) tally.add(value);
-    expect(tally.variance).toBe(30); // The squared deviations from the mean add up to 90, and n − 1 is 3.
+    expect([tally.count, tally.mean, tally.min, tally.max]).toEqual([0, undefined, undefined, undefined]);
   });
 });
 

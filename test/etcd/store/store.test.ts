@@ -110,8 +110,6 @@ describe("members that applied the same log", () => {
         requests.forEach((request, i) => void other.apply(request, i + 1, 7 * i));
         other.defragment();
         expect(other.digest()).toBe(one.digest());
-        for (let revision = 0; revision <= one.revision; revision++)
-          expect(other.hashKv(revision)).toEqual(one.hashKv(revision));
       }),
       { numRuns: 100 },
     );
@@ -155,7 +153,6 @@ describe("members that applied the same log", () => {
         expect(applied(requests.slice(at), copy)).toEqual(outcomes.slice(at));
         expect(copy.digest()).toBe(original.digest());
         expect(copy.appliedIndex).toBe(original.appliedIndex);
-        expect(copy.hashKv(0)).toEqual(original.hashKv(0));
         expect(JSON.stringify(snapshot)).toBe(frozen);
         expect(Store.restore(snapshot, MODEL).digest()).toBe(Store.restore(snapshot, MODEL).digest());
       }),
@@ -412,16 +409,5 @@ describe("compaction", () => {
       ["a", 5],
       ["a", 6],
     ]);
-  });
-
-  it("leaves hashes of retained revisions that later writes do not change", () => {
-    const store = new Store(MODEL);
-    applied([put("a"), put("b"), put("a"), put("c"), { type: "compact", revision: 3 }], store);
-    const hashes = [3, 4, 5].map((revision) => store.hashKv(revision));
-    expect(store.hashKv(2)).toEqual(COMPACTED);
-    expect(store.hashKv(6)).toEqual(FUTURE);
-    applied([put("a"), put("d")], store);
-    expect([3, 4, 5].map((revision) => store.hashKv(revision))).toEqual(hashes);
-    expect(new Set(hashes).size).toBe(3);
   });
 });

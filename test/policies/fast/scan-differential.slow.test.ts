@@ -18,7 +18,7 @@ import type { PluginFactory } from "../../../src/policies/framework/plugin.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
 import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.js";
 import { definePolicy } from "../../../src/policies/policy.js";
-import { defaultProfile, profileOf } from "../../../src/policies/profiles.js";
+import { defaultProfile, withPolicy } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
 import { NAMESPACES, pods as podsWith } from "../random-clusters.js";
@@ -230,7 +230,10 @@ function plain(decision: Decision): unknown {
 function withResearch(): ProfileSpec["plugins"] {
   const names = ["BestFit", "WorstFit", "DotProduct", "FirstFit", "RoundRobin", "Random"];
   const scoring = names.map((name, i) => ({ name, scoreWeight: 3 + i, filter: true, postFilter: true }));
-  return [...profileOf("BestFit").plugins.filter(({ name }) => !names.includes(name)), ...scoring];
+  return [
+    ...withPolicy(defaultProfile(), "BestFit").plugins.filter(({ name }) => !names.includes(name)),
+    ...scoring,
+  ];
 }
 
 const PROFILES: readonly (readonly [string, ProfileSpec])[] = [
@@ -240,11 +243,14 @@ const PROFILES: readonly (readonly [string, ProfileSpec])[] = [
     "all nodes scored, ties by name",
     { ...defaultProfile(), percentageOfNodesToScore: 100, tieBreak: "name" },
   ],
-  ["several research policies together", { ...profileOf("BestFit"), plugins: withResearch() }],
+  [
+    "several research policies together",
+    { ...withPolicy(defaultProfile(), "BestFit"), plugins: withResearch() },
+  ],
   ["the default profile of 1.35", defaultProfile(undefined, "1.35")],
   ["the default profile of 1.36", defaultProfile(undefined, "1.36")],
   ["1.36 with random ties", { ...defaultProfile(undefined, "1.36"), tieBreak: "random" }],
-  ["a user's policy", profileOf("LikesShortNames")],
+  ["a user's policy", withPolicy(defaultProfile(), "LikesShortNames")],
   [
     "non-default plugin arguments",
     {

@@ -17,7 +17,6 @@ import {
   type ScaleUp,
   scaleUp,
 } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/scale-up.js";
-import { GIBIBYTE } from "../../../src/cluster/autoscaling/rules/cluster-autoscaler/types.js";
 import type { Pod } from "../../../src/kube/api/pods.js";
 import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
 import type {
@@ -52,7 +51,7 @@ function replayScaleUp(recording: ScaleUpRecording, compare: Compare): void {
     ...(maxNodesTotal === undefined ? {} : { nodesMax: maxNodesTotal }),
     limits: {
       ...(maxCoresTotal === undefined ? {} : { cores: maxCoresTotal }),
-      ...(maxMemoryTotalGiB === undefined ? {} : { bytes: maxMemoryTotalGiB * GIBIBYTE }),
+      ...(maxMemoryTotalGiB === undefined ? {} : { bytes: maxMemoryTotalGiB * 2 ** 30 }),
     },
     ...(maxNodesPerScaleUp === undefined ? {} : { nodesPerScaleUpMax: maxNodesPerScaleUp }),
   };

@@ -24,8 +24,9 @@ export function readPlainFile(file: string, from: FileSource, gaps: Unchecked[])
   return [];
 }
 
-/** Parses a file without which the source cannot be rendered. `problems` gets the warnings. */
-export function parseRequired(text: string, file: string, problems = new Problems()): YamlDocument[] {
+/** Parses a file without which the source cannot be rendered. */
+export function parseRequired(text: string, file: string): YamlDocument[] {
+  const problems = new Problems();
   const documents = readManifestYaml(text, file, problems);
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error === undefined) return documents;

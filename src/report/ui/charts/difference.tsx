@@ -1,6 +1,5 @@
 /** Shows two variants as before, after and difference. */
 import "./difference.css";
-import type { ComponentChildren } from "preact";
 import { differenceTable } from "../../data/chart-tables.js";
 import { differenceText, meanText, NO_VALUE, spreadNote } from "../../data/chart-text.js";
 import type { DifferenceData, DifferenceRow, Estimate } from "../../data/chart-types.js";
@@ -14,23 +13,16 @@ interface DifferenceProps {
   readonly data: DifferenceData;
   /** The number of rows that are shown until the reader asks for all. The changed metrics come first. */
   readonly limit?: number;
-  /** Further controls beside the download. */
-  readonly actions?: ComponentChildren;
 }
 
-export function Difference({ data, limit = 12, actions }: DifferenceProps) {
+export function Difference({ data, limit = 12 }: DifferenceProps) {
   const columns: Column<DifferenceRow>[] = [
     { title: "Metric", cell: ({ label }) => label },
     { title: data.before, numeric: true, cell: (row) => <Side row={row} estimate={row.before} /> },
     { title: data.after, numeric: true, cell: (row) => <Side row={row} estimate={row.after} /> },
     { title: "Difference", numeric: true, cell: (row) => <Change row={row} /> },
   ];
-  const controls = (
-    <>
-      {actions}
-      <CsvButton title={data.title} table={differenceTable(data)} />
-    </>
-  );
+  const controls = <CsvButton title={data.title} table={differenceTable(data)} />;
   return (
     <Card title={data.title} note={data.note} actions={controls} class="chart-card difference">
       <DataTable label={data.title} columns={columns} rows={data.rows} limit={limit} />

@@ -27,8 +27,6 @@ export interface TimelineProps extends NavigationProps {
   readonly run?: RunTimeline | undefined;
   /** Further lanes, such as those of the selected node. Each replaces a lane of the run that has the same label. */
   readonly lanes?: readonly Lane[] | undefined;
-  readonly seriesId?: string | undefined;
-  readonly onSeries?: ((id: string) => void) | undefined;
   /** Draws the other policies from the start. Otherwise the reader switches them on in the legend. */
   readonly showsAllPolicies?: boolean | undefined;
 }
@@ -42,12 +40,8 @@ export function Timeline(props: TimelineProps) {
   const navigation = useNavigation(props, extent, openingRange(run, data), marks);
   const { range } = navigation;
 
-  const [ownSeriesId, setOwnSeriesId] = useState<string>();
-  const series = data.series.find(({ id }) => id === (props.seriesId ?? ownSeriesId)) ?? data.series[0];
-  const chooseSeries = (id: string): void => {
-    setOwnSeriesId(id);
-    props.onSeries?.(id);
-  };
+  const [seriesId, chooseSeries] = useState<string>();
+  const series = data.series.find(({ id }) => id === seriesId) ?? data.series[0];
   const [toggled, setToggled] = useState<Readonly<Record<string, boolean>>>({});
   const curves = useMemo(
     () => (series ? curvesOf(series, shown) : []),

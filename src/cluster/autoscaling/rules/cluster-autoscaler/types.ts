@@ -55,5 +55,3 @@ export interface PodFacts {
  * Looks up the owner, annotations and other {@link PodFacts} of a pod in the autoscaler's cluster snapshot.
  */
 export type FactsOf = (pod: PodInfo) => PodFacts;
-
-export const GIBIBYTE = 1_073_741_824;

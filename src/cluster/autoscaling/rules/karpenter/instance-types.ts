@@ -33,7 +33,7 @@ export function instanceTypeOf(
 }
 
 /** Returns the available offerings that the requirements allow. */
-export function offeringsOf({ offerings }: InstanceType, requirements: LabelRequirements): Offering[] {
+function offeringsOf({ offerings }: InstanceType, requirements: LabelRequirements): Offering[] {
   return offerings.filter((offering) => isAllowed(offering, requirements));
 }
 

@@ -10,8 +10,6 @@ export class DomainCounts {
   /** For each pod count from 1 upwards, the number of domains with that count. */
   readonly #domainsWith: number[] = [];
   #max = 0;
-  /** The number of pods in all domains. */
-  total = 0;
 
   add(domain: number, delta: 1 | -1): void {
     const before = this.#counts.get(domain) ?? 0;
@@ -23,20 +21,10 @@ export class DomainCounts {
     if (after > 0) this.#domainsWith[after] = (this.#domainsWith[after] ?? 0) + 1;
     if (after > this.#max) this.#max = after;
     else if (before === this.#max && this.#domainsWith[before] === 0) this.#max = after;
-    this.total += delta;
-  }
-
-  of(domain: number): number {
-    return this.#counts.get(domain) ?? 0;
   }
 
   get max(): number {
     return this.#max;
-  }
-
-  /** The number of domains that have pods. */
-  get occupied(): number {
-    return this.#counts.size;
   }
 
   /**

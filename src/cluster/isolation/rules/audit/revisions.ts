@@ -13,11 +13,6 @@ export class Revisions {
     this.#keys = keys;
   }
 
-  /** The number of distinct combinations of matchLabelKeys values (revisions) seen so far, and at least 1. */
-  get count(): number {
-    return Math.max(1, this.#ids.size);
-  }
-
   /**
    * Returns the revision id of a pod with these labels. Pods share an id if their matchLabelKeys values are
    * equal. Ids start at 0.
