@@ -2,24 +2,22 @@
 import { present } from "../base/assert.js";
 import type { FailureTarget } from "../base/failures/targets.js";
 import { groupedBy } from "../base/units/lists.js";
-import { nodesOf } from "../cluster/failures/failure-targets.js";
-import type { Loss, Survival } from "../outages/survivals.js";
+import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
+import type { NamedLoss, Survival } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import type { PlanCluster } from "../placement/pools/plan-cluster.js";
 import type { ActorInput } from "../scenario/schema/actors.js";
 import { clusterNames, type Topology } from "../topology/topology.js";
-import { RemainingCapacity } from "./headroom.js";
+import { HeadroomCalculator } from "./headroom.js";
 
 /** Each node has an actor of its own, because a drain that a budget blocks would hold up the next step. */
 export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: Topology): ActorInput[] {
   if (cluster.drained === 0) return [];
   const targets = cluster.survive.flatMap((kind) => targetsOf(kind, topology));
-  const namesOf = (target: FailureTarget) =>
-    nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
   // The last part of a cluster has the most pods.
   const parts = new Map(cluster.parts.map((one) => [one.part?.cluster, one]));
   return [...parts].flatMap(([name, part]) => {
-    const remaining = new RemainingCapacity(part, counts);
+    const remaining = new HeadroomCalculator(part, counts);
     const actorOf = (node: string): ActorInput => ({
       name: `drain-${node}`,
       ...(name !== undefined && { cluster: name }),
@@ -27,7 +25,9 @@ export function plannedDrains(cluster: PlanCluster, counts: Counts, topology: To
     });
     if (targets.length === 0) return remaining.worstDrain([]).map(actorOf);
     const drains = targets.flatMap((target) =>
-      remaining.worstDrain(namesOf(target)).map((node) => ({ node, ...placeOf(topology, target) })),
+      remaining
+        .worstDrain(nodeNamesOf(topology, target))
+        .map((node) => ({ node, ...placeOf(topology, target) })),
     );
     return Array.from(
       groupedBy(drains, ({ node }) => node),
@@ -50,8 +50,11 @@ function targetsOf(kind: Survival, topology: Topology): FailureTarget[] {
   return targets[kind];
 }
 
-export function placeOf(topology: Topology, target: FailureTarget | undefined): Pick<Loss, "scope" | "of"> {
-  const named = (scope: Loss["scope"], place: { readonly name: string } | undefined) => ({
+export function placeOf(
+  topology: Topology,
+  target: FailureTarget | undefined,
+): Pick<NamedLoss, "scope" | "of"> {
+  const named = (scope: NamedLoss["scope"], place: { readonly name: string } | undefined) => ({
     scope,
     of: present(place, "a loss is that of a node, rack, centre, site or cluster").name,
   });

@@ -2,13 +2,12 @@
  * Chooses the zones and nodes to fail. A trial is skipped if it cannot affect a target, or if it is equivalent to
  * one that runs. A node is also skipped if the loss of its whole zone did no harm.
  */
-import type { TrialKind } from "../../base/check/result.js";
 import { groupedBy } from "../../base/units/lists.js";
-import { holdings, type Placement } from "./placement.js";
+import { holdings, type StartingPlacement } from "./placement.js";
 import type { PlannedTrial } from "./plans.js";
 import { type TrialSetup, type TrialTarget, zoneOf } from "./setup.js";
 
-export function zonesToFail(setup: TrialSetup, placement: Placement): readonly string[] {
+export function zonesToFail(setup: TrialSetup, placement: StartingPlacement): readonly string[] {
   const { job, zones, workloads } = setup;
   if (zones.length < 2) return [];
   if (job.exhaustive || job.scope !== "sampled") return zones;
@@ -25,14 +24,14 @@ export function zonesToFail(setup: TrialSetup, placement: Placement): readonly s
  */
 export function nodeFailureRuns(
   setup: TrialSetup,
-  placement: Placement,
+  placement: StartingPlacement,
   zones: readonly string[],
   isAtRisk: (target: TrialTarget, zone: string) => boolean,
 ): PlannedTrial[][] {
   const { job, model, targets } = setup;
   const zoneByNode = new Map(setup.nodes.map((node) => [node.name, zoneOf(model, node)]));
-  const planned = (node: string, observed: readonly TrialTarget[], kind: TrialKind = "nodeFailure") => ({
-    trial: { kind, target: node },
+  const planned = (node: string, observed: readonly TrialTarget[]): PlannedTrial => ({
+    trial: { kind: "nodeFailure", target: node },
     targets: observed,
   });
   const candidates = [...zoneByNode].filter(([, zone]) => zones.includes(zone)).map(([node]) => node);
@@ -97,7 +96,10 @@ export function busiestNodes({ nodes, start, model }: TrialSetup): string[] {
 }
 
 /** The nodes that an upgrade drains. Those without a pod cannot matter, and the control plane is upgraded apart. */
-export function nodesToDrain({ job, nodes, model, broken }: TrialSetup, { pods }: Placement): string[] {
+export function nodesToDrain(
+  { job, nodes, model, broken }: TrialSetup,
+  { pods }: StartingPlacement,
+): string[] {
   const used = new Set([...pods.values()].flat().map(({ node }) => node));
   for (const { spec } of [...broken.values()].flat()) used.add(spec.nodeName ?? "");
   const hosts = new Set(model.controlPlane.hosts?.map(({ node }) => node));

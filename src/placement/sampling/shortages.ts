@@ -1,9 +1,8 @@
 /** Finds the losses after which a placement has no node for some replacements, because its free capacity is fragmented. */
 import { max, sum } from "d3-array";
 import { present } from "../../base/assert.js";
-import type { FailureTarget } from "../../base/failures/targets.js";
 import { groupedBy, sortTexts } from "../../base/units/lists.js";
-import { nodesOf } from "../../cluster/failures/failure-targets.js";
+import { nodeNamesOf } from "../../cluster/failures/failure-targets.js";
 import type { Model } from "../../cluster/model/model.js";
 import { LABEL_HOSTNAME, LABEL_REGION, LABEL_ZONE } from "../../kube/api/well-known.js";
 import { LABEL_POOL, LABEL_RACK } from "../../topology/topology.js";
@@ -17,12 +16,12 @@ import { pendingPods } from "../schedule.js";
 import type { Rehearsal } from "./rehearsal.js";
 
 /** The loss of the nodes that share a label with `node`. */
-export interface Loss {
+export interface DomainLoss {
   readonly topologyKey: string;
   readonly node: string;
 }
 
-export interface Shortage extends Loss {
+export interface LossShortage extends DomainLoss {
   readonly pendingPods: number;
   /** The workloads that can be left without any pod. In a race, that depends on which replacements come first. */
   readonly stopped: readonly { readonly workload: string; readonly isRace: boolean }[];
@@ -39,8 +38,8 @@ export function shortagesOf(
   rehearsal: Rehearsal,
   countsPods: boolean,
   drains: Drains,
-  isWanted: (loss: Loss, nodes: readonly string[]) => boolean = () => true,
-): Shortage[] {
+  isWanted: (loss: DomainLoss, nodes: readonly string[]) => boolean = () => true,
+): LossShortage[] {
   const { cluster, started } = rehearsal;
   const keysOf = new Map(
     started.workloads.flatMap(({ name, replicas, rollout }) => {
@@ -69,7 +68,7 @@ export function shortagesOf(
       domain !== undefined && domains.size > 1 && (countsPods || gathered.has(domain)) ? [nodes] : [],
     );
     const isMachine = topologyKey === LABEL_RACK || topologyKey === LABEL_HOSTNAME;
-    return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): Shortage | [] => {
+    return (isMachine ? tightest(rehearsal, losses, drains) : losses).flatMap((nodes): LossShortage | [] => {
       const loss = { topologyKey, node: present(nodes[0], "a domain has a node") };
       if (!isWanted(loss, nodes)) return [];
       const drained = drainedWith(nodes, drains);
@@ -137,16 +136,17 @@ function hardOrders(keys: readonly string[]): (typeof pendingPods)[] {
 
 /** A sample has no failure, so it lacks the drains that come only with one, as those of a plan do. */
 export function drainsWithLosses({ actors, topology }: Model): Drains {
-  const namesOf = (target: FailureTarget): string[] =>
-    nodesOf(topology, target).flatMap((id) => topology.nodes[id]?.name ?? []);
   const drains = new Map<string, string[]>();
   for (const { onlyWith = [], steps } of actors) {
     const targets = steps.flatMap((step) =>
       step.kind === "drain" && step.nodes !== "observed" ? step.nodes : [],
     );
     for (const loss of onlyWith) {
-      const key = sortTexts(namesOf(loss)).join();
-      drains.set(key, [...(drains.get(key) ?? []), ...targets.flatMap(namesOf)]);
+      const key = sortTexts(nodeNamesOf(topology, loss)).join();
+      drains.set(key, [
+        ...(drains.get(key) ?? []),
+        ...targets.flatMap((target) => nodeNamesOf(topology, target)),
+      ]);
     }
   }
   return drains;

@@ -7,7 +7,7 @@ import {
   isSerializableTxn,
   validateRequest,
 } from "../../../src/etcd/member/request-checks.js";
-import type { KeyValue, LoggedRequest, Outcome, Request } from "../../../src/etcd/requests.js";
+import type { KeyValue, LoggedRequest, Request, ResponseBody } from "../../../src/etcd/requests.js";
 import { Store } from "../../../src/etcd/store/store.js";
 import { anyRange, anyRequest, anyTxn, COMPACTED, FUTURE, NaiveStore, NO_LEASE } from "./naive-store.js";
 
@@ -18,7 +18,7 @@ const log = fc.array(anyRequest, { minLength: 1, maxLength: 60 }).map((requests)
   requests.filter((request) => request.type === "publish" || validateRequest(request) === undefined),
 );
 
-function applied(requests: readonly LoggedRequest[], store = new Store(MODEL)): Outcome[] {
+function applied(requests: readonly LoggedRequest[], store = new Store(MODEL)): ResponseBody[] {
   return requests.map((request) => store.apply(request, store.appliedIndex + 1, 0).outcome);
 }
 
@@ -110,8 +110,6 @@ describe("members that applied the same log", () => {
         requests.forEach((request, i) => void other.apply(request, i + 1, 7 * i));
         other.defragment();
         expect(other.digest()).toBe(one.digest());
-        for (let revision = 0; revision <= one.revision; revision++)
-          expect(other.hashKv(revision)).toEqual(one.hashKv(revision));
       }),
       { numRuns: 100 },
     );
@@ -155,7 +153,6 @@ describe("members that applied the same log", () => {
         expect(applied(requests.slice(at), copy)).toEqual(outcomes.slice(at));
         expect(copy.digest()).toBe(original.digest());
         expect(copy.appliedIndex).toBe(original.appliedIndex);
-        expect(copy.hashKv(0)).toEqual(original.hashKv(0));
         expect(JSON.stringify(snapshot)).toBe(frozen);
         expect(Store.restore(snapshot, MODEL).digest()).toBe(Store.restore(snapshot, MODEL).digest());
       }),
@@ -244,7 +241,7 @@ describe("a transaction", () => {
     const store = new Store(MODEL);
     applied([put("a"), put("a"), { type: "compact", revision: 3 }], store);
     const { revision } = store;
-    const refused: [LoggedRequest, Outcome][] = [
+    const refused: [LoggedRequest, ResponseBody][] = [
       [
         {
           type: "txn",
@@ -412,16 +409,5 @@ describe("compaction", () => {
       ["a", 5],
       ["a", 6],
     ]);
-  });
-
-  it("leaves hashes of retained revisions that later writes do not change", () => {
-    const store = new Store(MODEL);
-    applied([put("a"), put("b"), put("a"), put("c"), { type: "compact", revision: 3 }], store);
-    const hashes = [3, 4, 5].map((revision) => store.hashKv(revision));
-    expect(store.hashKv(2)).toEqual(COMPACTED);
-    expect(store.hashKv(6)).toEqual(FUTURE);
-    applied([put("a"), put("d")], store);
-    expect([3, 4, 5].map((revision) => store.hashKv(revision))).toEqual(hashes);
-    expect(new Set(hashes).size).toBe(3);
   });
 });

@@ -1,6 +1,6 @@
 /** Reads the files of a source, and gives rendered objects their positions in those files. */
 import type { Unchecked } from "../../../base/check/result.js";
-import { isMapping, valueAt } from "../../../base/units/plain-data.js";
+import { isMapping, textAt, valueAt } from "../../../base/units/plain-data.js";
 import type { FileSource } from "../../../kube/read/file-source.js";
 import { readDocuments } from "../../../kube/read/json-documents.js";
 import { CLUSTER_SCOPED, omittedPath } from "../../../kube/read/omissions.js";
@@ -24,8 +24,9 @@ export function readPlainFile(file: string, from: FileSource, gaps: Unchecked[])
   return [];
 }
 
-/** Parses a file without which the source cannot be rendered. `problems` gets the warnings. */
-export function parseRequired(text: string, file: string, problems = new Problems()): YamlDocument[] {
+/** Parses a file without which the source cannot be rendered. */
+export function parseRequired(text: string, file: string): YamlDocument[] {
+  const problems = new Problems();
   const documents = readManifestYaml(text, file, problems);
   const error = problems.list().find(({ severity }) => severity === "error");
   if (error === undefined) return documents;
@@ -36,11 +37,6 @@ export function parseMapping(text: string, file: string): Mapping {
   const data = parseRequired(text, file)[0]?.data ?? {};
   if (!isMapping(data)) throw new RenderFailure(`${file}: expected a mapping`);
   return data;
-}
-
-export function textAt(data: unknown, ...path: string[]): string {
-  const value = valueAt(data, path);
-  return typeof value === "string" ? value : "";
 }
 
 export function listOf(value: unknown): readonly unknown[] {
