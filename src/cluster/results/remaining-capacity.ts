@@ -235,7 +235,7 @@ export class RemainingCapacities {
           scheduled: sizeOf(
             now.filter(({ node }) => node >= 0 && !lostNodes.has(node) && !this.#isDown(node)),
           ),
-          isFinal: leftClusters.length > 0 || now.some(isRejected),
+          isFinal: leftClusters.length > 0 || last.withoutNodes.includes(workload) || now.some(isRejected),
           peers: before?.peers.map((peer) => peer.workload) ?? [],
         };
       });
