@@ -226,6 +226,26 @@ describe("spec.requirements", () => {
   });
 });
 
+it("a plan knows an objective for some failures in each trial, although each has its own copy", () => {
+  const outcomes = ["centre a lost", "centre b lost"].map((failure) =>
+    partly<Parameters<typeof doubtsOf>[0][number]>({
+      failure,
+      occurred: [{ name: failure, classes: ["anyCentre"] }],
+      verdicts: [
+        {
+          objective: { metric: "rto", of: WEB, atMost: 420, under: ["anyCentre"] },
+          of: WEB,
+          met: true,
+          runs: 1,
+          missedRuns: 0,
+        },
+      ],
+      doubts: [{ kind: "uncoveredOutage", of: "service/default/web", workloads: [WEB] }],
+    }),
+  );
+  expect(doubtsOf(outcomes, undefined)).toEqual([]);
+});
+
 it("a plan names the simplification on which its trials relied, once", () => {
   const doubt = {
     kind: "simplification",

@@ -174,7 +174,7 @@ function counts(doubt: Reason, outcome: PolicyOutcome, { objectives, recovery }:
   const needsRecovery = mustRecover(outcome, recovery);
   // An objective for all failures has no verdict under one that did not affect its subject.
   const applying = objectives.filter(
-    (one) => !one.under || verdicts.some(({ objective }) => objective === one),
+    (one) => !one.under || verdicts.some(({ objective }) => isDeepEqual(objective, one)),
   );
   switch (doubt.kind) {
     case "dataLoss":
