@@ -85,6 +85,11 @@ it.each<[string, Company, RegExp[]]>([
     company({ centre: "a" }, "2m", entries({ name: "vip", kind: "vrrp", in: ["a"] })),
     [/^vip: in \[a\] -> \[a, b\]$/],
   ],
+  [
+    "a load balancer with both hosts in one centre",
+    company({ centre: "a" }, "2m", entries({ name: "vip", kind: "vrrp", in: ["a", "a"] })),
+    [/^vip: in \[a, a\] -> \[a, a, b\]$/],
+  ],
   ["no runbook", company(CITY, "55m", {}), [/^new runbook recover-city: add fence and forceNewCluster/]],
   [
     "a runbook that stops at etcd",

@@ -7,6 +7,8 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const CHANGES: Record<keyof typeof DESIGNS, readonly string[]> = {
+  alwaysPulls: ["web: imagePullPolicy Always -> IfNotPresent"],
+  webhookBlocksItself: ["pods.gate.example.com: a namespaceSelector that exempts gate"],
   singleReplica: ["web: replicas 1 -> 2, spread over zones (DoNotSchedule)"],
   wrongSelector: ["web: spread over zones (corrected labelSelector, matchLabelKeys)"],
   poolInOneZone: ["pool web in zone b: 0 -> 1 node", "web: spread over zones (matchLabelKeys)"],

@@ -71,6 +71,19 @@ function overload(facts: CauseFacts): CauseRow {
   return { kind: "overloaded", object: WEB, effect: "overload", of: "service/default/web", ...period, facts };
 }
 
+it.each<[keyof typeof DESIGNS, Partial<Need> & Pick<Need, "fix">, string]>([
+  ["alwaysPulls", { fix: "pullPolicy" }, "web: imagePullPolicy Always -> IfNotPresent"],
+  [
+    "webhookBlocksItself",
+    { fix: "exemptWebhook", root: { kind: "webhook", webhook: "pods.gate.example.com" } },
+    "pods.gate.example.com: a namespaceSelector that exempts gate",
+  ],
+])("lets the replacements of %s start, with one change", async (name, need, text) => {
+  const { candidates, texts, after } = await proposed(DESIGNS[name], need);
+  expect(texts).toEqual([text]);
+  expect(candidates.flatMap(after)).toEqual([]);
+});
+
 describe("nodes", () => {
   it("packs the Pending pods onto the surviving zones in turn", async () => {
     const design = { objects: [workload("web", 6, { cpu: "2" })], spec: ZONE_LOST };

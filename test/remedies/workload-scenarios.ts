@@ -120,7 +120,47 @@ const member = (name: string, replicas: number) =>
     container: { image: "mongo:7" },
   });
 
+const gate = {
+  name: "pods.gate.example.com",
+  admissionReviewVersions: ["v1"],
+  sideEffects: "None",
+  clientConfig: { service: { namespace: "gate", name: "gate" } },
+  rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+};
+const inGate = { metadata: { name: "gate", namespace: "gate" } };
+const WEBHOOK = [
+  { ...workload("gate", 1), ...inGate },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    ...inGate,
+    spec: { selector: { app: "gate" }, ports: [{ port: 443 }] },
+  },
+  {
+    apiVersion: "admissionregistration.k8s.io/v1",
+    kind: "ValidatingWebhookConfiguration",
+    metadata: { name: "gate" },
+    webhooks: [gate],
+  },
+];
+
 export const DESIGNS = {
+  alwaysPulls: {
+    objects: [
+      workload("web", 1, { container: { imagePullPolicy: "Always" } }),
+      workload("puller", 3, {
+        pod: apartFrom(selector("puller")),
+        container: { image: "web", imagePullPolicy: "IfNotPresent" },
+      }),
+    ],
+    workload: { placement: [{ of: WEB, nodes: ["a-w-0"] }] },
+    spec: { kubelet: { registry: "a" }, failures: lost({ zone: "a" }), objectives: rto("10m") },
+  },
+  webhookBlocksItself: {
+    objects: [workload("web", 1), ...WEBHOOK],
+    workload: { placement: [WEB, "deployment/gate/gate"].map((of) => ({ of, nodes: ["a-w-0"] })) },
+    spec: { failures: lost({ zone: "a" }), objectives: rto("10m") },
+  },
   singleReplica: {
     objects: [workload("web", 1)],
     zones: twoZones(2),

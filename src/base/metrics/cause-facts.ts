@@ -30,7 +30,7 @@ export interface CauseFacts {
   readonly isReplicated?: true;
   /** The object is an entry point with more than one host. */
   readonly hasSeveralHosts?: true;
-  /** One failure took the nodes of all those hosts. */
+  /** One failure took all those hosts. */
   readonly hasLostAllHosts?: true;
   /** The object is an entry point that notices a lost host in this way. */
   readonly failsOverBy?: "bfd" | "lease";

@@ -4,7 +4,7 @@
  */
 
 import { type Micros, SECOND } from "../../base/units/time.js";
-import type { Container } from "../../kube/api/containers.js";
+import { type Container, pullsAlways } from "../../kube/api/containers.js";
 import type { ClusterCore } from "../core.js";
 import type { PodRecord } from "../store/records.js";
 
@@ -132,15 +132,4 @@ export class Images {
 function containersOf({ template }: PodRecord): readonly Container[] {
   const { containers, initContainers } = template.spec;
   return [...initContainers, ...containers].filter(({ imagePullPolicy }) => imagePullPolicy !== "Never");
-}
-
-/**
- * Returns whether the container's `imagePullPolicy` is Always. If the policy is not set, it defaults to
- * Always for an image with the tag `latest`, or with neither a tag nor a digest.
- */
-function pullsAlways({ image, imagePullPolicy }: Container): boolean {
-  if (imagePullPolicy !== undefined) return imagePullPolicy === "Always";
-  if (image.includes("@")) return false;
-  const name = image.slice(image.lastIndexOf("/") + 1);
-  return !name.includes(":") || name.endsWith(":latest");
 }

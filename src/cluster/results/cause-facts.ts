@@ -1,6 +1,7 @@
 /** Adds to the causes of failed requests the facts that do not change during a run. */
 
 import { present } from "../../base/assert.js";
+import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import type { CauseFacts, Recoveries } from "../../base/metrics/cause-facts.js";
 import { isSlowPath } from "../../base/metrics/cause-kinds.js";
 import type { CauseRow } from "../../base/metrics/causes.js";
@@ -17,6 +18,7 @@ import { recoverySteps, type StoreLoss } from "../applications/rules/recovery-st
 import type { ClusterModel } from "../model/clusters.js";
 import type { Model } from "../model/model.js";
 import { usesEntryFailover } from "../model/network.js";
+import { lostCentresOf } from "../model/requirements.js";
 import { isForeign, nodeAt } from "../network/rules/locations.js";
 import type { PodRecord } from "../store/records.js";
 import type { ClusterStore } from "../store/store.js";
@@ -112,11 +114,18 @@ function factFinder(
   );
   const podsAt = podFinder(scope.pods);
   const placementFacts = placementFinder(model, scope, podsAt, nodesOf);
-  const hasLostAllHosts = ({ object, failure }: CauseRow) =>
-    failure !== undefined &&
-    model.network.entryPoints
+  const hasLostAllHosts = ({ object, failure }: CauseRow) => {
+    if (failure === undefined) return false;
+    const injected = model.failures.find(({ name }) => name === failureNameOf(failure));
+    const lost = injected ? lostCentresOf(injected, model.topology) : [];
+    // A host that is no node of the cluster fails with its centre.
+    return model.network.entryPoints
       ?.find(({ name }) => `entryPoint/${name}` === object)
-      ?.hosts.every(({ node }) => nodesOf(failure)?.has(node));
+      ?.hosts.every(
+        ({ node, centre }) =>
+          nodesOf(failure)?.has(node) || lost.includes(model.topology.centres[centre]?.name ?? ""),
+      );
+  };
   const isReduced = ({ object, fromUs, untilUs, ongoing }: CauseRow): boolean => {
     const { initial = 0, full = 0 } = scope.sizes?.get(object) ?? {};
     return initial < full && podsAt([object], ongoing ? untilUs : fromUs).length < full;

@@ -64,3 +64,14 @@ export interface Container {
    */
   readonly preStop?: LifecycleHandler;
 }
+
+/**
+ * Returns whether the container's `imagePullPolicy` is Always. If the policy is not set, it defaults to
+ * Always for an image with the tag `latest`, or with neither a tag nor a digest.
+ */
+export function pullsAlways({ image, imagePullPolicy }: Container): boolean {
+  if (imagePullPolicy !== undefined) return imagePullPolicy === "Always";
+  if (image.includes("@")) return false;
+  const name = image.slice(image.lastIndexOf("/") + 1);
+  return !name.includes(":") || name.endsWith(":latest");
+}

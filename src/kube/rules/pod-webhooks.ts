@@ -5,7 +5,7 @@ import { compileLabelSelector, type LabelsMatcher } from "../api/selectors.js";
 import type { Webhook } from "../api/webhooks.js";
 
 /** The label that holds a namespace's name (NamespaceDefaultLabelName). */
-const NAMESPACE_NAME = "kubernetes.io/metadata.name";
+export const NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
 export interface PodWebhook {
   readonly configuration: KubernetesObject;

@@ -47,7 +47,8 @@ import { LEAVE_SLOW_CENTRE, WEAKER_REPLICATION } from "./slow-members.js";
 import { KEEP_AWAY, SPREAD } from "./spread.js";
 import { SHORTER_GRACE_PERIOD, SHORTER_TOLERATIONS } from "./timers.js";
 import { CLAIM, LATE_BINDING, LONGHORN_FAILOVER, LONGHORN_RELEASE, LONGHORN_REPLICAS } from "./volumes.js";
-import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, unpinRegion } from "./workloads.js";
+import { EXEMPT_WEBHOOK } from "./webhooks.js";
+import { CLUSTER_TRAFFIC, LOCAL_TRAFFIC, ofManifests, pullIfNotPresent, unpinRegion } from "./workloads.js";
 
 export const FIXES: Readonly<Record<FixName, Fix>> = {
   // Workloads
@@ -63,6 +64,8 @@ export const FIXES: Readonly<Record<FixName, Fix>> = {
   unblockRollout: ofManifests(...UNBLOCK_ROLLOUT),
   preStop: ofManifests(...PRE_STOP),
   readinessProbe: ofManifests([readinessProbe]),
+  pullPolicy: ofManifests([pullIfNotPresent]),
+  exemptWebhook: EXEMPT_WEBHOOK,
   dataMember: { alternatives: [REPLACE_ARBITER, ...DATA_MEMBER.alternatives] },
   unpin: ofManifests(...UNPIN, [unpinRegion, requireSpread]),
   unblock: ofManifests(...UNBLOCK),

@@ -4,6 +4,7 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import { nameText } from "../../base/words.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
+import { pullsAlways } from "../../kube/api/containers.js";
 import { LABEL_REGION } from "../../kube/api/well-known.js";
 import { manifestKey } from "../manifests/edits.js";
 import { PRE_STOP, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
@@ -23,17 +24,35 @@ import {
   unpin,
   unpinned,
 } from "../workloads/placement.js";
-import { itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
+import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
 import { scaleTo } from "../workloads/scaling.js";
 import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.js";
 import { relaxesIsolation } from "./isolation.js";
 
-const OWN_MANIFESTS = {
+export const OWN_MANIFESTS = {
   obstacle: "Changes to manifests are not tried if a cluster has manifests of its own.",
 };
 
 /** `seatrial check` does not offer it, because it knows no other region. */
 export const unpinRegion: Remedy = (target) => unpinned(target, [LABEL_REGION]);
+
+/** Lets a pod start from the image on its node. `seatrial check` does not offer it, because it loses no registry. */
+export const pullIfNotPresent: Remedy = ({ source, paths: { pod }, workload, name }) => {
+  if (source === undefined || pod === undefined) return undefined;
+  const edits = (["initContainers", "containers"] as const).flatMap((list) =>
+    workload.template.spec[list].flatMap((container, index) =>
+      pullsAlways(container)
+        ? setMembers(source, [...pod, list, index], { imagePullPolicy: "IfNotPresent" })
+        : [],
+    ),
+  );
+  return ifChanged({
+    summary: "imagePullPolicy Always -> IfNotPresent",
+    edits,
+    caveat: "A node then keeps its image when the tag moves, so give each release its own tag or digest.",
+    question: `Does each release of ${name} have its own tag or digest?`,
+  });
+};
 
 /** These remedies let pods run where a rule has kept them from. */
 const RELAXING = [unpin, unpinRegion, honorTaints, dropMinDomains, relaxAntiAffinity];

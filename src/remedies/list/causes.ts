@@ -96,7 +96,7 @@ export const CAUSE_REMEDIES: Readonly<Record<CauseKindName, (words: Words) => Re
   brokenPod: ({ object }) => `repair the pods of ${object}, and take a new snapshot`,
   portConflict: () => "give each container its own port",
   imagePull: () => "mirror the registry, or pull the image onto every node in advance",
-  imagePullAlways: () => "set imagePullPolicy: IfNotPresent, with a fixed tag or digest",
+  imagePullAlways: () => fix("pullPolicy", "set imagePullPolicy: IfNotPresent, with a fixed tag or digest"),
   volume: ({ object, facts }) =>
     longhornAdvice(facts.storeTrait, object) ??
     "if a failed node holds the volume, taint it with node.kubernetes.io/out-of-service",

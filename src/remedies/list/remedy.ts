@@ -26,6 +26,8 @@ export const FIX_RANKS = {
   unblockRollout: 0,
   preStop: 0,
   readinessProbe: 0,
+  pullPolicy: 0,
+  exemptWebhook: 0,
   dataMember: 0,
   unpin: 0,
   unblock: 0,

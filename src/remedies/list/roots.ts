@@ -167,7 +167,10 @@ export const ROOT_REMEDIES: {
     "give the pods the requests and limits that the ResourceQuota admits or, if it is used up, raise it",
   webhook: ({ blocksItself }) =>
     blocksItself
-      ? "exempt the webhook's own pods with a namespaceSelector, because it blocks their replacement, and spread them over nodes"
+      ? fix(
+          "exemptWebhook",
+          "exempt the webhook's own pods with a namespaceSelector, because it blocks their replacement, and spread them over nodes",
+        )
       : "keep the webhook available, or set its failurePolicy to Ignore",
   noLeader: (_, { facts, causes }) => [
     facts.isControlPlaneManaged ? "" : fix("etcdLayout", quorumAdvice("etcd", causes), "etcd"),

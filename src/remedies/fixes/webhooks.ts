@@ -1,0 +1,34 @@
+/** The remedy for an admission webhook that rejects the replacements of its own pods. */
+
+import { isDeepEqual } from "../../base/units/plain-data.js";
+import { NAMESPACE_NAME, podWebhooks } from "../../kube/rules/pod-webhooks.js";
+import { manifestKey } from "../manifests/edits.js";
+import { itemsAt, setMembers } from "../workloads/remedy.js";
+import { changeOf, fixOf } from "./fix.js";
+import { OWN_MANIFESTS } from "./workloads.js";
+
+/** Kubernetes' guide to dynamic admission control recommends this under "Avoiding deadlocks in self-hosted webhooks". */
+export const EXEMPT_WEBHOOK = fixOf(({ files, model, root }) => {
+  if (root?.kind !== "webhook") return undefined;
+  if (!files.canEditManifests) return OWN_MANIFESTS;
+  const { configuration, service } =
+    podWebhooks(model.objects).find(({ webhook }) => webhook.name === root.webhook) ?? {};
+  if (configuration === undefined || service === undefined) return undefined;
+  const source = files
+    .manifests()
+    .written.get(
+      manifestKey("admissionregistration.k8s.io", configuration.kind, "", configuration.metadata.name),
+    );
+  const index = itemsAt(source?.manifest, ["webhooks"]).findIndex(({ name }) => name === root.webhook);
+  if (source === undefined || index < 0) return undefined;
+  const selector = ["webhooks", index, "namespaceSelector"];
+  const written = itemsAt(source.manifest, [...selector, "matchExpressions"]);
+  const exemption = { key: NAMESPACE_NAME, operator: "NotIn", values: [service.namespace] };
+  const matchExpressions = [...written.filter((one) => !isDeepEqual(one, exemption)), exemption];
+  const change = changeOf(
+    `a namespaceSelector that exempts ${service.namespace}`,
+    setMembers(source, selector, { matchExpressions }),
+    `The webhook no longer sees any object in ${service.namespace}, so keep other workloads out of that namespace.`,
+  );
+  return change && { ...change, of: root.webhook };
+});
