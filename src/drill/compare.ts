@@ -45,7 +45,7 @@ export interface ComparedStage {
   readonly result: StageResult;
 }
 
-type Runs = Pick<Expectation, "stages" | "runs" | "rank">;
+type Runs = Pick<Expectation, "stages" | "runs" | "rank" | "slowestIds">;
 
 /** `wanted` are listed even if they were not observed. */
 export function compareStages(

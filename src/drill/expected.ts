@@ -23,7 +23,7 @@ import {
   podHistories,
   podLosses,
 } from "./pod-histories.js";
-import { BEGIN, isHarm, type Stage, stageId } from "./stages.js";
+import { BEGIN, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
 
 export interface Expectation {
   /** The stages of all runs by their ids, each as the slowest run that has it describes it. */
@@ -44,6 +44,8 @@ export interface Expectation {
   readonly lengthUs: Micros;
   /** Which of the runs' times is the expected one, counted from the slowest. The default is 0. */
   readonly rank?: number;
+  /** The stages that have the slowest run's time all the same, because that rank would hide a missed objective. */
+  readonly slowestIds?: readonly string[];
 }
 
 export interface Estimate {
@@ -68,12 +70,14 @@ export function expectationOf(
     .map((run) => {
       const [nodes, pods] = [affectedNodes(run, exercise.atUs), historiesOf(run, exercise.atUs)];
       const manual = manualStages(run, model, exercise);
+      // A run reports every eviction, so a new pod does not replace one that has none.
+      const losses = podLosses(pods, nodes).filter((one) => one.evicted || one.successor === one.lost);
       const stages = [
         ...manual,
         ...failoverStages(run, model, exercise, nodes),
         ...drainStages(run, exercise),
         ...harmStages(run, manual, exercise, facts),
-        ...clusterStages(nodes, podLosses(pods, nodes)).filter(({ atUs }) => atUs !== undefined),
+        ...clusterStages(nodes, losses).filter(({ atUs }) => atUs !== undefined),
       ];
       return { pods: pods.filter((pod) => !isNew(pod)), stages };
     });
@@ -100,14 +104,16 @@ export function expectationOf(
   };
 }
 
-type Runs = Pick<Expectation, "runs" | "rank">;
+type Runs = Pick<Expectation, "runs" | "rank" | "slowestIds">;
 
 /** Returns the time between the ends of two stages, over the runs in which both ended. */
 export function estimateOf(expectation: Runs, id: string, fromId = BEGIN): Estimate | undefined {
   const spread = spreadOf(
     expectation.runs.flatMap((run) => {
-      const [fromUs, toUs] = [fromId === BEGIN ? 0 : run.get(fromId)?.atUs, run.get(id)?.atUs];
-      return fromUs === undefined || toUs === undefined ? [] : toUs - fromUs;
+      const [fromUs, to] = [fromId === BEGIN ? 0 : run.get(fromId)?.atUs, run.get(id)];
+      if (fromUs === undefined || to?.atUs === undefined) return [];
+      // A controller can delete or replace a pod before the stage that usually causes it.
+      return isPodStage(to.kind) ? Math.max(0, to.atUs - fromUs) : to.atUs - fromUs;
     }),
   );
   if (spread === undefined) return undefined;
@@ -118,12 +124,12 @@ export function estimateOf(expectation: Runs, id: string, fromId = BEGIN): Estim
 }
 
 /** It is infinite if the stage ends in no run, or if it is a harm that outlasts the run of that rank. */
-export function expectedEndUs({ runs, rank = 0 }: Runs, id: string): Micros {
+export function expectedEndUs({ runs, rank = 0, slowestIds }: Runs, id: string): Micros {
   const ends = runs
     .flatMap((run) => run.get(id) ?? [])
     .flatMap((stage) => stage.atUs ?? (isHarm(stage) || stage.kind === "drained" ? Infinity : []))
     .sort((a, b) => b - a || 0);
-  return id === BEGIN ? 0 : (ends[rank] ?? ends.at(-1) ?? Infinity);
+  return id === BEGIN ? 0 : (ends[slowestIds?.includes(id) ? 0 : rank] ?? ends.at(-1) ?? Infinity);
 }
 
 /** Returns the latest time at which the outage of a stage begins in a run. */

@@ -10,9 +10,9 @@ import type { PoolOptions } from "../experiments/runner/pool.js";
 import { classified, type Exercise, modelFor } from "../outages/exercises.js";
 import { isMissed, type ObjectiveMeasurement } from "../outages/judgement/judge.js";
 import { scenarioResultsOf } from "../outages/scenario-results.js";
-import { expectationOf, expectedEndUs } from "./expected.js";
+import { type Expectation, expectationOf, expectedEndUs } from "./expected.js";
 import { measuredVerdicts } from "./objectives.js";
-import { isAmount } from "./stages.js";
+import { counterpartId, isAmount, type Stage } from "./stages.js";
 import type { Prediction } from "./types.js";
 import { withPlannedUndo } from "./undo.js";
 
@@ -49,27 +49,39 @@ export async function predict(
   const facts = present(results.trialFacts, "simulated results have their facts");
   const expectation = withPlannedUndo(expectationOf(result.replications, model, exercise, facts), exercise);
   const prediction = { exercise, model, objectives, results, expectation };
-  return { ...prediction, expectation: { ...expectation, rank: representativeRank(prediction) } };
+  return { ...prediction, expectation: { ...expectation, ...representativeTimes(prediction) } };
 }
 
 /**
  * The expected times are those of the slowest run, as in the table of `seatrial run`. If that run misses an objective
  * that the runs meet on average, they are those of the slowest that agrees with the verdict.
  */
-function representativeRank({ expectation, objectives, results, model }: Prediction): number {
+function representativeTimes({
+  expectation,
+  objectives,
+  results,
+  model,
+}: Prediction): Pick<Expectation, "rank" | "slowestIds"> {
   const keysOf = (verdicts: readonly ObjectiveMeasurement[]): string[] =>
     verdicts.filter(isMissed).map(({ objective, of }) => `${objective.metric} ${objective.atMost} ${of}`);
   const missed = keysOf(results.objectives);
-  const rank = expectation.runs.findIndex((_, rank) => {
-    const totals = [...expectation.stages.values()].filter(isAmount).map((stage) => ({
+  const missedAt = (rank: number, stages: readonly Stage[]): string[] => {
+    const totals = stages.map((stage) => ({
       stage,
       us: expectedEndUs({ ...expectation, rank }, stage.id),
       isLowerBound: false,
       objective: undefined,
     }));
-    return keysOf(measuredVerdicts(totals, objectives, expectation, model).verdicts).every((key) =>
-      missed.includes(key),
-    );
-  });
-  return Math.max(0, rank);
+    return keysOf(measuredVerdicts(totals, objectives, expectation, model).verdicts);
+  };
+  const amounts = [...expectation.stages.values()].filter(isAmount);
+  const rank = expectation.runs.findIndex((_, rank) =>
+    missedAt(rank, amounts).every((key) => missed.includes(key)),
+  );
+  if (rank <= 0) return { rank: 0 };
+  const shown = missedAt(rank, amounts);
+  const hiding = amounts.filter((stage) =>
+    missedAt(0, [stage]).some((key) => missed.includes(key) && !shown.includes(key)),
+  );
+  return { rank, slowestIds: hiding.flatMap((stage) => [stage.id, counterpartId(stage)]) };
 }

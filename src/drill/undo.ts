@@ -31,7 +31,8 @@ export function patienceUs(slowestUs: Micros): Micros {
 export function overdueUs({ runs }: Runs): Micros {
   const stages = runs.flatMap((run) => [...run.values()]).filter(({ kind }) => kind !== "dataLoss");
   const lastUs = stages.reduce(
-    (us, { kind, atUs = 0, beginsUs = 0 }) => Math.max(us, atUs + (kind === "recovery" ? 0 : beginsUs)),
+    (us, { id, kind, atUs = 0 }) =>
+      Math.max(us, atUs + (kind === "recovery" ? 0 : latestBeginUs({ runs }, id))),
     0,
   );
   return Math.max(DRILL_MIN_US, patienceUs(lastUs));

@@ -410,3 +410,24 @@ describe("the stages of a failover", () => {
     ).toEqual(["begin > dnsRecord/gslb: 30", "dnsRecord/gslb > dnsCaches/gslb: 75"]);
   });
 });
+
+describe("the stages of pods", () => {
+  const pods = [
+    { pod: "shop/web-0", workload: WEB, node: "a", createdUs: 0 },
+    { pod: "shop/web-1", workload: WEB, node: "b", createdUs: seconds(130) },
+  ];
+  const events = [
+    { atUs: seconds(130), kind: "Pod/bound", subject: "shop/web-1" },
+    changed(150, "a", "notReady"),
+  ];
+
+  it("take no time if they precede their usual cause", () => {
+    const evicted = { atUs: seconds(130), kind: "Pod/deleting", subject: "shop/web-0" };
+    const expectation = reduced([{ pods, events: [evicted, ...events] }]);
+    expect(estimateOf(expectation, `eviction/${WEB}`, "detection")?.expectedUs).toBe(0);
+  });
+
+  it("have no replacement for a pod that was not evicted", () => {
+    expect(outline({ pods, events })).toEqual(["begin > detection: 50"]);
+  });
+});

@@ -124,13 +124,14 @@ describe("the rows of a sheet", () => {
       [90, 0],
       [30, 0],
     ].map(([time, loss]) => [stage("recovery", SERVICE, time), stage("dataLoss", DB, loss)]);
-    const expectedAt = (rank: number) =>
-      sheet([], { expectation: { ...expecting(...runs), rank } }).rows.flatMap(({ id, expected }) =>
-        id.includes("shop") ? expected : [],
+    const expectedAt = (rank: number, slowestIds: string[] = []) =>
+      sheet([], { expectation: { ...expecting(...runs), rank, slowestIds } }).rows.flatMap(
+        ({ id, expected }) => (id.includes("shop") ? expected : []),
       );
-    expect([0, 1].map(expectedAt)).toEqual([
+    expect([expectedAt(0), expectedAt(1), expectedAt(1, [`dataLoss/${DB}`])]).toEqual([
       ["no end", "250ms"],
       ["1m 30s", "0s"],
+      ["1m 30s", "250ms"],
     ]);
   });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { compareStages } from "../../src/drill/compare.js";
 import { totalsOf } from "../../src/drill/objectives.js";
 import type { Observation, Stage } from "../../src/drill/stages.js";
-import { comparedUntil, undoOf } from "../../src/drill/undo.js";
+import { comparedUntil, overdueUs, undoOf } from "../../src/drill/undo.js";
 import { DB, SERVICE, seconds } from "../hand-made.js";
 import { expecting, stage } from "./hand-made-stages.js";
 
@@ -154,4 +154,11 @@ it.each([
 it("writes that would stop again after an abort are a lower bound", () => {
   const { results, totals } = held([stage("writes", DB, 41, { beginsUs: seconds(360) })], [32], 150);
   expect([results[0], totals[0]?.isLowerBound]).toEqual(["after the undo", true]);
+});
+
+it("waits for the longest outage even if it begins as late as in another run", () => {
+  const outage = (length: number, begins: number) => [
+    stage("outage", SERVICE, length, { beginsUs: seconds(begins) }),
+  ];
+  expect(overdueUs(expecting(outage(600, 0), outage(60, 600)))).toBe(seconds(1800));
 });
