@@ -23,7 +23,7 @@ import {
   podHistories,
   podLosses,
 } from "./pod-histories.js";
-import { BEGIN, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
+import { BEGIN, earlierIds, isHarm, isPodStage, type Stage, stageId } from "./stages.js";
 
 export interface Expectation {
   /** The stages of all runs by their ids, each as the slowest run that has it describes it. */
@@ -77,7 +77,7 @@ export function expectationOf(
         ...failoverStages(run, model, exercise, nodes),
         ...drainStages(run, exercise),
         ...harmStages(run, manual, exercise, facts),
-        ...clusterStages(nodes, losses).filter(({ atUs }) => atUs !== undefined),
+        ...reachedStages(clusterStages(nodes, losses)),
       ];
       return { pods: pods.filter((pod) => !isNew(pod)), stages };
     });
@@ -102,6 +102,15 @@ export function expectationOf(
       .reduce((us, row) => Math.max(us, (row.untilUs ?? Infinity) - row.fromUs), 0),
     losesLeader: runs.some(({ failures }) => failures.some((row) => row.stages.kcmLeader)),
   };
+}
+
+/** A stage can be left out: a pod on a node that was only isolated is Ready again without a start. */
+function reachedStages(stages: readonly Stage[]): Stage[] {
+  const byId = new Map(stages.map((stage) => [stage.id, stage]));
+  const isReached = (id: string): boolean => byId.get(id)?.atUs !== undefined;
+  return stages
+    .filter(({ id }) => isReached(id))
+    .map((stage) => ({ ...stage, after: earlierIds(stage, (id) => byId.get(id)).find(isReached) ?? BEGIN }));
 }
 
 type Runs = Pick<Expectation, "runs" | "rank" | "slowestIds">;

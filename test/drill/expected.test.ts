@@ -427,6 +427,14 @@ describe("the stages of pods", () => {
     expect(estimateOf(expectation, `eviction/${WEB}`, "detection")?.expectedUs).toBe(0);
   });
 
+  it("count from the node's return if a pod is Ready again without a start", () => {
+    const back = [
+      changed(200, "a", "ready"),
+      { atUs: seconds(202), kind: "Pod/ready", subject: "shop/web-0" },
+    ];
+    expect(outline({ pods, events: [...events, ...back] }).at(-1)).toBe(`nodesBack > ready/${WEB}: 102`);
+  });
+
   it("have no replacement for a pod that was not evicted", () => {
     expect(outline({ pods, events })).toEqual(["begin > detection: 50"]);
   });
