@@ -9,7 +9,8 @@ import { Draft, type Mapping } from "../cluster/fuzz/combinations/draft.js";
 import { testLaw } from "./law.js";
 
 const CUT_SECONDS = 180;
-const END_SECONDS = 600;
+/** It leaves the latest promotion of a managed database its 5m. */
+const END_SECONDS = 720;
 
 testLaw("data outside the cluster appears only where a copy of it could get to", {
   seeds: Array.from({ length: 12 }, (_, index) => 9701 + index),
