@@ -95,6 +95,16 @@ const CLAIMS: readonly Claim[] = [
       later + 1 ===
       new Set(run.failures.flatMap(({ kind, failure }) => (kind === "step" ? failure : []))).size,
   ],
+  [
+    /began to scale (\S+) to (\d+)/,
+    ([, count], [target], { model }) =>
+      model.actors
+        .flatMap(({ steps }) => steps)
+        .some(
+          (one) =>
+            one.kind === "scale" && `${one.namespace}/${one.name}` === target && one.replicas === count,
+        ),
+  ],
   [/(\d+) failures occurred/, ([count], _, { run }) => count === injected(run)],
   [/(?:under|after) (\d+) failures/, ([count = 0], _, { run }) => count > 1 && count <= injected(run)],
   [
