@@ -25,7 +25,7 @@ import type { ObservedEndpoints, ServingPods } from "../traffic/endpoints.js";
 import { ExternalServices } from "../traffic/external-services.js";
 import type { EndpointDetails } from "../traffic/rules/endpoint-choice.js";
 import { ReplicatedVolumes } from "../volumes/replicated-volumes.js";
-import { dataSurvives } from "../volumes/stored-data.js";
+import { dataSurvives, type EndedPods } from "../volumes/stored-data.js";
 import { volumeLosses, withVolumeLosses } from "../volumes/volume-losses.js";
 import { Announcements, type Entry, viewOf } from "./announcements.js";
 import { Application, type NamedOutage } from "./application.js";
@@ -62,7 +62,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   readonly external: ExternalServices | undefined;
   readonly #volumes: ReplicatedVolumes | undefined;
   readonly #core: ClusterCore;
-  readonly #kubelets: ServingPods & StartedPods;
+  readonly #kubelets: ServingPods & StartedPods & EndedPods;
   readonly #proxies: ObservedEndpoints;
   readonly #entries: readonly Entry[];
   readonly #clusters: readonly ClusterIndex[];
@@ -78,7 +78,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
   constructor(
     core: ClusterCore,
     models: readonly ApplicationModel[],
-    kubelets: ServingPods & StartedPods & Machines,
+    kubelets: ServingPods & StartedPods & EndedPods & Machines,
     proxies: ObservedEndpoints,
     tableOf: (pod: PodRecord) => VolumeTable,
     regainsPower: (place: PoweredPlace) => boolean,
@@ -379,6 +379,7 @@ export class Applications implements ServingPods, StartedPods, ObservedEndpoints
       ((this.#serving.isHung(pod) && this.#core.network.isNodePowered(pod.node)) ||
         dataSurvives(
           this.#core,
+          this.#kubelets,
           this.#tableOf(ranIn),
           application.members.storageOf(ranIn),
           ranIn,

@@ -53,6 +53,10 @@ export class SetKubelets implements ServingPods, ProbingKubelets {
     return this.#of(pod).startedUs(originalOf(pod));
   }
 
+  hasEnded(pod: PodRecord): boolean {
+    return this.#of(pod).hasEnded(originalOf(pod));
+  }
+
   isProbed(pod: PodRecord): boolean {
     return this.#of(pod).isProbed(originalOf(pod));
   }

@@ -21,12 +21,18 @@ export function startsEmpty(storage: DataStorage | undefined, former: PodRecord,
   return storage === "pod" || (storage === "hostPath" && former.node !== pod.node);
 }
 
+export interface EndedPods {
+  /** A kubelet can evict a pod, and delete its emptyDir, while it cannot tell the API. */
+  hasEnded(pod: PodRecord): boolean;
+}
+
 /**
  * Whether the data that a pod has written still exists where there is power, even if the pod does not run. The volume
  * with the only copy also outlasts a power failure that has an end.
  */
 export function dataSurvives(
   { model, network }: ClusterCore,
+  kubelets: EndedPods,
   table: VolumeTable,
   storage: DataStorage | undefined,
   pod: PodRecord,
@@ -34,7 +40,7 @@ export function dataSurvives(
   regainsPower: (place: PoweredPlace) => boolean,
 ): boolean {
   const hasNode = network.isNodePowered(pod.node);
-  if (storage === "pod") return hasNode && pod.endedUs < 0;
+  if (storage === "pod") return hasNode && pod.endedUs < 0 && !kubelets.hasEnded(pod);
   if (storage !== "volume") return hasNode && storage === "hostPath";
   const { nodes, centres } = model.topology;
   const home = present(centres[nodes[pod.node]?.centre ?? -1], "a pod that has run has a centre");
@@ -73,7 +79,7 @@ export function dataSurvives(
 
 /** `model` is that of the whole scenario, which can have several clusters. */
 export function singleStoreLosses(model: Model, cluster: Cluster): Measurement[] {
-  const { core, store, scheduler, claimDeletions, sim, failures } = cluster;
+  const { core, store, kubelets, scheduler, claimDeletions, sim, failures } = cluster;
   return (model.singleStores ?? []).flatMap(({ of, storage, reportsData, writesPerSecond }) => {
     if (!reportsData || lacksCopy(model, of, core.model.cluster ?? 0)) return [];
     const pods = store.pods.filter(({ workload, readyUs }) => workload === of && readyUs >= 0);
@@ -83,7 +89,9 @@ export function singleStoreLosses(model: Model, cluster: Cluster): Measurement[]
       if (next === undefined)
         return (
           storage !== "none" &&
-          !dataSurvives(core, scheduler.volumes, storage, pod, true, (place) => failures.regainsPower(place))
+          !dataSurvives(core, kubelets, scheduler.volumes, storage, pod, true, (place) =>
+            failures.regainsPower(place),
+          )
         );
       return (pod.deletingUs >= 0 || pod.endedUs >= 0) && startsEmpty(storage, pod, next);
     };

@@ -43,7 +43,7 @@ export interface Database {
 
 export const subjectOf = ({ kind = "Deployment" }: Database) => `${kind.toLowerCase()}/default/db`;
 
-function objectsOf({
+export function objectsOf({
   kind = "Deployment",
   image = "postgres:16",
   storage,

@@ -3,7 +3,14 @@ import { describe, expect, it } from "vitest";
 import { compiledOf } from "../scenarios.js";
 import { cityLost, disaster, lost } from "./disasters.js";
 import { DB, scenarioText, service, workload } from "./harness.js";
-import { backupOf, type Database, restoreSteps, runDatabase, subjectOf } from "./single-database.js";
+import {
+  backupOf,
+  type Database,
+  objectsOf,
+  restoreSteps,
+  runDatabase,
+  subjectOf,
+} from "./single-database.js";
 
 const nodeLost = (database: Database, more = {}) => ({
   failures: [{ kind: "power", scope: { nodeOf: subjectOf(database) }, at: "3m", ...more }],
@@ -28,6 +35,23 @@ describe.each(KINDS)("a database in a %s with one pod", (kind) => {
     const actors = [{ name: "restart", at: "3m", do: [{ deletePods: { of: subjectOf(database) } }] }];
     expect(runDatabase(database, nodeLost(database, { for: "30s" })).rpo).toBe(0);
     expect(runDatabase(database, { actors })).toMatchObject({ rpo: ALL, result: "missed" });
+  });
+
+  it("loses an emptyDir when a kubelet that is cut off evicts its pod", () => {
+    const pod = { volumes: [{ name: "data", emptyDir: { sizeLimit: "1Gi" } }] };
+    const database = { kind, storage: "emptyDir", pod } as const;
+    const of = subjectOf(database);
+    const rpoAt = (rate: string) =>
+      runDatabase(database, {
+        horizon: "6m",
+        workload: {
+          objects: objectsOf(database),
+          traffic: [{ service: "db", from: { c: "10/s" } }],
+          diskWrites: [{ of, rate, to: "emptyDir", volume: "data" }],
+        },
+        failures: [{ kind: "isolate", scope: { nodeOf: of }, at: "2m" }],
+      }).rpo;
+    expect(["1Gi/h", "15Gi/h"].map(rpoAt)).toEqual([0, ALL]);
   });
 
   it("loses its volume with the zone, unless that is repaired", () => {
