@@ -24,6 +24,7 @@ import { requirementsOf } from "./judgement/requirements.js";
 import { failsRequirement, hasRequirement, unmetRequirements } from "./judgement/shortfalls.js";
 import { lateFailures } from "./judgement/untested-failures.js";
 import {
+  canStillMiss,
   failingFractionOf,
   manualActionFor,
   needsHelpForQuorum,
@@ -34,7 +35,6 @@ import {
   settledAtUs,
   slowerFirst,
   wasDownBefore,
-  wasStarting,
 } from "./recovery-time.js";
 import { openMisses, type PlacementFindings } from "./risks.js";
 import { type SearchedRuns, searchOf, wasSearched } from "./searched-rows.js";
@@ -331,14 +331,11 @@ function serviceRecovery(
 ): Pick<RecoveryRow, "rto" | "failing" | "peakFailing" | "wasDown" | "manualAction" | "downtimePerYear"> {
   const { runs, didOccur, needsQuorum } = sources;
   if (!didOccur) return NO_TRAFFIC;
-  // A failure during the start, or during the outage of a step, cannot show that an RTO is met, only that it is missed.
   const misses = ({ backends }: OutageRun): boolean =>
     sources.verdicts.some(
       (one) => one.objective.metric === "rto" && isMissed(one) && backends?.[of]?.includes(one.of),
     );
-  const canMiss = (run: OutageRun): boolean =>
-    wasStarting(run, of) || recoveryTimeOf(run, of, sources).step !== undefined;
-  if (runs.some((run) => wasDownBefore(run, of) && !(canMiss(run) && misses(run))))
+  if (runs.some((run) => wasDownBefore(run, of) && !(canStillMiss(run, of, sources) && misses(run))))
     return { rto: null, failing: null, wasDown: true, manualAction: "unknown" };
   const times = runs.map((run) => ({ run, rto: recoveryTimeOf(run, of, sources) }));
   for (const { rto } of times) assert(rto.value >= 0, "an RTO is a number, and is not negative");

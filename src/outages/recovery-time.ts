@@ -74,6 +74,11 @@ export function wasDownBefore(given: OutageRun, service: string): boolean {
   return last !== undefined && last.fromUs < atUs && isDown(1 - last.amount);
 }
 
+/** A failure during the start, or during the outage of a step, cannot show that an RTO is met, only that it is missed. */
+export function canStillMiss(run: OutageRun, service: string, facts: TrialFacts): boolean {
+  return wasStarting(run, service) || recoveryTimeOf(run, service, facts).step !== undefined;
+}
+
 /** Whether a failure harmed the Service before its start had ended, or every failure came that early. */
 export function wasStarting(run: OutageRun, service: string): boolean {
   const start = run.conditions?.find(({ of, condition }) => of === service && condition === "notStarted");

@@ -266,3 +266,16 @@ it("a plan names the simplification on which its trials relied, once", () => {
     expect.stringContaining("disks move (disks)"),
   ]);
 });
+
+it.each([
+  [true, "untested", ["wasDown"]],
+  [false, "missed", ["objective"]],
+])("a failure during a step's outage, with an RTO objective that is met: %s, is %s", (met, result, kinds) => {
+  const objective = { metric: "rto", of: WEB, atMost: 20 };
+  const outcome = partly<Parameters<typeof judge>[0]>({
+    verdicts: [{ objective, of: WEB, met, runs: 1, missedRuns: Number(!met) }],
+    doubts: [{ kind: "wasDown", of: "service/default/web", unlessMissed: [WEB] }],
+  });
+  const judgement = judge(outcome, { objectives: [] });
+  expect([judgement.result, judgement.reasons.map(({ kind }) => kind)]).toEqual([result, kinds]);
+});

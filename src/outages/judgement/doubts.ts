@@ -5,7 +5,7 @@ import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import { withoutStepRows } from "../../base/metrics/replication.js";
 import { SECOND } from "../../base/units/time.js";
 import { hasLostData } from "../data-losses.js";
-import { endsWithoutQuorum, type OutageRun, rowsOf } from "../recovery-time.js";
+import { canStillMiss, endsWithoutQuorum, type OutageRun, rowsOf, wasDownBefore } from "../recovery-time.js";
 import { reliancesIn } from "../simplifications/table.js";
 import type { TrialFacts } from "../trial-facts.js";
 import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../types.js";
@@ -22,7 +22,7 @@ export function doubtsIn(
 ): Reason[] {
   const runs = all.map(withoutStepRows);
   return [
-    ...(measured ? recoveryDoubts(measured) : []),
+    ...(measured ? recoveryDoubts(measured).map((one) => withLapse(one, all, facts)) : []),
     ...quorumDoubts(runs),
     ...reliancesIn(runs, measured, facts).map((one): Reason => ({ kind: "simplification", ...one })),
     ...overloadsIn(runs, facts),
@@ -34,6 +34,13 @@ export function doubtsIn(
     ...absentFailures(runs, facts),
     ...lateFailures(runs, facts),
   ];
+}
+
+/** A study finds the doubts of each run before it knows which objectives are missed. */
+function withLapse(doubt: Reason, runs: readonly OutageRun[], facts: TrialFacts): Reason {
+  if (doubt.kind !== "wasDown") return doubt;
+  const canLapse = runs.every((run) => !wasDownBefore(run, doubt.of) || canStillMiss(run, doubt.of, facts));
+  return canLapse ? { ...doubt, unlessMissed: runs[0]?.backends?.[doubt.of] ?? [] } : doubt;
 }
 
 /** These hold for several runs only if they hold for each. */

@@ -185,6 +185,10 @@ function counts(doubt: Reason, outcome: PolicyOutcome, { objectives, recovery }:
       return verdicts.some(
         ({ of, objective, met }) => met && of === doubt.of && DATA_METRICS.includes(objective.metric),
       );
+    case "wasDown":
+      return !verdicts.some(
+        (one) => one.objective.metric === "rto" && isMissed(one) && doubt.unlessMissed?.includes(one.of),
+      );
     case "uncoveredOutage":
       // The RTO does not measure an outage that no failure caused, but still says how long one may last.
       return !(doubt.secondsAnyway === undefined ? applying : objectives).some(

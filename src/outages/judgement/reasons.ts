@@ -103,6 +103,8 @@ interface ReasonDetails {
   sharedRuns: { readonly metric: string };
   unmeasured: { readonly metric: string };
   missedRuns: { readonly metric: string };
+  /** It lapses if one of these workloads misses its RTO objective. */
+  wasDown: { readonly unlessMissed?: readonly string[] };
   requirement: { readonly harm: JudgedHarm };
   noSuchFailure: { readonly failures?: readonly FailureSelector[] };
   untriedRecovery: { readonly failures: readonly FailureSelector[] };
