@@ -12,6 +12,7 @@ import { afterAll } from "vitest";
 import { parse as parseYaml } from "yaml";
 import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
 import { present } from "../../src/base/assert.js";
+import { wholeRunMetric } from "../../src/base/metrics/before-failure.js";
 import type { Ranking } from "../../src/base/metrics/ranking.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { withUnwritten } from "../../src/experiments/input/files.js";
@@ -37,9 +38,13 @@ async function check(seed: number): Promise<Finding> {
   const harmed = await comparisonOf(seed, { hasFailures: true });
   const gainsOver = async (horizonUs?: number) => {
     const calm = await comparisonOf(seed, { hasFailures: false, horizonUs });
-    const pairs = calm.rankings.flatMap((ranking, index) => {
+    const pairs = calm.rankings.flatMap((ranking) => {
       const names = ranking.rows.map(({ name }) => name);
-      const after = present(harmed.rankings[index], "both comparisons have the same metrics");
+      // A run can lack a metric, such as the skew if no workload has replicas at its end.
+      const after = present(
+        harmed.rankings.find(({ metric }) => wholeRunMetric(metric) === ranking.metric),
+        "the comparison with failures has every metric",
+      );
       return cross(names, names, (a, b) => ({
         text: `${ranking.metric} of ${a} against ${b}`,
         was: leadOf(ranking, a, b),
