@@ -36,7 +36,7 @@ describe("A generated study", () => {
     expect(marked.size).toBe(19);
     expect(linesOf(edited(text))).toEqual(marked);
     const changed = text.replace(/.*REPLACE/g, (line) =>
-      line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`),
+      line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`).replace("mode: sync", "mode: async"),
     );
     expect(linesOf(edited(changed))).toEqual(new Set());
     const alternative = (path: string) => loadScenario(path, withTexts(NO_FILES, "", files)).compiled;
