@@ -80,6 +80,7 @@ export class ChangeSet {
           edits: own.flatMap(({ edits }) => edits),
           caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],
           questions: [...new Set(current.flatMap(({ questions = [] }) => questions))],
+          manualSteps: [...new Set(current.flatMap(({ manualSteps = [] }) => manualSteps))],
           ...(assumes !== "" && { assumes }),
         };
       },
@@ -110,11 +111,12 @@ export function changeText({ of, summary }: Pick<Change, "of" | "summary">): str
   return of === undefined ? summary : `${of}: ${summary}`;
 }
 
-/** The costs of all changes come before their questions. */
+/** The costs of all changes come before their manual steps and questions. */
 export function caveatsOf(changes: readonly Change[]): string[] {
   return [
     ...new Set([
       ...changes.flatMap(({ caveats }) => caveats),
+      ...changes.flatMap(({ manualSteps = [] }) => manualSteps),
       ...changes.flatMap(({ questions = [] }) => questions),
     ]),
   ];

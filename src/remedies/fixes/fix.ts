@@ -19,6 +19,11 @@ export interface Change {
   readonly caveats: readonly string[];
   /** What the owner must answer before the change is applied, in full sentences. */
   readonly questions?: readonly string[];
+  /**
+   * What a person must do besides applying the edited files, as imperative sentences in their order. An example is an object
+   * that must be created again, because the API server refuses the update.
+   */
+  readonly manualSteps?: readonly string[];
   /** A value that Seatrial had to choose, as a clause such as "forceNewCluster takes 10m". */
   readonly assumes?: string;
 }

@@ -21,12 +21,12 @@ import { OTHER_ETCD_LAYOUT } from "./etcd-layout.js";
 import {
   DATA_MEMBER,
   FAILSAFE,
-  FASTER_FAILOVER,
   MIN_REPLICAS_TO_WRITE,
   NO_SMART_SHUTDOWN,
   PARALLEL_START,
   REDIS_QUORUM,
 } from "./failover.js";
+import { FASTER_FAILOVER } from "./failover-timers.js";
 import type { Fix } from "./fix.js";
 import { PARTITIONS } from "./kafka.js";
 import { MORE_NODES } from "./nodes.js";
