@@ -130,9 +130,9 @@ describe("replication", () => {
 
   it("edits the manifests and a rule that overrides them", async () => {
     const applications = { rules: [{ of: DB, replication: { mode: "async" } }] };
-    const { fields, caveats } = await fixed("syncReplication", scenario([zalando], { applications }));
+    const { fields, manualSteps } = await fixed("syncReplication", scenario([zalando], { applications }));
     expect(fields).toMatchObject({ "patroni.synchronous_mode": true, [`${RULE}.replication.mode`]: "sync" });
-    expect(caveats[0]).not.toContain("Only the scenario");
+    expect(manualSteps).toEqual([]);
   });
 
   const pair = (image: string, variable: string) => [
@@ -148,11 +148,14 @@ describe("replication", () => {
   });
 
   it("names the setting that must match if only the rule can be edited", async () => {
-    const { caveats, isInRule } = await fixed(
+    const { manualSteps, isInRule } = await fixed(
       "syncReplication",
       scenario(pair("bitnami/mysql:8.4", "MYSQL_REPLICATION_MODE")),
     );
-    expect([caveats[0], isInRule]).toEqual([expect.stringContaining("rpl_semi_sync_source_enabled"), true]);
+    expect([manualSteps, isInRule]).toEqual([
+      [expect.stringMatching(/^Set rpl_semi_sync_source_enabled.*only in the scenario/)],
+      true,
+    ]);
   });
 
   it("changes a client's acks, but not those in a comment", async () => {

@@ -8,6 +8,7 @@ import { lostCentresOf } from "../../cluster/model/requirements.js";
 import { NLB_CROSS_ZONE } from "../../scenario/cloud-products.js";
 import { annotate, annotationsOf, cloudFront, statedEntry } from "./entry-settings.js";
 import { changeOf, fixOf, type Situation } from "./fix.js";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
 
 const CROSS_ZONE_ATTRIBUTE = /(load_balancing\.cross_zone\.enabled\s*=\s*)\w+/;
 
@@ -35,7 +36,10 @@ export const CROSS_ZONE = fixOf((situation) => {
     edits,
     "Traffic between zones is charged, and takes longer.",
   );
-  return change && { ...change, of: entry.name };
+  const manualSteps = edits.some(({ object }) => sources.some(({ key }) => key === object))
+    ? []
+    : [scenarioOnlyStep(`Switch on cross-zone load balancing for the load balancer ${entry.name}`)];
+  return change && { ...change, of: entry.name, manualSteps };
 });
 
 /** An entry point that is not deployed in a centre is skipped there, so those behind the blamed one must follow it. */
@@ -59,6 +63,8 @@ export const MORE_ENTRY_PLACES = fixOf((situation) => {
       ...first,
       of: listText([first, ...others].map(({ of }) => of)),
       edits: [first, ...others].flatMap(({ edits }) => edits),
+      // An entry point must not send users to a place that lacks those behind it.
+      manualSteps: [first, ...others].reverse().flatMap(({ manualSteps }) => manualSteps),
     }
   );
 });
@@ -106,6 +112,13 @@ function withMorePlaces(
     caveats: [
       hasHosts ? "The price leaves out the second host." : "Users then also enter at the added locations.",
     ],
+    manualSteps: [
+      scenarioOnlyStep(
+        hasHosts
+          ? `Run the entry point ${entry.name} ${field === "nodes" ? "on node" : "on a host in"} ${listText(added)} too`
+          : `Add ${listText(added, added.length)} to the ${field === "nodes" ? "nodes" : "locations"} of the entry point ${entry.name}`,
+      ),
+    ],
   };
 }
 
@@ -118,7 +131,8 @@ export const AUTOMATIC_FAILBACK = fixOf(({ files, model: { network } }) => {
     edits,
     "Users return to a location before people have checked it.",
   );
-  return change && { ...change, of: name };
+  const step = scenarioOnlyStep(`Configure the DNS service ${name} to fail back automatically`);
+  return change && { ...change, of: name, manualSteps: [step] };
 });
 
 export const API_LOAD_BALANCER = fixOf(({ files, model }) => {
@@ -130,9 +144,14 @@ export const API_LOAD_BALANCER = fixOf(({ files, model }) => {
     return {
       obstacle: "Seatrial cannot choose the virtual IP that would be kubeadm's controlPlaneEndpoint.",
     };
-  return changeOf(
+  const change = changeOf(
     `apiServer.clients ${nodeIn(files.original, own[0])} -> all`,
     own.flatMap((path) => files.set(path, { clients: "all" })),
-    "The API needs a load balancer or a virtual IP. Its certificates and every kubeconfig must name that address.",
+    "The price leaves out the load balancer or virtual IP of the API.",
   );
+  return withManualSteps(change, [
+    scenarioOnlyStep("Provide a load balancer or a virtual IP in front of all API servers"),
+    "Add the address of that load balancer or virtual IP to the certificate of each API server.",
+    "Once the API servers have their new certificates, put that address into every kubeconfig, including those of the kubelets and kube-proxy.",
+  ]);
 });

@@ -8,6 +8,7 @@ import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import { hasRoute } from "../../topology/routing.js";
 import { changeOf, fixOf, type Proposal, type Situation } from "./fix.js";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
 
 /** etcd's FAQ advises against more members. */
 const MEMBERS_MAX = 7;
@@ -70,13 +71,21 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
     centres.flatMap(({ id, name }) => (best.layout[id] ? [[name, best.layout[id]]] : [])),
   );
   const countsText = (layout: Layout): string => cluster.centres.map((id) => layout[id]).join("+");
-  return changeOf(
-    `etcd members ${countsText(own)} -> ${countsText(best.layout)}${model.clusters ? ` in cluster ${cluster.name}` : ""}`,
+  const inCluster = model.clusters ? ` in cluster ${cluster.name}` : "";
+  const places = Object.entries(members).map(([name, count]) => `${count} in ${name}`);
+  const change = changeOf(
+    `etcd members ${countsText(own)} -> ${countsText(best.layout)}${inCluster}`,
     files.set([...files.controlPlaneOf(cluster.model.cluster ?? 0), "etcd"], { members }),
     exposed.length > 0
       ? `The loss of ${listText(exposed)} then costs the quorum, whether or not the scenario has that failure.`
       : "Writes to etcd take longer if its quorum spans a longer distance.",
   );
+  return withManualSteps(change, [
+    `Take a snapshot of etcd${inCluster} before you change its members.`,
+    scenarioOnlyStep(
+      `Change the members of etcd${inCluster} one at a time, until it has ${listText(places, places.length)}. Add each new member as a learner, and promote it before you remove an old one`,
+    ),
+  ]);
 }
 
 /** Lists the ways to distribute the members over the usable centres. */

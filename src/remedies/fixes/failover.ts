@@ -4,8 +4,9 @@ import { quorumOf } from "../../cluster/applications/rules/model.js";
 import { majorityOf } from "../../cluster/applications/rules/quorum.js";
 import { setMembers } from "../workloads/remedy.js";
 import { fixOf } from "./fix.js";
+import { updateSteps, withManualSteps } from "./manual-steps.js";
 import { CLOUDNATIVEPG } from "./replication.js";
-import { patroniEdits, patroniNote, rewritten, values, withVariables } from "./setting-text.js";
+import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.js";
 import { changeTo, ofStore, resourceOf } from "./store.js";
 
 const MIN_REPLICAS = "min_(?:replicas|slaves)_to_write";
@@ -16,10 +17,11 @@ export const FAILSAFE = fixOf(
       ? undefined
       : {
           summary: "failsafe_mode: true",
-          cost: `Without the API, the primary then stays only while it reaches every member.${patroniNote(store)}`,
+          cost: "Without the API, the primary then stays only while it reaches every member.",
           edits: patroniEdits(store, { failsafe_mode: true }),
           rule: { failsafe: true },
           setting: "Patroni's failsafe_mode",
+          stepsAfter: patroniSteps(store, { failsafe_mode: true }),
         },
   ),
 );
@@ -83,11 +85,11 @@ export const REDIS_QUORUM = fixOf(
 export const PARALLEL_START = fixOf(({ files, subject }) => {
   const { source, manager } = files.manifests().target(subject) ?? {};
   if (!files.canEditManifests || source === undefined || manager !== undefined) return undefined;
-  return changeTo(
-    subject,
-    "podManagementPolicy OrderedReady -> Parallel",
-    setMembers(source, ["spec"], { podManagementPolicy: "Parallel" }),
-    "The field is immutable, so first delete the StatefulSet with --cascade=orphan.",
+  const edits = setMembers(source, ["spec"], { podManagementPolicy: "Parallel" });
+  const cost = "The pods then start together, and stop together when the StatefulSet is scaled down.";
+  return withManualSteps(
+    changeTo(subject, "podManagementPolicy OrderedReady -> Parallel", edits, cost),
+    updateSteps(files, edits),
   );
 });
 

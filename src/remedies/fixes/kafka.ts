@@ -1,9 +1,11 @@
 /** Applies the settings with which no partition would have refused writes, to the brokers and to every topic that is replicated alike. */
 import { valueAt } from "../../base/units/plain-data.js";
+import { listText, nameText } from "../../base/words.js";
 import { LABEL_ZONE } from "../../kube/api/well-known.js";
 import type { Edit, WrittenObject } from "../manifests/edits.js";
 import { setMembers } from "../workloads/remedy.js";
 import type { Fix } from "./fix.js";
+import { BEFORE, scenarioOnlyStep } from "./manual-steps.js";
 import { rewritten, values } from "./setting-text.js";
 import { ofStore, resourceOf, type Store } from "./store.js";
 
@@ -14,7 +16,6 @@ const MIN_IN_SYNC = "min.insync.replicas";
 const IN_SYNC_MIN = 2;
 /** Kafka's documentation pairs it with two replicas in sync. */
 const USUAL_FACTOR = 3;
-const REASSIGN = "Existing partitions must be reassigned.";
 
 /** The change of one kind of number, which the brokers and the topics have under their own names. */
 interface Setting {
@@ -39,6 +40,7 @@ const numbers = (factorMin: number) =>
       return {
         summary: `${MIN_IN_SYNC} ${minInSync} -> ${remedy.minInSync}`,
         cost: `An acknowledged write is then on at least ${remedy.minInSync} brokers, instead of ${minInSync}.`,
+        stepsAfter: statedTopicSteps(store, (old) => old >= minInSync, remedy.minInSync),
         ...changed(store, false, {
           ofBrokers: [MIN_IN_SYNC, "transaction.state.log.min.isr"],
           ofTopic: ["minInSync", ["spec", "config"], MIN_IN_SYNC],
@@ -51,7 +53,11 @@ const numbers = (factorMin: number) =>
     const isAssumed = topic === undefined && !store.settings.configuration?.[DEFAULT_FACTOR];
     return {
       summary: `replication factor ${factor} -> ${to}`,
-      cost: `More replicas take more storage and traffic. ${REASSIGN}`,
+      cost: "More replicas take more storage and traffic.",
+      // A higher min.insync.replicas, which can be part of the same patch, needs the replicas to be there.
+      stepsBefore: [
+        `${BEFORE} give ${to} replicas to each partition of ${nameText(store.application.name)} that has ${factor}, including those of the internal topics, and wait until they are in sync. Use kafka-reassign-partitions.sh, because a partition that exists keeps its replicas.`,
+      ],
       ...changed(store, isAssumed, {
         ofBrokers: [
           DEFAULT_FACTOR,
@@ -70,7 +76,10 @@ const racks = ofStore((store, { cause }) => {
   const kafka = resourceOf(store, KAFKA);
   return {
     summary: "rack awareness by zone",
-    cost: `Replication then crosses zones. ${REASSIGN}`,
+    cost: "Replication then crosses zones.",
+    stepsAfter: [
+      `Once the brokers of ${nameText(store.application.name)} have restarted with their racks, reassign the existing partitions over the zones with kafka-reassign-partitions.sh. They do not move by themselves.`,
+    ],
     edits: kafka && setMembers(kafka, ["spec", "kafka", "rack"], { topologyKey: LABEL_ZONE }),
     rule: {
       rackLabel: LABEL_ZONE,
@@ -95,6 +104,10 @@ const twoInSync = ofStore((store, { cause }) => {
   return {
     summary: `${MIN_IN_SYNC} ${minInSync} -> ${IN_SYNC_MIN}`,
     cost: "Writes stop while fewer than two replicas are in sync.",
+    stepsBefore: [
+      `Do not raise ${MIN_IN_SYNC} of ${nameText(store.application.name)} while a partition has only one replica in sync, because that partition can then refuse writes.`,
+    ],
+    stepsAfter: statedTopicSteps(store, (old) => old < IN_SYNC_MIN, IN_SYNC_MIN),
     ...changed(store, !store.settings.configuration?.[MIN_IN_SYNC], {
       ofBrokers: [MIN_IN_SYNC, "transaction.state.log.min.isr"],
       ofTopic: ["minInSync", ["spec", "config"], MIN_IN_SYNC],
@@ -138,6 +151,20 @@ function changed(
     ...topicsOf(store, kafka).flatMap((topic) => set(topic, path, field)),
   ];
   return { rule, setting: usual, edits };
+}
+
+/** No manifest configures a topic that a rule lists, and its own setting overrides that of the brokers. */
+function statedTopicSteps(
+  { application, stated }: Store,
+  isChanged: Setting["isChanged"],
+  to: number,
+): string[] {
+  const names = (stated.topics ?? []).flatMap(({ name, minInSync }) =>
+    minInSync !== undefined && isChanged(minInSync) ? name : [],
+  );
+  if (names.length === 0) return [];
+  const topics = `${names.length === 1 ? "topic" : "topics"} ${listText(names, names.length)}`;
+  return [scenarioOnlyStep(`Set ${MIN_IN_SYNC} to ${to} for the ${topics} of ${nameText(application.name)}`)];
 }
 
 function topicsOf({ targets }: Store, { manifest }: WrittenObject): WrittenObject[] {

@@ -6,6 +6,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { EditedFiles } from "./files.js";
 import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
+import { BEFORE, scenarioOnlyStep } from "./manual-steps.js";
 import { missingNodes, type Pool } from "./missing-nodes.js";
 
 interface WrittenPool extends Mapping {
@@ -39,6 +40,9 @@ function higherMaximum(situation: Situation): ReturnType<Proposal> {
     topic: "max",
     edits: files.set(now.path, { max }),
     caveats: ["The autoscaler's nodes are paid for while they run."],
+    manualSteps: [
+      scenarioOnlyStep(`Raise the autoscaler's maximum for ${poolText(situation)} to ${max} nodes`),
+    ],
   };
 }
 
@@ -65,14 +69,24 @@ function oneMoreNode(situation: Situation): ReturnType<Proposal> {
     ...(like?.min !== undefined && { min: pool ? like.min + 1 : count }),
     ...(like?.max !== undefined && { max: Math.max(like.max, count) }),
   };
+  const place = poolText(situation);
+  const minimum = members.min === undefined ? "" : `, with a minimum of ${members.min} for its autoscaler`;
   return {
-    of: poolText(situation),
+    of: place,
     summary: `${original?.pool?.count ?? 0} -> ${counted(count, "node")}`,
     topic: "count",
     edits: pool
       ? files.set(path, members)
       : files.set(path.slice(0, -2), { nodePools: [...now.pools, members] }),
-    caveats: original?.pool?.count ? [] : ["Running pods move to the new nodes only when you restart them."],
+    caveats: [],
+    manualSteps: [
+      scenarioOnlyStep(`${BEFORE} grow ${place} to ${counted(count, "node")}${minimum}`),
+      ...(original?.pool?.count
+        ? []
+        : [
+            `Once the nodes of ${place} are Ready, restart the pods that should use them. Running pods do not move.`,
+          ]),
+    ],
   };
 }
 

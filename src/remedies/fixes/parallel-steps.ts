@@ -13,6 +13,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { fullReference } from "../../scenario/scalars.js";
 import type { ActorInput, StepInput } from "../../scenario/schema/actors.js";
 import { changeOf, fixOf } from "./fix.js";
+import { scenarioOnlyStep, withManualSteps } from "./manual-steps.js";
 
 /** The subject is the name of a runbook. */
 export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
@@ -26,7 +27,7 @@ export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
     return first ? { index, first, others } : [];
   });
   const { length } = [files.field(["actors"]) ?? []].flat();
-  return changeOf(
+  const change = changeOf(
     `a team for each store in runbook ${listText(split.map(({ first }) => first.name))}`,
     [
       ...split.flatMap(({ index, first }) => files.set(["actors", index], { do: first.do })),
@@ -34,8 +35,12 @@ export const PARALLEL_STEPS = fixOf(({ files, model, subject }) => {
         .flatMap(({ others }) => others)
         .flatMap((one, nth) => files.set(["actors", length + nth], one)),
     ],
-    "Each team needs its own people on call. One that does not wait for etcd must reach its store without kubectl.",
+    "Each team needs its own people on call.",
   );
+  return withManualSteps(change, [
+    `Give each team of runbook ${subject} that does not wait for etcd a way to reach its store without kubectl.`,
+    scenarioOnlyStep(`Split the runbook ${subject} among the teams, and put each of them on call`),
+  ]);
 });
 
 /** Returns the actors that replace the runbook, or none if they would save no time. The first keeps its name. */

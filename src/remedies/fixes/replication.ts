@@ -7,8 +7,9 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { setMembers } from "../workloads/remedy.js";
 import { synchronousCopies } from "./data.js";
 import { fixOf, type Proposal } from "./fix.js";
+import { editsPatroniBootstrap } from "./manual-steps.js";
 import { placedMode } from "./placed-stores.js";
-import { patroniEdits, patroniNote, rewritten, values, withVariables } from "./setting-text.js";
+import { patroniEdits, patroniSteps, rewritten, values, withVariables } from "./setting-text.js";
 import { ofStore, resourceOf, type Store, type StoreChange } from "./store.js";
 
 type Mode = "sync" | "semiSync";
@@ -62,17 +63,19 @@ export const QUORUM_COMMIT = fixOf(
       ? { obstacle: "The synchronous_mode of Zalando's resource is true or false, and cannot be quorum." }
       : {
           summary: "synchronous_mode: quorum",
-          cost: `It needs Patroni 4, and a failover must then reach more standbys.${patroniNote(store)}`,
+          cost: "It needs Patroni 4, and a failover must then reach more standbys.",
           edits: patroniEdits(store, { synchronous_mode: "quorum" }),
           rule: { configuration: { quorumCommit: true } },
           setting: "Patroni's synchronous_mode",
+          stepsAfter: patroniSteps(store, { synchronous_mode: "quorum" }),
         },
   ),
 );
 
 /** Corrects the store's own defaults, and each client that names one of its Services. */
 export const CONFIRMED_WRITES = fixOf(
-  ofStore(({ application, targets }) => {
+  ofStore((store) => {
+    const { application, targets } = store;
     const [first] = targets;
     const { profile = "" } = application;
     const [setting, pattern, weak, strong] = profile.startsWith("kafka")
@@ -94,9 +97,17 @@ export const CONFIRMED_WRITES = fixOf(
       [...targets, ...clients],
       values({ [pattern]: (old) => (weak.test(old) ? strong : old) }),
     );
-    return (
-      edits && { summary: `${setting}=${strong} for its clients`, cost: COSTS.sync, edits, rule: {}, setting }
-    );
+    if (edits === undefined) return undefined;
+    return {
+      summary: `${setting}=${strong} for its clients`,
+      cost: COSTS.sync,
+      edits,
+      rule: {},
+      setting,
+      stepsAfter: edits.some(editsPatroniBootstrap)
+        ? patroniSteps(store, { [`postgresql.parameters.${setting}`]: strong })
+        : [],
+    };
   }),
 );
 
@@ -132,7 +143,10 @@ function inProduct(
   store: Store,
   { mode, replicas }: Replication,
 ):
-  | (Pick<StoreChange, "summary" | "edits" | "setting"> & { note?: string; promoteAsync?: false })
+  | (Pick<StoreChange, "summary" | "edits" | "setting" | "stepsAfter"> & {
+      note?: string;
+      promoteAsync?: false;
+    })
   | undefined {
   const general = `${mode} replication to ${replicas === 1 ? "1 replica" : `${replicas} replicas`}`;
   switch (store.application.profile) {
@@ -171,7 +185,12 @@ function inProduct(
         summary,
         setting: `Patroni's ${name}`,
         edits: patroniEdits(store, members),
-        note: patroniNote(store),
+        // It names all three settings, because it replaces the step of an earlier change of the replication.
+        stepsAfter: patroniSteps(store, {
+          synchronous_mode: members.synchronous_mode,
+          synchronous_mode_strict: mode === "sync",
+          synchronous_node_count: replicas,
+        }),
         promoteAsync: false,
       };
     }

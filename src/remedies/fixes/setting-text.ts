@@ -1,8 +1,10 @@
 /** Edits the variables, arguments and files in which scenario/applications/settings reads a store's settings. Secrets stay as they are. */
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
+import { nameText } from "../../base/words.js";
 import { type Edit, keyOfManifest } from "../manifests/edits.js";
 import type { FixTarget } from "../manifests/targets.js";
 import { itemsAt, setMembers } from "../workloads/remedy.js";
+import { AFTER, PATRONI_DCS } from "./manual-steps.js";
 import { resourceOf, type Store } from "./store.js";
 
 /** It gets `NAME=text`, and returns undefined if that is not the place of the setting. */
@@ -95,13 +97,12 @@ export function patroniEdits(
     ];
   }
   if (store.application.profile !== "patroni") return undefined;
-  const section = /^ +dcs: *\n(?=( +)\w)/m;
   const withMembers = (text: string): string =>
     Object.entries(members).reduceRight((one, [name, value]) => {
       const line = new RegExp(`(?<=^ +${name}: +)\\S+`, "m");
       return line.test(one)
         ? one.replace(line, String(value))
-        : one.replace(section, `$&$1${name}: ${value}\n`);
+        : one.replace(PATRONI_DCS, `$&$1${name}: ${value}\n`);
     }, text);
   const lines = Object.entries(members).map(([name, value]) => `    ${name}: ${value}\n`);
   const hasOwn = store.targets.some(({ workload, manifests }) =>
@@ -110,7 +111,7 @@ export function patroniEdits(
       .some(({ name }) => /^(SPILO|PATRONI)_CONFIGURATION$/.test(name)),
   );
   return (
-    rewritten(store.targets, (text) => (section.test(text) ? withMembers(text) : undefined)) ??
+    rewritten(store.targets, (text) => (PATRONI_DCS.test(text) ? withMembers(text) : undefined)) ??
     (hasOwn
       ? undefined
       : withVariables(store.targets, /spilo/, {
@@ -120,8 +121,18 @@ export function patroniEdits(
 }
 
 /** Patroni reads `bootstrap.dcs` only once, whereas an operator applies its resource. */
-export function patroniNote({ application, targets }: Store): string {
-  return application.profile === "patroni" && targets.every(({ manager }) => manager === undefined)
-    ? " A running cluster needs patronictl edit-config."
-    : "";
+export function patroniSteps(
+  { application, targets }: Store,
+  members: Readonly<Record<string, string | number | boolean>>,
+): string[] {
+  if (application.profile !== "patroni" || targets.some(({ manager }) => manager !== undefined)) return [];
+  const flags = Object.entries(members).map(([name, value]) => `-s ${name}=${value}`);
+  return [
+    `${AFTER} wait until the pods of ${nameText(application.name)} are Ready, and run "patronictl edit-config ${flags.join(" ")}" in one of them. A running Patroni cluster ignores bootstrap.dcs.`,
+  ];
+}
+
+/** The same advice as part of a cost, for a change that does not use `patroniSteps`. */
+export function patroniNote(store: Store): string {
+  return patroniSteps(store, {}).length > 0 ? " A running cluster needs patronictl edit-config." : "";
 }

@@ -7,6 +7,7 @@ import { listText, nameText } from "../../base/words.js";
 import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
 import { itemsAt } from "../workloads/remedy.js";
 import { fixOf } from "./fix.js";
+import { scenarioOnlyStep } from "./manual-steps.js";
 
 /** The time until the alert, and again until the first step. Together they outlast the usual automatic failover. */
 const REACTION = "1m";
@@ -44,8 +45,11 @@ export const LEAVE_SLOW_CENTRE = fixOf(({ files, run: { causes = [] } }) => {
       after: REACTION,
       do: [...steps, { shiftTrafficFrom: centre }],
     }),
-    caveats: [
-      `The store has fewer usable replicas until ${centre} is repaired. The operator must first check that it is the slow centre.`,
+    caveats: [`The store has fewer usable replicas until ${centre} is repaired.`],
+    manualSteps: [
+      scenarioOnlyStep(
+        `Give the people on call the runbook ${name}, with an alert for ${service.namespace}/${service.name}. Begin it with a check that ${centre} is the slow centre`,
+      ),
     ],
     assumes: `the alert takes ${REACTION}, the decision ${REACTION}${fences ? `, fence ${FENCE_TIME}` : ""}`,
   };

@@ -1,6 +1,6 @@
 /**
  * Changes a setting of a replicated application where the user has stated it. That is its manifests, and also the scenario's rule
- * if this overrides them. If the manifests do not show the setting, only the rule is changed, and the cost says so.
+ * if this overrides them. If the manifests do not show the setting, only the rule is changed, and a manual step says so.
  */
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
@@ -16,6 +16,7 @@ import type { FixTarget } from "../manifests/targets.js";
 import type { Obstacle } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
 import type { Change, Proposal, Situation } from "./fix.js";
+import { scenarioOnlyStep, updateSteps, withManualSteps } from "./manual-steps.js";
 
 export interface Store {
   /** As it was simulated. The other fields have the earlier changes. */
@@ -39,6 +40,9 @@ export interface StoreChange {
   readonly rule: Readonly<Record<string, unknown>>;
   /** The product's own setting, which the user must change if only the rule is edited. */
   readonly setting: string;
+  /** The manual steps that must precede the new setting, and those that must follow it. */
+  readonly stepsBefore?: readonly string[];
+  readonly stepsAfter?: readonly string[];
 }
 
 export function ofStore(
@@ -53,9 +57,14 @@ export function ofStore(
     const store = storeIn(files, application);
     const change = changeFor(store, situation);
     if (change === undefined || "obstacle" in change) return change;
-    const { summary, topic, cost, edits, setting } = change;
-    const caveat = edits ? cost : `${cost} Only the scenario is changed, so set ${setting} to match.`;
-    return changeTo(subject, summary, [...(edits ?? []), ...ruleEdits(files, store, change)], caveat, topic);
+    const { summary, topic, cost, edits, setting, stepsBefore = [], stepsAfter = [] } = change;
+    const steps = edits
+      ? updateSteps(files, edits)
+      : [scenarioOnlyStep(`Set ${setting} for ${nameText(subject)} to match "${summary}"`)];
+    return withManualSteps(
+      changeTo(subject, summary, [...(edits ?? []), ...ruleEdits(files, store, change)], cost, topic),
+      [...stepsBefore, ...steps, ...stepsAfter],
+    );
   };
 }
 

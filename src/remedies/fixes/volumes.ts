@@ -1,7 +1,7 @@
 /** Fixes for StorageClasses, for Longhorn's settings, and for data that is on no lasting volume. */
 import { parseSubject } from "../../base/metrics/subject.js";
 import { valueAt } from "../../base/units/plain-data.js";
-import { nameText } from "../../base/words.js";
+import { listText, nameText } from "../../base/words.js";
 import type { StorageClass } from "../../kube/api/storage.js";
 import {
   LONGHORN_FILE,
@@ -14,41 +14,49 @@ import { dataVolumesOf } from "../../scenario/applications/data-storage.js";
 import { workloadsOf } from "../../scenario/applications/workloads.js";
 import { type Edit, keyOfManifest, manifestKey, type WrittenObject } from "../manifests/edits.js";
 import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { fixOf, type Proposal, type Situation } from "./fix.js";
+import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
+import {
+  AFTER,
+  BEFORE,
+  deletionSteps,
+  scenarioOnlyStep,
+  updateSteps,
+  withManualSteps,
+} from "./manual-steps.js";
 import { changeTo } from "./store.js";
 
 const CLAIM_SIZE = "10Gi";
-const RECREATE = "A StorageClass is immutable, so create it again";
 
-export const LONGHORN_RELEASE = fixOf(
-  longhornSetting(
+export const LONGHORN_RELEASE = fixOf((situation) => {
+  const change = longhornSetting(
+    situation,
     "nodeDownPodDeletionPolicy",
     "delete-both-statefulset-and-deployment-pod",
     "Longhorn then deletes pods on a lost node by force, even if that node is only cut off.",
-  ),
-);
+  );
+  return (
+    change && { ...change, manualSteps: [...secondReplicaSteps(situation), ...(change.manualSteps ?? [])] }
+  );
+});
 
-export const LONGHORN_FAILOVER = fixOf(
-  longhornSetting(
-    "rwxVolumeFastFailover",
-    true,
-    "The setting is experimental, and the volume's pods must be restarted.",
-  ),
+export const LONGHORN_FAILOVER = fixOf((situation) =>
+  withManualSteps(longhornSetting(situation, "rwxVolumeFastFailover", true, "The setting is experimental."), [
+    `Once Longhorn's ${LONGHORN_NAMES.rwxVolumeFastFailover} is on, stop all pods of each ReadWriteMany volume and start them again. A volume that stays attached keeps the old setting.`,
+  ]),
 );
 
 export const LONGHORN_REPLICAS = fixOf(...[2, 3].map(longhornReplicas));
 
 export const LATE_BINDING = fixOf((situation) => {
   const source = writtenClass(situation, parseSubject(situation.subject).name);
-  return (
-    source &&
-    changeTo(
-      situation.subject,
-      "volumeBindingMode: WaitForFirstConsumer",
-      setMembers(source, [], { volumeBindingMode: "WaitForFirstConsumer" }),
-      `${RECREATE}. Volumes that exist stay in their zones.`,
-    )
-  );
+  if (source === undefined) return undefined;
+  const { files, subject } = situation;
+  const edits = setMembers(source, [], { volumeBindingMode: "WaitForFirstConsumer" });
+  const cost = "A new claim stays Pending until its first pod is scheduled.";
+  return withManualSteps(changeTo(subject, "volumeBindingMode: WaitForFirstConsumer", edits, cost), [
+    ...updateSteps(files, edits),
+    `${AFTER} copy each volume of ${nameText(subject)} that is in the wrong zone to a new claim. A volume that exists stays in its zone.`,
+  ]);
 });
 
 export const CLAIM = fixOf(({ files, subject }) => {
@@ -71,19 +79,26 @@ export const CLAIM = fixOf(({ files, subject }) => {
   const storage = valueAt(volume, ["emptyDir", "sizeLimit"]) ?? CLAIM_SIZE;
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } };
   const { length } = itemsAt(source.manifest, ["spec", "volumeClaimTemplates"]);
+  const edits: Edit[] = [
+    { op: "remove", object: source.key, path: [...path, volumes.indexOf(volume)] },
+    {
+      op: "set",
+      object: source.key,
+      path: ["spec", "volumeClaimTemplates", length],
+      value: { metadata: { name: volume.name }, spec },
+    },
+  ];
+  const of = nameText(subject);
   return {
-    of: nameText(subject),
+    of,
     summary: `volume ${volume.name}: emptyDir -> a claim`,
-    edits: [
-      { op: "remove", object: source.key, path: [...path, volumes.indexOf(volume)] },
-      {
-        op: "set",
-        object: source.key,
-        path: ["spec", "volumeClaimTemplates", length],
-        value: { metadata: { name: volume.name }, spec },
-      },
+    edits,
+    caveats: [`Each pod needs a volume, and ${of} is down while its data is moved.`],
+    manualSteps: [
+      `Before any other step, stop the writes to ${of} and export the data in its volume ${volume.name}. An emptyDir is deleted with its pod.`,
+      ...updateSteps(files, edits),
+      `${AFTER} delete the old pods of ${of}, and import the data into the new ones.`,
     ],
-    caveats: ["Each pod needs a volume. The StatefulSet must be created again, so export its data first."],
     assumes: `each claim has ${storage} of the default StorageClass`,
   };
 });
@@ -98,47 +113,76 @@ function longhornReplicas(count: number): Proposal {
       numberOfReplicas: String(count),
       ...(dataLocality === "strict-local" && { dataLocality: "best-effort" }),
     };
-    return changeTo(
-      `storageclass/${name}`,
-      `numberOfReplicas 1 -> ${count}`,
-      setMembers(source, ["parameters"], members),
-      `Volumes take ${count} times the disk space, and writes are slower. ${RECREATE}, and update the volumes that exist.`,
-    );
+    const edits = setMembers(source, ["parameters"], members);
+    const cost = `Volumes take ${count} times the disk space, and writes are slower.`;
+    // Longhorn's webhook rejects both updates of a strict-local volume while it is attached.
+    const localitySteps = members.dataLocality
+      ? [
+          `${BEFORE} detach each existing volume of StorageClass ${name} by stopping its pod, set its dataLocality to best-effort in Longhorn, and start the pod again.`,
+        ]
+      : [];
+    return withManualSteps(changeTo(`storageclass/${name}`, `numberOfReplicas 1 -> ${count}`, edits, cost), [
+      ...localitySteps,
+      `${BEFORE} set numberOfReplicas to ${count} on each existing volume of StorageClass ${name} in Longhorn, and wait until it is healthy. A change of the class reaches only new volumes.`,
+      ...updateSteps(situation.files, edits),
+    ]);
   };
 }
 
+/** The deletion policy holds for all classes. A volume that exists has the replicas of the user's own files. */
+function secondReplicaSteps({ files, model }: Situation): string[] {
+  const names = model.objects.flatMap((one) => {
+    if (one.kind !== "StorageClass" || one.replicas?.product !== "longhorn") return [];
+    const written = writtenClass({ files: files.original }, one.metadata.name);
+    const count = valueAt(written?.manifest, ["parameters", "numberOfReplicas"]) ?? one.replicas.count;
+    return Number(count) === 1 ? one.metadata.name : [];
+  });
+  return names.length === 0
+    ? []
+    : [
+        `Do not switch on Longhorn's ${LONGHORN_NAMES.nodeDownPodDeletionPolicy} while a volume of StorageClass ${listText(names, names.length)} has one replica. Its pod would be deleted by force, although its only data is on the lost node.`,
+      ];
+}
+
 /** If nothing states the setting, it becomes a Setting beside the StorageClass. */
-function longhornSetting(key: keyof typeof LONGHORN_NAMES, value: string | boolean, cost: string): Proposal {
-  return (situation) => {
-    const { files } = situation;
-    const name = LONGHORN_NAMES[key];
-    const storageClass = writtenClass(situation, longhornClassOf(situation)?.metadata.name ?? "");
-    const all = files.manifests().written.all();
-    const inManifests = (beside: WrittenObject): Edit[] => {
-      if (longhornSettingsIn(all.map(({ manifest }) => manifest))[key] === value) return [];
-      const [source, path] = longhornPlaceIn(all, key) ?? [];
-      if (source === undefined || path === undefined) {
-        const metadata = { name, namespace: "longhorn-system" };
-        const manifest = {
-          apiVersion: "longhorn.io/v1beta2",
-          kind: "Setting",
-          metadata,
-          value: String(value),
-        };
-        return [{ op: "create", object: keyOfManifest(manifest), manifest, beside: beside.key }];
-      }
-      if (path.at(-1) !== LONGHORN_FILE)
-        return [{ op: "set", object: source.key, path, value: path.length > 1 ? value : String(value) }];
-      const lines = String(valueAt(source.manifest, path) ?? "")
-        .split("\n")
-        .filter((line) => line !== "" && !line.startsWith(`${name}:`));
-      return [{ op: "set", object: source.key, path, value: [...lines, `${name}: ${value}`, ""].join("\n") }];
-    };
-    const isInScenario = storageClass === undefined || files.field(["longhorn", key]) !== undefined;
-    const edits = isInScenario ? files.set(["longhorn"], { [key]: value }) : inManifests(storageClass);
-    const caveats = [isInScenario ? `${cost} Only the scenario is changed, so set ${name} to match.` : cost];
-    return edits.length > 0 ? { of: "Longhorn", summary: `${name}: ${value}`, edits, caveats } : undefined;
+function longhornSetting(
+  situation: Situation,
+  key: keyof typeof LONGHORN_NAMES,
+  value: string | boolean,
+  cost: string,
+): Change | undefined {
+  const { files } = situation;
+  const name = LONGHORN_NAMES[key];
+  const storageClass = writtenClass(situation, longhornClassOf(situation)?.metadata.name ?? "");
+  const all = files.manifests().written.all();
+  const inManifests = (beside: WrittenObject): Edit[] => {
+    if (longhornSettingsIn(all.map(({ manifest }) => manifest))[key] === value) return [];
+    const [source, path] = longhornPlaceIn(all, key) ?? [];
+    if (source === undefined || path === undefined) {
+      const metadata = { name, namespace: "longhorn-system" };
+      const manifest = {
+        apiVersion: "longhorn.io/v1beta2",
+        kind: "Setting",
+        metadata,
+        value: String(value),
+      };
+      return [{ op: "create", object: keyOfManifest(manifest), manifest, beside: beside.key }];
+    }
+    if (path.at(-1) !== LONGHORN_FILE)
+      return [{ op: "set", object: source.key, path, value: path.length > 1 ? value : String(value) }];
+    const lines = String(valueAt(source.manifest, path) ?? "")
+      .split("\n")
+      .filter((line) => line !== "" && !line.startsWith(`${name}:`));
+    return [{ op: "set", object: source.key, path, value: [...lines, `${name}: ${value}`, ""].join("\n") }];
   };
+  const isInScenario = storageClass === undefined || files.field(["longhorn", key]) !== undefined;
+  const edits = isInScenario ? files.set(["longhorn"], { [key]: value }) : inManifests(storageClass);
+  if (edits.length === 0) return undefined;
+  // Longhorn watches the ConfigMap of its settings, so no pod needs a restart.
+  const manualSteps = isInScenario
+    ? [scenarioOnlyStep(`Set Longhorn's ${name} to ${value}`)]
+    : deletionSteps(files, edits);
+  return { of: "Longhorn", summary: `${name}: ${value}`, edits, caveats: [cost], manualSteps };
 }
 
 /** The subject is the class, or a workload that uses it. */
@@ -152,7 +196,7 @@ function longhornClassOf({ model: { objects }, subject }: Situation): StorageCla
     );
 }
 
-function writtenClass({ files }: Situation, name: string): WrittenObject | undefined {
+function writtenClass({ files }: Pick<Situation, "files">, name: string): WrittenObject | undefined {
   return files.canEditManifests
     ? files.manifests().written.get(manifestKey("storage.k8s.io", "StorageClass", "", name))
     : undefined;

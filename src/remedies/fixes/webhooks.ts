@@ -5,6 +5,7 @@ import { NAMESPACE_NAME, podWebhooks } from "../../kube/rules/pod-webhooks.js";
 import { manifestKey } from "../manifests/edits.js";
 import { itemsAt, setMembers } from "../workloads/remedy.js";
 import { changeOf, fixOf } from "./fix.js";
+import { BEFORE } from "./manual-steps.js";
 import { OWN_MANIFESTS } from "./workloads.js";
 
 /** Kubernetes' guide to dynamic admission control recommends this under "Avoiding deadlocks in self-hosted webhooks". */
@@ -28,7 +29,8 @@ export const EXEMPT_WEBHOOK = fixOf(({ files, model, root }) => {
   const change = changeOf(
     `a namespaceSelector that exempts ${service.namespace}`,
     setMembers(source, selector, { matchExpressions }),
-    `The webhook no longer sees any object in ${service.namespace}, so keep other workloads out of that namespace.`,
+    `The webhook no longer sees any object in ${service.namespace}.`,
   );
-  return change && { ...change, of: root.webhook };
+  const step = `${BEFORE} move the workloads that the webhook ${root.webhook} must see out of the namespace ${service.namespace}, and keep them out.`;
+  return change && { ...change, of: root.webhook, manualSteps: [step] };
 });
