@@ -19,7 +19,7 @@ import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
 import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanJournal } from "./plan-journal.js";
-import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
+import { isAborted, type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 
 export interface EvaluatedRuns {
   readonly result: ExperimentResult;
@@ -53,13 +53,15 @@ export async function simulateCounts(
   objectives: readonly Objective[],
   { execution, folder, journal, label, until, save, ...repeat }: RunBatch,
 ): Promise<EvaluatedRuns> {
+  // An interrupted search can return other counts than a whole one, whose runs must not get into the journal.
+  if (isAborted(execution)) throw new PlanStopped(folder);
   const onProgress = execution.onSimulating?.(label);
   const runs = await runUntilDecided(scenario, objectives, until, journal.nextBatch(), {
     ...poolOf(execution),
     ...repeat,
     ...(onProgress && { onProgress }),
   });
-  if (execution.signal?.aborted === true) throw new PlanStopped(folder);
+  if (isAborted(execution)) throw new PlanStopped(folder);
   execution.onFailedRuns?.(runs.result.failed);
   save?.(runs.readResult);
   if (runs.result.failed.length > 0) throw new PlanStopped(folder);

@@ -6,7 +6,7 @@ import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
 import type { MonthlyPlan } from "./months/plan-months.js";
 import type { Timeline } from "./months/timeline.js";
 import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
-import { PlanStopped } from "./plan-options.js";
+import { isAborted, PlanStopped } from "./plan-options.js";
 import { type PlannedCounts, type PlannedFile, type PlanPromise, plannedPools } from "./planned.js";
 import { challengePools } from "./pool-risks.js";
 import { type ChallengeContext, type PlanRisks, refutingRisks } from "./risks.js";
@@ -64,8 +64,8 @@ export async function withRisks(
       isFeasible: placements?.inNewCluster !== "missed",
     };
   } catch (error) {
-    if (!(error instanceof PlanStopped)) throw error;
-    return { ...plan, report: { ...plan.report, stopped: true }, planned: undefined };
+    if (!(error instanceof PlanStopped && isAborted(context.execution))) throw error;
+    return { ...plan, planned: undefined };
   }
 }
 

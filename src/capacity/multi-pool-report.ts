@@ -14,6 +14,7 @@ import type { GrowthAnswer } from "./months/growth.js";
 import type { MonthlyPlan } from "./months/plan-months.js";
 import type { CheckedCounts, StaticPlan } from "./plan.js";
 import type { PlanResult } from "./plan-options.js";
+import type { PlanPhase } from "./plan-phases.js";
 import type { Excused } from "./plan-requirements.js";
 import type { PricedPools } from "./pools.js";
 import type { PlanAnswers } from "./questions.js";
@@ -104,11 +105,13 @@ export interface MultiPoolReport extends PricedPools, PlanAnswers, ReportedVerif
   readonly uncounted?: readonly string[];
   /** True if the plan was interrupted. It then holds the best counts found until then. */
   readonly stopped?: boolean;
+  /** The phase in which it was interrupted. The later ones have not begun. */
+  readonly unfinished?: PlanPhase;
 }
 
 export interface MultiPoolPlan extends PlanResult<"multiPool", MultiPoolReport> {
   /** They are drawn in the report, and are not part of plan.json. */
   readonly trials: readonly CheckedCounts[];
   /** The files of `report.withChanges`. */
-  readonly changedFiles?: ChangedFiles;
+  readonly changedFiles?: ChangedFiles | undefined;
 }

@@ -99,6 +99,7 @@ export async function planMultiPool(
   const hasSizes = !isStopped() && (options.sizes === true || options.types !== undefined);
   const sizes = hasSizes ? { sizes: await sizesOf(planner, setup.pools, options.types !== undefined) } : {};
   const alone = isStopped() || isMonthly ? {} : planner.alone();
+  if (simulator && !isMonthly) folder.enter("confirmation");
   const { search, ...verification } = await verified(
     planner.improved(first),
     planner,
@@ -109,6 +110,7 @@ export async function planMultiPool(
   const scaledCluster = afterAutoscaling(planner.cluster, verification.scaledTo);
   const scaled = scaledCluster === planner.cluster ? planner : new Planner(scaledCluster, planner.task);
   const current = scaled === planner ? { now, alone } : { now: scaled.answer({}), alone: scaled.alone() };
+  folder.enter(isMonthly ? "months" : "questions");
   const details = isStopped()
     ? {}
     : {
@@ -178,10 +180,12 @@ export async function planMultiPool(
     planned: chosen && (await unlessInvalid(plannedOf(chosen, folder.path), execution)),
   };
   const context = { opened, folder, execution };
+  if (simulator && options.challenge !== false) folder.enter("challenge");
   const asConfigured = chosen && found.planned ? await withRisks(found, chosen, timeline, context) : found;
   const basis = { setup, planner, timeline, supply, simulator };
   const plan = hasSecondPlan ? await withSecondPlan(asConfigured, basis, context) : asConfigured;
-  if (!planRange || plan.report.byMonth === undefined || plan.report.stopped) return plan;
+  if (!planRange || plan.report.byMonth === undefined || isStopped()) return plan;
+  folder.enter("range");
   onMainPlan(plan);
   return withRange(plan, plan.report.byMonth, planRange, execution);
 }
@@ -202,9 +206,7 @@ async function withRange(
   execution.onPhase?.("Planning for less and more growth");
   const range = await planRange();
   await deliverSignals();
-  return isAborted(execution)
-    ? { ...plan, report: { ...report, stopped: true }, planned: undefined, placements: undefined }
-    : { ...plan, report: { ...report, byMonth: { ...byMonth, range } } };
+  return isAborted(execution) ? plan : { ...plan, report: { ...report, byMonth: { ...byMonth, range } } };
 }
 
 /** A plan by month explains its peak among the months that get their nodes in time. */

@@ -4,15 +4,25 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
 import type { ResultsFolder } from "../experiments/results/results-folder.js";
 import { keepingWorkers } from "../experiments/runner/idle-workers.js";
+import { deliverSignals } from "../experiments/runner/pool.js";
 import { versionOf } from "../scenario/compile/version.js";
 import { hasSeveralClusters } from "../scenario/schema/clusters.js";
 import type { Scenario } from "../scenario/schema/scenario.js";
 import { withMeasuredLoad } from "./measured-load.js";
 import { planMultiPool } from "./multi-pool.js";
-import type { MultiPoolPlan } from "./multi-pool-report.js";
+import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
 import { type PlanFolder, withPlanFolder } from "./plan-folder.js";
-import { ALL_POOLS_OPTIONS, flagOf, omissionIn, type PlanHooks, type PlanOptions } from "./plan-options.js";
+import {
+  ALL_POOLS_OPTIONS,
+  flagOf,
+  isAborted,
+  omissionIn,
+  type PlanHooks,
+  type PlanOptions,
+  PlanStopped,
+} from "./plan-options.js";
 import { scenarioOfSnapshot, withNodesAsPools, withTimeToStart } from "./running-cluster.js";
+import type { SecondPlan } from "./second-plan.js";
 import { planSinglePool, type SinglePoolPlan } from "./single-pool.js";
 
 export type CapacityPlan = (SinglePoolPlan | MultiPoolPlan) & {
@@ -41,18 +51,35 @@ export function findPlan(
 ): Promise<CapacityPlan> {
   return withPlanFolder({ file, options, execution }, async (folder) => {
     const plan = await planIn(folder, file, options, execution);
-    if (plan.kind === "singlePool" || plan.report.stopped !== true) {
+    // A search that is interrupted returns what it has found so far, so only the signal shows that the plan is whole.
+    await deliverSignals();
+    if (!isAborted(execution)) {
       folder.complete((results) => save?.(plan, results));
       return plan;
     }
-    // Beside complete results, the counter-examples that these commands name are not written.
-    const proofs = folder.hasCompleteResults
-      ? plan.report.proofs.map(({ replay, ...proof }) => proof)
-      : plan.report.proofs;
-    const partial = { ...plan, report: { ...plan.report, proofs } };
+    if (plan.kind === "singlePool") throw new PlanStopped(folder.path);
+    const partial = partialPlan(plan, folder);
     const stopped = folder.stop(save && ((results) => save(partial, results)));
     return { ...partial, folder: stopped.folder, stoppedText: stopped.message };
   });
+}
+
+/** Leaves out the files that are run or applied, which only a complete plan has, and the commands that name them. */
+function partialPlan<Plan extends MultiPoolPlan>(plan: Plan, folder: PlanFolder): Plan {
+  const { proofs, withChanges } = plan.report;
+  const report: MultiPoolReport = {
+    ...plan.report,
+    stopped: true,
+    unfinished: folder.phase,
+    // Beside complete results, the counter-examples that these commands name are not written.
+    proofs: folder.hasCompleteResults ? proofs.map(({ replay, ...proof }) => proof) : proofs,
+    ...(withChanges && { withChanges: withoutPatch(withChanges) }),
+  };
+  return { ...plan, report, planned: undefined, placements: undefined, changedFiles: undefined };
+}
+
+function withoutPatch({ patch, ...second }: SecondPlan): SecondPlan {
+  return { ...second, byHand: [] };
 }
 
 async function planIn(

@@ -25,7 +25,8 @@ import type { TextFile } from "../kube/read/texts.js";
 import { MANIFESTS_FOLDER } from "../scenario/init/snapshot.js";
 import { pathBeside } from "../scenario/paths.js";
 import { PlanJournal, planHead } from "./plan-journal.js";
-import { type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { isAborted, type PlanHooks, type PlanOptions, PlanStopped } from "./plan-options.js";
+import { PHASE_TEXTS, type PlanPhase } from "./plan-phases.js";
 import type { PlanRisks } from "./risks.js";
 
 export const PLAN_FILES = {
@@ -80,9 +81,11 @@ export class PlanFolder {
   #hasCompleteResults = false;
   #hasPartialResults = false;
   #isComplete = false;
+  #phase: PlanPhase;
 
   constructor(command: PlanCommand) {
     this.#command = command;
+    this.#phase = command.isOfDesigns ? "designs" : "search";
   }
 
   get path(): string {
@@ -97,6 +100,16 @@ export class PlanFolder {
   /** Whether the plan reads manifests that it has made from a running cluster. */
   get hasConverted(): boolean {
     return this.#converted.size > 0;
+  }
+
+  /** The phase that is running, or in which the plan was interrupted. */
+  get phase(): PlanPhase {
+    return this.#phase;
+  }
+
+  /** An interrupted plan passes through its later phases without doing their work, so they do not count. */
+  enter(phase: PlanPhase): void {
+    if (!isAborted(this.#command.execution)) this.#phase = phase;
   }
 
   /** Claims files that a plan can do without. If one of them is the user's own, it says so and returns false. */
@@ -207,7 +220,8 @@ export class PlanFolder {
       this.#hasPartialResults ? path : undefined,
       this.#hasCompleteResults ? this.path : undefined,
     );
-    return new PlanStopped(path, `Stopped; ${left}.${this.#journal?.canResume ? `\n${RESUME_HINT}` : ""}`);
+    const hint = this.#journal?.canResume ? `\n${RESUME_HINT}` : "";
+    return new PlanStopped(path, `Stopped before finishing ${PHASE_TEXTS[this.#phase]}; ${left}.${hint}`);
   }
 
   release(): void {

@@ -55,7 +55,7 @@ interface FirstPlanBasis {
   readonly simulator: SimulatorSetup | undefined;
 }
 
-/** A plan by month looks for the changes in its peak. If it is interrupted, the first plan remains, which is complete. */
+/** A plan by month looks for the changes in its peak. If it is interrupted, the first plan remains as a partial result. */
 export async function withSecondPlan(
   given: MultiPoolPlan,
   basis: FirstPlanBasis,
@@ -71,6 +71,7 @@ export async function withSecondPlan(
   const owned = countsBy(basis.supply, (pool) => Math.max(minimumOf(pool), leftOfToday(pool, month)));
   const excess = await excessOf(sized, owned);
   if (excess === undefined) return given;
+  context.folder.enter("secondAnswer");
   const first = { ...given, report: { ...given.report, excess } };
   const timelineOf = timelines(byMonth && basis.timeline);
   const plannerOf = (changed: PlanSetup): Planner =>

@@ -240,8 +240,11 @@ async function findUnrefuted(
       }
       return found.enough ? [found.enough.count] : [];
     },
-    async () =>
-      challengePlanned(await fileOf(present(found.enough ?? undefined, "a contender is enough")), context),
+    async () => {
+      search.planFolder.enter("challenge");
+      const file = await fileOf(present(found.enough ?? undefined, "a contender is enough"));
+      return challengePlanned(file, context);
+    },
   );
   const placements = found.enough ? assessed.get(found.enough.count) : undefined;
   return placements?.inNewCluster === "met"
@@ -281,6 +284,7 @@ async function evaluateCount(
   { opened, pool, planFolder, journal, claim, execution, results }: SinglePoolSearch,
   count: number,
 ): Promise<CountVerdict> {
+  planFolder.enter("search");
   const nodes = [{ pool, count }];
   const counts = { ...currentCounts(opened.parsed.scenario), [pool]: count };
   const { compiled, objectives } = await compileWithFailures(opened, nodes);

@@ -4,6 +4,7 @@ import { planCapacity } from "../../src/app/experiments/plan.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { Workspace } from "../app/cli/harness.js";
 import { writeSmallInputs } from "../app/cli/small-inputs.js";
+import { writePlanWithSecondAnswer } from "./second-answer-input.js";
 
 const workspace = new Workspace();
 beforeEach(() => writeSmallInputs(workspace));
@@ -45,6 +46,22 @@ it.each([
   expect((await plan(out, { ...options, resume: true })).runs).toBe(runs - done);
   for (const file of ["plan.json", "planned.yaml"])
     expect(workspace.read(`${out}/${file}`)).toBe(workspace.read(`${out}-whole/${file}`));
+});
+
+it("a plan that is stopped in its second answer keeps the earlier patch", async () => {
+  const file = writePlanWithSecondAnswer(workspace);
+  const options = { out: pathOf("second"), simulate: false };
+  await planCapacity(file, options, { workers: 0 });
+  const before = workspace.allTexts("second");
+  expect(Object.keys(before)).toEqual(expect.arrayContaining(["fixes.patch", "fixed.yaml"]));
+  const stop = new AbortController();
+  const onPhase = () => stop.abort();
+  expect(await planCapacity(file, options, { workers: 0, signal: stop.signal, onPhase })).toMatchObject({
+    folder: pathOf("second/stopped"),
+    planned: undefined,
+    report: { stopped: true, unfinished: "secondAnswer" },
+  });
+  expect(workspace.allTexts("second")).toMatchObject(before);
 });
 
 it("a plan resumes only with the same options and files", async () => {

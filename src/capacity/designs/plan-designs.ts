@@ -136,6 +136,7 @@ export async function findDesign(
     const searchFor = (goal: Goal) => new DesignSearch(basis, goal, sizer, runner);
     const found = await keepingWorkers(() => planFor(basis, objectives, searchFor, folder, execution));
     const plan = { ...found, runs: runner.runs };
+    if (plan.planned) folder.enter("replay");
     const write = await prepareFiles?.(plan);
     await proceed();
     folder.complete((results) => write?.(results));
@@ -176,6 +177,7 @@ async function planFor(
   );
   const doubts = best ? doubtsAbout(best.trials, goal) : [];
   const omission = omissionIn(basis.opened.options);
+  planFolder.enter("tradeOffs");
   if (best) onChosen?.({ basis, goal, designs: all, untested, doubts, best, placements, omission });
   onPhase?.(best ? "Pricing other objectives" : "Searching for objectives that conflict");
   const searchWithout = (index: number): DesignSearch | undefined => {
@@ -194,11 +196,13 @@ async function planFor(
   const tradeOffs = best ? await tradeOffsOf(search, best, searchWithout) : [];
   const found = best ? [] : await conflictIn(search, searchWithout);
   const stricter = tradeOffs.flatMap((one) => one.stricter?.assessment ?? []);
+  planFolder.enter("layouts");
   onPhase?.("Comparing the layouts");
   const { designs, shown } = await comparedByLayout(search, basis, best, [...all, ...stricter], async (one) =>
     refutingRisks(await plannedFor(one), context),
   );
   const conflict = best ? [] : await explained(found, search, { designs, shown });
+  planFolder.enter("fixes");
   onPhase?.(best ? "Improving the answer" : "Improving the nearest design");
   const failed = [
     ...shown,

@@ -10,6 +10,7 @@ import { lossText } from "../../capacity/detail-text.js";
 import type { MonthlyPlan } from "../../capacity/months/plan-months.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
+import { PHASE_TEXTS } from "../../capacity/plan-phases.js";
 import { unpricedGroups } from "../../capacity/pools.js";
 import type { SetAside } from "../../capacity/set-aside.js";
 import { outagesText } from "../../outages/judgement/harm-text.js";
@@ -35,7 +36,7 @@ function poolsSentence(
   { kind, of }: Reason,
   { report, terms, placements, omission }: MultiPoolPlan,
 ): string | undefined {
-  const { byMonth, uncounted = [], blockedDrains: [blocked, ...others] = [] } = report;
+  const { byMonth, unfinished = "search", uncounted = [], blockedDrains: [blocked, ...others] = [] } = report;
   const { setAside = [], outagesAsToday = [] } = byMonth ?? report;
   const condition = conditionText(placements);
   switch (kind) {
@@ -45,7 +46,7 @@ function poolsSentence(
     case "atRisk":
       return condition && `The plan holds ${condition}.`;
     case "interrupted":
-      return "To finish the search, repeat the command with --resume.";
+      return `The plan was stopped before finishing ${PHASE_TEXTS[unfinished]}; to continue, repeat the command with --resume.`;
     case "unsimulated":
       // A month that does not get its nodes in time is not simulated.
       return omission?.kind !== "unsimulated" && byMonth?.months.some(({ missing }) => missing)
