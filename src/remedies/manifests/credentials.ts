@@ -2,6 +2,9 @@
  * Decides what a patch may show. As in a reduced copy, any text of a manifest that is not simulated may be a credential.
  * But a remedy can edit such a text, like a variable with a store's settings. Its changed lines may be shown if they
  * hold nothing but plain settings.
+ *
+ * A comment can hold a field or an argument that was commented out. If it could hold any value, it is no line of context.
+ * A line that must change is held back only if its comment looks like a credential, so `replicas: 1 # TODO: raise` is patched.
  */
 import { isMapping, valueAt } from "../../base/units/plain-data.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -22,6 +25,12 @@ const CREDENTIAL_NAME = /auth|credential|key|pass|pwd|secret|token/i;
 /** A comment with a credential's name, a variable that is commented out, or a URL with a user. */
 const PRIVATE_COMMENT =
   /(?:^|\s)#.*(?:(?:auth|credential|key|pass|pwd|secret|token|value)\w*["']?\s*[:=]|:\/\/\S*@)/i;
+/** Kubernetes also reads a comment that directly follows a quote or a bracket. */
+const COMMENT_START = /(?:^|[\s"'\]},])#/;
+/** An equals sign or a colon of either width, or a flag such as `--password` or `-p`. */
+const VALUE_SIGN = /[=＝:：]|(?<![\p{L}\p{N}-])--?\p{L}/u;
+/** A list item or an indented text, which can be the value of the comment line above it. */
+const CONTINUED_COMMENT = /^\s*#+(?:\s*-\s|\s{2,}\S)/;
 /** A short word, which can follow a name, as in `synchronous_mode: true` or `--min-replicas-to-write 1`. */
 const PLAIN_SETTING = /^[\s"'|>+-]*(?:[\w.-]+\s*[:= ]\s*)?["']?[\w.-]{0,24}["'\s]*$/;
 /** These fields, with their parents, name a value but do not hold it. */
@@ -31,8 +40,13 @@ const PLAIN_PATH = /^(?:path|mountPath) \/[a-z/._-]*$/;
 /** `edited` has the texts that the remedies have written or replaced. */
 export function privateLines(file: string, edited: ReadonlySet<unknown>): PrivateLines {
   const text = file.replace(/^\uFEFF/, "");
-  const comments = text.split("\n").flatMap((line, index) => (PRIVATE_COMMENT.test(line) ? [index + 1] : []));
-  const [asContext, ifChanged] = [new Set(comments), new Set(comments)];
+  const [asContext, ifChanged] = [new Set<number>(), new Set<number>()];
+  // The lines are not parsed, so a comment of a script or a configuration in a block scalar counts too.
+  for (const [index, line] of text.split("\n").entries()) {
+    if (PRIVATE_COMMENT.test(line)) ifChanged.add(index + 1);
+    if (hasCommentWithValue(line) || (asContext.has(index) && CONTINUED_COMMENT.test(line)))
+      asContext.add(index + 1);
+  }
   for (const part of splitDocuments(text)) {
     const data = readManifestYaml(part.text, "", new Problems())[0]?.data;
     const reduced = new Map<Mapping, Mapping>();
@@ -63,6 +77,11 @@ export function shownValue(manifest: Mapping, path: YamlPath): unknown {
   const value = valueAt(manifest, path);
   if (typeof value === "string" ? hasOnlySettings(value) : typeof value !== "object") return value;
   return valueAt(reducedManifest(manifest), path) ?? "***";
+}
+
+function hasCommentWithValue(line: string): boolean {
+  const start = line.search(COMMENT_START);
+  return start >= 0 && VALUE_SIGN.test(line.slice(start));
 }
 
 function hasOnlySettings(text: string): boolean {

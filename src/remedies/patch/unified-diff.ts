@@ -3,21 +3,31 @@
  * the repository, and silently skip them in a subfolder. Without that line, they start at the working folder.
  */
 import { applyPatch, createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY, parsePatch } from "diff";
+import { present } from "../../base/assert.js";
 import { decodeText } from "../../base/units/text.js";
 import type { TextFile } from "../../kube/read/texts.js";
 import type { PrivateLines } from "../manifests/credentials.js";
 
 export interface Patch {
   readonly text: string;
-  /** Without `--unidiff-zero`, Git expects a hunk that does not end with context at the end of the file. */
+  /** Set if Git needs `--unidiff-zero` to apply it. */
   readonly lacksContext: boolean;
   /** Set if its paths start elsewhere than at the working folder. */
   readonly directory?: string;
 }
 
-interface Line {
-  readonly mark: " " | "-" | "+";
+interface FileLine {
+  /** With its line break. */
   readonly text: string;
+  readonly isPrivateAsContext: boolean;
+  readonly isPrivateIfChanged: boolean;
+}
+
+interface MarkedLine extends FileLine {
+  readonly mark: " " | "-" | "+";
+}
+
+interface Line extends MarkedLine {
   /** They start at 1. A line that one version lacks has the number of that version's next line. */
   readonly oldNumber: number;
   readonly newNumber: number;
@@ -32,18 +42,15 @@ export function unifiedDiff(
   after: Uint8Array,
   privateIn: (text: string) => PrivateLines,
 ): Patch | undefined {
-  const [oldText, newText] = [textOf(before), textOf(after)];
-  const [oldPrivate, newPrivate] = [privateIn(oldText), privateIn(newText)];
-  const lines = comparedLines(oldText, newText);
+  const lines = numbered(comparedFiles(linesOf(before, privateIn), linesOf(after, privateIn)));
   const isShown = lines.map(({ mark }) => mark !== " ");
-  for (const [index, { mark, oldNumber, newNumber }] of lines.entries()) {
+  for (const [index, { mark, isPrivateIfChanged }] of lines.entries()) {
     if (mark === " ") continue;
-    if (mark === "-" ? oldPrivate.ifChanged.has(oldNumber) : newPrivate.ifChanged.has(newNumber))
-      return undefined;
+    if (isPrivateIfChanged) return undefined;
     for (const step of [-1, 1]) {
       for (let at = index + step; Math.abs(at - index) <= CONTEXT_LINES; at += step) {
         const line = lines[at];
-        if (line?.mark !== " " || oldPrivate.asContext.has(line.oldNumber)) break;
+        if (line?.mark !== " " || line.isPrivateAsContext) break;
         isShown[at] = true;
       }
     }
@@ -55,7 +62,7 @@ export function unifiedDiff(
   }
   return {
     text: `--- ${headerName(`a/${path}`)}\n+++ ${headerName(`b/${path}`)}\n${hunks.map(hunkText).join("")}`,
-    lacksContext: hunks.some((hunk) => hunk.at(-1)?.mark !== " " && hunk.at(-1) !== lines.at(-1)),
+    lacksContext: hunks.some((hunk) => isMisplacedByGit(hunk, lines)),
   };
 }
 
@@ -64,21 +71,87 @@ export function rangeText(start: number, count: number): string {
   return `${count === 0 ? start - 1 : start},${count}`;
 }
 
-/** For Git, a byte order mark is part of the first line. */
-function textOf(bytes: Uint8Array): string {
-  return (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? "\uFEFF" : "") + decodeText(bytes);
+/**
+ * Without `--unidiff-zero`, Git expects a hunk that does not end with context at the end of the file, and one whose range
+ * names line 1 at its start.
+ */
+function isMisplacedByGit(hunk: readonly Line[], lines: readonly Line[]): boolean {
+  const isAfterFirstLine = hunk.every(({ mark, oldNumber }) => mark === "+" && oldNumber === 2);
+  return isAfterFirstLine || (hunk.at(-1)?.mark !== " " && hunk.at(-1) !== lines.at(-1));
 }
 
-function comparedLines(before: string, after: string): Line[] {
-  let [oldNumber, newNumber] = [1, 1];
-  return diffArrays(before.split(/(?<=\n)/), after.split(/(?<=\n)/)).flatMap(({ added, removed, value }) =>
-    value.map((text) => ({
-      mark: added ? "+" : removed ? "-" : " ",
-      text,
-      oldNumber: added ? oldNumber : oldNumber++,
-      newNumber: removed ? newNumber : newNumber++,
-    })),
+function linesOf(bytes: Uint8Array, privateIn: (text: string) => PrivateLines): FileLine[] {
+  // For Git, a byte order mark is part of the first line.
+  const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+  const whole = (hasMark ? "\uFEFF" : "") + decodeText(bytes);
+  const { asContext, ifChanged } = privateIn(whole);
+  return whole.split(/(?<=\n)/).map((text, index) => ({
+    text,
+    isPrivateAsContext: asContext.has(index + 1),
+    isPrivateIfChanged: ifChanged.has(index + 1),
+  }));
+}
+
+/**
+ * In a file without a final line break, a line changes when it becomes the last one, or ceases to be. A private line is
+ * spared that. It keeps the break that it has, and one that it lacks is added as an empty line, which Git joins to it.
+ */
+function comparedFiles(before: readonly FileLine[], after: readonly FileLine[]): MarkedLine[] {
+  const [oldLast, newLast] = [before.at(-1), after.at(-1)];
+  const withBreakIn = (lines: readonly FileLine[], last: FileLine | undefined): FileLine | undefined =>
+    last?.isPrivateAsContext && !last.text.endsWith("\n") && oldLast?.text !== newLast?.text
+      ? lines.findLast(({ text }) => text.replace(/\r?\n$/, "") === last.text)
+      : undefined;
+  const continued = withBreakIn(after, oldLast);
+  if (oldLast && continued) {
+    const index = after.indexOf(continued);
+    const text = continued.text.slice(oldLast.text.length);
+    const lineBreak = { text, isPrivateAsContext: false, isPrivateIfChanged: false };
+    return [
+      ...comparedLines(before.slice(0, -1), after.slice(0, index)),
+      { ...oldLast, mark: " " },
+      ...comparedLines([], [lineBreak, ...after.slice(index + 1)]),
+    ];
+  }
+  const kept = withBreakIn(before, newLast);
+  return comparedLines(before, kept ? after.with(-1, kept) : after);
+}
+
+/** The shortest diff can remove a private line and add it again. That line is kept instead, and the diff gets longer. */
+function comparedLines(before: readonly FileLine[], after: readonly FileLine[]): MarkedLine[] {
+  let [oldIndex, newIndex] = [0, 0];
+  const textsOf = (lines: readonly FileLine[]): string[] => lines.map(({ text }) => text);
+  const lines = diffArrays(textsOf(before), textsOf(after)).flatMap(({ added, removed, value }) =>
+    value.map(() => {
+      const line = present(added ? after[newIndex] : before[oldIndex], "a diff has the lines of its files");
+      const mark: MarkedLine["mark"] = added ? "+" : removed ? "-" : " ";
+      return {
+        ...line,
+        mark,
+        oldIndex: added ? oldIndex : oldIndex++,
+        newIndex: removed ? newIndex : newIndex++,
+      };
+    }),
   );
+  for (const old of lines.filter(({ mark, isPrivateAsContext }) => mark === "-" && isPrivateAsContext)) {
+    const again = lines.find(({ mark, text }) => mark === "+" && text === old.text);
+    if (again === undefined) continue;
+    return [
+      ...comparedLines(before.slice(0, old.oldIndex), after.slice(0, again.newIndex)),
+      { ...old, mark: " " },
+      ...comparedLines(before.slice(old.oldIndex + 1), after.slice(again.newIndex + 1)),
+    ];
+  }
+  return lines;
+}
+
+function numbered(lines: readonly MarkedLine[]): Line[] {
+  let [oldNumber, newNumber] = [1, 1];
+  return lines.map((line) => ({
+    ...line,
+    oldNumber: line.mark === "+" ? oldNumber : oldNumber++,
+    newNumber: line.mark === "-" ? newNumber : newNumber++,
+  }));
 }
 
 function hunkText(lines: readonly Line[]): string {

@@ -5,7 +5,7 @@ import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { unrecordedResults } from "../../../src/experiments/results/unrecorded-results.js";
 import { manifestKey } from "../../../src/remedies/manifests/edits.js";
 import { fixFiles } from "../../../src/remedies/patch/fix-files.js";
-import { changedLines, deployment, Project, scenario, service, set, WEB } from "./project.js";
+import { budgetBeside, changedLines, deployment, Project, scenario, service, set, WEB } from "./project.js";
 
 const PASSWORD = "hunter2";
 const CONTAINER = ["spec", "template", "spec", "containers", 0];
@@ -21,6 +21,7 @@ describe("a credential", () => {
     ["a variable", `env: [{name: DB, value: ${PASSWORD}}]\n`],
     ["an argument", `args: [-a, ${PASSWORD}]\n`],
     ["a comment", `# password: ${PASSWORD}\nimagePullPolicy: Always\n`],
+    ["an argument that is commented out", `# args: [--password, ${PASSWORD}]\nimagePullPolicy: Always\n`],
   ])("in %s is not part of the context", async (_, lines) => {
     const secret = `apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {name: ${PASSWORD}}\n`;
     const project = new Project({
@@ -31,6 +32,14 @@ describe("a credential", () => {
       set(WEB, [...CONTAINER, "resources", "limits"], { memory: "2Gi" }),
     ]);
     expect(fixes).toMatchObject({ described: [], lacksContext: true });
+    expect(results(project)).not.toContain(PASSWORD);
+  });
+
+  it("in the last line of a file without a final line break is not rewritten", async () => {
+    const text = deployment("web", `# args: [--password, ${PASSWORD}]`);
+    const project = new Project({ "scenario.yaml": scenario(), "web.yaml": text });
+    expect((await project.fix(() => [budgetBeside(WEB)])).described).toEqual([]);
+    expect(project.read("web.yaml")).toContain(`${text}\n---\n`);
     expect(results(project)).not.toContain(PASSWORD);
   });
 

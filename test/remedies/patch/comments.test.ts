@@ -1,0 +1,80 @@
+/** A comment that could hold a value is no line of context, and Git still applies the patch. */
+import { execSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { privateLines } from "../../../src/remedies/manifests/credentials.js";
+import { unifiedDiff } from "../../../src/remedies/patch/unified-diff.js";
+import { applyCommand } from "../../../src/report/solution-text.js";
+import { Project } from "./project.js";
+
+const privateIn = (text: string) => privateLines(text, new Set());
+const diffOf = (before: string, after: string) =>
+  unifiedDiff("a.yaml", Buffer.from(before), Buffer.from(after), privateIn);
+
+describe("a comment", () => {
+  it.each([
+    ["# user=x", [2]],
+    ["#user: x", [2]],
+    ["# 密码：x", [2]],
+    ["# mysql --password x", [2]],
+    ["# mysql -p x", [2]],
+    ['# ["-px"]', [2]],
+    ["port: 80 # was: x", [2]],
+    ["port: 80 # was: x\r", [2]],
+    ["note: |\n  start\n  run # with -p x", [4]],
+    ["# args:\n#   - x\n# - y\n# The end.", [2, 3, 4]],
+    ["# A well-known port - see below -- or above.\n# ---\n# - a list", []],
+    ["port: 80 # the usual one", []],
+    ["url: https://example.org/#a=b", []],
+  ])("in %j keeps the lines %j out of the context", (lines, expected) => {
+    expect([...privateIn(`kind: Scenario\n${lines}\n`).asContext]).toEqual(expected);
+  });
+
+  it.each([
+    ["# TODO: raise", true],
+    ["# password: x", false],
+  ])("%s on a changed line allows a patch: %s", (comment, isPatched) => {
+    expect(diffOf(`replicas: 1 ${comment}\n`, `replicas: 2 ${comment}\n`) !== undefined).toBe(isPatched);
+  });
+});
+
+// Each character is a line. `#` is a comment with a value, and `.` is a plain one.
+describe.each(["\n", "\r\n"])("with the line break %j, the printed command applies", (newline) => {
+  const lineOf = (sign: string): string => ({ "#": "# user=hidden", ".": "# plain" })[sign] ?? `${sign}: 1`;
+
+  function patched(before: string, after: string, ending: string) {
+    const textOf = (signs: string): string => [...signs].map(lineOf).join(newline) + ending;
+    const patch = diffOf(textOf(before), textOf(after));
+    const project = new Project({ "a.yaml": textOf(before), "out/fixes.patch": patch?.text ?? "" });
+    execSync(applyCommand({ ...(patch && { patch }) }, "out") ?? "false", {
+      cwd: project.folder,
+      stdio: "pipe",
+    });
+    expect(patch?.text).not.toContain("hidden");
+    return { lacksContext: patch?.lacksContext, text: project.read("a.yaml"), expected: textOf(after) };
+  }
+
+  it.each([
+    ["a hunk between plain comments", "a.b.c", "a.x.c", false],
+    ["a hunk without leading context", "a#bc", "a#xc", false],
+    ["a hunk without trailing context", "ab#c", "ax#c", true],
+    ["a new line without context", "a##b", "a#x#b", true],
+    ["a removal without context", "a#b#c", "a##c", true],
+    ["a new first line", "#a", "x#a", true],
+    ["a new second line", "#a", "#xa", false],
+    ["a new line after the only one", "#", "#x", true],
+    ["a new last line", "a#", "a#x", false],
+    ["a changed last line", "a#b", "a#x", false],
+    ["several hunks", "a#b#c#", "xw#z#c#uv", true],
+    ["lines that move past a comment", "ab#c", "#abc", true],
+  ])("%s", (_, before, after, lacksContext) => {
+    for (const ending of [newline, ""]) {
+      const { expected, ...found } = patched(before, after, ending);
+      expect(found).toEqual({ lacksContext, text: expected });
+    }
+  });
+
+  it("the removal of the last line, which leaves the comment above it its line break", () => {
+    const { text, expected } = patched("a#b", "a#", "");
+    expect(text).toBe(expected + newline);
+  });
+});
