@@ -1,30 +1,24 @@
 import { afterAll, expect, it } from "vitest";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
-import { type Company, workload } from "../capacity/designs/support.js";
+import type { Company } from "../capacity/designs/support.js";
+import {
+  CLOUD,
+  DNS,
+  entries,
+  exposed,
+  HAPROXY,
+  METALLB,
+  NLB,
+  ONE_API_ADDRESS,
+  OWN_MANIFESTS,
+  PROXY_BEHIND_VRRP,
+  TTL,
+} from "./entry-designs.js";
 import { alternativesFor } from "./situations.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
-
-const NLB = "service.beta.kubernetes.io/aws-load-balancer-";
-const TTL = "external-dns.alpha.kubernetes.io/ttl";
-const DNS = { name: "gslb", kind: "dns" };
-const CLOUD = { name: "lb", kind: "cloudLoadBalancer", provider: "aws" };
-const HAPROXY = { name: "lb", kind: "loadBalancer" };
-
-const entries = (...entryPoints: readonly object[]): Company => ({ spec: { network: { entryPoints } } });
-const exposed = (annotations: object, ...entryPoints: readonly object[]): Company => ({
-  ...entries(...entryPoints),
-  objects: [
-    {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: { name: "front", namespace: "shop", annotations },
-      spec: { type: "LoadBalancer", selector: { app: "portal" }, ports: [{ port: 80 }] },
-    },
-  ],
-});
 
 async function asked(fix: FixName, company: Company) {
   const cause = { of: "service/shop/front" };
@@ -57,41 +51,8 @@ it.each<[FixName, Company, string[]]>([
   ["automaticFailback", entries({ ...DNS, failback: "manual" }), ["gslb: failback manual -> automatic"]],
   ["serviceCheck", entries({ ...DNS, check: { service: "shop/portal" } }), []],
   ["gracePeriod", {}, ["nodeMonitorGracePeriod 50s -> 25s"]],
-  [
-    "tolerations",
-    {
-      workload: { traffic: [], calls: [] },
-      spec: {
-        controlPlane: undefined,
-        network: undefined,
-        applications: undefined,
-        data: undefined,
-        clusters: [
-          {
-            name: "one",
-            centres: ["city", "remote"],
-            workload: { objects: [workload("Deployment", "own", 1)] },
-          },
-        ],
-      },
-    },
-    ["default tolerationSeconds 300 -> 30"],
-  ],
-  [
-    "entryPlaces",
-    {
-      spec: {
-        network: {
-          entryPoints: [
-            { name: "lb", kind: "vrrp", in: ["a"] },
-            { ...HAPROXY, name: "proxy", in: ["a"] },
-          ],
-        },
-        failures: [{ kind: "power", scope: { centre: "a" }, at: "3m" }],
-      },
-    },
-    ["lb and proxy: in [a] -> [a, b]"],
-  ],
+  ["tolerations", OWN_MANIFESTS, ["default tolerationSeconds 300 -> 30"]],
+  ["entryPlaces", PROXY_BEHIND_VRRP, ["lb and proxy: in [a] -> [a, b]"]],
   ["rerouting", { spec: { provider: "eks", controlPlane: { managed: true } } }, []],
   [
     "etcdLayout",
@@ -104,18 +65,7 @@ it.each<[FixName, Company, string[]]>([
     [],
   ],
   ["rerouting", {}, ["routing with BGP and BFD"]],
-  [
-    "apiLoadBalancer",
-    {
-      spec: {
-        controlPlane: {
-          nodes: ["a-app-0", "b-app-0", "b-app-1"],
-          apiServer: { clients: { node: "a-app-0" } },
-        },
-      },
-    },
-    ["apiServer.clients a-app-0 -> all"],
-  ],
+  ["apiLoadBalancer", ONE_API_ADDRESS, ["apiServer.clients a-app-0 -> all"]],
 ])("%s for %j tries %j, each only once", async (fix, company, expected) => {
   expect((await asked(fix, company)).texts).toEqual(expected);
 });
@@ -149,14 +99,7 @@ it("knows that the checks of Google's network load balancer are fixed", async ()
 });
 
 it("gives the peers of MetalLB a BFD profile", async () => {
-  const peer = {
-    apiVersion: "metallb.io/v1beta2",
-    kind: "BGPPeer",
-    metadata: { name: "router", namespace: "metallb-system" },
-    spec: { myASN: 64500, peerASN: 64501, peerAddress: "10.0.0.1" },
-  };
-  const company = { ...entries({ name: "lb", kind: "bgp", nodes: ["a-app-0", "b-app-0"] }), objects: [peer] };
-  const [first] = (await asked("fasterChecks", company)).found;
+  const [first] = (await asked("fasterChecks", METALLB)).found;
   expect(first?.files.fieldEdits().map(({ object }) => object)).toEqual([
     null,
     "BFDProfile lb-bfd",

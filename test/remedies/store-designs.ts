@@ -1,5 +1,6 @@
 /** Small designs with one ordinary mistake in a store. Users call the Service `db` directly. */
 import { stringify } from "yaml";
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
 
 type Fields = Record<string, unknown>;
 
@@ -135,8 +136,8 @@ export function strimzi(config: Fields, topic?: Fields, brokers = 3): Fields[] {
   ];
 }
 
-export function longhorn(numberOfReplicas: string): Fields[] {
-  const parameters = { numberOfReplicas, replicaZoneSoftAntiAffinity: "disabled" };
+export function longhorn(numberOfReplicas: string, more: Fields = {}): Fields[] {
+  const parameters = { numberOfReplicas, replicaZoneSoftAntiAffinity: "disabled", ...more };
   return [
     storageClass("driver.longhorn.io", { parameters }),
     ...statefulSet(1, [container("example/git:1")]),
@@ -153,3 +154,79 @@ export function client(env: Record<string, string>, image = "example/app:1"): Fi
     spec: { replicas: 1, selector: { matchLabels: labels }, template },
   });
 }
+
+export const lost = (scope: object) => ({ failures: [{ name: "lost", kind: "power", scope, at: "1m" }] });
+
+export const mongoDb = object("mongodbcommunity.mongodb.com/v1", "MongoDBCommunity", "db", {
+  spec: { members: 2, arbiters: 1, type: "ReplicaSet", version: "7.0.0" },
+});
+export const zalando = object("acid.zalan.do/v1", "postgresql", "db", {
+  spec: { numberOfInstances: 3, volume: { size: "1Gi" } },
+});
+export const crunchy = object("postgres-operator.crunchydata.com/v1beta1", "PostgresCluster", "db", {
+  spec: {
+    instances: [
+      {
+        name: "a",
+        replicas: 3,
+        dataVolumeClaimSpec: {
+          accessModes: ["ReadWriteOnce"],
+          resources: { requests: { storage: "1Gi" } },
+        },
+      },
+    ],
+  },
+});
+
+export const pair = (image: string, variable: string) => [
+  ...statefulSet(1, [container(image, { [variable]: "master" })]),
+  ...statefulSet(2, [container(image, { [variable]: "slave" })], {}, "read"),
+];
+
+export const partitionFacts = (factor: number, minInSync: number, remedy: object): CauseFacts => ({
+  partitions: { of: DB, factor, minInSync, remedy: { factor, minInSync, byZone: false, ...remedy } },
+});
+export const BOOTSTRAP = { service: "db-kafka-bootstrap" };
+
+const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
+const site = (name: string, ...centres: string[]) => ({
+  name,
+  centres: centres.map((one) => ({ name: one, nodePools })),
+});
+export const TWO_SITES = { sites: [site("eu", "a", "b", "c"), site("us", "far")] };
+export const external = (entry: object, spec: object = lost({ centre: "a" })) =>
+  scenario([], { topology: TWO_SITES, external: [{ name: "db", service: "shop/db", ...entry }], ...spec });
+export const RDS = { preset: "rds-multi-az", centres: ["a"] };
+
+export const backedUp = (atMost: string, scope: object) =>
+  scenario(spilo(), {
+    topology: TWO_SITES,
+    data: [{ of: DB, writes: "1/s", backup: { every: "24h", in: "a", restore: "5m" } }],
+    objectives: [{ ...rpo(atMost), under: undefined }],
+    ...lost(scope),
+  });
+
+const POLICY = "node-down-pod-deletion-policy";
+export const LONGHORN_PLACES: readonly [place: string, objects: Fields[], spec: Fields][] = [
+  ["a new Setting", [], {}],
+  ["a Setting", [object("longhorn.io/v1beta2", "Setting", POLICY, { value: "do-nothing" })], {}],
+  [
+    "the ConfigMap",
+    [
+      object("v1", "ConfigMap", "longhorn-default-setting", {
+        data: { "default-setting.yaml": `${POLICY}: do-nothing` },
+      }),
+    ],
+    {},
+  ],
+  [
+    "a HelmRelease",
+    [
+      object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "storage", {
+        spec: { chart: { spec: { chart: "longhorn" } } },
+      }),
+    ],
+    {},
+  ],
+  ["the scenario", [], { longhorn: { nodeDownPodDeletionPolicy: "do-nothing" } }],
+];

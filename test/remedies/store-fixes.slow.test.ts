@@ -8,7 +8,7 @@ import {
   DB,
   kafka,
   longhorn,
-  object,
+  mongoDb,
   redis,
   rpo,
   rto,
@@ -115,14 +115,7 @@ const DESIGNS: Readonly<Record<string, readonly [scenario: string, changes: read
     ["StorageClass data: a witness in c"],
   ],
   "a MongoDB with an arbiter": [
-    scenario(
-      [
-        object("mongodbcommunity.mongodb.com/v1", "MongoDBCommunity", "db", {
-          spec: { members: 2, arbiters: 1, type: "ReplicaSet", version: "7.0.0" },
-        }),
-      ],
-      { service: "db-svc", data, objectives: [rto("3m"), rpo("0s")] },
-    ),
+    scenario([mongoDb], { service: "db-svc", data, objectives: [rto("3m"), rpo("0s")] }),
     ["shop/db: members 2 -> 3, arbiters 1 -> 0"],
   ],
 };

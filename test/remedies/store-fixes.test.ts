@@ -1,55 +1,56 @@
 /** The fixes for stores and storage edit a setting where it is stated, and the edited files give the intended model. */
-import { describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
 import { HOUR, SECOND } from "../../src/base/units/time.js";
-import type { EditedFiles } from "../../src/remedies/fixes/files.js";
-import type { Situation } from "../../src/remedies/fixes/fix.js";
-import { FIXES } from "../../src/remedies/fixes/table.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
-import { Project } from "./patch/project.js";
+import { Workspace } from "../app/cli/harness.js";
+import { candidatesIn } from "./situations.js";
 import {
+  BOOTSTRAP,
+  backedUp,
   client,
   cloudNativePg,
   container,
+  crunchy,
   DB,
+  external,
   kafka,
+  LONGHORN_PLACES,
   longhorn,
-  object,
+  lost,
+  pair,
+  partitionFacts,
+  RDS,
   redis,
-  rpo,
   scenario,
   spilo,
   statefulSet,
   storageClass,
   strimzi,
+  zalando,
 } from "./store-designs.js";
 
-const modelOf = async (files: EditedFiles) => (await files.compile()).compiled.model;
-const lost = (scope: object) => ({ failures: [{ name: "lost", kind: "power", scope, at: "1m" }] });
+const NOTHING = { candidates: [], obstacles: [] };
+const ONLY_AN_OBSTACLE = { candidates: [], obstacles: [expect.any(String)] };
 const RULE = "applications.rules.0";
 
-/** Returns what each alternative of the fix proposes. */
-async function proposals(name: FixName, text: string, subject = DB, facts: CauseFacts = {}) {
-  const files = await new Project({ "scenario.yaml": text }).open();
-  const model = await modelOf(files);
-  const situation = { model, subject, failures: model.failures, cause: { facts } } as Situation;
-  return FIXES[name].alternatives.flatMap(([proposal]) => {
-    const change = proposal({ ...situation, files });
-    return change
-      ? { change, files, again: (edited: EditedFiles) => proposal({ ...situation, files: edited }) }
-      : [];
-  });
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+function proposals(fix: FixName, text: string, subject = DB, facts: CauseFacts = {}) {
+  return candidatesIn(workspace, text, { fix, subject, cause: { facts } });
 }
 
 /** Applies the first alternative, and checks that it has a cost and is not proposed a second time. */
 async function fixed(...args: Parameters<typeof proposals>) {
-  const { change, files, again } = present((await proposals(...args))[0], "the fix applies");
-  if ("obstacle" in change) throw new Error(change.obstacle);
-  const edited = files.with(change.edits);
-  expect(again(edited)).toBeUndefined();
+  const { candidates, obstacles, wanted } = await proposals(...args);
+  expect(obstacles).toEqual([]);
+  const { candidate, alternative, proposed } = present(candidates[0], "the fix applies");
+  const [change, edited] = [present(proposed.get(0), "the first proposal applies"), candidate.files];
+  expect(candidate.with(wanted, alternative)).toBeUndefined();
   expect(change.caveats).toHaveLength(1);
-  const model = await modelOf(edited);
+  const { model } = (await edited.compile()).compiled;
   const fields = Object.fromEntries(
     change.edits.flatMap((edit) =>
       edit.op === "create" ? [] : [[edit.path.slice(1).join("."), edit.op === "set" ? edit.value : null]],
@@ -85,23 +86,6 @@ describe("replication", () => {
     expect(fields).not.toHaveProperty(["postgresql.synchronous.failoverQuorum"]);
   });
 
-  const zalando = object("acid.zalan.do/v1", "postgresql", "db", {
-    spec: { numberOfInstances: 3, volume: { size: "1Gi" } },
-  });
-  const crunchy = object("postgres-operator.crunchydata.com/v1beta1", "PostgresCluster", "db", {
-    spec: {
-      instances: [
-        {
-          name: "a",
-          replicas: 3,
-          dataVolumeClaimSpec: {
-            accessModes: ["ReadWriteOnce"],
-            resources: { requests: { storage: "1Gi" } },
-          },
-        },
-      ],
-    },
-  });
   const patroni = [
     ["Spilo's configuration", scenario(spilo("synchronous_mode: false")), DB],
     ["a Spilo without one", scenario(spilo()), DB],
@@ -125,7 +109,7 @@ describe("replication", () => {
   it("sets quorum commit, except in Zalando's resource", async () => {
     const { store } = await fixed("quorumCommit", scenario(spilo("synchronous_mode: true")));
     expect(store?.replication).not.toHaveProperty("replacementUs");
-    expect((await proposals("quorumCommit", scenario([zalando])))[0]?.change).toHaveProperty("obstacle");
+    expect(await proposals("quorumCommit", scenario([zalando]))).toMatchObject(ONLY_AN_OBSTACLE);
   });
 
   it("edits the manifests and a rule that overrides them", async () => {
@@ -135,10 +119,6 @@ describe("replication", () => {
     expect(manualSteps).toEqual([]);
   });
 
-  const pair = (image: string, variable: string) => [
-    ...statefulSet(1, [container(image, { [variable]: "master" })]),
-    ...statefulSet(2, [container(image, { [variable]: "slave" })], {}, "read"),
-  ];
   it("gives Bitnami's PostgreSQL its variables", async () => {
     const { store, isInRule } = await fixed(
       "syncReplication",
@@ -199,11 +179,6 @@ describe("failovers", () => {
 });
 
 describe("Kafka", () => {
-  const facts = (factor: number, minInSync: number, remedy: object): CauseFacts => ({
-    partitions: { of: DB, factor, minInSync, remedy: { factor, minInSync, byZone: false, ...remedy } },
-  });
-  const BOOTSTRAP = { service: "db-kafka-bootstrap" };
-
   it("lowers min.insync.replicas for the brokers and their topics", async () => {
     const config = { "min.insync.replicas": 3, "transaction.state.log.min.isr": 2 };
     const objects = strimzi(config, { replicas: 3, config: { "min.insync.replicas": "3" } });
@@ -211,7 +186,7 @@ describe("Kafka", () => {
       "partitions",
       scenario(objects, BOOTSTRAP),
       `${DB}-broker`,
-      facts(3, 3, { minInSync: 2 }),
+      partitionFacts(3, 3, { minInSync: 2 }),
     );
     expect(fields).toEqual({ "kafka.config.min.insync.replicas": 2, "config.min.insync.replicas": 2 });
   });
@@ -222,28 +197,23 @@ describe("Kafka", () => {
       KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR: "1",
       KAFKA_CFG_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: "3",
     };
-    const { fields } = await fixed("partitions", scenario(kafka(env)), DB, facts(1, 1, { factor: 2 }));
+    const { fields } = await fixed(
+      "partitions",
+      scenario(kafka(env)),
+      DB,
+      partitionFacts(1, 1, { factor: 2 }),
+    );
     expect(Object.values(fields)).toEqual(["3", "3"]);
   });
 
   it("never leaves one in-sync replica where there were two", async () => {
     const text = scenario(kafka({ KAFKA_CFG_MIN_INSYNC_REPLICAS: "2" }));
-    const all = await proposals("partitions", text, DB, facts(3, 2, { minInSync: 1 }));
-    expect(new Set(all.flatMap(({ change }) => Object.keys(change)))).toEqual(new Set(["obstacle"]));
+    const all = await proposals("partitions", text, DB, partitionFacts(3, 2, { minInSync: 1 }));
+    expect(all).toMatchObject(ONLY_AN_OBSTACLE);
   });
 });
 
 describe("external services and backups", () => {
-  const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
-  const site = (name: string, ...centres: string[]) => ({
-    name,
-    centres: centres.map((one) => ({ name: one, nodePools })),
-  });
-  const topology = { sites: [site("eu", "a", "b", "c"), site("us", "far")] };
-  const external = (entry: object, spec: object = lost({ centre: "a" })) =>
-    scenario([], { topology, external: [{ name: "db", service: "shop/db", ...entry }], ...spec });
-  const RDS = { preset: "rds-multi-az", centres: ["a"] };
-
   it("gives a single instance its product's standby, at twice the price", async () => {
     const { fields } = await fixed("placedReplicas", external({ ...RDS, price: 0.35 }), "external/db");
     expect(fields).toEqual({ "external.0.centres": ["a", "b"], "external.0.price": 0.7 });
@@ -251,7 +221,7 @@ describe("external services and backups", () => {
 
   it("needs a standby elsewhere for the loss of the region", async () => {
     const text = external(RDS, lost({ site: "eu" }));
-    expect(await proposals("placedReplicas", text, "external/db")).toEqual([]);
+    expect(await proposals("placedReplicas", text, "external/db")).toMatchObject(NOTHING);
     expect((await fixed("standby", text, "external/db")).summary).toBe("a standby in far");
   });
 
@@ -265,56 +235,26 @@ describe("external services and backups", () => {
     ] as const) {
       const { fields } = await fixed(name, external(own, { workload: { traffic } }), "external/db");
       expect(Object.values(fields)).toEqual([value]);
-      expect(await proposals(name, external({ ...RDS, centres: ["a", "b"] }), "external/db")).toEqual([]);
+      expect(await proposals(name, external({ ...RDS, centres: ["a", "b"] }), "external/db")).toMatchObject(
+        NOTHING,
+      );
     }
   });
 
-  const backedUp = (atMost: string, scope: object) =>
-    scenario(spilo(), {
-      topology,
-      data: [{ of: DB, writes: "1/s", backup: { every: "24h", in: "a", restore: "5m" } }],
-      objectives: [{ ...rpo(atMost), under: undefined }],
-      ...lost(scope),
-    });
   it("backs up as often as the RPO needs, down to 5m", async () => {
     const { store } = await fixed("backupInterval", backedUp("90m", { site: "eu" }));
     expect(store?.recovery?.backup?.everyUs).toBe(HOUR);
-    expect((await proposals("backupInterval", backedUp("1m", { site: "eu" })))[0]?.change).toHaveProperty(
-      "obstacle",
-    );
+    expect(await proposals("backupInterval", backedUp("1m", { site: "eu" }))).toMatchObject(ONLY_AN_OBSTACLE);
   });
 
   it("moves a backup only out of a lost site", async () => {
     expect((await fixed("backupPlace", backedUp("1h", { site: "eu" }))).summary).toBe("backup.in a -> far");
-    expect(await proposals("backupPlace", backedUp("1h", { centre: "a" }))).toEqual([]);
+    expect(await proposals("backupPlace", backedUp("1h", { centre: "a" }))).toMatchObject(NOTHING);
   });
 });
 
 describe("volumes", () => {
-  const POLICY = "node-down-pod-deletion-policy";
-  it.each([
-    ["a new Setting", [], {}],
-    ["a Setting", [object("longhorn.io/v1beta2", "Setting", POLICY, { value: "do-nothing" })], {}],
-    [
-      "the ConfigMap",
-      [
-        object("v1", "ConfigMap", "longhorn-default-setting", {
-          data: { "default-setting.yaml": `${POLICY}: do-nothing` },
-        }),
-      ],
-      {},
-    ],
-    [
-      "a HelmRelease",
-      [
-        object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "storage", {
-          spec: { chart: { spec: { chart: "longhorn" } } },
-        }),
-      ],
-      {},
-    ],
-    ["the scenario", [], { longhorn: { nodeDownPodDeletionPolicy: "do-nothing" } }],
-  ])("sets Longhorn's deletion policy in %s", async (place, objects, spec) => {
+  it.each(LONGHORN_PLACES)("sets Longhorn's deletion policy in %s", async (place, objects, spec) => {
     const { model, edits } = await fixed("longhornRelease", scenario([...longhorn("3"), ...objects], spec));
     expect(edits.map(({ op }) => op)).toEqual([place === "a new Setting" ? "create" : "set"]);
     expect(model.objects.find((one) => one.kind === "StorageClass")?.longhorn).toEqual({

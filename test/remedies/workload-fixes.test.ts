@@ -1,8 +1,6 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import type { CauseRow } from "../../src/base/metrics/causes.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import type { CompactRun } from "../../src/base/metrics/replication.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -17,19 +15,21 @@ import {
   autoscaler,
   DESIGNS,
   type Design,
+  overload,
+  pending,
   pool,
   STORE,
   scenarioOf,
   selector,
   spreadOf,
+  urgent,
   WEB,
   workload,
+  ZONE_LOST,
 } from "./workload-scenarios.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
-
-const ZONE_LOST = { failures: [{ kind: "power", scope: { zone: "a" }, at: "3m" }] };
 
 /** Returns the candidate of each alternative that applies. */
 async function proposed(
@@ -51,24 +51,6 @@ async function proposed(
 
 function textOf(candidate: ChangeSet): string {
   return candidate.shown().map(changeText).join("; ");
-}
-
-function pending(of: string, amount: number): ConditionRow {
-  return {
-    of,
-    condition: "unscheduled",
-    cause: null,
-    amount,
-    unit: "pods",
-    fromUs: 0,
-    untilUs: null,
-    detail: "",
-  };
-}
-
-function overload(facts: CauseFacts): CauseRow {
-  const period = { fromUs: 0, untilUs: 1, ongoing: true, failedRequests: 1 };
-  return { kind: "overloaded", object: WEB, effect: "overload", of: "service/default/web", ...period, facts };
 }
 
 it.each<[keyof typeof DESIGNS, Partial<Need> & Pick<Need, "fix">, string]>([
@@ -238,12 +220,6 @@ describe("a priority", () => {
   });
 
   it("is that of the preemptor", async () => {
-    const urgent = {
-      apiVersion: "scheduling.k8s.io/v1",
-      kind: "PriorityClass",
-      metadata: { name: "urgent" },
-      value: 5000,
-    };
     const objects = [
       urgent,
       workload("web", 2),

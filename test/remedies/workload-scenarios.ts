@@ -1,4 +1,8 @@
 /** Small designs with one ordinary mistake each. */
+import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
+import type { CauseRow } from "../../src/base/metrics/causes.js";
+import type { ConditionRow } from "../../src/base/metrics/conditions.js";
+
 const HOSTNAME = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";
 export const WEB = "deployment/default/web";
@@ -44,6 +48,17 @@ export function workload(name: string, replicas: number, fields: Fields = {}): o
   const template = { metadata: { labels: { app: name } }, spec: { containers: [container], ...fields.pod } };
   const spec = { replicas, selector: selector(name), template, ...fields.spec };
   return { apiVersion: "apps/v1", kind: fields.kind ?? "Deployment", metadata: { name }, spec };
+}
+
+/** The workload `web`, with the fields that its kind has. */
+export function ofKind(kind: string, { spec, pod, ...fields }: Fields = {}): object {
+  if (kind === "Job") {
+    const job = { replicas: undefined, selector: undefined, parallelism: 2, ...spec };
+    const own = workload("web", 2, { ...fields, kind, spec: job, pod: { restartPolicy: "Never", ...pod } });
+    return { ...own, apiVersion: "batch/v1" };
+  }
+  const own = { DaemonSet: { replicas: undefined }, StatefulSet: { serviceName: "web" } }[kind];
+  return workload("web", 2, { ...fields, kind, spec: { ...own, ...spec }, pod: { ...pod } });
 }
 
 export function budget(limit: object): object {
@@ -270,3 +285,30 @@ export const DESIGNS = {
     },
   },
 } as const satisfies Record<string, Design>;
+
+export function pending(of: string, amount: number): ConditionRow {
+  return {
+    of,
+    condition: "unscheduled",
+    cause: null,
+    amount,
+    unit: "pods",
+    fromUs: 0,
+    untilUs: null,
+    detail: "",
+  };
+}
+
+export function overload(facts: CauseFacts): CauseRow {
+  const period = { fromUs: 0, untilUs: 1, ongoing: true, failedRequests: 1 };
+  return { kind: "overloaded", object: WEB, effect: "overload", of: "service/default/web", ...period, facts };
+}
+
+export const ZONE_LOST = { failures: [{ kind: "power", scope: { zone: "a" }, at: "3m" }] };
+
+export const urgent = {
+  apiVersion: "scheduling.k8s.io/v1",
+  kind: "PriorityClass",
+  metadata: { name: "urgent" },
+  value: 5000,
+};

@@ -1,0 +1,39 @@
+/** A fix that edits the question stops the search with an internal error, so each one must pass the same guard here. */
+import { afterAll, expect, it } from "vitest";
+import { FIXES } from "../../src/remedies/fixes/table.js";
+import type { FixName } from "../../src/remedies/list/remedy.js";
+import { Workspace } from "../app/cli/harness.js";
+import { FIX_CASES, FIX_NAMES } from "./fix-cases.js";
+import { candidatesIn } from "./situations.js";
+import { DB, scenario, spilo } from "./store-designs.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+const NEVER_TRIED: FixName = "weakerReplication";
+
+it.each(
+  FIX_NAMES.filter((fix) => fix !== NEVER_TRIED),
+)("every proposal of %s passes the guard, and its files compile", async (fix) => {
+  const place = (index: number, position: number): string => `alternative ${index}, proposal ${position}`;
+  const unreached = new Set(
+    FIXES[fix].alternatives.flatMap((one, index) => one.map((_, position) => place(index, position))),
+  );
+  for (const [title, { scenario: text, ...asked }] of Object.entries(FIX_CASES[fix])) {
+    const { candidates, obstacles } = await candidatesIn(workspace, text, { fix, ...asked });
+    expect.soft(candidates, `${title}: ${obstacles}`).not.toEqual([]);
+    for (const { candidate, index, proposed } of candidates) {
+      for (const position of proposed.keys()) unreached.delete(place(index, position));
+      expect(candidate.files.fieldEdits(), title).not.toEqual([]);
+      await expect(candidate.files.compile(), title).resolves.toBeDefined();
+    }
+  }
+  expect([...unreached], "add a case to fix-cases.ts").toEqual([]);
+});
+
+it("only says why it does not weaken the replication", async () => {
+  expect(await candidatesIn(workspace, scenario(spilo()), { fix: NEVER_TRIED, subject: DB })).toMatchObject({
+    candidates: [],
+    obstacles: [expect.stringContaining("would give up an RPO of 0")],
+  });
+});
