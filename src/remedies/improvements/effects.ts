@@ -1,6 +1,15 @@
-/** Compares the results of a scenario before and after a change, and ranks changes by the differences. */
+/**
+ * Compares the results of a scenario before and after a change, and ranks changes by the differences.
+ *
+ * A change can move pods by luck, so alike failures are compared together. Say that the loss of zone a, b and c gives an RTO
+ * of 6m, 0s and 0s. With 0s, 6m and 0s afterwards, the change has no effect. With 0s, 45s and 0s, it has the gain from 6m to
+ * 45s. With 45s, 45s and 0s, it also has a harm, because a second zone now has an outage.
+ */
 
+import { present } from "../../base/assert.js";
+import { selects } from "../../base/failures/failure-selectors.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
+import { groupedBy } from "../../base/units/lists.js";
 import { MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
@@ -9,6 +18,7 @@ import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
+import { type Likeness, likenessOf } from "./alike-failures.js";
 import type { Effect, Improvement, Level, Measure } from "./types.js";
 
 /** The results of one version of the files. */
@@ -51,19 +61,75 @@ export function effectsBetween(
   before: VersionResults,
   after: VersionResults,
 ): Pick<Improvement, "better" | "worse"> {
-  const [old, now] = [readingsOf(before), readingsOf(after)];
-  const effects = [...new Map([...old, ...now])].flatMap(([key, { level: _, ...subject }]): Effect[] => {
-    // Only the missed objectives have a reading.
-    const absent = subject.measure === "objective" ? { value: 0 } : undefined;
-    const [first, second] = [old.get(key)?.level ?? absent, now.get(key)?.level ?? absent];
-    return first && second ? [{ ...subject, before: first, after: second }] : [];
-  });
+  const comparisons = comparisonsOf(before, after);
+  const effects = [...groupedBy(comparisons, ({ subject }) => subject).values()].flatMap(withoutLuck);
   const missed = new Set(before.verdicts.flatMap(({ met, objective }) => (met ? [] : objective.metric)));
   const measures = Object.keys(DIFFERENCES_MIN);
   const order = ({ measure }: Effect): number =>
     measure === "objective" ? -2 : missed.has(measure) ? -1 : measures.indexOf(measure);
   const sorted = effects.sort((a, b) => order(a) - order(b) || Math.abs(gainOf(b)) - Math.abs(gainOf(a)));
   return { better: sorted.filter((one) => gainOf(one) > 0), worse: sorted.filter((one) => gainOf(one) < 0) };
+}
+
+/** One value before and after the change, whether or not it differs. */
+interface Comparison {
+  readonly effect: Effect;
+  /** The measure and what it is of, with its bounds. Only the failure differs within one subject. */
+  readonly subject: string;
+  readonly likeness: Pick<Likeness, "group" | "groups">;
+}
+
+/** Failures under which a measure has different bounds are not alike, because the user has told them apart. */
+function comparisonsOf(before: VersionResults, after: VersionResults): Comparison[] {
+  const [old, now] = [readingsOf(before), readingsOf(after)];
+  const verdicts = groupedBy(
+    [...before.verdicts, ...after.verdicts],
+    ({ objective, of }) => `${objective.metric} ${of}`,
+  );
+  const likenesses = new Map<string, Likeness>();
+  return [...new Map([...old, ...now])].flatMap(([key, { level: _, objective, ...reading }]) => {
+    const { measure, failure, of } = reading;
+    // Only the missed objectives have a reading.
+    const absent = measure === "objective" ? { value: 0 } : undefined;
+    const [first, second] = [old.get(key)?.level ?? absent, now.get(key)?.level ?? absent];
+    if (!first || !second) return [];
+    const name = failure ?? "";
+    const likeness = likenesses.get(name) ?? likenessOf(name, (old.has(key) ? before : after).model);
+    likenesses.set(name, likeness);
+    const objectives = [...new Set(verdicts.get(`${measure} ${of}`)?.map((one) => one.objective))];
+    const applies = ({ under }: Objective): boolean =>
+      under?.some((one) => selects(one, likeness.classified)) ?? true;
+    const bounds = (objective ? [objective] : objectives.filter(applies)).map(({ under: _, ...bound }) =>
+      JSON.stringify(bound),
+    );
+    const subject = JSON.stringify([measure, of, [...new Set(bounds)].sort()]);
+    return { effect: { ...reading, before: first, after: second }, subject, likeness };
+  });
+}
+
+/** Returns the effects on one subject. A gain counts only if the worst of the alike failures is better too. */
+function withoutLuck(comparisons: readonly Comparison[]): Effect[] {
+  return [...groupedBy(comparisons, ({ likeness }) => likeness.group).values()].flatMap((own) => {
+    const groups = new Set(own.flatMap(({ likeness }) => likeness.groups));
+    const alike = comparisons.filter(({ likeness }) => likeness.groups.some((one) => groups.has(one)));
+    const [worst] = pairedByRank(alike.map(({ effect }) => effect));
+    const isBetter = gainOf(present(worst, "a failure is like itself")) > 0;
+    const changed = own.map(({ effect }) => effect).filter((one) => gainOf(one) !== 0);
+    const hasMoved = changed.some((one) => gainOf(one) > 0) && changed.some((one) => gainOf(one) < 0);
+    return (hasMoved ? pairedByRank(changed) : changed).filter((one) => isBetter || gainOf(one) < 0);
+  });
+}
+
+/** Compares the worst value before with the worst after, and so on. Each pair is named by the failure with its worse value. */
+function pairedByRank(effects: readonly Effect[]): Effect[] {
+  const worstFirst = (side: "before" | "after"): Effect[] =>
+    effects.toSorted((a, b) => sizeOf(b.measure, b[side]) - sizeOf(a.measure, a[side]));
+  const later = worstFirst("after");
+  return worstFirst("before").map((earlier, rank) => {
+    const { after, failure } = present(later[rank], "both orders have all effects");
+    const pair = { ...earlier, after };
+    return gainOf(pair) < 0 ? { ...pair, failure } : pair;
+  });
 }
 
 export function missedIn(trial: VersionResults): number {
@@ -120,7 +186,7 @@ export function sizeOfRpo({ rpo }: Pick<RecoveryRow, "rpo">): number {
   return rpo ? sizeOf("rpo", levelOf(rpo)) : 0;
 }
 
-type Reading = Omit<Effect, "before" | "after"> & { readonly level: Level };
+type Reading = Omit<Effect, "before" | "after"> & { readonly level: Level; readonly objective?: Objective };
 
 /** Returns the worst value of each measure for each failure and subject. */
 function readingsOf(trial: VersionResults): Map<string, Reading> {
@@ -136,7 +202,13 @@ function readingsOf(trial: VersionResults): Map<string, Reading> {
     const key = JSON.stringify([measure, failure, of, objective]);
     const known = readings.get(key)?.level;
     if (level !== null && (known === undefined || sizeOf(measure, level) > sizeOf(measure, known)))
-      readings.set(key, { measure, failure, of, ...(objective && { metric: objective.metric }), level });
+      readings.set(key, {
+        measure,
+        failure,
+        of,
+        ...(objective && { metric: objective.metric, objective }),
+        level,
+      });
   };
   for (const { objective, failure = null, of, met } of trial.verdicts)
     if (!met) add("objective", failure, of, { value: 1 }, objective);
