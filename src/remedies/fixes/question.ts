@@ -1,5 +1,5 @@
 /** A fix changes the design, and never the question. This lists the fields that state the question, so that a fix which edits one is a fault. */
-import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
+import { isDeepEqual, isMapping, valueAt } from "../../base/units/plain-data.js";
 import { formatPath } from "../../kube/read/field.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { Edit } from "../manifests/edits.js";
@@ -31,6 +31,10 @@ const QUESTION: readonly (readonly string[])[] = [
   ...["actors.*.when", "actors.*.at", "actors.*.after"],
 ].map((path) => path.split("."));
 
+/** How a client keeps its connections is part of the design, although the entries of these lists state it. */
+const CLIENT_LISTS = ["workload.calls", "workload.traffic"];
+const CLIENT_SETTINGS = ["connectionLifetime", "deadConnectionTimeout"];
+
 /** Returns the first field of the question that the edits change, or undefined. */
 export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): string | undefined {
   const requests = edits.find(
@@ -39,9 +43,19 @@ export function changedQuestion(before: EditedFiles, edits: readonly Edit[]): st
   if (requests !== undefined) return `the resources of ${requests.object}`;
   const [old, now] = [before.field([]), before.with(edits).field([])];
   const changed = QUESTION.flatMap((pattern) => pathsIn(old, pattern)).find(
-    (path) => !isDeepEqual(valueAt(old, path), valueAt(now, path)),
+    (path) => !isDeepEqual(questionAt(old, path), questionAt(now, path)),
   );
   return changed && formatPath(changed);
+}
+
+function questionAt(data: unknown, path: YamlPath): unknown {
+  const value = valueAt(data, path);
+  if (!CLIENT_LISTS.includes(path.join(".")) || !Array.isArray(value)) return value;
+  return value.map((entry) =>
+    isMapping(entry)
+      ? Object.fromEntries(Object.entries(entry).filter(([key]) => !CLIENT_SETTINGS.includes(key)))
+      : entry,
+  );
 }
 
 function isContainers(step: string | number): boolean {

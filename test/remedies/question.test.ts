@@ -1,0 +1,46 @@
+/** A fix may change how a client keeps its connections, and nothing else in the traffic or the calls. */
+import { expect, it } from "vitest";
+import type { Situation } from "../../src/remedies/fixes/fix.js";
+import { changedQuestion } from "../../src/remedies/fixes/question.js";
+import { FIXES } from "../../src/remedies/fixes/table.js";
+import { Project } from "./patch/project.js";
+import { client, scenario } from "./store-designs.js";
+
+const POOL = { keepAliveFraction: 1, connectionLifetime: "30m" };
+const ENTRIES = {
+  traffic: { service: "shop/db", from: { eu: "1/s" }, ...POOL },
+  calls: { from: "deployment/shop/app", to: "shop/db", ...POOL },
+};
+
+const project = () =>
+  new Project({
+    "scenario.yaml": scenario([client({})], {
+      external: [{ name: "db", service: "shop/db", preset: "aurora", centres: ["a", "b", "c"] }],
+      workload: { traffic: [ENTRIES.traffic], calls: [ENTRIES.calls] },
+    }),
+  });
+
+it.each(["traffic", "calls"] as const)("allows only the settings of a connection in %s", async (list) => {
+  const files = await project().open();
+  const inEntry = (members: Record<string, unknown>) =>
+    changedQuestion(files, files.set(["workload", list, 0], members));
+  const asList = (...entries: object[]) =>
+    changedQuestion(files, files.set(["workload"], { [list]: entries }));
+  expect(inEntry({ connectionLifetime: "30s", deadConnectionTimeout: "30s" })).toBeUndefined();
+  expect([
+    inEntry({ connectionLifetime: "30s", keepAliveFraction: 0 }),
+    inEntry({ keepAliveFraction: undefined }),
+    asList(),
+    asList(ENTRIES[list], { connectionLifetime: "30s" }),
+  ]).toEqual(Array(4).fill(`workload.${list}`));
+});
+
+it("writes the lifetime of the traffic and the calls to a patch that applies", async () => {
+  await project().fix((files) => {
+    const situation = { files, subject: "external/db" } as Situation;
+    const change = FIXES.connectionLifetime.alternatives[0]?.[0](situation);
+    const edits = change && "edits" in change ? [...change.edits] : [];
+    expect([edits.length, changedQuestion(files, edits)]).toEqual([2, undefined]);
+    return edits;
+  });
+});
