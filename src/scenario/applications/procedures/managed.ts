@@ -146,5 +146,6 @@ export const AZURE_POSTGRESQL_PROCEDURES = tableOf({
   switchOver: az("replica promote --promote-mode switchover --promote-option planned"),
   restore: { command: `${az("restore").command}, or \`geo-restore\` in another region`, source: AZURE },
   addReplica: az("replica create"),
-  availability: [az("update --high-availability Disabled"), az("update --high-availability ZoneRedundant")],
+  // This flag replaced --high-availability in Azure CLI 2.87.0.
+  availability: [az("update --zonal-resiliency Disabled"), az("update --zonal-resiliency Enabled")],
 });
