@@ -5,7 +5,7 @@ metadata: { name: which-timer }
 spec:
   base: ../../scenarios/node-failure-defaults/scenario.yaml
   vary:
-    spec.controlPlane.controllerManager.nodeMonitorGracePeriod: [50s, 30s, 20s]
+    spec.controlPlane.controllerManager.nodeMonitorGracePeriod: [90s, 70s, 50s]
     spec.controlPlane.apiServer.defaultUnreachableTolerationSeconds: [300, 30]
   design: oneAtATime
   primary: { metric: rto, of: deployment/default/web }

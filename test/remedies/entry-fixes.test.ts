@@ -1,4 +1,5 @@
 import { afterAll, expect, it } from "vitest";
+import { SECOND } from "../../src/base/units/time.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
 import type { Company } from "../capacity/designs/support.js";
@@ -19,6 +20,8 @@ import { alternativesFor } from "./situations.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+
+const CLOUDFLARE = "external-dns.alpha.kubernetes.io/cloudflare-proxied";
 
 async function asked(fix: FixName, company: Company) {
   const cause = { of: "service/shop/front" };
@@ -50,7 +53,6 @@ it.each<[FixName, Company, string[]]>([
   ["entryPlaces", exposed({}, { ...CLOUD, in: ["b"] }), ["lb: in [b] -> [b, a]"]],
   ["automaticFailback", entries({ ...DNS, failback: "manual" }), ["gslb: failback manual -> automatic"]],
   ["serviceCheck", entries({ ...DNS, check: { service: "shop/portal" } }), []],
-  ["gracePeriod", {}, ["nodeMonitorGracePeriod 50s -> 25s"]],
   ["tolerations", OWN_MANIFESTS, ["default tolerationSeconds 300 -> 30"]],
   ["entryPlaces", PROXY_BEHIND_VRRP, ["lb and proxy: in [a] -> [a, b]"]],
   ["rerouting", { spec: { provider: "eks", controlPlane: { managed: true } } }, []],
@@ -96,6 +98,63 @@ it.each<[FixName, Company, object]>([
 it("knows that the checks of Google's network load balancer are fixed", async () => {
   const { texts, obstacles } = await asked("fasterChecks", exposed({}, { ...CLOUD, provider: "google" }));
   expect([texts, obstacles[0]]).toEqual([[], expect.stringContaining("have no settings")]);
+});
+
+it.each([
+  ["2m", 40, [50]],
+  ["2m", 120, [75]],
+  ["1m", 120, []],
+  ["50s", 40, []],
+  ["40s", 40, []],
+])("shortens a grace period of %s with a lease of %d s to %j s", async (grace, lease, seconds) => {
+  const controlPlane = { controllerManager: { nodeMonitorGracePeriod: grace } };
+  const { found, obstacles } = await asked("gracePeriod", {
+    spec: { controlPlane, kubelet: { nodeLeaseDurationSeconds: lease } },
+  });
+  const timers = found.map(({ model }) => model.controlPlane.controllerManager);
+  expect(timers.map((one) => one.nodeMonitorGracePeriodUs / SECOND)).toEqual(seconds);
+  expect(obstacles).toHaveLength(1 - seconds.length);
+  if (lease === 40) for (const text of obstacles) expect(text).toContain("45s");
+});
+
+const externalDns = (...args: string[]) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "dns", namespace: "shop" },
+  spec: {
+    selector: { matchLabels: { app: "dns" } },
+    template: {
+      metadata: { labels: { app: "dns" } },
+      spec: { containers: [{ name: "dns", image: "external-dns", args }] },
+    },
+  },
+});
+const SLOW_DNS = { ...DNS, ttl: "5m" };
+
+it.each<[string, Company, number[]]>([
+  ["an alias of an AWS load balancer", exposed({}, SLOW_DNS, CLOUD), [60]],
+  ["Cloudflare's annotation", exposed({ [CLOUDFLARE]: "false" }, SLOW_DNS), [60]],
+  ["Cloudflare's flag", { ...entries(SLOW_DNS), objects: [externalDns("--provider=cloudflare")] }, [60]],
+  ["another provider", { ...entries(SLOW_DNS), objects: [externalDns("--provider=azure")] }, [60, 30, 10]],
+])("keeps the TTL within the limit of %s", async (_, company, seconds) => {
+  const { found, obstacles } = await asked("shorterTtl", company);
+  expect(found.map(({ model }) => model.network.entryPoints?.[0])).toMatchObject(
+    seconds.map((ttl) => ({ ttlUs: ttl * SECOND })),
+  );
+  expect(obstacles).toHaveLength(3 - seconds.length);
+  for (const { changes } of found) expect(changes[0]?.manualSteps).toHaveLength(1);
+});
+
+it.each([
+  ["azure", 10],
+  ["google", 30],
+])("keeps the DNS checks in front of %s at an interval of %d s, and their timeout below it", async (provider, every) => {
+  const dns = { ...DNS, check: { every: "60s", timeout: "10s" } };
+  const { found } = await asked("fasterChecks", exposed({}, dns, { ...CLOUD, provider }));
+  const own = found.filter(({ changes }) => changes[0]?.of === DNS.name);
+  expect(own.map(({ model }) => model.network.entryPoints?.[0])).toMatchObject(
+    [9, 5].map((timeout) => ({ check: { everyUs: every * SECOND, timeoutUs: timeout * SECOND } })),
+  );
 });
 
 it("gives the peers of MetalLB a BFD profile", async () => {

@@ -16,7 +16,7 @@ export const objectiveMissed: Rule = {
     description:
       "In at least one trial, requests to the Service fail for longer than an entry of `spec.objectives` in seatrial.yaml allows.",
     remedy:
-      "Run the finding's replay command to see the stages of the recovery. With default settings, a lost node's pods get requests for about 50 seconds, until the node is marked NotReady. A shorter objective needs a shorter `node-monitor-grace-period` or a load balancer that checks the pods itself.",
+      "Run the finding's replay command to see the stages of the recovery. With default settings, a lost node's pods get requests for about 50 seconds, until the node is marked NotReady. A shorter objective needs clients that retry, or a load balancer that checks the pods itself, because `node-monitor-grace-period` must stay above 45 seconds.",
   },
   detect: { inOutcomes: missedObjectives },
   title: ({ name, figures, when }) =>

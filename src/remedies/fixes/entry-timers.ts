@@ -8,6 +8,7 @@ import type {
   EntryPointModel,
   HealthCheck,
 } from "../../cluster/entry-points/rules/model.js";
+import type { Model } from "../../cluster/model/model.js";
 import { usesEntryFailover } from "../../cluster/model/network.js";
 import { mean } from "../../engine/variates.js";
 import type { CloudProvider } from "../../kube/api/cloud-providers.js";
@@ -17,18 +18,37 @@ import { EXTERNAL_DNS } from "../../scenario/evidence/timers.js";
 import { durationUs, variateUs } from "../../scenario/scalars.js";
 import { type Edit, keyOfManifest } from "../manifests/edits.js";
 import { itemsAt, setMembers } from "../workloads/remedy.js";
-import { annotate, cloudFront, statedEntry, writtenObjects } from "./entry-settings.js";
+import { annotate, annotationsOf, cloudFront, statedEntry, writtenObjects } from "./entry-settings.js";
 import type { EditedFiles } from "./files.js";
 import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
 
 type Check = Partial<Record<"every" | "timeout" | "failures", number>>;
 
+interface Ttl {
+  readonly us: Micros;
+  readonly isInManifests: boolean;
+  set(seconds: number): Edit[];
+}
+
 const TTL_SECONDS = [60, 30, 10] as const;
+/** Route 53 gives an alias the TTL of its target (ResourceRecordSet in its API Reference), which is 60 s for a load balancer. */
+const ALIAS_TTL = {
+  seconds: 60,
+  obstacle: "An alias record of an AWS load balancer has a fixed TTL of 60s.",
+};
+/** The `ttl` of a DNS record in Cloudflare's API. Enterprise zones allow 30 s. Azure DNS allows 1 s. */
+const CLOUDFLARE_TTL = {
+  seconds: 60,
+  obstacle: "Cloudflare allows a TTL below 60s only in Enterprise zones.",
+};
 const FAILOVER_SECONDS = [60, 30, 20] as const;
-/** The times are in seconds. Route 53 checks every 30 s or 10 s. A load balancer beside its backends can afford more. */
+/**
+ * The times are in seconds. Route 53 and Azure Traffic Manager check every 30 s or 10 s. At 10 s, Traffic Manager allows a timeout
+ * of 5 s to 9 s ("Traffic Manager endpoint monitoring"). A load balancer beside its backends can afford more.
+ */
 const CHECKS = {
   dns: [
-    { every: 10, timeout: 10, failures: 3 },
+    { every: 10, timeout: 9, failures: 3 },
     { every: 10, timeout: 5, failures: 2 },
   ],
   loadBalancer: [
@@ -36,7 +56,12 @@ const CHECKS = {
     { every: 1, timeout: 1, failures: 2 },
   ],
 } as const;
-/** AWS and Azure allow no interval below 5 s, and AWS no threshold below 2 and no timeout as long as the interval. */
+/** The checks of Cloud DNS have `sourceRegions`, with which the Compute Engine API allows no shorter interval. */
+const CLOUD_DNS_EVERY_SECONDS = 30;
+/**
+ * AWS allows no interval below 5 s, no threshold below 2 and no timeout as long as the interval (CreateTargetGroup). Azure Load
+ * Balancer allows no interval below 5 s (cloud-provider-azure), and Google no timeout above the interval (HealthCheck).
+ */
 const CLOUD_CHECKS: Readonly<Record<CloudProvider, Check>> = {
   aws: { every: 6, timeout: 5, failures: 2 },
   google: { every: 5, timeout: 5, failures: 2 },
@@ -67,34 +92,64 @@ function shorterEntryFailover(seconds: number): Proposal {
       summary: `entryFailover ${durationText(usIn(files.original))} -> ${durationText(seconds * SECOND)}`,
       topic: "entryFailover",
       edits: files.set(["network"], { entryFailover: `${seconds}s` }),
-      caveats: [`${CHECK_COST} The health checks and the TTL together must take no longer.`],
+      caveats: [CHECK_COST],
+      manualSteps: [
+        `Shorten the health checks and the TTL in front of the cluster to ${durationText(seconds * SECOND)} together.`,
+      ],
     };
   };
 }
 
 function shorterTtl(seconds: number): Proposal {
-  return ({ files, model: { network } }) => {
-    const dns = network.entryPoints?.find((one) => one.kind === "dns");
+  return ({ files, model }) => {
+    const dns = model.network.entryPoints?.find((one) => one.kind === "dns");
     if (dns === undefined || statedEntry(files, dns.name).stated.kind === undefined) return undefined;
-    const longer = ttlsOf(files, dns).filter(({ us }) => us > seconds * SECOND);
-    const oldUs = Math.max(...ttlsOf(files.original, dns).map(({ us }) => us));
+    const isAlias = hasLoadBalancerOf("aws", model);
+    const longer = ttlsOf(files, dns, isAlias).filter(({ us }) => us > seconds * SECOND);
     if (longer.length === 0) return undefined;
+    const least = isAlias ? ALIAS_TTL : usesCloudflare(files) ? CLOUDFLARE_TTL : undefined;
+    if (least !== undefined && seconds < least.seconds) return { obstacle: least.obstacle };
+    const oldUs = Math.max(...ttlsOf(files.original, dns, isAlias).map(({ us }) => us));
+    const ttl = durationText(seconds * SECOND);
+    const isInManifests = longer.some((one) => one.isInManifests);
+    // The provider is unknown here.
+    const limit =
+      seconds < CLOUDFLARE_TTL.seconds ? " Cloudflare needs 60s, or 30s in an Enterprise zone." : "";
+    const step = isInManifests
+      ? limit && `Check that your DNS provider accepts a TTL of ${ttl}.`
+      : `Set the TTL of ${dns.name} to ${ttl} at your DNS provider.`;
     return {
       of: dns.name,
-      summary: `ttl ${durationText(oldUs)} -> ${durationText(seconds * SECOND)}`,
+      summary: `ttl ${durationText(oldUs)} -> ${ttl}`,
       topic: "ttl",
       edits: longer.flatMap(({ set }) => set(seconds)),
       caveats: ["A shorter TTL means more DNS queries, and some clients ignore it."],
+      manualSteps: step === "" ? [] : [step + limit],
     };
   };
 }
 
-/** Lists the TTLs of the records of external-dns, and that of the scenario unless it leaves the TTL to them. */
-function ttlsOf(
-  files: EditedFiles,
-  { name, ttlUs }: DnsEntryPointModel,
-): { us: Micros; set: (seconds: number) => Edit[] }[] {
-  const ofManifests = writtenObjects(files).flatMap((source) => {
+/** The DNS name in front of a provider's load balancer is taken to be that provider's too. */
+function hasLoadBalancerOf(provider: CloudProvider, { network }: Model): boolean {
+  return (network.entryPoints ?? []).some(
+    (one) => one.kind === "cloudLoadBalancer" && one.provider === provider,
+  );
+}
+
+/** An annotation or a flag of external-dns shows it. */
+function usesCloudflare(files: EditedFiles): boolean {
+  return writtenObjects(files).some((source) => {
+    const containers = itemsAt(source.manifest, ["spec", "template", "spec", "containers"]);
+    return (
+      `${EXTERNAL_DNS}cloudflare-proxied` in annotationsOf(source) ||
+      containers.some(({ args }) => /--provider[= ]cloudflare\b/.test([args].flat().join(" ")))
+    );
+  });
+}
+
+/** Lists the TTLs of the records of external-dns, and that of the scenario unless it leaves the TTL to them. An alias has none. */
+function ttlsOf(files: EditedFiles, { name, ttlUs }: DnsEntryPointModel, isAlias: boolean): Ttl[] {
+  const ofManifests = (isAlias ? [] : writtenObjects(files)).flatMap((source) => {
     const records =
       source.manifest.kind === "DNSEndpoint" ? itemsAt(source.manifest, ["spec", "endpoints"]) : [];
     const fields = [
@@ -108,14 +163,21 @@ function ttlsOf(
     return fields.flatMap(({ path, key, written }) => {
       const us = timerUs(String(valueAt(source.manifest, [...path, key]) ?? ""));
       return us > 0
-        ? { us, set: (seconds: number) => setMembers(source, path, { [key]: written(seconds) }) }
+        ? {
+            us,
+            isInManifests: true,
+            set: (seconds: number) => setMembers(source, path, { [key]: written(seconds) }),
+          }
         : [];
     });
   });
   const { path, stated } = statedEntry(files, name);
   if (stated.ttl === undefined && ofManifests.length > 0) return ofManifests;
   const us = stated.ttl ? durationUs(stated.ttl) : Math.max(ttlUs, durationUs(ENTRY_POINT_DEFAULTS.ttl));
-  return [{ us, set: (seconds) => files.set(path, { ttl: `${seconds}s` }) }, ...ofManifests];
+  return [
+    { us, isInManifests: false, set: (seconds) => files.set(path, { ttl: `${seconds}s` }) },
+    ...ofManifests,
+  ];
 }
 
 /** The blamed entry point is the first. */
@@ -143,9 +205,11 @@ function fasterChecks(nth: number, rung: number): Proposal {
         ...(timeout && { timeout: durationUs(timeout) / SECOND }),
       };
     };
-    const wanted = CHECKS[entry.kind][rung] ?? {};
+    const isCloudDns = entry.kind === "dns" && hasLoadBalancerOf("google", model);
+    const wanted = { ...CHECKS[entry.kind][rung], ...(isCloudDns && { every: CLOUD_DNS_EVERY_SECONDS }) };
     const edits = files.set([...path, "check"], asStated(below(checkIn(files), wanted)));
-    return checkChange(entry.name, checkIn(files.original), wanted, edits);
+    const where = entry.kind === "dns" ? "at your DNS provider" : "in its configuration";
+    return checkChange(entry.name, checkIn(files.original), wanted, edits, where);
   };
 }
 
@@ -167,12 +231,11 @@ function fasterCloudChecks(situation: Situation, entry: CloudLoadBalancerModel):
       ...(isStated ? files.set([...path, "check"], asStated({ [setting]: value })) : []),
     ];
   });
-  const change = checkChange(entry.name, old, CLOUD_CHECKS[entry.provider], edits);
-  if (change === undefined || product.checkAnnotations !== undefined) return change;
-  return {
-    ...change,
-    caveats: [`${CHECK_COST} A BackendConfig or a HealthCheckPolicy must be set to match.`],
-  };
+  const isAnnotated = product.checkAnnotations !== undefined && sources.length > 0;
+  const where = product.checkAnnotations
+    ? "at your cloud provider"
+    : "in a BackendConfig or a HealthCheckPolicy";
+  return checkChange(entry.name, old, CLOUD_CHECKS[entry.provider], edits, isAnnotated ? undefined : where);
 }
 
 /** MetalLB uses BFD only for the peers that name a profile. */
@@ -198,17 +261,29 @@ function withBfd(files: EditedFiles, name: string): Change | undefined {
     of: name,
     summary: "bfd off -> on",
     edits: [...files.set(path, { bfd: {} }), ...profiles, ...uses],
-    caveats: [
-      "BFD also gives up a host after a short glitch. The routers need it too, and MetalLB needs its FRR mode.",
+    caveats: ["BFD also gives up a host after a short glitch."],
+    manualSteps: [
+      peers.length > 0
+        ? `Run MetalLB in its FRR mode, and enable BFD on the routers that are the peers of ${name}.`
+        : `Enable BFD on the hosts of ${name} and on their routers. MetalLB needs its FRR mode for that.`,
     ],
   };
 }
 
-function checkChange(of: string, old: Check, wanted: Check, edits: readonly Edit[]): Change | undefined {
-  const [before, after] = [asStated(old), asStated(below(old, wanted))];
-  const parts = Object.entries(after).map(([key, value]) => `${key} ${before[key]} -> ${value}`);
-  const summary = `check ${parts.join(", ")}`;
-  return edits.length > 0 ? { of, summary, topic: "check", edits, caveats: [CHECK_COST] } : undefined;
+/** `where` names the place in which a person must set the check, unless the edits do that. */
+function checkChange(
+  of: string,
+  old: Check,
+  wanted: Check,
+  edits: readonly Edit[],
+  where: string | undefined,
+): Change | undefined {
+  if (edits.length === 0) return undefined;
+  const [before, after] = [asStated(old), Object.entries(asStated(below(old, wanted)))];
+  const summary = `check ${after.map(([key, value]) => `${key} ${before[key]} -> ${value}`).join(", ")}`;
+  const values = after.map(([key, value]) => `${key} ${value}`).join(", ");
+  const manualSteps = where === undefined ? [] : [`Set the health check of ${of} ${where} (${values}).`];
+  return { of, summary, topic: "check", edits, caveats: [CHECK_COST], manualSteps };
 }
 
 /** Returns the wanted settings that are lower than the present ones. */

@@ -9,6 +9,14 @@ import { TOLERATION_SECONDS } from "../workloads/remedy.js";
 import { changeOf, fixOf, type Proposal } from "./fix.js";
 import { ofWorkload } from "./workloads.js";
 
+/**
+ * A kubelet needs up to 45 s to notice a dead connection to an API server: HTTP2_READ_IDLE_TIMEOUT_SECONDS (30) and then
+ * HTTP2_PING_TIMEOUT_SECONDS (15). `kube-controller-manager --help` asks for a grace period above that sum. The default leaves
+ * 5 s to reconnect and renew the lease, so a fix goes no lower.
+ */
+const GRACE_PERIOD_MIN_US = 50 * SECOND;
+const CONNECTION_LIMIT =
+  "The node-monitor-grace-period must stay above 45s, or the loss of an API server can mark healthy nodes NotReady.";
 /** With less than this many lease renewals in the grace period, one lost renewal marks a healthy node NotReady. */
 const RENEWALS_MIN = 2.5;
 
@@ -19,15 +27,25 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
   if (own.length === 0)
     return { obstacle: "A managed control plane does not let you shorten node-monitor-grace-period." };
   const oldUs = Math.max(...own.map(({ graceUs }) => graceUs));
-  const newUs = Math.ceil((RENEWALS_MIN * model.kubelet.leaseRenewUs) / SECOND) * SECOND;
-  const members = { nodeMonitorGracePeriod: formatDuration(newUs) };
-  return changeOf(
+  const renewalsUs = Math.ceil((RENEWALS_MIN * model.kubelet.leaseRenewUs) / SECOND) * SECOND;
+  const newUs = Math.max(GRACE_PERIOD_MIN_US, renewalsUs);
+  if (oldUs <= GRACE_PERIOD_MIN_US) return { obstacle: CONNECTION_LIMIT };
+  if (oldUs <= newUs)
+    return {
+      obstacle: `The node-monitor-grace-period needs at least ${durationText(newUs)}, or one lost lease renewal marks a healthy node NotReady.`,
+    };
+  const value = formatDuration(newUs);
+  const change = changeOf(
     `nodeMonitorGracePeriod ${durationText(oldUs)} -> ${durationText(newUs)}`,
     own.flatMap(({ index, graceUs }) =>
-      graceUs > newUs ? files.set([...files.controlPlaneOf(index), "controllerManager"], members) : [],
+      graceUs > newUs
+        ? files.set([...files.controlPlaneOf(index), "controllerManager"], { nodeMonitorGracePeriod: value })
+        : [],
     ),
     `A network problem or a slow API server that lasts ${durationText(newUs)} then takes healthy nodes out of service.`,
   );
+  const step = `Set --node-monitor-grace-period=${newUs / SECOND}s on every kube-controller-manager.`;
+  return change && { ...change, manualSteps: [step] };
 });
 
 export const SHORTER_TOLERATIONS = fixOf((situation) =>
@@ -46,9 +64,11 @@ const shorterDefaultTolerations: Proposal = ({ files, model }) => {
       },
     ),
   );
-  return changeOf(
+  const change = changeOf(
     `default tolerationSeconds ${Math.max(...longer.map(({ seconds }) => seconds))} -> ${TOLERATION_SECONDS}`,
     longer.flatMap(({ path, field }) => files.set(path, { [field]: TOLERATION_SECONDS })),
     "With short tolerations, a brief network problem replaces pods, which can keep running on the node that is cut off.",
   );
+  const step = `Set --default-not-ready-toleration-seconds and --default-unreachable-toleration-seconds to ${TOLERATION_SECONDS} on every kube-apiserver, and then restart the workloads, because a pod keeps its tolerations.`;
+  return change && { ...change, manualSteps: [step] };
 };

@@ -16,7 +16,8 @@ export function lostPods(words: Words): Remedies {
     return [facts.isReplicated && !facts.holdsData ? "" : secondReplica(words), timers];
   if (words.field?.setting !== "node-monitor-grace-period")
     return [retry(facts), facts.hasDirectClients ? [] : grace];
-  return [retry(facts), fix("gracePeriod", "shorten node-monitor-grace-period if you run the control plane")];
+  const shorten = "shorten node-monitor-grace-period if it exceeds its default of 50s, but keep it above 45s";
+  return [retry(facts), fix("gracePeriod", shorten)];
 }
 
 /** More replicas do not help if the nodes lack the cores. */

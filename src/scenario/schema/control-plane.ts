@@ -180,7 +180,7 @@ const controllerManager = z.strictObject({
   ),
   nodeMonitorGracePeriod: optional(
     positiveDuration,
-    "How long a node may send no heartbeat before its Ready condition is set to Unknown (`--node-monitor-grace-period`).",
+    "How long a node may send no heartbeat before its Ready condition is set to Unknown (`--node-monitor-grace-period`). Kubernetes asks for more than 45s, which a kubelet can need to notice a dead connection to an API server.",
     CONTROLLER_MANAGER_DEFAULTS.nodeMonitorGracePeriod,
   ),
   nodeEvictionRate: optional(

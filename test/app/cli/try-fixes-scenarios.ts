@@ -69,12 +69,13 @@ const MASKED: Files = {
     "masked",
     "3m",
     `${THREE_CENTRES}
-  network: { entryFailover: 50s }
+  network: { entryFailover: 80s }
+  controlPlane: { controllerManager: { nodeMonitorGracePeriod: 80s } }
   workload:
     manifests: [web.yaml]
     traffic: [{ service: web, from: { metro: 10/s } }]
   failures: [{ name: c-lost, kind: power, scope: { centre: c }, at: 1m }]
-  objectives: [{ metric: rto, of: deployment/default/web, atMost: 35s }]
+  objectives: [{ metric: rto, of: deployment/default/web, atMost: 65s }]
 `,
   ),
 };

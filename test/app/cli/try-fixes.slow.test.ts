@@ -93,7 +93,7 @@ function figuresOf(table: unknown): unknown {
 
 describe("an improvement that is applied by hand", () => {
   it.each<[Name, string[]]>([
-    ["MASKED", ["nodeMonitorGracePeriod 50s -> 25s", "entryFailover 50s -> 30s"]],
+    ["MASKED", ["nodeMonitorGracePeriod 1m 20s -> 50s", "entryFailover 1m 20s -> 1m"]],
     ["PINNED", ["web: remove the pin in nodeSelector, replicas 1 -> 2, spread over zones and nodes"]],
     ["FULL", ["zone a: 2 -> 3 nodes"]],
     ["PATRONI", ["etcd members 3+0+0 -> 1+1+1"]],
@@ -149,7 +149,7 @@ describe("seatrial run --try-fixes", () => {
   });
 
   it("names the changes that come nearest to an objective that none meets, and what is left", async () => {
-    const strict = SCENARIOS.MASKED["scenario.yaml"]?.replace("atMost: 35s", "atMost: 5s") ?? "";
+    const strict = SCENARIOS.MASKED["scenario.yaml"]?.replace("atMost: 65s", "atMost: 5s") ?? "";
     const { improvements, code } = await run(
       "strict",
       { ...SCENARIOS.MASKED, "scenario.yaml": strict },
@@ -157,7 +157,7 @@ describe("seatrial run --try-fixes", () => {
     );
     const { label, changes = [], remaining = [] } = improvements?.solution ?? {};
     expect([code, label, changes.length]).toEqual([1, "FAIL", 2]);
-    expect(remaining[0]).toMatch(/^The RTO of web is \d\ds/);
+    expect(remaining[0]).toMatch(/^The RTO of web is (1m|\d\ds);/);
   });
 
   it("calls the objectives only met if the input gets no challenge", async () => {
