@@ -6,6 +6,8 @@ import { measurement } from "../../src/base/metrics/metric-table.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { safeguardsOf } from "../../src/cluster/results/safeguards.js";
 import { subjectOf } from "../../src/kube/rules/workload-kinds.js";
+import { externalAdvice } from "../../src/remedies/list/external.js";
+import { textOf } from "../../src/remedies/list/remedy.js";
 import { rankCauses } from "../../src/report/causes.js";
 import { adviceOf } from "../../src/report/data/advice.js";
 import { resultsByFailure } from "../../src/report/data/run-failures.js";
@@ -108,6 +110,14 @@ describe("a remedy", () => {
     };
     expect(remedy(51)).toContain("node-monitor-grace-period");
     expect(remedy(18)).toBe("Retry failed requests on another pod.");
+  });
+
+  it("offers a managed database only the standby that its provider has", () => {
+    const advice = (facts: CauseFacts) =>
+      textOf(externalAdvice({ outage: "tooFewMembers", ...facts }, "external db") ?? "");
+    expect(advice({})).toContain("add a standby there");
+    expect(advice({ storeTrait: "standbyInOwnRegion" })).not.toContain("add a standby");
+    expect(advice({ storeTrait: "standbyInOtherRegion" })).toContain("add a standby in another region");
   });
 
   it("for a missed RTO starts with what remained at its expiry, however small, and ignores lost writes", () => {

@@ -93,13 +93,16 @@ it("adds no fence without a takeover, and no step that the product does not docu
   expect((await fixed(of(PG, { outage: "tooFewMembers" }), [], zookeeper)).change).toBeUndefined();
 });
 
-it("promotes the standby of an external store", async () => {
+it.each([
+  [{ failover: "60s" }, "4m"],
+  [{ preset: "rds-multi-az" }, "5m"],
+])("promotes the standby of an external store with %j in %s", async (product, duration) => {
   const external = [
-    { name: "db", failover: "60s", centres: ["a", "b"], standby: { centres: ["far"], lag: "1s" } },
+    { name: "db", ...product, centres: ["a", "b"], standby: { centres: ["far"], lag: "1s" } },
   ];
   const { actors } = await fixed(of("external/db", { outage: "notPromoted" }), [runbook([SHIFT])], {
     external,
   });
   const promote = { promoteReplica: { of: "external/db", in: "remote" } };
-  expect(actors).toEqual([runbook([timed(fence("external/db")), timed(promote, "4m"), SHIFT])]);
+  expect(actors).toEqual([runbook([timed(fence("external/db")), timed(promote, duration), SHIFT])]);
 });

@@ -65,6 +65,18 @@ describe("a preset", () => {
     expect(metrics.find(({ metric }) => metric === "writesStopped")?.value).toBeLessThan(90);
   });
 
+  it.each([
+    ["rds-multi-az-cluster", "b", 0],
+    ["rds-multi-az-cluster", "far", 1],
+    ["aurora", "b", 1],
+    ["aurora", "far", 0],
+    ["rds-multi-az", "far", 0],
+  ])("%s accepts a standby in %s with %d warnings", (preset, centre, count) => {
+    const external = [{ name: "db", preset, centres: ["a"], standby: { centres: [centre], lag: "1s" } }];
+    const { messages } = loaded(scenarioOfCompany({ spec: { external } }));
+    expect(messages.filter((text) => text.includes("offers a standby"))).toHaveLength(count);
+  });
+
   it("is named in the assumptions", () => {
     expect(JSON.stringify(withEntry("preset: cloud-sql, zones: [a, b]").assumptions)).toContain(
       "in 60s (preset cloud-sql)",

@@ -10,6 +10,7 @@ import type { StorageFault } from "./storage-faults.js";
 /**
  * A replicated volume of Longhorn, one that Longhorn releases from a lost node, one with a single replica, a MongoDB
  * arbiter, a Redis that needs more than a majority of its pods, or a primary that waits for all of several replicas.
+ * A managed database can have a standby only in its own region, or only in another.
  */
 export type StoreTrait =
   | "longhornVolume"
@@ -18,7 +19,9 @@ export type StoreTrait =
   | "arbiter"
   | "redisQuorum"
   | "allConfirm"
-  | "lowParity";
+  | "lowParity"
+  | "standbyInOwnRegion"
+  | "standbyInOtherRegion";
 
 export interface CauseFacts {
   /** Set if connections have no lifetime, so that only a restart of their clients ends them. */

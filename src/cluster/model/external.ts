@@ -10,6 +10,11 @@ export interface ExternalModel {
   readonly dnsTtlUs: Micros;
   /** Set if a former primary accepts connections, but only reads. */
   readonly keepsReader?: true;
+  /** Set if the provider offers a standby only there. The simulation does not read it. */
+  readonly standbyIn?: StandbyRegion;
   /** Per hour. */
   readonly price?: number;
 }
+
+/** Seen from the region of the primary. */
+export type StandbyRegion = "ownRegion" | "otherRegion";

@@ -8,8 +8,8 @@ import { quorumOf, ROLES } from "../applications/rules/model.js";
 import { majorityOf } from "../applications/rules/quorum.js";
 import type { Model } from "../model/model.js";
 
-/** The keys are the subjects of workloads. */
-export function storeTraits({ objects, applications = [] }: Model): Map<string, StoreTrait> {
+/** The keys are the subjects of workloads and external services. */
+export function storeTraits({ objects, applications = [], external = [] }: Model): Map<string, StoreTrait> {
   const traits = new Map<string, StoreTrait>();
   for (const one of objects) {
     if (one.kind !== "StorageClass" || one.replicas?.product !== "longhorn") continue;
@@ -31,5 +31,7 @@ export function storeTraits({ objects, applications = [] }: Model): Map<string, 
     if (profile === "redis-sentinel" && votes && votes.quorum > majorityOf(votes.members))
       traits.set(name, "redisQuorum");
   }
+  for (const { of, standbyIn } of external)
+    if (standbyIn) traits.set(of, standbyIn === "ownRegion" ? "standbyInOwnRegion" : "standbyInOtherRegion");
   return traits;
 }

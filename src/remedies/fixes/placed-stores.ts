@@ -2,17 +2,18 @@
 import { parseSubject, withNamespace } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { valueAt } from "../../base/units/plain-data.js";
+import { nameText } from "../../base/words.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { APPLICATION_DEFAULTS } from "../../scenario/defaults.js";
-import { EXTERNAL_PRESETS } from "../../scenario/external/presets.js";
+import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "../../scenario/external/presets.js";
 import { durationUs } from "../../scenario/scalars.js";
 import type { ExternalInput } from "../../scenario/schema/external.js";
 import { type Change, fixOf, type Proposal, type Situation } from "./fix.js";
 import { changeTo, sparedCentres } from "./store.js";
 
-/** HikariCP's smallest maxLifetime. */
+/** The smallest maxLifetime that HikariCP allows, according to its README. */
 const LIFETIME_MIN = "30s";
-/** The TTL of the addresses of RDS. */
+/** The TTL of the addresses of RDS. A preset's own TTL replaces it, because only the provider can change that. */
 const DNS_TTL_MIN = "5s";
 
 /** An entry as it is written, with its path. One of `spec.storage` has only some of these fields. */
@@ -22,16 +23,18 @@ export const PLACED_REPLICAS = fixOf(ofEntry(witness), ofEntry(replicas));
 
 /** A runbook must still promote it. */
 export const STANDBY = fixOf(
-  ofEntry(({ path, centres = [], standby, price }, situation) => {
-    const spared = sparedCentres(situation).map(({ name }) => name);
-    const [centre] = spared;
-    if (
-      standby ||
-      centre === undefined ||
-      centres.length === 0 ||
-      centres.some((one) => spared.includes(one))
-    )
-      return undefined;
+  ofEntry(({ path, centres = [], standby, price, preset = "" }, situation) => {
+    const spared = sparedCentres(situation);
+    const home = situation.model.topology.centres.find(({ name }) => name === centres[0]);
+    if (standby || home === undefined || spared.some(({ name }) => centres.includes(name))) return undefined;
+    const product = EXTERNAL_PRESETS[preset];
+    const centre = spared.find(({ site }) => !product || offersStandby(product, home.site, site))?.name;
+    if (centre === undefined)
+      return product && spared.length > 0
+        ? {
+            obstacle: `No standby of ${nameText(situation.subject)} survives, because ${standbyLimit(preset, product)}.`,
+          }
+        : undefined;
     const { lag } = APPLICATION_DEFAULTS;
     const members = {
       standby: { centres: [centre], lag },
@@ -57,33 +60,44 @@ export const SEMI_SYNC = fixOf(
 
 export const DNS_TTL = fixOf(
   ofEntry(({ path, dnsTtl, preset = "" }, { files, subject }) => {
-    const ttl = EXTERNAL_PRESETS[preset]?.dnsTtl ?? DNS_TTL_MIN;
+    const product = EXTERNAL_PRESETS[preset];
+    const ttl = product?.dnsTtl ?? DNS_TTL_MIN;
     if (dnsTtl === undefined || durationUs(dnsTtl) <= durationUs(ttl)) return undefined;
-    const cost =
-      "Callers look the address up more often. Their caches, such as a JVM's, must be set to match.";
-    return changeTo(
+    const change = changeTo(
       subject,
       `dnsTtl ${durationText(durationUs(dnsTtl))} -> ${ttl}`,
       files.set(path, { dnsTtl: ttl }),
-      cost,
+      "Callers look the address up more often.",
     );
+    const name = nameText(subject);
+    const manualSteps = [
+      ...(product?.dnsTtl ? [] : [`Set the TTL of the DNS record of ${name} to ${ttl}.`]),
+      `Limit the DNS caches of the callers of ${name} to ${ttl}, as with a JVM's networkaddress.cache.ttl.`,
+    ];
+    return change && { ...change, manualSteps };
   }),
 );
 
 export const CONNECTION_LIFETIME = fixOf(
   ofEntry(({ name = "", service = name }, { files, subject }) => {
-    const edits = Object.entries({ calls: "to", traffic: "service" }).flatMap(([list, key]) =>
+    const longer = Object.entries({ calls: "to", traffic: "service" }).flatMap(([list, key]) =>
       [files.field(["workload", list]) ?? []].flat().flatMap((caller, index) => {
         const old = valueAt(caller, ["connectionLifetime"]);
         const isOwn = withNamespace(String(valueAt(caller, [key]))) === withNamespace(service);
         return isOwn && typeof old === "string" && durationUs(old) > durationUs(LIFETIME_MIN)
-          ? files.set(["workload", list, index], { connectionLifetime: LIFETIME_MIN })
+          ? { path: ["workload", list, index], us: durationUs(old) }
           : [];
       }),
     );
-    const cost =
-      "Callers reconnect more often. Their pools must be set to match, as with HikariCP's maxLifetime.";
-    return changeTo(subject, `connectionLifetime ${LIFETIME_MIN} for its callers`, edits, cost);
+    if (longer.length === 0) return undefined;
+    const change = changeTo(
+      subject,
+      `connectionLifetime ${durationText(Math.max(...longer.map(({ us }) => us)))} -> ${LIFETIME_MIN} for its callers`,
+      longer.flatMap(({ path }) => files.set(path, { connectionLifetime: LIFETIME_MIN })),
+      "Callers reconnect more often.",
+    );
+    const step = `Limit the lifetime of pooled connections to ${nameText(subject)} to ${LIFETIME_MIN}, as with HikariCP's maxLifetime.`;
+    return change && { ...change, manualSteps: [step] };
   }),
 );
 
@@ -164,7 +178,7 @@ function pricedFor(price: number | undefined, before: number, after: number): { 
   return price ? { price: Number(((price * after) / before).toPrecision(6)) } : {};
 }
 
-function ofEntry(changeFor: (entry: Entry, situation: Situation) => Change | undefined): Proposal {
+function ofEntry(changeFor: (entry: Entry, situation: Situation) => ReturnType<Proposal>): Proposal {
   return (situation) => {
     const { kind, name } = parseSubject(situation.subject);
     if (kind !== "external" && kind !== "storageclass") return undefined;

@@ -1,6 +1,8 @@
 /** Adds the step that a runbook lacks. A store gets only the steps that its product documents, each with its fence. */
 import type { CauseFacts } from "../../base/metrics/cause-facts.js";
+import { formatDuration } from "../../base/units/time.js";
 import { storeOf, storeRulesOf } from "../../cluster/applications/rules/places.js";
+import { assumedStepUs } from "../../cluster/applications/rules/procedures.js";
 import { recoverySteps, type StoreLoss } from "../../cluster/applications/rules/recovery-steps.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { centreAt } from "../../cluster/network/rules/locations.js";
@@ -120,7 +122,10 @@ function storeRecovery({ model, subject, cause }: Situation, loss: Loss, nth: nu
   });
   if (successor === undefined || recovery === undefined) return undefined;
   const places = { lost: loss.name, successor };
-  const { steps, wayBack } = storePart(recovery, store.name, places, TIMES.promote);
+  // The provider of a managed database takes its own time to promote a standby.
+  const providerUs = lacks === "cluster" ? assumedStepUs(store, "promoteReplica") : undefined;
+  const duration = providerUs === undefined ? TIMES.promote : formatDuration(providerUs);
+  const { steps, wayBack } = storePart(recovery, store.name, places, duration);
   const canReturn = !lacks || unmetNeed("rebuildReplica", store, topology, loss.name) === undefined;
   const cost = recovery.steps.includes("restoreData") ? COSTS.restore : lacks ? COSTS.takeover : COSTS.relax;
   return { steps, wayBack: canReturn ? wayBack : [], cost };

@@ -1,9 +1,9 @@
 /** What to change if a service outside the cluster accepted no writes. No change of the manifests helps with that. */
-import type { CauseName } from "../../base/metrics/conditions.js";
+import type { CauseFacts, StoreTrait } from "../../base/metrics/cause-facts.js";
 import { fix, type Remedies, worded } from "./remedy.js";
 
 /** `store` is a text such as `external orders`. Returns undefined if the general advice applies. */
-export function externalAdvice(outage: CauseName | undefined, store: string): Remedies | undefined {
+export function externalAdvice({ outage, storeTrait }: CauseFacts, store: string): Remedies | undefined {
   switch (outage) {
     case "failover":
       return `choose a product for ${store} that fails over sooner (preset or failover in spec.external)`;
@@ -20,10 +20,22 @@ export function externalAdvice(outage: CauseName | undefined, store: string): Re
     case "tooFewMembers":
     case "membersCutOff":
       return worded(
-        `place enough members of ${store} where this failure does not reach them, or add a standby there that a runbook promotes (spec.external); if the whole service fails, its callers must work without it`,
+        `place enough members of ${store} where this failure does not reach them, or ${standbyAdvice(storeTrait)} (spec.external); if the whole service fails, its callers must work without it`,
         [fix("placedReplicas"), fix("standby")],
       );
     default:
       return undefined;
   }
+}
+
+/** The words that follow "a standby" if its provider limits where it can be. */
+export function standbyRegionText(trait: StoreTrait | undefined): string {
+  if (trait === "standbyInOwnRegion") return " in its own region";
+  return trait === "standbyInOtherRegion" ? " in another region" : "";
+}
+
+function standbyAdvice(trait: StoreTrait | undefined): string {
+  return trait === "standbyInOwnRegion"
+    ? "choose a preset that can have a standby in another region, such as aurora or rds-multi-az"
+    : `add a standby${standbyRegionText(trait) || " there"} that a runbook promotes`;
 }

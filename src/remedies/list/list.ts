@@ -43,7 +43,7 @@ export function needsFor(diagnosis: Diagnosed, causes: RunCauses = []): Need[] {
 function partsOf({ chain, cause }: Diagnosed, words: Words): Remedies[] {
   const { outage, staysOnLostNode, storage } = cause?.facts ?? {};
   const root = chain.at(-1);
-  const external = words.kind === "external" ? externalAdvice(outage, words.object) : undefined;
+  const external = words.kind === "external" ? externalAdvice(cause?.facts ?? {}, words.object) : undefined;
   const evict = `give ${words.object} a short tolerationSeconds for node.kubernetes.io/unreachable, so that its lost pods are replaced`;
   return [
     staysOnLostNode ? fix("tolerations", evict) : "",

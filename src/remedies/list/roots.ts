@@ -8,6 +8,7 @@ import type { RecoveryStep, Root } from "../../outages/diagnosis/types.js";
 import { LABEL_REGION } from "../../topology/topology.js";
 import { pendingPods } from "./capacity.js";
 import { CAUSE_REMEDIES } from "./causes.js";
+import { standbyRegionText } from "./external.js";
 import { protect, SPREAD, secondReplica, thenReplicate } from "./pods.js";
 import { moreMembersAdvice, quorumAdvice } from "./quorum.js";
 import { fix, type Remedies, type Remedy, textOf, unlessSet, type Words, worded } from "./remedy.js";
@@ -28,7 +29,7 @@ const WITHOUT_RUNBOOK: Readonly<Record<keyof Recoveries, (words: Words) => Remed
   primary: ({ object }) => `give ${object} an automatic failover to a replica that survives this failure`,
   quorum: ({ object, facts }) => [
     `run the members of ${object} in at least three sites`,
-    facts.recoveries?.cluster ? "give it a standby cluster" : "",
+    facts.recoveries?.cluster ? `give it a standby cluster${standbyRegionText(facts.storeTrait)}` : "",
   ],
   cluster: ({ object }) => `run the members of ${object} in one cluster over at least three sites`,
   replica: ({ object, facts }) => [

@@ -72,6 +72,7 @@ export function compileExternal(
         dnsTtlUs: durationUs(dnsTtl),
         ...(preset !== undefined && { preset }),
         ...(settings.formerPrimary === "reads" && { keepsReader: true as const }),
+        ...(product?.standbyIn && { standbyIn: product.standbyIn }),
         ...(price !== undefined && { price }),
       },
     };

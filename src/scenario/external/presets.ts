@@ -2,6 +2,7 @@
  * The settings of managed products. The fields of an entry in `spec.external` override them. The times are those that
  * the providers call typical. Only Aurora documents its TTL; the others are from published DNS answers.
  */
+import type { StandbyRegion } from "../../cluster/model/external.js";
 import {
   AURORA_PROCEDURES,
   AZURE_POSTGRESQL_PROCEDURES,
@@ -27,6 +28,8 @@ export interface ExternalPreset {
   readonly formerPrimary?: "reads";
   /** Whether the data is in `zoneCount` zones, wherever the instances are. */
   readonly sharesVolume?: true;
+  /** Set if the provider offers a standby only there. */
+  readonly standbyIn?: StandbyRegion;
   readonly procedures: readonly ProcedureRow[];
   readonly source: string;
 }
@@ -53,6 +56,8 @@ export const EXTERNAL_PRESETS: Readonly<Record<string, ExternalPreset>> = {
     failover: ["35s"],
     formerPrimary: "reads",
     dnsTtl: "5s",
+    // RDS API Reference, CreateDBInstanceReadReplica: the constraints of SourceDBClusterIdentifier.
+    standbyIn: "ownRegion",
     procedures: RDS_CLUSTER_PROCEDURES,
     source: `${AWS}/UserGuide/multi-az-db-clusters-concepts-failover.html`,
   },
@@ -67,6 +72,8 @@ export const EXTERNAL_PRESETS: Readonly<Record<string, ExternalPreset>> = {
     sharesVolume: true,
     formerPrimary: "reads",
     dnsTtl: "5s",
+    // Aurora User Guide, on global databases: a secondary cluster must be in another region than the primary one.
+    standbyIn: "otherRegion",
     procedures: AURORA_PROCEDURES,
     source: `${AWS}/AuroraUserGuide/Concepts.AuroraHighAvailability.html`,
   },
@@ -86,3 +93,13 @@ export const EXTERNAL_PRESETS: Readonly<Record<string, ExternalPreset>> = {
     source: "https://learn.microsoft.com/en-us/azure/reliability/reliability-postgresql-flexible-server",
   },
 };
+
+/** A site stands for a region. */
+export function offersStandby({ standbyIn }: ExternalPreset, primarySite: number, site: number): boolean {
+  return standbyIn === undefined || (standbyIn === "ownRegion") === (site === primarySite);
+}
+
+/** A clause for a product that has `standbyIn`. */
+export function standbyLimit(preset: string, { standbyIn }: ExternalPreset): string {
+  return `the provider offers a standby of ${preset} only in ${standbyIn === "ownRegion" ? "its own" : "another"} region`;
+}

@@ -4,7 +4,7 @@ import type { Topology } from "../../topology/topology.js";
 import { addAssumption, KEY } from "../assumptions.js";
 import type { ExternalInput } from "../schema/external.js";
 import { addProblem, type Place } from "../shape.js";
-import { EXTERNAL_PRESETS } from "./presets.js";
+import { EXTERNAL_PRESETS, offersStandby, standbyLimit } from "./presets.js";
 
 export function withPreset(
   input: ExternalInput,
@@ -26,6 +26,14 @@ export function withPreset(
     reject(`expected ${zoneCount} different zones for ${preset}${counted}, or one for a single instance`);
   } else if (sites.size > 1)
     reject(`expected zones of one region for ${preset} (a replica elsewhere is a standby)`);
+  const [site = -1] = sites;
+  const unoffered = topology.centres.find(
+    (one) => input.standby?.centres.includes(one.name) && !offersStandby(product, site, one.site),
+  );
+  if (unoffered !== undefined) {
+    const message = `the standby in ${unoffered.name} is simulated, but ${standbyLimit(preset, product)}`;
+    addProblem(at, ["standby"], { message, severity: "warning" }, problems);
+  }
   const times = (centres.length === 1 && product.restart) || product.failover;
   const [min, max] = times;
   const behaviour = centres.length === 1 ? "is a single instance that restarts" : "fails over";
