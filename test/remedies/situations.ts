@@ -33,13 +33,13 @@ export async function alternativesFor(workspace: Workspace, company: Company, as
 export async function candidatesIn(workspace: Workspace, scenario: string, asked: Asked) {
   const original = new ChangeSet(await openedIn(workspace, scenario));
   const wanted = await wantedIn(original, asked);
-  const obstacles = new Set<string>();
+  const obstacles: string[] = [];
   const candidates = FIXES[asked.fix].alternatives.flatMap((alternative, index) => {
     const proposed = new Map<number, Change>();
-    const candidate = original.with(wanted, recording(alternative, proposed), (text) => obstacles.add(text));
+    const candidate = original.with(wanted, recording(alternative, proposed), (text) => obstacles.push(text));
     return candidate ? { candidate, alternative, index, proposed } : [];
   });
-  return { candidates, obstacles: [...obstacles], wanted };
+  return { candidates, obstacles, wanted };
 }
 
 export async function openedIn(workspace: Workspace, scenario: string): Promise<EditedFiles> {

@@ -189,7 +189,7 @@ export const partitionFacts = (factor: number, minInSync: number, remedy: object
 export const BOOTSTRAP = { service: "db-kafka-bootstrap" };
 
 const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
-const site = (name: string, ...centres: string[]) => ({
+export const site = (name: string, ...centres: string[]) => ({
   name,
   centres: centres.map((one) => ({ name: one, nodePools })),
 });

@@ -2,7 +2,8 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
-import { HOUR, SECOND } from "../../src/base/units/time.js";
+import { HOUR, MINUTE, SECOND } from "../../src/base/units/time.js";
+import { mean } from "../../src/engine/variates.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import { Workspace } from "../app/cli/harness.js";
 import { candidatesIn } from "./situations.js";
@@ -24,6 +25,7 @@ import {
   RDS,
   redis,
   scenario,
+  site,
   spilo,
   statefulSet,
   storageClass,
@@ -32,7 +34,7 @@ import {
 } from "./store-designs.js";
 
 const NOTHING = { candidates: [], obstacles: [] };
-const ONLY_AN_OBSTACLE = { candidates: [], obstacles: [expect.any(String)] };
+const ONLY_AN_OBSTACLE = { candidates: [], obstacles: expect.arrayContaining([expect.any(String)]) };
 const RULE = "applications.rules.0";
 
 const workspace = new Workspace();
@@ -171,6 +173,25 @@ describe("failovers", () => {
     expect(Object.values((await fixed(name, scenario(objects))).fields)).toEqual(values);
   });
 
+  const ruled = (rule: object) =>
+    scenario(statefulSet(3, [container("store:1")]), { applications: { rules: [{ of: DB, ...rule }] } });
+  it.each([
+    { profile: "nats" },
+    { profile: "consul", configuration: { multiplier: 1 } },
+    { profile: "patroni", configuration: { ttl: "20s", loopWait: "5s", retryTimeout: "5s" } },
+    { profile: "patroni", detection: "15s" },
+  ])("does not shorten the detection of %j, which is at its limit", async (rule) => {
+    expect(await proposals("fasterFailover", ruled(rule))).toMatchObject(ONLY_AN_OBSTACLE);
+  });
+
+  it.each([
+    ["patroni", 20],
+    ["consul", 16],
+  ])("shortens a stated detection of %s from 24 s to %d s", async (profile, seconds) => {
+    const { store } = await fixed("fasterFailover", ruled({ profile, detection: "24s" }));
+    expect(store && mean(store.detectionUs)).toBe(seconds * SECOND);
+  });
+
   it("starts the pods in parallel", async () => {
     expect((await fixed("parallelStart", scenario(spilo()))).fields).toEqual({
       podManagementPolicy: "Parallel",
@@ -225,6 +246,21 @@ describe("external services and backups", () => {
     expect((await fixed("standby", text, "external/db")).summary).toBe("a standby in far");
   });
 
+  const fourZones = { sites: [site("eu", "a", "b", "c", "d"), site("us", "far")] };
+  it.each([
+    ["rds-multi-az-cluster", { site: "eu" }, undefined],
+    ["rds-multi-az-cluster", { centre: "a" }, ["b"]],
+    ["aurora", { centre: "a" }, ["far"]],
+    ["cloud-sql", { site: "eu" }, ["far"]],
+  ])("gives %s under the loss of %j a standby in %j", async (preset, scope, centres) => {
+    const text = external({ preset, centres: ["a"] }, { topology: fourZones, ...lost(scope) });
+    expect(await proposals("standby", text, "external/db")).toMatchObject(
+      centres
+        ? { candidates: [{ candidate: { files: { edits: [{ value: { centres } }] } } }] }
+        : ONLY_AN_OBSTACLE,
+    );
+  });
+
   it("changes a mode, a TTL and a lifetime only if the scenario states them", async () => {
     const traffic = [{ service: "shop/db", from: { eu: "1/s" }, connectionLifetime: "30m" }];
     const own = { centres: ["a", "b"], failover: "30s", replication: { mode: "sync" }, dnsTtl: "5m" };
@@ -245,6 +281,16 @@ describe("external services and backups", () => {
     const { store } = await fixed("backupInterval", backedUp("90m", { site: "eu" }));
     expect(store?.recovery?.backup?.everyUs).toBe(HOUR);
     expect(await proposals("backupInterval", backedUp("1m", { site: "eu" }))).toMatchObject(ONLY_AN_OBSTACLE);
+  });
+
+  it.each([
+    ["1h", 30],
+    ["70m", 30],
+    ["75m", 60],
+    ["10m", 5],
+  ])("leaves a margin to an RPO of %s, with a backup every %d minutes", async (atMost, minutes) => {
+    const { store } = await fixed("backupInterval", backedUp(atMost, { site: "eu" }));
+    expect(store?.recovery?.backup?.everyUs).toBe(minutes * MINUTE);
   });
 
   it("moves a backup only out of a lost site", async () => {

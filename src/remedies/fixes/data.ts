@@ -24,6 +24,12 @@ const BACKUP_INTERVALS_US = [
   5 * MINUTE,
 ];
 
+/**
+ * A backup protects its writes only once it has been taken and uploaded, which the simulation does at once. An interval may
+ * therefore use only this fraction of the RPO.
+ */
+const RPO_FRACTION_MAX = 0.8;
+
 /** The longest interval that the objective allows, or else the next shorter one. */
 export const BACKUP_INTERVAL = fixOf(backupInterval(0), backupInterval(1));
 
@@ -38,25 +44,29 @@ export const BACKUP_PLACE = fixOf((situation) => {
   const [centre] = spared;
   if (old === undefined || centre === undefined) return undefined;
   if (spared.some((one) => one.site === site)) return undefined;
-  return changeTo(
+  const change = changeTo(
     subject,
     `backup.in ${old} -> ${centre.name}`,
     files.set(path, { in: centre.name }),
-    "Backups must be sent there, and a restore over that distance can take longer.",
+    "A restore from another site can take longer.",
+  );
+  return (
+    change && { ...change, manualSteps: [`Send the backups of ${nameText(subject)} to ${centre.name}.`] }
   );
 });
 
 export const SYNC_STANDBY = fixOf(({ files, subject }) => {
   const item = itemOf(files, subject);
-  return (
+  const change =
     item &&
     changeTo(
       subject,
       "acrossClusters.mode async -> sync",
       files.set([...item, "acrossClusters"], { mode: "sync" }),
-      "Writes wait for another cluster, and stop while none is reached. The database must be configured to match.",
-    )
-  );
+      "Writes wait for another cluster, and stop while none is reached.",
+    );
+  const step = `Configure ${nameText(subject)} to replicate synchronously to its nearest standby cluster.`;
+  return change && { ...change, manualSteps: [step] };
 });
 
 /** Makes the nearest copies synchronous. */
@@ -108,20 +118,24 @@ function backupInterval(skipped: number): Proposal {
           ? durationUs(atMost)
           : [],
     );
-    const allowedUs = BACKUP_INTERVALS_US.filter((us) => us < durationUs(old) && us <= Math.min(...limitsUs));
+    const longestUs = RPO_FRACTION_MAX * Math.min(...limitsUs);
+    const allowedUs = BACKUP_INTERVALS_US.filter((us) => us < durationUs(old) && us <= longestUs);
     if (allowedUs.length === 0)
       return {
         obstacle: `${nameText(subject)} would need a backup more often than every 5m. Only a replica can do that.`,
       };
     const us = allowedUs[skipped];
     if (us === undefined || us >= durationUs(now)) return undefined;
-    return changeTo(
+    const change = changeTo(
       subject,
       `backup.every ${durationText(durationUs(old))} -> ${durationText(us)}`,
       files.set(path, { every: formatDuration(us) }),
-      "More backups take more storage and I/O. Their schedule must match; below an hour, that usually means archiving the log.",
+      "More backups take more storage and I/O.",
       "backup",
     );
+    const how = us < HOUR ? ", which usually means archiving its log" : "";
+    const step = `Back up ${nameText(subject)} every ${durationText(us)}${how}.`;
+    return change && { ...change, manualSteps: [step] };
   };
 }
 

@@ -2,15 +2,19 @@
 import { durationText } from "../../base/units/duration-text.js";
 import { formatDuration, MILLISECOND, SECOND } from "../../base/units/time.js";
 import type { Variate } from "../../base/units/variate.js";
+import type { ApplicationModel } from "../../cluster/applications/rules/model.js";
 import { mean } from "../../engine/variates.js";
 import { durationUs } from "../../scenario/scalars.js";
+import type { Obstacle } from "../workloads/remedy.js";
 import { fixOf } from "./fix.js";
 import { patroniEdits, patroniNote, rewritten, values } from "./setting-text.js";
 import { ofStore, type Store, type StoreChange, storeIn } from "./store.js";
 
-/** Patroni's smallest `ttl` is two thirds of its default, and other applications allow at least as much. */
+/** Patroni's smallest `ttl` is two thirds of its default. `leastFactor` has the products that can allow less than that. */
 const DETECTION_FACTOR = 2 / 3;
+/** Patroni's "Dynamic Configuration Settings". */
 const PATRONI_TTL_MIN_SECONDS = 20;
+const PATRONI_LIMIT = `Patroni allows no ttl below ${PATRONI_TTL_MIN_SECONDS}s.`;
 const SHORTER_TIMERS = "Shorter timers also fail over after a short stall.";
 
 export const FASTER_FAILOVER = fixOf(
@@ -22,12 +26,13 @@ export const FASTER_FAILOVER = fixOf(
     const original = storeIn(files.original, application);
     if (profile === "patroni" && stated.detection === undefined && store.targets.length > 0)
       return patroniTimers(store, original);
+    const factor = leastFactor(application, original);
+    if (typeof factor !== "number") return factor;
     const downAfter = (one: Store) =>
       rewritten(
         one.targets,
         values({
-          "down_after_milliseconds(?: +[a-z][\\w-]*)?": (old) =>
-            Math.round(DETECTION_FACTOR * Number(old)) || old,
+          "down_after_milliseconds(?: +[a-z][\\w-]*)?": (old) => Math.round(factor * Number(old)) || old,
         }),
       );
     const edits = profile === "redis-sentinel" ? downAfter(store) : undefined;
@@ -36,22 +41,48 @@ export const FASTER_FAILOVER = fixOf(
       JSON.stringify([one.stated.detection, downAfter(one)?.map((edit) => "value" in edit && edit.value)]);
     if (timers(store) !== timers(original)) return undefined;
     return {
-      summary: `failover detection ${durationText(mean(detectionUs))} -> ${durationText(DETECTION_FACTOR * mean(detectionUs))}`,
+      summary: `failover detection ${durationText(mean(detectionUs))} -> ${durationText(factor * mean(detectionUs))}`,
       cost: SHORTER_TIMERS,
       edits,
-      rule: { detection: shortened(detectionUs) },
+      rule: { detection: shortened(detectionUs, factor) },
       setting: profile === "redis-sentinel" ? "down-after-milliseconds" : "the application's own timers",
     };
   }),
 );
 
-/** Patroni requires loop_wait + 2 × retry_timeout ≤ ttl. */
-function patroniTimers(store: Store, { settings: { configuration = {} } }: Store): StoreChange | undefined {
+/** Returns the fraction of its detection time that the product's settings can reach. */
+function leastFactor(
+  { profile, lock, detectionUs }: ApplicationModel,
+  { stated, settings: { configuration = {} } }: Store,
+): number | Obstacle {
+  switch (profile) {
+    // minElectionTimeoutDefault and maxElectionTimeoutDefault in server/raft.go
+    case "nats":
+      return { obstacle: "NATS has no setting for its election timeout." };
+    // The multiplier is a whole number, and 0 selects the default (raft_multiplier in Consul's agent configuration).
+    case "consul":
+    case "vault":
+      return Number(configuration.multiplier) === 1
+        ? { obstacle: `${profile === "consul" ? "Consul" : "Vault"} allows no Raft multiplier below 1.` }
+        : DETECTION_FACTOR;
+    case "patroni": {
+      // A stated detection time stands for the ttl, which the manifests may not show.
+      const ttlUs = stated.detection === undefined && lock ? lock.ttlUs : mean(detectionUs);
+      const factor = (PATRONI_TTL_MIN_SECONDS * SECOND) / ttlUs;
+      return factor < 1 ? Math.max(DETECTION_FACTOR, factor) : { obstacle: PATRONI_LIMIT };
+    }
+    default:
+      return DETECTION_FACTOR;
+  }
+}
+
+/** Patroni requires loop_wait + 2 × retry_timeout ≤ ttl. These are never lowered to its minimums of 1 s and 3 s. */
+function patroniTimers(store: Store, { settings: { configuration = {} } }: Store): StoreChange | Obstacle {
   const seconds = (name: string, usual: string): number =>
     durationUs(String(configuration[name] ?? usual)) / SECOND;
   const old = seconds("ttl", "30s");
   const ttl = Math.max(PATRONI_TTL_MIN_SECONDS, Math.round(DETECTION_FACTOR * old));
-  if (ttl >= old) return undefined;
+  if (ttl >= old) return { obstacle: PATRONI_LIMIT };
   const loop = Math.min(seconds("loopWait", "10s"), Math.floor(ttl / 4));
   const retry = Math.min(seconds("retryTimeout", "10s"), Math.floor((ttl - loop) / 2));
   return {
@@ -63,9 +94,9 @@ function patroniTimers(store: Store, { settings: { configuration = {} } }: Store
   };
 }
 
-function shortened(variate: Variate): unknown {
+function shortened(variate: Variate, factor: number): unknown {
   const text = (us: number): string =>
-    formatDuration(Math.round((DETECTION_FACTOR * us) / (100 * MILLISECOND)) * 100 * MILLISECOND);
+    formatDuration(Math.round((factor * us) / (100 * MILLISECOND)) * 100 * MILLISECOND);
   return variate.kind === "uniform"
     ? { uniform: { min: text(variate.min), max: text(variate.max) } }
     : text(mean(variate));
