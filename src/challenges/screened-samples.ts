@@ -68,7 +68,7 @@ export async function screenedSamples(
   return { own: starts.map(actualPlacement), samples: simplestFirst(samples), screening };
 }
 
-async function runSampling(
+export async function runSampling(
   task: SamplingTask,
   jobCount: number,
   workInStarts: number | undefined,

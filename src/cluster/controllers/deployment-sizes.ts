@@ -16,14 +16,16 @@ export interface Resize {
  * Resolves maxSurge (rounded up) and maxUnavailable (rounded down). If both are 0, maxUnavailable becomes 1
  * (ResolveFenceposts).
  */
-export function rollingLimits(deployment: DeploymentRecord): { surge: number; unavailable: number } {
+export function rollingLimits(deployment: Strategy & Pick<DeploymentRecord, "replicas">): {
+  surge: number;
+  unavailable: number;
+} {
   return rollingLimitsFor(deployment, deployment.replicas);
 }
 
-function rollingLimitsFor(
-  deployment: DeploymentRecord,
-  replicas: number,
-): { surge: number; unavailable: number } {
+type Strategy = Pick<DeploymentRecord, "recreate" | "maxSurge" | "maxUnavailable">;
+
+function rollingLimitsFor(deployment: Strategy, replicas: number): { surge: number; unavailable: number } {
   if (deployment.recreate || replicas === 0) return { surge: 0, unavailable: 0 };
   const surge = resolveIntOrPercent(deployment.maxSurge, replicas, "up");
   const rounded = resolveIntOrPercent(deployment.maxUnavailable, replicas, "down");

@@ -77,10 +77,7 @@ export function drainOf(
 ): DrainedCluster {
   const cluster = placed.copy(podsToPlace(placed, nodes));
   const pods = [...placed.pods];
-  const budgets = budgetsOf(
-    objects,
-    pods.map(({ object, node }) => (node === undefined ? object : ready(object))),
-  );
+  const budgets = budgetsWhileRunning(placed, objects);
   const drain = new Displacement(cluster, budgets);
   for (const { key, object } of nodes.flatMap((name) => placed.podsOn(name)))
     cluster.relist(key, ready(object));
@@ -102,6 +99,12 @@ export function drainOf(
     ({ node, object }) => node === undefined && waiting.some((pod) => budgets.selectBoth(pod, object)),
   );
   return { cluster, awaited };
+}
+
+/** Returns the budgets as they are once every pod that has a node is Ready. */
+export function budgetsWhileRunning(placed: PlacementCluster, objects: readonly KubernetesObject[]): Budgets {
+  const pods = Array.from(placed.pods, ({ object, node }) => (node === undefined ? object : ready(object)));
+  return budgetsOf(objects, pods);
 }
 
 /** The status of a snapshot's budget describes the old pods, so it is left out. */

@@ -160,7 +160,10 @@ function rollOut(rehearsal: Rehearsal, { replicas, rollout }: MovableWorkload): 
 }
 
 /** A ReplicaSet first deletes the pods that share their node with the most others. */
-function deletionOrder({ cluster, random }: Rehearsal, pods: readonly Pod[]): Pod[] {
+export function deletionOrder(
+  { cluster, random }: Pick<Rehearsal, "cluster" | "random">,
+  pods: readonly Pod[],
+): Pod[] {
   const byNode = groupedBy(shuffled(pods, random), (pod) => cluster.pod(podKey(pod)).node);
   const ranked = [...byNode.values()].flatMap((own) => own.map((pod, rank) => ({ pod, rank })));
   return ranked.sort((a, b) => b.rank - a.rank).map(({ pod }) => pod);

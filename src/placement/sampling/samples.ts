@@ -186,7 +186,8 @@ function isUpToScheduler(
   );
 }
 
-function asSimulated(empty: Rehearsal): Rehearsal {
+/** Returns a copy in which each replica is where the simulation has put it. */
+export function asSimulated(empty: Rehearsal): Rehearsal {
   const rehearsal = empty.fork({ seed: "actual" });
   for (const { replicas } of empty.started.workloads)
     for (const replica of replicas) rehearsal.create(replica, undefined, replica.node);

@@ -1,7 +1,9 @@
 /** The jobs that start a cluster and sample its placements, in any thread. */
+
 import { PolicyRunError } from "../../base/policy-run-error.js";
 import { registryFor } from "../../experiments/runner/simulate-cluster.js";
 import { type JobContext, PLAIN_CONTEXT } from "../../experiments/runner/worker-messages.js";
+import { type RehearsedOperation, rehearsedOperations } from "./operations.js";
 import { type SampledPlacement, type SampleOptions, samplingSteps, startedIn } from "./samples.js";
 import type { StartedCluster } from "./started-cluster.js";
 
@@ -10,6 +12,8 @@ export type LostNodes = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface SamplingTask extends Pick<SampleOptions, "model" | "policy" | "atUs"> {
   readonly kind: "sampling";
+  /** Set if the job starts the clusters only to rehearse their ordinary operations. */
+  readonly rehearsesOperations?: true;
   /** Without it, a job starts the clusters of one round. With it, a job runs one of `parts` parts of the steps. */
   readonly from?: Pick<SampleOptions, "hasHistory" | "countsPods"> & {
     readonly started: readonly StartedCluster[];
@@ -20,6 +24,8 @@ export interface SamplingTask extends Pick<SampleOptions, "model" | "policy" | "
 
 export interface SamplingResult {
   readonly started?: readonly StartedCluster[];
+  /** For each cluster. */
+  readonly operations?: readonly (readonly RehearsedOperation[])[];
   /** By the number of the step. */
   readonly samples?: ReadonlyMap<number, readonly SampledPlacement[]>;
   /** An error loses its class on the way to another thread. */
@@ -33,6 +39,12 @@ export async function runJob(
 ): Promise<SamplingResult> {
   const options = { ...task, registry: await registryFor(task.policy) };
   try {
+    if (task.rehearsesOperations) {
+      const scheduler = { profiles: task.policy.profiles, registry: options.registry };
+      const rehearse = () =>
+        startedIn(options, job).map((started) => rehearsedOperations(started, scheduler));
+      return { operations: await blocking(rehearse) };
+    }
     if (from === undefined) return { started: await blocking(() => startedIn(options, job)) };
     const { started, parts, shortages } = from;
     const needsShortage: SampleOptions["needsShortage"] =
