@@ -17,8 +17,18 @@ import { PORTAL, rto, searchOf } from "./support.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
+/** Only a grace period above the default can be shortened. */
+const controlPlane = {
+  price: 0.1,
+  etcd: { members: { a: 2, b: 1 } },
+  controllerManager: { nodeMonitorGracePeriod: "80s" },
+};
+
 /** Today, centre a has three nodes. The RTO must be at most 300s. */
-const { basis, goal } = await searchOf(workspace, { objectives: [rto("5m", ["anyNode"])] });
+const { basis, goal } = await searchOf(workspace, {
+  objectives: [rto("5m", ["anyNode"])],
+  spec: { controlPlane },
+});
 
 /** What a trial has: the nodes of centre a, and whether two of the known fixes are applied. */
 type Tried = { nodes: number; lost: string; stage: string; grace: boolean; tolerations: boolean };
@@ -36,7 +46,7 @@ function scripted(script: Script) {
       nodes,
       stage,
       lost: failure.name,
-      grace: /GracePeriod/.test(text),
+      grace: /GracePeriod":"50s/.test(text),
       tolerations: /Toleration/.test(text),
     };
     log.push(tried);
