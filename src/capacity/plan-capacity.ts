@@ -95,6 +95,8 @@ async function planIn(
   const given = withMeasuredLoad(written, warn);
   const isMultiPool = needsAllPools(options, given.parsed.scenario);
   if (isMultiPool) warnOfUnusedPool(given, warn);
+  else if (options.unsafeFixes)
+    warn("--unsafe-fixes: warning: it has no effect, because a plan for one pool changes no manifests");
   const pooled = converted === undefined ? isMultiPool && withNodesAsPools(given, folder, warn) : given;
   const opened = pooled ? await withTimeToStart(pooled) : given;
   const withVersion = (plan: SinglePoolPlan | MultiPoolPlan): CapacityPlan => ({

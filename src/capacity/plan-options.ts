@@ -31,6 +31,8 @@ export interface PlanOptions extends ScenarioOptions {
    * counts by simulation. Default: true.
    */
   readonly simulate?: boolean;
+  /** Lets the second answer have the changes that the manifests speak against. */
+  readonly unsafeFixes?: boolean;
   /** The monthly growth of the workloads, as a fraction (0.04 means 4 %). */
   readonly growth?: number;
   /** The monthly growth by namespace or `namespace/name`. The most specific rate applies to a workload. */

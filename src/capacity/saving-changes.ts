@@ -2,18 +2,22 @@
  * Finds the changes of manifests with which fewer nodes are enough, by placement. The workloads that need the last nodes
  * get the remedy of `--try-fixes` for their constraint, and the search is repeated. Until a round has saved nodes, its
  * changes stay for the next, because two workloads can need the same nodes.
+ *
+ * The changes that the manifests speak against (remedies/safety.ts) get a second search, if the first has met any.
  */
 
 import { withFields } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { isScalable, subjectOf } from "../kube/rules/workload-kinds.js";
 import type { Counts } from "../placement/pools/counts.js";
+import { questionsIn } from "../remedies/fixes/change-set.js";
 import { EditedFiles } from "../remedies/fixes/files.js";
 import type { Change } from "../remedies/fixes/fix.js";
 import { placementRuleOf } from "../remedies/fixes/isolation.js";
 import { ofWorkload } from "../remedies/fixes/workloads.js";
 import { holdsData } from "../remedies/manifests/replication.js";
 import { withEditedManifests } from "../remedies/patch/fixed-scenario.js";
+import { mayWrite, type Question } from "../remedies/safety.js";
 import { dropMinDomains, honorTaints, relaxAntiAffinity } from "../remedies/workloads/placement.js";
 import { higherPriority } from "../remedies/workloads/pods.js";
 import { aboveItsClass, atLeastClass, classOf } from "../remedies/workloads/priorities.js";
@@ -42,6 +46,10 @@ export interface Excess {
   readonly boundNodes: number;
   /** `rule` is the name of an entry of `spec.isolation` that constrains the workload. */
   readonly blockers: readonly (Blocker & { readonly rule?: string })[];
+  /** The changes that would save more nodes, and that the manifests speak against. `--unsafe-fixes` includes them. */
+  readonly leftOut?: readonly (Pick<SavingChange, "of" | "summary"> & {
+    readonly questions: readonly Question[];
+  })[];
 }
 
 export interface SavingChange extends Omit<Change, "of">, Pick<Blocker, "of"> {
@@ -61,7 +69,18 @@ export interface SavingTask {
   readonly plannerOf: (setup: PlanSetup) => Planner;
   /** The nodes that stay in any case. Only the others are compared with the bound, because only they are ordered. */
   readonly owned: Counts;
+  /** Whether changed manifests can still be scaled, drained and rolled out as far as the original ones. */
+  readonly isHarmless: (changed: PlanSetup) => Promise<boolean>;
 }
+
+export interface Savings {
+  readonly safe: Saving | undefined;
+  /** Set if changes that the manifests speak against save more. */
+  readonly unsafe: Saving | undefined;
+}
+
+/** Decides whether a round may make these changes. */
+type Admits = (changes: readonly SavingChange[]) => boolean;
 
 interface ChosenRemedy extends Pick<SavingChange, "of" | "cause"> {
   readonly remedy: Remedy;
@@ -106,15 +125,34 @@ export async function excessOf(
   return blockers.length > 0 ? { boundNodes: nodesOf(bound), blockers } : undefined;
 }
 
+export async function savingChanges(first: Sized, excess: Excess, task: SavingTask): Promise<Savings> {
+  const isSafe: Admits = (changes) => mayWrite(questionsIn(changes), "patch");
+  let hasUnsafeLeft = false;
+  const safe = await bestSaving(first, excess, task, (changes) => {
+    hasUnsafeLeft ||= !isSafe(changes);
+    return isSafe(changes);
+  });
+  const other = hasUnsafeLeft ? await bestSaving(first, excess, task, () => true) : undefined;
+  const isBetter = other && !isSafe(other.changes) && savesEnough(other, safe ?? first, first);
+  return { safe, unsafe: isBetter ? other : undefined };
+}
+
+function savesEnough(saving: Sized, than: Sized, { setup, planner: { space } }: Sized): boolean {
+  const nodesOf = ({ counts }: Sized): number => workersIn(setup.pools, counts);
+  const priceOf = ({ counts }: Sized): number => costOf(space, pointOf(space, counts));
+  return (
+    priceOf(saving) * (1 + EPSILON) < priceOf(than) && nodesOf(saving) <= nodesOf(than) - SAVED_NODES_MIN
+  );
+}
+
 /** Returns undefined if no change saves enough. */
-export async function savingChanges(
+async function bestSaving(
   first: Sized,
   { boundNodes }: Excess,
   task: SavingTask,
+  admits: Admits,
 ): Promise<Saving | undefined> {
-  const { space } = first.planner;
   const nodesOf = ({ counts }: Sized): number => workersIn(first.setup.pools, counts);
-  const priceOf = ({ counts }: Sized): number => costOf(space, pointOf(space, counts));
   const original = new EditedFiles(task.opened);
   const sizedWith = async (remedies: readonly ChosenRemedy[], counts: Counts): Promise<Saving> => {
     const { files, changes } = withDaemonsProtected(
@@ -129,16 +167,16 @@ export async function savingChanges(
   for (let round = 0; round < ROUNDS_MAX && nodesOf(last) >= boundNodes + EXCESS_NODES; round++) {
     const before = remedies;
     for (const blocker of blockersOf(last.planner, last.counts, task.owned))
-      remedies = withRemedyFor(blocker, remedies, original, first.setup);
+      remedies = withRemedyFor(blocker, remedies, original, first.setup, admits);
     if (remedies === before) break;
     const changed = await sizedWith(remedies, last.counts);
     const { counts } = await changed.planner.search(ROUND_EFFORT, {
       pools: poolsFrom(changed.planner, task.owned),
     });
     if (counts === null) break;
-    const [saving, than] = [{ ...changed, counts }, best?.saving ?? first];
+    const saving = { ...changed, counts };
     const isGain: boolean =
-      priceOf(saving) * (1 + EPSILON) < priceOf(than) && nodesOf(saving) <= nodesOf(than) - SAVED_NODES_MIN;
+      savesEnough(saving, best?.saving ?? first, first) && (await task.isHarmless(saving.setup));
     if (best && !isGain) break;
     if (isGain) best = { saving, remedies };
     last = saving;
@@ -148,7 +186,7 @@ export async function savingChanges(
     const others: ChosenRemedy[] = best.remedies.filter((one) => one !== dropped);
     const without: Saving | undefined =
       others.length > 0 ? await sizedWith(others, best.saving.counts) : undefined;
-    if (without && (await without.planner.check(without.counts)))
+    if (without && (await without.planner.check(without.counts)) && (await task.isHarmless(without.setup)))
       best = { saving: without, remedies: others };
   }
   return best.saving;
@@ -164,6 +202,7 @@ function withRemedyFor(
   remedies: ChosenRemedy[],
   original: EditedFiles,
   setup: PlanSetup,
+  admits: Admits,
 ): ChosenRemedy[] {
   const target = original.manifests().target(blocker.of);
   const isOpen =
@@ -177,9 +216,10 @@ function withRemedyFor(
     { ...blocker, remedy },
   ]);
   return (
-    longer.find(
-      (all) => withRemedies({ files: original, changes: [] }, setup, all).changes.length === all.length,
-    ) ?? remedies
+    longer.find((all) => {
+      const edited = withRemedies({ files: original, changes: [] }, setup, all);
+      return edited.changes.length === all.length && admits(withDaemonsProtected(edited, setup).changes);
+    }) ?? remedies
   );
 }
 

@@ -8,7 +8,9 @@ import { BadInput } from "../experiments/input/bad-input.js";
 import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
 import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
 import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.js";
+import { mayWrite, type Question } from "../remedies/safety.js";
 import { chosenOf, plannedOf, withRisks } from "./chosen-nodes.js";
+import { harmlessnessTest } from "./harmless-changes.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { planMonths } from "./months/plan-months.js";
 import type { SupplyPool } from "./months/procurement.js";
@@ -36,6 +38,8 @@ export interface SecondPlan extends Pick<Solution, "patch" | "byHand"> {
 }
 
 export interface PlanChange extends Pick<SavingChange, "of" | "cause" | "summary" | "caveats"> {
+  readonly questions: readonly Question[];
+  readonly manualSteps: readonly string[];
   readonly edits: readonly FieldEdit[];
 }
 
@@ -72,12 +76,19 @@ export async function withSecondPlan(
   const excess = await excessOf(sized, owned);
   if (excess === undefined) return given;
   context.folder.enter("secondAnswer");
-  const first = { ...given, report: { ...given.report, excess } };
+  let first: MultiPoolPlan = { ...given, report: { ...given.report, excess } };
   const timelineOf = timelines(byMonth && basis.timeline);
   const plannerOf = (changed: PlanSetup): Planner =>
     timelineOf(changed)?.plannerIn(month) ?? new Planner(changed.cluster.inHardOrder(), basis.planner.task);
   try {
-    const saving = await savingChanges(sized, excess, { opened: context.opened, plannerOf, owned });
+    const { opened, execution } = context;
+    const isHarmless = basis.simulator ? harmlessnessTest(sized, execution) : async () => true;
+    const { safe, unsafe } = await savingChanges(sized, excess, { opened, plannerOf, owned, isHarmless });
+    const saving = (basis.setup.opened.options.unsafeFixes && unsafe) || safe;
+    if (unsafe && saving !== unsafe) {
+      const leftOut = planChangesOf(unsafe).filter(({ questions }) => !mayWrite(questions, "patch"));
+      first = { ...first, report: { ...first.report, excess: { ...excess, leftOut } } };
+    }
     const second =
       saving && (await confirmed(first, saving, { ...basis, timeline: timelineOf(saving.setup) }, context));
     if (!saving || !second?.planned || isAborted(context.execution) || isWeaker(second, first)) return first;
@@ -165,23 +176,29 @@ function totalsOf(
   return plan.search.counts === null ? undefined : totalsOfToday(setup.pools, plan.search.counts);
 }
 
+function planChangesOf({ files, changes }: Saving): PlanChange[] {
+  return changes.map(({ of, cause, summary, caveats, questions = [], manualSteps = [], edits }) => ({
+    of,
+    cause,
+    summary,
+    caveats,
+    questions,
+    manualSteps,
+    edits: files.fieldEdits(edits),
+  }));
+}
+
 function withFiles(
   first: MultiPoolPlan,
-  { files, changes }: Saving,
+  saving: Saving,
   totals: Pick<SecondPlan, "planned" | "alternative">,
   planned: PlannedFile,
   { folder }: ChallengeContext,
 ): MultiPoolPlan {
   const isWritten = folder.mayWrite([FIXED_FILE, PATCH_FILE]);
-  const patch = isWritten && !folder.hasConverted ? fixPatch(files) : undefined;
+  const patch = isWritten && !folder.hasConverted ? fixPatch(saving.files) : undefined;
   const withChanges: SecondPlan = {
-    changes: changes.map(({ of, cause, summary, caveats, edits }) => ({
-      of,
-      cause,
-      summary,
-      caveats,
-      edits: files.fieldEdits(edits),
-    })),
+    changes: planChangesOf(saving),
     ...totals,
     simulated: first.report.byMonth ? first.report.byMonth.simulated.length > 0 : first.report.simulated,
     ...(patch ? patchFields(patch) : { byHand: [] }),

@@ -73,7 +73,7 @@ export function firstFix(
   for (const wanted of all.sort((a, b) => FIX_RANKS[a.fix] - FIX_RANKS[b.fix]))
     for (const alternative of FIXES[wanted.fix].alternatives) {
       const candidate = new ChangeSet(files).with(wanted, alternative);
-      if (candidate === undefined) continue;
+      if (!candidate?.isPatchable()) continue;
       const changes = candidate.shown();
       return {
         changes: changes.map((one) =>

@@ -29,11 +29,16 @@ export interface ImprovementText {
 }
 
 /** Says how many changes help, as a clause. */
-export function triedText({ solution, helpful, unhelpful, notTried, stoppedBy }: Improvements): string {
+export function triedText(improvements: Improvements): string {
+  const { solution, helpful, unhelpful, notTried, stoppedBy } = improvements;
   const count = helpful.length + unhelpful.length;
   const stopped =
     stoppedBy === null ? "" : stoppedBy === "limit" ? " (the search stops there)" : " (interrupted)";
   if (solution !== undefined) return `${counted(count, "set")} of changes${stopped}`;
+  if (count > 0 && helpful.length === 0 && stoppedBy === "interrupt")
+    return `the search is unfinished, after ${counted(count, "set")} of changes (interrupted)`;
+  if (count > 0 && helpful.length === 0 && hasLeftOut(improvements))
+    return `no change can be recommended, of ${count} simulated${stopped}`;
   if (count > 0 && helpful.length === 0) return `no change helps, of ${count} simulated${stopped}`;
   if (count > 0)
     return `${helpful.length} of ${counted(count, "change")} ${helpful.length === 1 ? "helps" : "help"}${stopped}`;
@@ -43,8 +48,15 @@ export function triedText({ solution, helpful, unhelpful, notTried, stoppedBy }:
 }
 
 /** Returns a sentence, or "" if every failure meets the objectives with some change. */
-export function unfixedText({ unfixed }: Improvements): string {
-  return unfixed.length === 0 ? "" : `None meets the objectives under ${listText(unfixed, 2)}.`;
+export function unfixedText(improvements: Improvements): string {
+  const { unfixed } = improvements;
+  if (unfixed.length === 0 || hasLeftOut(improvements)) return "";
+  return `None meets the objectives under ${listText(unfixed, 2)}.`;
+}
+
+/** Whether a change helps, and is not recommended for another reason. */
+export function hasLeftOut({ unsafe, rejected }: Improvements): boolean {
+  return unsafe !== undefined || rejected.length > 0;
 }
 
 /** Whether the advice for a cause under a failure is about a field whose change was simulated and did not suffice. */
@@ -88,10 +100,12 @@ export function effectText(effect: Effect): string {
 /** The other changes that were simulated, and the remedies that were not, as sentences. */
 export function remainderTexts({ solution, unhelpful, notTried, obstacles }: Improvements): string[] {
   // The steps on the way to a solution are only in improvements.csv.
-  const tried = (solution ? [] : unhelpful).map(({ changes, better, worse: [harm], screened }) => {
+  const others = solution ? [] : unhelpful.filter(({ blocks, isUnsafe }) => !blocks && !isUnsafe);
+  const tried = others.map(({ changes, better, worse: [harm], screened, isUnfinished }) => {
     const scope = screened === undefined ? "" : ` Simulated only under ${listText(screened.failures, 2)}.`;
     const worse = harm === undefined ? "" : ` Worse: ${effectText(harm)}.`;
-    return `${better.length > 0 ? "Not chosen" : "No clear gain"}: ${changes.join(" + ")}.${scope}${worse}`;
+    const label = isUnfinished ? "Unfinished" : better.length > 0 ? "Not chosen" : "No clear gain";
+    return `${label}: ${changes.join(" + ")}.${scope}${worse}`;
   });
   const untried = (reasons: readonly string[]): string[] =>
     reasons.map((reason) => `Not tried: ${capitalised(reason)}`);

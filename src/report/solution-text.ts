@@ -14,18 +14,22 @@ import type {
   Solution,
   SolutionChange,
 } from "../remedies/improvements/types.js";
+import { fullQuestion, leftOutTexts, missesNothing } from "./change-text.js";
 import { costText, locationText } from "./check/words.js";
-import { editText, effectText } from "./improvement-text.js";
+import { editText, effectText, hasLeftOut } from "./improvement-text.js";
 
 /** For example `These 2 changes give a PASS, for €219 a month more`. */
-export function solutionTitle({ label, changes, price, currency, meetsObjectives }: Solution): string {
+export function solutionTitle(solution: Solution): string {
+  const { label, changes, price, currency, isConfirmed } = solution;
   const isOne = changes.length === 1;
   const subject = isOne ? "This change" : `These ${changes.length} changes`;
   const money = price
     ? `, for ${currencyPrefix(currency)}${amountText(Math.abs(price), "times")} a month ${price > 0 ? "more" : "less"}`
     : "";
   const verb = (word: string): string => `${subject} ${word}${isOne ? "s" : ""}`;
-  if (!meetsObjectives) return `No PASS was found. ${verb("come")} nearest${money}`;
+  if (!isConfirmed)
+    return `No PASS was found. ${subject} failed ${isOne ? "its" : "their"} confirmation, so do not apply ${isOne ? "it" : "them"}`;
+  if (!missesNothing(solution)) return `No PASS was found. ${verb("come")} nearest${money}`;
   if (label === "PASS") return `${verb("give")} a PASS${money}`;
   return `${verb("meet")} the objectives${money}${label === "WARN" ? ", but a WARN is left" : ""}`;
 }
@@ -77,8 +81,11 @@ export function placeText({ edits }: SolutionChange): string {
 }
 
 /** What still prevents a PASS. */
-export function remainingSentences({ solution, obstacles }: Improvements): string[] {
-  return solution ? [...solution.remaining, ...(solution.meetsObjectives ? [] : obstacles.slice(0, 1))] : [];
+export function remainingSentences(improvements: Improvements): string[] {
+  const { solution, obstacles } = improvements;
+  if (solution === undefined) return [];
+  const isExplained = solution.meetsObjectives || hasLeftOut(improvements);
+  return [...solution.remaining, ...(isExplained ? [] : obstacles.slice(0, 1))];
 }
 
 /** The solution as the paragraphs of a page. */
@@ -86,22 +93,30 @@ export function solutionParts(
   improvements: Improvements | undefined,
 ): { label: string; text: string; needsFolder: boolean }[] {
   const { solution, helpful: [best] = [] } = improvements ?? {};
-  if (improvements === undefined || solution === undefined || best === undefined) return [];
+  if (improvements === undefined) return [];
+  const leftOut = leftOutTexts(improvements).map((part) => ({ ...part, needsFolder: false }));
+  if (solution === undefined || best === undefined) return leftOut;
   const changes = solution.changes.map((one) => `${one.text} (${placeText(one)})`);
-  const apply = applyCommand(solution, "FOLDER");
+  const apply = solution.isConfirmed && applyCommand(solution, "FOLDER");
   const parts = {
     Fix: [`${solutionTitle(solution)}: ${changes.join("; ")}.`, ...effectSentences({ reached: [] }, best)],
-    Cost: [...priceSentences(solution, best), ...best.caveats, assumedSentence(solution)],
-    "By hand": byHandSentences(solution),
+    Questions: solution.changes.flatMap(({ questions }) => questions.map(fullQuestion)),
+    Cost: [
+      ...priceSentences(solution, best),
+      ...new Set(solution.changes.flatMap(({ costs }) => costs)),
+      assumedSentence(solution),
+    ],
+    "By hand": [...solution.changes.flatMap(({ manualSteps }) => manualSteps), ...byHandSentences(solution)],
     Left: remainingSentences(improvements),
     Files: [
       `${FIXED_FILE}, in the folder of this report, is the scenario with the changes.`,
       ...(apply ? [`To make them in your own files: ${apply}`] : []),
     ],
   };
-  return Object.entries(parts).flatMap(([label, texts]) =>
+  const shown = Object.entries(parts).flatMap(([label, texts]) =>
     texts.length > 0 ? { label, text: texts.join(" ").trim(), needsFolder: label === "Files" } : [],
   );
+  return [...shown, ...leftOut];
 }
 
 /** Returns the command that applies the patch in the working folder, if there is one. `folder` is that of the results. */

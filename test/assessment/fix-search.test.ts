@@ -1,6 +1,6 @@
 /** Tests the search for fixes without a simulation. Each fix counts up a field, and a rule says what is then wrong. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { CANDIDATES_MAX, searchFixes } from "../../src/assessment/fixes/search.js";
+import { CANDIDATES_MAX, problemsLeft, searchFixes } from "../../src/assessment/fixes/search.js";
 import type { FixTrialScope } from "../../src/assessment/fixes/trials.js";
 import { RandomStreams, shuffled } from "../../src/engine/random.js";
 import { ChangeSet, changeText } from "../../src/remedies/fixes/change-set.js";
@@ -14,6 +14,8 @@ import { partly } from "../hand-made.js";
 const { opened } = await openedOf(specOf([]), false);
 const NAMES = ["replicas", "spread", "members", "gracePeriod", "tolerations", "nodes"] as const;
 
+const UNSAFE = { text: "Can it run twice?", objection: "It is a singleton." };
+
 afterEach(() => vi.restoreAllMocks());
 
 /** Says how often a change, such as `replicas web`, was made. */
@@ -25,6 +27,8 @@ type Flaw = {
   readonly needs: readonly string[];
   readonly depth?: FixTrialScope["depth"];
   readonly isUncovered?: true;
+  /** Such a flaw shows only in the runs of all failures. */
+  readonly blocks?: true;
 };
 type Rule = (count: Count) => readonly (Flaw | false)[];
 
@@ -45,6 +49,7 @@ function fakeFix(name: FixName): Fix {
       topic: name,
       edits,
       caveats: [],
+      questions: subject === "singleton" && name === "replicas" ? [UNSAFE] : [],
     };
   };
   return { alternatives: [[proposal]], ...(name === "nodes" && { units: () => ["pool", "pool", "pool"] }) };
@@ -62,20 +67,23 @@ async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax 
         ({ key, depth = "runs" }) =>
           (depth === "runs" || depth === scope.depth) && (scope.failures?.includes(key) ?? true),
       )
-      .map(({ key, size = 1, needs, isUncovered }) => {
+      .map(({ key, size = 1, needs, isUncovered, blocks }) => {
         const wanted = needs
           .map((need) => need.split(" "))
           .map(([fix, subject]) => partly<Wanted>({ fix, subject } as Wanted));
-        return { key, failure: key, size, needs: () => wanted, isUncovered };
+        const origin = blocks ? { blocked: { kind: "drain", of: key } as const } : { failure: key };
+        return { key, ...origin, size, needs: () => wanted, isUncovered };
       });
     return {
       problems: problems.filter((one) => !one.isUncovered),
       uncovered: problems.filter((one) => one.isUncovered),
     };
   };
-  const result = await searchFixes(new ChangeSet(new EditedFiles(opened)), evaluate, goal);
+  const original = new ChangeSet(new EditedFiles(opened));
+  const result = await searchFixes(original, evaluate, goal);
+  const unsolved = problemsLeft(result.trials, result.chosen.at(-1)?.candidate ?? original);
   const all = result.chosen.map(({ candidate }) => candidate.shown().map(changeText));
-  return { ...result, all, changes: all[0] ?? [], left: result.unsolved.map(({ key }) => key), asked };
+  return { ...result, all, changes: all[0] ?? [], left: unsolved.map(({ key }) => key), asked };
 }
 
 describe("the search for a PASS", () => {
@@ -208,6 +216,61 @@ describe("the search for a PASS", () => {
         `seed ${seed}`,
       ).toEqual([]);
     }
+  });
+});
+
+describe("a change that the manifests speak against", () => {
+  const unsafeOf = ({ unsafe }: Awaited<ReturnType<typeof searchWith>>) =>
+    unsafe?.candidate.shown().map(changeText);
+
+  it("is not tried if a dearer one is enough", async () => {
+    const result = await searchWith((count) => [
+      !count("replicas singleton") &&
+        !count("nodes pool") && { key: "a", needs: ["replicas singleton", "nodes web"] },
+    ]);
+    expect([result.changes, unsafeOf(result)]).toEqual([["pool: 1 nodes"], undefined]);
+    expect(result.trials.every(({ candidate }) => candidate.isPatchable())).toBe(true);
+  });
+
+  it("is kept out of the same change to other workloads, and gets a result of its own", async () => {
+    const result = await searchWith((count) => [
+      !count("replicas web") && { key: "a", needs: ["replicas web"] },
+      !count("replicas singleton") && { key: "b", needs: ["replicas singleton"] },
+    ]);
+    expect([result.changes, result.left]).toEqual([["web: replicas"], ["b"]]);
+    expect(unsafeOf(result)).toEqual(["web: replicas", "singleton: replicas"]);
+  });
+
+  it("replaces a safe change that only came near", async () => {
+    const needs = ["replicas singleton", "tolerations singleton"];
+    const result = await searchWith((count) => [
+      !count("replicas singleton") && { key: "a", size: count("tolerations singleton") ? 90 : 360, needs },
+    ]);
+    expect([result.changes, unsafeOf(result)]).toEqual([["singleton: tolerations"], ["singleton: replicas"]]);
+  });
+});
+
+describe("a change that blocks an operation", () => {
+  const ruleWith =
+    (alternatives: readonly string[], cures: readonly string[]): Rule =>
+    (count) => [
+      !count("spread web") &&
+        !count("tolerations web") && { key: "a", needs: ["spread web", ...alternatives] },
+      count("spread web") > 0 && count("nodes pool") < 2 && { key: "drain", blocks: true, needs: cures },
+    ];
+
+  it.each<[string, "pass" | "gain", Rule, string[][]]>([
+    ["gives way to the next one", "pass", ruleWith(["tolerations web"], []), [["web: tolerations"]]],
+    [
+      "is kept with what lets the operation finish",
+      "pass",
+      ruleWith([], ["nodes web"]),
+      [["web: spread", "pool: 2 nodes"]],
+    ],
+    ["is not the nearest either", "pass", ruleWith([], []), []],
+    ["is not ranked", "gain", ruleWith(["tolerations web"], []), [["web: tolerations"]]],
+  ])("%s", async (_, goal, rule, expected) => {
+    expect((await searchWith(rule, goal)).all).toEqual(expected);
   });
 });
 

@@ -2,11 +2,13 @@
  * The inputs of every fix, with the need that a run would give. every-fix.slow.test.ts checks that together they reach
  * each proposal, and updates.slow.test.ts applies their edits to a real API server.
  */
+
 import type { CauseFacts } from "../../src/base/metrics/cause-facts.js";
 import type { FixName } from "../../src/remedies/list/remedy.js";
 import { type Company, PG, scenarioOfCompany } from "../capacity/designs/support.js";
 import type { Partly } from "../hand-made.js";
 import * as entry from "./entry-designs.js";
+import { zonesOf } from "./operated-clusters.js";
 import type { Asked } from "./situations.js";
 import * as store from "./store-designs.js";
 import {
@@ -200,6 +202,10 @@ export const FIX_CASES: Readonly<Record<FixName, Cases>> = {
   maxReplicas: { "an autoscaler": design(DESIGNS.lowMaxReplicas) },
   spread: {
     ...ofKinds(SCALABLE, {}),
+    "a tainted zone": design({
+      objects: [workload("web", 2)],
+      spec: { ...ZONE_LOST, topology: zonesOf([2, 2, 0], "eu") },
+    }),
     "a wrong selector": design(DESIGNS.wrongSelector),
     "an arbiter": design(DESIGNS.arbiterBesideAMember, { subject: STORE }),
   },

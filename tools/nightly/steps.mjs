@@ -97,7 +97,7 @@ export function nightlySteps(seed) {
     // A seed has seven challenges, and takes about a minute.
     ...laws(2, ["laws/same-judgement"], 24),
     // A seed has a search, and a challenge for each of its changes.
-    ...laws(1, ["laws/fixes-pass"], 20),
+    ...laws(1, ["laws/fixes-do-no-harm", "laws/fixes-pass"], 20),
     placements: tests(
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",

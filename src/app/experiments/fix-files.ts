@@ -1,18 +1,24 @@
 /** Writes the fixes of `--try-fixes`, or the patch of a plan, into a results folder. */
+
 import { encodeLike } from "../../base/units/text.js";
 import { FIX_NOTICE, FIXED_FILE, PATCH_FILE } from "../../experiments/results/fix-file-names.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
 import type { FixFiles, FixPatch } from "../../remedies/patch/fix-files.js";
+import { type PatchNotes, patchComment } from "../../report/patch-notes.js";
 
 /** A command that searches for fixes claims both names before it simulates. */
 export const FIX_FILES = [FIXED_FILE, PATCH_FILE];
 
 /** The files of an earlier result are removed if this one lacks them. */
-export function fixResultFiles(fixes: FixFiles | undefined, folder: ResultsFolder): ResultFile[] {
+export function fixResultFiles(
+  fixes: FixFiles | undefined,
+  notes: PatchNotes | undefined,
+  folder: ResultsFolder,
+): ResultFile[] {
   const files =
-    fixes === undefined ? [] : [scenarioFile(fixes, folder.path), ...patchFiles(fixes, FIX_NOTICE)];
+    fixes && notes ? [scenarioFile(fixes, folder.path), ...patchFiles(fixes, FIX_NOTICE, notes)] : [];
   for (const name of FIX_FILES)
     if (!files.some(({ file }) => file === name)) unlessSystemError(() => folder.removeEarlier(name));
   return files;
@@ -27,16 +33,16 @@ function scenarioFile({ scenario, isExact }: FixFiles, folder: string): ResultFi
 }
 
 export function patchFiles(
-  { patch, lacksContext, directory, described }: FixPatch,
+  { patch, lacksContext, directory }: FixPatch,
   notice: string,
+  notes: PatchNotes,
 ): ResultFile[] {
   if (patch === "") return [];
   const comment = [
     notice,
+    ...patchComment(notes),
+    "#",
     `# Apply it with "git apply${lacksContext ? " --unidiff-zero" : ""}" in ${directory ? `${JSON.stringify(directory)}, as seen from ` : ""}the directory where that command ran.`,
-    ...(described.length > 0
-      ? ["# It is not the whole fix: the output of the command lists the changes to make by hand."]
-      : []),
   ];
   // A comment in the user's file can have bytes that are not UTF-8, and Git compares them.
   const bytes = encodeLike(new Uint8Array(0), patch) ?? patch;

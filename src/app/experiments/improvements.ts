@@ -2,17 +2,14 @@
 
 import type { AssessedScenario, Assessment } from "../../assessment/assess.js";
 import { isMiss, lacksObjective } from "../../assessment/fixes/problems.js";
-import { type ScenarioEvidence, ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { type FixSearchResult, searchFixes } from "../../assessment/fixes/search.js";
-import type { FixTrial } from "../../assessment/fixes/trials.js";
-import { present } from "../../base/assert.js";
-import { groupedBy } from "../../base/units/lists.js";
+import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
+import { problemsLeft, searchFixes } from "../../assessment/fixes/search.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { harmKindOf } from "../../outages/judgement/harm-kind.js";
 import { requiresAnything } from "../../outages/judgement/requirements.js";
 import { judgeResults, requirementsIn } from "../../outages/judgement/results.js";
-import { ChangeSet, caveatsOf, changeText } from "../../remedies/fixes/change-set.js";
+import { ChangeSet, caveatsOf, questionsIn } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
 import { costOf } from "../../remedies/improvements/cost.js";
 import {
@@ -22,9 +19,10 @@ import {
   missedIn,
   type VersionResults,
 } from "../../remedies/improvements/effects.js";
-import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
+import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { type FixFiles, fixFiles } from "../../remedies/patch/fix-files.js";
-import { solutionOf, withSolvedRisks } from "./solution.js";
+import { otherChanges, rejectedChanges, textsOf } from "./other-changes.js";
+import { solutionOf, unsafeAlternativeOf, withSolvedRisks } from "./solution.js";
 
 export interface TriedFixes {
   readonly improvements: Improvements;
@@ -45,29 +43,33 @@ export async function tryFixes(
   const search = await keepingWorkers(() =>
     searchFixes(original, (candidate, scope) => trials.evaluate(candidate, scope, goal === "gain"), goal),
   );
+  const isStopped = search.stoppedBy === "interrupt";
+  const { unsafeFixes = false } = subject.opened.options;
+  const recommended = search.unsafe && unsafeFixes ? [search.unsafe] : search.chosen;
   // A PASS that was not confirmed must not be recommended.
-  const isCutShort = goal === "pass" && search.stoppedBy === "interrupt";
-  const chosen = (isCutShort ? [] : search.chosen).flatMap((trial) => {
+  const chosen = (goal === "pass" && isStopped ? [] : recommended).flatMap((trial) => {
     const { results } = trial.found;
     return results ? { ...trial, improvement: improvementOf(trial.candidate, before, results) } : [];
   });
   const helpful =
-    goal === "pass" ? chosen : bestFirst(chosen.filter(({ improvement }) => improvement.better.length > 0));
+    goal === "pass" ? chosen.filter(({ improvement }) => hasShownGain(improvement, before)) : ranked(chosen);
   const [solved] = goal === "pass" ? helpful : [];
-  const unsolved = goal === "pass" ? search.unsolved : [];
+  const unsolved = goal === "pass" ? problemsLeft(search.trials, solved?.candidate ?? original) : [];
   const errors = search.trials.flatMap(({ candidate, found: { error } }) =>
     error === undefined ? [] : `"${textsOf(candidate).join(" + ")}" could not be simulated: ${error}`,
   );
   const blocking = search.obstacles.filter(({ problem }) => unsolved.some(({ key }) => key === problem));
-  const isLucky = unsolved.some(({ key }) => solved?.found.problems.every((one) => one.key !== key));
   const files = solved && fixFiles(solved.candidate.files);
+  const leftOut = unsafeFixes || isStopped ? undefined : search.unsafe;
   const improvements: Improvements = {
-    ...(solved && files && { solution: solutionOf(solved, before, isLucky, files) }),
+    ...(solved && files && { solution: solutionOf(solved, search.trials, before, files) }),
+    ...(leftOut && { unsafe: unsafeAlternativeOf(leftOut, search.trials) }),
+    rejected: rejectedChanges(search.trials, unsolved, solved?.candidate),
     obstacles: [...new Set(blocking.map(({ text }) => text))],
     missed: missedIn(before),
     helpful: helpful.map(({ improvement }) => improvement),
-    unhelpful: otherChanges(search, helpful, before),
-    unfixed: missedFailures(solved?.found.results ?? before),
+    unhelpful: otherChanges(search, helpful, before, unsafeFixes || goal === "gain"),
+    unfixed: isStopped ? [] : missedFailures(solved?.found.results ?? before),
     editedFields: [
       ...new Set(
         search.trials.flatMap(({ candidate }) =>
@@ -85,6 +87,19 @@ export async function tryFixes(
   };
 }
 
+/** The search compares each failure with itself, so its nearest changes may only have moved a miss to an alike failure. */
+function hasShownGain({ missed, better }: Improvement, before: VersionResults): boolean {
+  return missed === 0 || missed < missedIn(before) || better.length > 0;
+}
+
+/** Keeps the changes that make something better. Those that the manifests speak against come last. */
+function ranked<Chosen extends { readonly improvement: Improvement }>(chosen: readonly Chosen[]): Chosen[] {
+  const isUnsafe = ({ improvement }: Chosen): number => Number(improvement.objections !== undefined);
+  return bestFirst(chosen.filter(({ improvement }) => improvement.better.length > 0)).toSorted(
+    (a, b) => isUnsafe(a) - isUnsafe(b),
+  );
+}
+
 /** No change settles a reason such as an untested failure, so the objectives then count as met. */
 function hasWayToPass({ whole }: VersionResults): boolean {
   const { reasons } = judgeResults(whole);
@@ -93,7 +108,9 @@ function hasWayToPass({ whole }: VersionResults): boolean {
 }
 
 function improvementOf(candidate: ChangeSet, before: VersionResults, after: VersionResults): Improvement {
+  const objections = questionsIn(candidate.shown()).flatMap(({ objection }) => objection ?? []);
   return {
+    ...(objections.length > 0 && { objections }),
     changes: textsOf(candidate),
     edits: candidate.files.fieldEdits(),
     missed: missedIn(after),
@@ -102,38 +119,6 @@ function improvementOf(candidate: ChangeSet, before: VersionResults, after: Vers
     caveats: caveatsOf(candidate.shown()),
     recovery: after.table,
   };
-}
-
-/** Each is compared under the failures under which it was simulated. */
-function otherChanges(
-  { trials }: FixSearchResult<ScenarioEvidence>,
-  helpful: readonly FixTrial<ScenarioEvidence>[],
-  before: VersionResults,
-): UnhelpfulChange[] {
-  const simulated = trials.filter(
-    ({ candidate, found }) =>
-      found.results &&
-      candidate.moves.length > 0 &&
-      helpful.every((one) => one.candidate.key !== candidate.key),
-  );
-  return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (own) => {
-    const whole = own.findLast(({ scope }) => scope.depth === "challenge" || scope.failures === undefined);
-    const { candidate, scope, found } = present(whole ?? own.at(-1), "a group has a trial");
-    const failures = whole ? undefined : scope.failures;
-    const { better, worse } = effectsBetween(before, present(found.results, "it was simulated"));
-    const isTried = ({ failure }: Improvement["better"][number]): boolean =>
-      failures?.includes(failure ?? "") ?? true;
-    return {
-      changes: textsOf(candidate),
-      better: better.filter(isTried),
-      worse: worse.filter(isTried),
-      ...(failures && { screened: { failures, against: [] } }),
-    };
-  });
-}
-
-function textsOf(candidate: ChangeSet): string[] {
-  return candidate.shown().map(changeText);
 }
 
 function missedFailures(results: VersionResults): string[] {

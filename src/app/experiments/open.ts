@@ -46,6 +46,8 @@ export async function openFile(
   const from = userFiles();
   // The standard input can be read only once, so its kind is not inspected. It is assumed to be a Scenario.
   const kind = file === "-" ? "Scenario" : kindOfFile(scenarioFile(file, from), from);
+  if (options.unsafeFixes && !options.tryFixes)
+    throw new BadInput(["--unsafe-fixes: expected together with --try-fixes, whose patch it extends"]);
   if (kind === "Study" || kind === "EtcdStudy")
     refuseOptions(
       options,

@@ -2,11 +2,11 @@
 
 import { omitReasons } from "../../base/metrics/pending-reasons.js";
 import { VERSION } from "../../base/version.js";
+import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import { type CapacityExecution, type CapacityPlan, findPlan } from "../../capacity/plan-capacity.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
 import type { PlanOptions } from "../../capacity/plan-options.js";
 import type { PlanRisks } from "../../capacity/risks.js";
-import type { ChangedFiles } from "../../capacity/second-plan.js";
 import { FIXED_FILE, PLAN_NOTICE } from "../../experiments/results/fix-file-names.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
@@ -18,6 +18,7 @@ import { planAnswer } from "../../report/plan/answer.js";
 import { libraryVerdict } from "../../report/plan/opening.js";
 import { plannedComment } from "../../report/plan/planned.js";
 import { placementsJson } from "../../report/plan/risks.js";
+import { planPatchNotes } from "../../report/plan/second-plan.js";
 import type { Headline } from "../../report/summary/types.js";
 import { FIX_FILES, patchFiles } from "./fix-files.js";
 import { reportFile } from "./report-page.js";
@@ -42,7 +43,7 @@ function writePlan(plan: CapacityPlan, folder: ResultsFolder): void {
     [PLAN_FILES.usage]: isOfPools && plan.report.usage && usageCsv(plan.report.usage),
     [PLAN_FILES.planned]: plan.planned && plannedComment(plan, plan.planned) + plan.planned.text,
   };
-  writePlanFiles(texts, plan.placements, folder, isOfPools ? filesOfChanges(plan.changedFiles) : []);
+  writePlanFiles(texts, plan.placements, folder, isOfPools ? filesOfChanges(plan) : []);
 }
 
 const CHANGED_COMMENT = `# Are fewer nodes enough with the changed manifests?
@@ -51,10 +52,11 @@ ${PLAN_NOTICE} It has copies of the changed manifests.
 # The next plan replaces the file, so edit a copy.
 `;
 
-function filesOfChanges(files: ChangedFiles | undefined): ResultFile[] {
-  if (files === undefined) return [];
+function filesOfChanges({ changedFiles: files, report }: MultiPoolPlan): ResultFile[] {
+  if (files === undefined || report.withChanges === undefined) return [];
+  const notes = planPatchNotes(report.withChanges, report);
   const scenario = { file: FIXED_FILE, chunks: [CHANGED_COMMENT, files.planned.text] };
-  return [scenario, ...(files.patch ? patchFiles(files.patch, PLAN_NOTICE) : [])];
+  return [scenario, ...(files.patch ? patchFiles(files.patch, PLAN_NOTICE, notes) : [])];
 }
 
 /** Removes the files that an earlier plan wrote and this one lacks. */

@@ -42,6 +42,7 @@ import type { FixFiles } from "../../remedies/patch/fix-files.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
 import { DIAGNOSES_FILE } from "../../report/diagnoses-csv.js";
+import { solutionNotes } from "../../report/patch-notes.js";
 import type { SourcedInputs } from "../../report/print/inputs.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { summaryOf } from "../../report/summary/summary.js";
@@ -167,7 +168,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           [
             reportFile(scenarioReport(details)),
             ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
-            ...fixResultFiles(setup.fixFiles, folder),
+            ...fixResultFiles(setup.fixFiles, solutionNotes(improvements), folder),
           ],
         ),
     };

@@ -1,54 +1,96 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
 import type { Assessment } from "../../assessment/assess.js";
-import { isMiss } from "../../assessment/fixes/problems.js";
+import { harmNameOf, isMiss } from "../../assessment/fixes/problems.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { labelOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
-import { changeText } from "../../remedies/fixes/change-set.js";
+import { nameText } from "../../base/words.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
+import { describedChanges } from "../../remedies/improvements/described-changes.js";
 import type { VersionResults } from "../../remedies/improvements/effects.js";
-import type { Improvements, Solution } from "../../remedies/improvements/types.js";
+import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.js";
 import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.js";
+import { mayWrite } from "../../remedies/safety.js";
 import { summaryOf } from "../../report/summary/summary.js";
 
-/** `isLucky` is true if an objective is missed only with another seed. */
+/** `trials` are all those of the search. */
 export function solutionOf(
-  { candidate, found }: FixTrial<ScenarioEvidence>,
+  trial: FixTrial<ScenarioEvidence>,
+  trials: readonly FixTrial[],
   before: VersionResults,
-  isLucky: boolean,
   fixes: FixFiles,
 ): Solution {
-  const { files } = candidate;
-  const after = present(found.results, "a solution was simulated");
-  const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
-  const { options, parsed } = files.opened;
-  const omission = options.challenge === false ? ({ kind: "declined" } as const) : found.assessment?.omission;
-  const { status, label = status.toUpperCase() } = labelOf(judgement, omission);
-  const step = explanation.decides ?? explanation.remedy;
-  // The first sentence of a WARN says that the objectives are met, and the second why that is no PASS.
-  const said = status === "fail" ? [opening.sentences[0], explanation.cause[0]] : [opening.sentences.at(-1)];
-  const remaining = [...said, step].filter((text) => text !== undefined);
+  const { files } = trial.candidate;
+  const after = present(trial.found.results, "a solution was simulated");
+  const { remaining, reached, ...outcome } = outcomeOf(trial, trials);
   return {
-    label: isLucky && status === "pass" ? "WARN" : label,
-    meetsObjectives: !judgement.reasons.some(isMiss) && !isLucky,
-    changes: candidate.shown().map(({ edits, assumes, ...change }) => ({
-      text: changeText(change),
-      costs: change.caveats,
-      edits: files.fieldEdits(edits),
-      ...(assumes !== undefined && { assumes }),
-    })),
+    ...outcome,
+    changes: describedChanges(trial.candidate.shown(), files),
     price: monthlyRise(before.model, after.model),
-    currency: parsed.scenario.spec.topology?.currency ?? "",
-    reached: objectives.map(({ objective, reached }) => ({ objective, value: reached })),
+    currency: files.opened.parsed.scenario.spec.topology?.currency ?? "",
+    reached,
     ...patchFields(fixes),
     restatesLoad: fixes.restatesLoad,
-    remaining: [
-      ...(isLucky ? ["With another seed, the result is worse."] : []),
-      ...(status === "pass" ? [] : remaining),
-    ],
+    remaining,
   };
+}
+
+export function unsafeAlternativeOf(
+  trial: FixTrial<ScenarioEvidence>,
+  trials: readonly FixTrial[],
+): UnsafeAlternative {
+  const { label, meetsObjectives, isConfirmed } = outcomeOf(trial, trials);
+  const unsafe = trial.candidate.shown().filter(({ questions = [] }) => !mayWrite(questions, "patch"));
+  return { label, meetsObjectives, isConfirmed, changes: describedChanges(unsafe, trial.candidate.files) };
+}
+
+function outcomeOf(
+  { candidate, found }: FixTrial<ScenarioEvidence>,
+  trials: readonly FixTrial[],
+): Pick<Solution, "label" | "meetsObjectives" | "isConfirmed" | "reached" | "remaining"> {
+  const after = present(found.results, "a solution was simulated");
+  const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
+  const isDeclined = candidate.files.opened.options.challenge === false;
+  const omission = isDeclined ? ({ kind: "declined" } as const) : found.assessment?.omission;
+  const { status, label = status.toUpperCase() } = labelOf(judgement, omission);
+  const [unlucky] = reasonsWithOtherSeeds(trials.filter((trial) => trial.candidate.key === candidate.key));
+  const isConfirmed = unlucky === undefined || !isMiss(unlucky);
+  // A WARN needs both its sentences, because the first can have the condition of the second.
+  const said = status === "fail" ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
+  const left = [...said, explanation.decides ?? explanation.remedy].filter((text) => text !== undefined);
+  return {
+    label: unlucky && status === "pass" ? "WARN" : label,
+    meetsObjectives: !judgement.reasons.some(isMiss) && isConfirmed,
+    isConfirmed,
+    reached: objectives.map(({ objective, reached }) => ({ objective, value: reached })),
+    remaining: [...(unlucky ? [otherSeedText(unlucky)] : []), ...(status === "pass" ? [] : left)],
+  };
+}
+
+/**
+ * Returns the reasons that only the trials with other seeds have, the misses first. A seed also decides which of several
+ * failures takes a pod, so a harm that the scenario's own seed has under any failure is not among them.
+ */
+function reasonsWithOtherSeeds(trials: readonly FixTrial[]): Reason[] {
+  const reasonsOf = (hasOtherSeeds: boolean): Reason[] =>
+    trials
+      .filter(({ scope }) => (scope.depth === "seeds") === hasOtherSeeds)
+      .flatMap(({ found }) => found.problems.flatMap(({ reason }) => reason ?? []));
+  const known = reasonsOf(false);
+  const isKnown = (reason: Reason): boolean =>
+    known.some((other) => other.of === reason.of && harmNameOf(other) === harmNameOf(reason));
+  return reasonsOf(true)
+    .filter((reason) => !isKnown(reason))
+    .sort((a, b) => Number(isMiss(b)) - Number(isMiss(a)));
+}
+
+function otherSeedText(reason: Reason): string {
+  const outcome = isMiss(reason) ? "misses an objective" : "gets a WARN";
+  const under = reason.failure === undefined ? "" : ` under ${reason.failure}`;
+  return `With another seed, ${nameText(reason.of)} ${outcome}${under}.`;
 }
 
 /** A solution that meets the objectives is the simulated fix of every risk. */

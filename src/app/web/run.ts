@@ -58,7 +58,7 @@ export async function runFolder(request: RunRequest, options: EngineOptions): Pr
       items: solution.changes.map(({ text, assumes }) =>
         assumes ? `${text}, assuming that ${assumes}` : text,
       ),
-      patch: scenario?.fixPatch ?? "",
+      patch: (solution.isConfirmed && scenario?.fixPatch) || "",
     },
     replay: isReplayed
       ? replayOf(scenario, report, replication, before?.kind === "Scenario" ? before : undefined)

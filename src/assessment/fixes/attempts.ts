@@ -10,6 +10,12 @@ import type { FixProblem } from "./trials.js";
 export interface FixAttempt {
   readonly wanted: Wanted;
   readonly candidate: ChangeSet;
+  /** The same without the changes to other objects. */
+  readonly alone: ChangeSet;
+  /** It names the change, whatever it is added to. */
+  readonly name: string;
+  /** Whether the manifests speak against a change that it adds. */
+  readonly isUnsafe: boolean;
 }
 
 /** More nodes for this many workloads are one change of the root cause, which comes before a change to each of them. */
@@ -24,13 +30,17 @@ export function orderedNeeds({ needs }: FixProblem, lackingNodes: ReadonlySet<st
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Each attempt also makes the same change to the objects of `others` that need it, so that their number adds no rounds. */
+/**
+ * Each attempt also makes the same change to the objects of `others` that need it, so that their number adds no rounds. The
+ * attempts that the manifests speak against come last, and no other attempt has such a change.
+ */
 export function* attemptsFor(
   needs: readonly Wanted[],
   others: readonly Wanted[],
   base: ChangeSet,
   onObstacle: OnObstacle,
 ): Generator<FixAttempt> {
+  const unsafe: FixAttempt[] = [];
   for (const wanted of needs) {
     const { alternatives, units } = FIXES[wanted.fix];
     const alike = [wanted, ...needs, ...others].filter(
@@ -40,12 +50,26 @@ export function* attemptsFor(
         index > 0 &&
         all.findIndex((other) => isSameFix(one, other)) === index,
     );
-    for (const alternative of alternatives) {
-      const own = base.with(wanted, alternative, onObstacle);
-      if (own)
-        yield { wanted, candidate: alike.reduce((one, need) => one.with(need, alternative) ?? one, own) };
+    for (const [index, alternative] of alternatives.entries()) {
+      const first = base.with(wanted, alternative, onObstacle);
+      if (first === undefined) continue;
+      const isUnsafe = !first.isPatchable(base);
+      const candidate = alike.reduce((kept, need) => {
+        const next = kept.with(need, alternative);
+        return next && (isUnsafe || next.isPatchable(base)) ? next : kept;
+      }, first);
+      const attempt = {
+        wanted,
+        candidate,
+        alone: first,
+        name: `${wanted.fix} ${index} ${wanted.subject}`,
+        isUnsafe,
+      };
+      if (isUnsafe) unsafe.push(attempt);
+      else yield attempt;
     }
   }
+  yield* unsafe;
 }
 
 /** One cause can mask another, so a problem that is as large as before may still have lost the cause that was treated. */

@@ -1,4 +1,5 @@
 /** Turns the results of one version of a scenario into the problems of the search. */
+import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
 import { harmKindOf } from "../../outages/judgement/harm-kind.js";
@@ -13,6 +14,7 @@ import {
   type VersionResults,
 } from "../../remedies/improvements/effects.js";
 import { type Harm, needsOf } from "../../remedies/improvements/needs.js";
+import type { OperationHarm } from "./ordinary-operation.js";
 import type { FixProblem } from "./trials.js";
 
 /** The needs of a placement or a worse reading on which a failure misses an objective. */
@@ -27,6 +29,11 @@ export interface Witnessed {
 /** Whether an objective or a requirement is missed, at risk or in doubt. */
 export function isMiss({ kind }: Reason): boolean {
   return fails(REASONS[kind]) || kind === "atRisk" || kind === "doubt";
+}
+
+/** Names what is harmed, rather than the reason's kind. Whether a run is too short to decide an objective can change with a fix. */
+export function harmNameOf(reason: Reason): string {
+  return "metric" in reason ? reason.metric : "harm" in reason ? reason.harm.kind : reason.kind;
 }
 
 /** Only the user can say whether such a harm is too large, with an objective. No change is made for it. */
@@ -54,14 +61,13 @@ export function problemsOf(
         return [...(blamed.length > 0 ? blamed : risks).flatMap((one) => one.needs), ...own];
       };
       const compared = failure === undefined ? undefined : comparedAs(failure, results);
-      // Whether a run is too short to decide an objective can change with a fix.
-      const what = "metric" in reason ? reason.metric : "harm" in reason ? reason.harm.kind : reason.kind;
-      const key = JSON.stringify([what, of, compared]);
+      const key = JSON.stringify([harmNameOf(reason), of, compared]);
       return {
         key,
         failure: compared,
         size: sizeOf(reason, results),
         isMinor: !isMiss(reason),
+        reason,
         needs: once(needs),
       };
     }),
@@ -88,6 +94,17 @@ export function harmsOf(results: VersionResults): FixProblem[] {
       ];
     }),
   );
+}
+
+/** Its size is the number of pods that no longer run at the autoscaler's maximum, or else 1. */
+export function problemOfHarm({ operation, needs }: OperationHarm): FixProblem {
+  const { pods } = operation;
+  return {
+    key: operationKey(operation),
+    size: pods ? pods.before - pods.after : 1,
+    blocked: operation,
+    needs: once(() => needs().map((need) => ({ ...need, unblocks: operation }))),
+  };
 }
 
 /** Several nodes are compared as one failure. */

@@ -2,7 +2,9 @@
  * Pursues one problem. It applies the first remedy for its cause, and repeats the failures that missed. It then follows what that
  * brings to light, such as a replica that finds no node, and takes the change back if that leads nowhere.
  */
+
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import type { FixName } from "../../remedies/list/remedy.js";
 import { attemptsFor, type FixAttempt, hasLostCause, orderedNeeds } from "./attempts.js";
@@ -27,6 +29,10 @@ export interface PursuitProgress<Found extends FixEvidence> {
   readonly log: TrialLog<Found>;
   /** The number of candidates that may still be tried. */
   budget: number;
+  /** Whether changes that the manifests speak against are tried. */
+  triesUnsafe: boolean;
+  /** The keys of the pursued problems for which such a change was left out. */
+  readonly withUnsafeLeft: Set<string>;
   /** The problems that were pursued, or repeated with them. */
   readonly seen: FixProblem[];
   /** The workloads for which more nodes have been a remedy. */
@@ -41,6 +47,8 @@ export interface Aim {
   readonly openIn: OpenIn;
   /** The problems that may have the same remedy, and whose failures are repeated too. */
   readonly siblingsIn: OpenIn;
+  /** Whether further changes may make up for one that blocks an operation. Otherwise that one is taken back at once. */
+  readonly unblocks: boolean;
 }
 
 export class Pursuit<Found extends FixEvidence> {
@@ -49,6 +57,8 @@ export class Pursuit<Found extends FixEvidence> {
   readonly #progress: PursuitProgress<Found>;
   readonly #aim: Aim;
   readonly #visited = new Set<string>();
+  /** The names of the changes that have blocked an operation, which they would do again on top of any other. */
+  readonly #blocking = { alone: new Set<string>(), candidate: new Set<string>() };
 
   constructor(progress: PursuitProgress<Found>, aim: Aim) {
     this.#progress = progress;
@@ -65,6 +75,7 @@ export class Pursuit<Found extends FixEvidence> {
       const isWhole = scope.depth === "challenge" || (scope.depth === "runs" && scope.failures === undefined);
       return isWhole ? trial : yield* this.from(yield* log.tried(candidate, [OWN_RUNS], openIn));
     }
+    if (problem.blocked && !this.#aim.unblocks) return undefined;
     const siblings = [problem, ...siblingsIn(trial)];
     seen.push(...siblings);
     for (const attempt of this.#attempts(trial, problem, siblings, only)) {
@@ -93,12 +104,30 @@ export class Pursuit<Found extends FixEvidence> {
     const others = siblings.flatMap((one) => needsOf(one).slice(0, 1));
     const onObstacle = (text: string): number => obstacles.push({ text, problem: this.#aim.target.key });
     for (const attempt of attemptsFor(needsOf(problem), others, candidate, onObstacle)) {
-      if (progress.budget === 0) return;
-      if (this.#visited.has(attempt.candidate.key)) continue;
-      this.#visited.add(attempt.candidate.key);
-      if (progress.log.of(attempt.candidate).length === 0) progress.budget--;
-      yield attempt;
+      if (attempt.isUnsafe && !progress.triesUnsafe) {
+        progress.withUnsafeLeft.add(this.#aim.target.key);
+        return;
+      }
+      // The same change to another object may be what blocks an operation, so the change is then tried alone.
+      for (const extent of ["candidate", "alone"] as const) {
+        const next = attempt[extent];
+        if (progress.budget === 0) return;
+        if (this.#blocking[extent].has(attempt.name)) continue;
+        if (!this.#visited.has(next.key)) {
+          this.#visited.add(next.key);
+          if (progress.log.of(next).length === 0) progress.budget--;
+          yield { ...attempt, candidate: next };
+        }
+        if (problem.blocked || !this.#blocksOperation(next)) break;
+        this.#blocking[extent].add(attempt.name);
+      }
     }
+  }
+
+  #blocksOperation(candidate: ChangeSet): boolean {
+    return this.#progress.log
+      .of(candidate)
+      .some(({ found }) => found.problems.some(({ blocked }) => blocked));
   }
 
   /** A `gain` makes the target clearly smaller and nothing worse. `other` is any other sign that the change has had an effect. */

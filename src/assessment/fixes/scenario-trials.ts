@@ -20,7 +20,8 @@ import { comparedAs, type VersionResults } from "../../remedies/improvements/eff
 import { needsOf } from "../../remedies/improvements/needs.js";
 import { versionResults } from "../../remedies/improvements/version-results.js";
 import { type AssessedScenario, type Assessment, type AssessOptions, assess } from "../assess.js";
-import { harmsOf, lacksObjective, problemsOf, type Witnessed } from "./problems.js";
+import { type OperationHarm, OrdinaryOperation } from "./ordinary-operation.js";
+import { harmsOf, lacksObjective, problemOfHarm, problemsOf, type Witnessed } from "./problems.js";
 import { type FixEvidence, type FixProblem, type FixTrialScope, INVALID } from "./trials.js";
 
 export interface ScenarioEvidence extends FixEvidence {
@@ -48,6 +49,8 @@ export class ScenarioTrials {
   /** By the seed and the key of the candidate. */
   readonly #simulated = new Map<string, SimulatedCandidate>();
   readonly #numbers = new Map<string, number>();
+  /** That of the unchanged scenario. */
+  #operation: OrdinaryOperation | undefined;
 
   /** Without the assessment of the unchanged scenario, no candidate gets one either. */
   constructor(original: AssessedScenario, assessment: Assessment | undefined, options: AssessOptions) {
@@ -87,11 +90,22 @@ export class ScenarioTrials {
           problems: [...found.problems, ...problems],
         };
       }
-      return found;
+      if (scope.depth !== "runs" || scope.failures !== undefined) return found;
+      const harms = await this.#harmsOf(candidate);
+      return harms && { ...found, problems: [...found.problems, ...harms.map(problemOfHarm)] };
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
       return { problems: [INVALID], error: error.message };
     }
+  }
+
+  /** The search recommends no candidate without a trial of all its runs, so that trial also tests ordinary operation. */
+  async #harmsOf(candidate: ChangeSet): Promise<OperationHarm[] | undefined> {
+    if (candidate.moves.length === 0) return [];
+    const { subject } = present(this.#simulated.get(`0 ${candidate.key}`), "its runs come first");
+    const { progressOf: _, ...runner } = this.#options;
+    this.#operation ??= new OrdinaryOperation(this.#original.compiled, runner);
+    return new OrdinaryOperation(subject.compiled, runner).harmsAgainst(this.#operation);
   }
 
   async #challenged(

@@ -2,9 +2,13 @@
  * The one search for changes, which `--try-fixes` and the search for designs share.
  *
  * It pursues the worst problem (pursuit.ts), and then the next. When none is left, it drops every change that is not needed, and
- * assesses the result fully. What that finds is the next problem.
+ * assesses the result fully. What that finds is the next problem. An ordinary operation that a candidate blocks is one more
+ * problem of that candidate, so the pursuit either removes it or takes the change back.
+ *
+ * The changes that the manifests speak against (remedies/safety.ts) wait until all others have been tried for every problem.
+ * The search then continues with them, and returns both results.
  */
-import { present } from "../../base/assert.js";
+import { assert, present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
@@ -31,12 +35,15 @@ import {
 /** The candidates that the search may try on its way forward. Dropping changes does not count. */
 export const CANDIDATES_MAX = 60;
 
+/** The changes that the manifests speak against get at least this many, however many the others have used. */
+const UNSAFE_CANDIDATES_MIN = 10;
+
 export interface FixSearchResult<Found extends FixEvidence>
   extends Pick<PursuitProgress<Found>, "obstacles"> {
   /** The candidates with changes that the search recommends, each with its deepest trial. */
   readonly chosen: readonly FixTrial<Found>[];
-  /** What is left with the last of them, or without any change. */
-  readonly unsolved: readonly FixProblem[];
+  /** In a search for a PASS: a candidate that does better than the chosen one, but has a change that the manifests speak against. */
+  readonly unsafe?: FixTrial<Found> | undefined;
   readonly trials: readonly FixTrial<Found>[];
   readonly stoppedBy: "limit" | "interrupt" | null;
 }
@@ -51,6 +58,9 @@ export async function searchFixes<Found extends FixEvidence>(
   const progress: PursuitProgress<Found> = {
     log,
     budget: CANDIDATES_MAX,
+    // A ranking writes no patch.
+    triesUnsafe: goal === "gain",
+    withUnsafeLeft: new Set(),
     seen: [],
     lackingNodes: new Set(),
     obstacles: [],
@@ -60,18 +70,25 @@ export async function searchFixes<Found extends FixEvidence>(
     goal === "pass" ? search.follow(original) : search.rank(original),
     evaluate,
   );
-  const left = log.of(search.chosen.at(-1)?.candidate ?? original).flatMap(({ found }) => found.problems);
+  const left = problemsLeft(log.trials, (search.unsafe ?? search.chosen.at(-1))?.candidate ?? original);
   return {
     chosen: search.chosen.filter(({ candidate }) => candidate.moves.length > 0),
-    unsolved: [...new Map(left.map((one) => [one.key, one])).values()],
+    unsafe: search.unsafe,
     trials: log.trials,
     obstacles: progress.obstacles,
     stoppedBy: !isComplete ? "interrupt" : progress.budget === 0 && left.length > 0 ? "limit" : null,
   };
 }
 
+/** Returns the problems that any trial of the candidate has shown. */
+export function problemsLeft(trials: readonly FixTrial[], { key }: ChangeSet): FixProblem[] {
+  const problems = trials.flatMap(({ candidate, found }) => (candidate.key === key ? found.problems : []));
+  return [...new Map(problems.map((problem) => [problem.key, problem])).values()];
+}
+
 class FixSearcher<Found extends FixEvidence> {
   chosen: FixTrial<Found>[] = [];
+  unsafe: FixTrial<Found> | undefined;
   readonly #progress: PursuitProgress<Found>;
   readonly #log: TrialLog<Found>;
   /** The size of each problem that has no solution. */
@@ -86,12 +103,28 @@ class FixSearcher<Found extends FixEvidence> {
   }
 
   *follow(original: ChangeSet): Steps<Found, void> {
-    let current = yield* this.#log.tried(original, [OWN_RUNS, EVERYTHING], this.#openIn);
-    for (let isDone = false; !isDone; this.chosen = [current]) {
+    const progress = this.#progress;
+    const safe = yield* this.#settled(original);
+    this.chosen = [safe];
+    const reopened = [...progress.withUnsafeLeft].filter((key) => this.#accepted.has(key));
+    if (reopened.length === 0) return;
+    for (const key of reopened) this.#accepted.delete(key);
+    progress.triesUnsafe = true;
+    progress.budget = Math.max(progress.budget, UNSAFE_CANDIDATES_MIN);
+    const further = yield* this.#settled(safe.candidate);
+    if (!further.candidate.isPatchable()) this.unsafe = further;
+  }
+
+  /** Pursues every problem that is not accepted, and returns the full assessment of the result. */
+  *#settled(start: ChangeSet): Steps<Found, FixTrial<Found>> {
+    let current = yield* this.#log.tried(start, [OWN_RUNS, EVERYTHING], this.#openIn);
+    for (let isDone = false; !isDone; ) {
       const [target] = this.#openIn(current);
+      assert(target?.blocked === undefined, "no pursuit ends with a change that blocks an operation");
       current = yield* target ? this.#solved(current, target) : this.#confirmed(current.candidate);
       isDone = target === undefined && this.#openIn(current).length === 0;
     }
+    return current;
   }
 
   *rank(original: ChangeSet): Steps<Found, void> {
@@ -99,15 +132,20 @@ class FixSearcher<Found extends FixEvidence> {
     const done = new Set<FixName>();
     for (const target of start.found.problems) {
       const openIn: OpenIn = ({ found }) =>
-        found.problems.filter(({ key, size }) =>
-          key === target.key ? !isClearlyLower(size, target.size) : key === INVALID.key,
+        found.problems.filter(({ key, size, blocked }) =>
+          key === target.key ? !isClearlyLower(size, target.size) : key === INVALID.key || blocked,
         );
       for (const { fix } of orderedNeeds(target, new Set())) {
         if (done.has(fix)) continue;
         done.add(fix);
         const siblingsIn: OpenIn = ({ found }) =>
           found.problems.filter(({ failure }) => failure === target.failure);
-        const gained = yield* new Pursuit(this.#progress, { target, openIn, siblingsIn }).from(start, fix);
+        const gained = yield* new Pursuit(this.#progress, {
+          target,
+          openIn,
+          siblingsIn,
+          unblocks: true,
+        }).from(start, fix);
         if (gained === undefined) continue;
         const reached = gained.found.problems.find(({ key }) => key === target.key)?.size ?? 0;
         const lostIn: OpenIn = (trial) => [
@@ -120,7 +158,7 @@ class FixSearcher<Found extends FixEvidence> {
         const lean = yield* this.#dropped(
           candidate,
           candidate.moves,
-          () => [scopeOf("runs", [target])],
+          () => [scopeOf("runs", [target]), OWN_RUNS],
           lostIn,
         );
         if (this.chosen.some((one) => one.candidate.key === lean.key)) continue;
@@ -138,7 +176,7 @@ class FixSearcher<Found extends FixEvidence> {
     ]);
     // The challenge reports one culprit at a time, so its new findings are not the fault of a change.
     const harmsIn: OpenIn = (trial) => (trial.scope.depth === "challenge" ? [] : worseThan(known, trial));
-    const pursuitOf = (avoided: OpenIn): Pursuit<Found> => {
+    const pursuitOf = (avoided: OpenIn, unblocks: boolean): Pursuit<Found> => {
       const openIn: OpenIn = (trial) => [
         ...new Set([
           ...avoided(trial),
@@ -146,14 +184,17 @@ class FixSearcher<Found extends FixEvidence> {
           ...trial.found.problems.filter(({ key }) => key === target.key),
         ]),
       ];
-      return new Pursuit(this.#progress, { target, openIn, siblingsIn: this.#openIn });
+      return new Pursuit(this.#progress, { target, openIn, siblingsIn: this.#openIn, unblocks });
     };
     const scope = scopeOf(start.scope.depth, this.#openIn(start));
     const old = this.#log.of(start.candidate).flatMap(({ found }) => found.uncovered ?? []);
     const addedIn: OpenIn = ({ found }) =>
       (found.uncovered ?? []).filter(({ key }) => old.every((one) => one.key !== key));
-    const [careful, pursuit] = [pursuitOf(addedIn), pursuitOf(target.isMinor ? addedIn : () => [])];
-    // The second pursuit repeats the known trials, unless one of them was refused for such a harm.
+    const [careful, pursuit] = [
+      pursuitOf(addedIn, false),
+      pursuitOf(target.isMinor ? addedIn : () => [], true),
+    ];
+    // The second pursuit repeats the known trials, unless one of them was refused for such a harm or blocked an operation.
     let next = (yield* careful.from(start)) ?? (yield* pursuit.from(start));
     // A round of known trials counts too, so that the search always ends.
     if (next !== undefined && this.#progress.budget > 0) this.#progress.budget--;
@@ -199,7 +240,7 @@ class FixSearcher<Found extends FixEvidence> {
     return leaner === lean ? full : yield* this.#confirmed(leaner);
   }
 
-  /** What costs money goes first, then the timers, and among equals the later change. */
+  /** What is unsafe goes first, then what costs money, then the timers, and among equals the later change. */
   *#dropped(
     candidate: ChangeSet,
     moves: readonly Move[],
@@ -207,7 +248,11 @@ class FixSearcher<Found extends FixEvidence> {
     openIn: OpenIn,
   ): Steps<Found, ChangeSet> {
     const isOpen = (trial: FixTrial): boolean => openIn(trial).length > 0;
-    const ordered = moves.toReversed().sort((a, b) => FIX_RANKS[b.wanted.fix] - FIX_RANKS[a.wanted.fix]);
+    const isUnsafe = (move: Move): boolean => !candidate.isPatchable(candidate.without(move));
+    const rankOf = (move: Move): number => FIX_RANKS[move.wanted.fix];
+    const unsafe = candidate.isPatchable() ? [] : moves.filter(isUnsafe);
+    const others = moves.filter((move) => !unsafe.includes(move));
+    const ordered = [...unsafe, ...others.toReversed().sort((a, b) => rankOf(b) - rankOf(a))];
     // The units of an amount are dropped in batches, so that an estimate which was far too high takes few trials.
     const batches = [
       ...groupedBy(ordered, (move) => (FIXES[move.wanted.fix].units ? move.alternative : move)).values(),
@@ -218,7 +263,9 @@ class FixSearcher<Found extends FixEvidence> {
       const scopes = scopesFor(present(batch[0], "a batch has a move"));
       const isNeeded =
         without.key !== kept.key &&
-        (this.#log.of(without).some(isOpen) || isOpen(yield* this.#log.tried(without, scopes, openIn)));
+        (!without.isPatchable(kept) ||
+          this.#log.of(without).some(isOpen) ||
+          isOpen(yield* this.#log.tried(without, scopes, openIn)));
       if (!isNeeded) kept = without;
       else
         batches.unshift(

@@ -2,8 +2,11 @@
  * The trials of a search for fixes. Its steps are generators that yield the trial that they need next, so that `choose` runs
  * each trial once, and an interruption leaves the result so far.
  */
+
 import { present } from "../../base/assert.js";
+import type { BlockedOperation } from "../../base/operations.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
+import type { Reason } from "../../outages/judgement/reasons.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
 import { choose } from "../choose.js";
@@ -18,6 +21,10 @@ export interface FixProblem {
   readonly size: number;
   /** Set if nothing is missed or at risk. Such a problem is not worth a harm under an uncovered failure. */
   readonly isMinor?: boolean;
+  /** Set if it stands between the candidate and a PASS. */
+  readonly reason?: Reason;
+  /** Set if the candidate's changes block an ordinary operation. No gain makes up for that. */
+  readonly blocked?: BlockedOperation;
   /** It takes a diagnosis, which most problems never need. */
   readonly needs: () => readonly Wanted[];
 }

@@ -10,6 +10,7 @@ import { listText, nameText } from "../../base/words.js";
 import type { Generated } from "../../kube/read/generated-text.js";
 import { addedResources } from "../../remedies/manifests/added-resources.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
+import { questionText } from "../../remedies/safety.js";
 import type { Change } from "../../remedies/workloads/candidates.js";
 import { questionsOf } from "../../remedies/workloads/candidates.js";
 import { worsening } from "../baseline.js";
@@ -138,7 +139,7 @@ function caveatsOf(changes: readonly Change[]): string[] {
 /** A change without a question of its own is unsafe because it was simulated only on top of unsafe ones. */
 function openQuestions(changes: readonly Change[], before: State): string[] {
   const [own, inherited] = [questionsOf(changes), questionsOf(before.changes)];
-  if (own.length + inherited.length > 0) return own.length > 0 ? own : inherited;
+  if (own.length + inherited.length > 0) return (own.length > 0 ? own : inherited).map(questionText);
   return ["Do you apply the other unsafe fixes too? This change was simulated only together with them."];
 }
 

@@ -8,6 +8,7 @@
 import { type Finding, SEVERITIES } from "../../base/check/result.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { Manifests } from "../../remedies/manifests/targets.js";
+import { mayWrite } from "../../remedies/safety.js";
 import {
   type Change,
   questionsOf,
@@ -213,7 +214,7 @@ function* fixOne(
 
 /** Whether the changes must wait for a search that tries unsafe ones. If so, `failure` records it. */
 function isPostponed(changes: readonly Change[], { triesUnsafe }: SearchOptions, failure: Failure): boolean {
-  if (triesUnsafe || changes.some(({ isAdvice }) => isAdvice) || questionsOf(changes).length === 0)
+  if (changes.some(({ isAdvice }) => isAdvice) || mayWrite(questionsOf(changes), "files", triesUnsafe))
     return false;
   failure.hasUnsafeLeft = true;
   return true;

@@ -2,7 +2,9 @@
  * Searches for the safe fixes first, and for the unsafe ones on top of them. `--fix` can therefore apply either the safe
  * ones or all, and both sets have been simulated together.
  */
+
 import type { Finding } from "../../base/check/result.js";
+import { mayWrite } from "../../remedies/safety.js";
 import { questionsOf } from "../../remedies/workloads/candidates.js";
 import { combine } from "./combine.js";
 import { type AssessedState, type Evaluate, focusOfLanes, lanesOf, runSearches } from "./rounds.js";
@@ -57,7 +59,8 @@ export async function searchInStages(
   });
   const second = await searchStage("unsafe", start, new Set(open.map(({ id }) => id)), onTop, half(1));
   // Where no unsafe change helps, this stage finds the mitigations that had waited for one.
-  return [safe, questionsOf(second.fixed.changes).length > 0 ? second : { ...second, applicability: "safe" }];
+  const isSafe = mayWrite(questionsOf(second.fixed.changes), "files");
+  return [safe, isSafe ? { ...second, applicability: "safe" } : second];
 }
 
 async function searchStage(

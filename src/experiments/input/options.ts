@@ -53,6 +53,8 @@ export interface ExperimentInputOptions extends ScenarioOptions {
   readonly playback?: boolean;
   /** Also simulates the remedies for the diagnosed causes. It needs a scenario with failures, and one policy. */
   readonly tryFixes?: boolean;
+  /** Lets the patch of `tryFixes` have the changes that the manifests speak against. */
+  readonly unsafeFixes?: boolean;
   /** Also finds the value of each input at which a met objective is first missed. It needs the same. */
   readonly margins?: boolean;
   /**

@@ -70,7 +70,11 @@ export interface Container {
  * Always for an image with the tag `latest`, or with neither a tag nor a digest.
  */
 export function pullsAlways({ image, imagePullPolicy }: Container): boolean {
-  if (imagePullPolicy !== undefined) return imagePullPolicy === "Always";
+  return imagePullPolicy === undefined ? isLatest(image) : imagePullPolicy === "Always";
+}
+
+/** Whether the image has the tag `latest`, or neither a tag nor a digest. */
+export function isLatest(image: string): boolean {
   if (image.includes("@")) return false;
   const name = image.slice(image.lastIndexOf("/") + 1);
   return !name.includes(":") || name.endsWith(":latest");

@@ -15,17 +15,18 @@ const noArbiter: Proposal = (situation) => {
   const target = situation.files.manifests().target(situation.subject);
   const arbiter = target && arbiterOf(target);
   if (arbiter === undefined) return undefined;
-  return ofWorkload(
+  const change = ofWorkload(
     ({ source }) =>
       source &&
       ifChanged({
         summary: `replicas ${arbiter.replicas} -> 0`,
         edits: setMembers(source, ["spec"], { replicas: 0 }),
-        caveat:
-          "The new member stores and copies all data. Remove the arbiter from the replica set's configuration too.",
+        caveat: "The new member stores and copies all data.",
         question: undefined,
       }),
   )({ ...situation, subject: arbiter.subject });
+  const manualSteps = ["Remove the arbiter from the replica set's configuration, with rs.remove()."];
+  return change && "edits" in change ? { ...change, manualSteps } : change;
 };
 
 export const REPLACE_ARBITER: Alternative = [moreMembers, noArbiter];

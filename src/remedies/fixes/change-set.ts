@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isMapping } from "../../base/units/plain-data.js";
+import { distinctQuestions, mayWrite, type Question, questionText } from "../safety.js";
 import type { EditedFiles } from "./files.js";
 import type { Alternative, Change, Wanted } from "./fix.js";
 import { changedQuestion } from "./question.js";
@@ -49,6 +50,13 @@ export class ChangeSet {
     return this.#key;
   }
 
+  /** Whether the changes that it adds to `base` may enter a patch without `--unsafe-fixes`. */
+  isPatchable(base?: ChangeSet): boolean {
+    const known = base ? questionsIn(base.#changes).map(questionText) : [];
+    const added = questionsIn(this.#changes).filter((question) => !known.includes(questionText(question)));
+    return mayWrite(added, "patch");
+  }
+
   /** Returns undefined if the first proposal does not apply. */
   with(wanted: Wanted, alternative: Alternative, onObstacle?: OnObstacle): ChangeSet | undefined {
     const subjects = FIXES[wanted.fix].units?.({ ...wanted, files: this.files }) ?? [wanted.subject];
@@ -79,7 +87,12 @@ export class ChangeSet {
           summary: current.map(({ summary }) => summary).join(", "),
           edits: own.flatMap(({ edits }) => edits),
           caveats: [...new Set(current.flatMap(({ caveats }) => caveats))],
-          questions: [...new Set(current.flatMap(({ questions = [] }) => questions))],
+          // An objection to an earlier step holds for the steps that build on it.
+          questions: distinctQuestions(
+            questionsIn(
+              own.filter((change) => current.includes(change) || !mayWrite(change.questions ?? [], "patch")),
+            ),
+          ),
           manualSteps: [...new Set(current.flatMap(({ manualSteps = [] }) => manualSteps))],
           ...(assumes !== "" && { assumes }),
         };
@@ -95,7 +108,7 @@ export class ChangeSet {
       if (change !== undefined && "edits" in change && change.edits.length > 0) {
         const field = changedQuestion(files, change.edits);
         assert(field === undefined, `the fix ${move.wanted.fix} changes ${field}`);
-        changes.push(change);
+        changes.push({ ...change, unblocks: move.wanted.unblocks });
         files = files.with(change.edits);
       } else if (changes.length === 0) {
         if (change !== undefined && "obstacle" in change) onObstacle?.(change.obstacle);
@@ -117,7 +130,11 @@ export function caveatsOf(changes: readonly Change[]): string[] {
     ...new Set([
       ...changes.flatMap(({ caveats }) => caveats),
       ...changes.flatMap(({ manualSteps = [] }) => manualSteps),
-      ...changes.flatMap(({ questions = [] }) => questions),
+      ...questionsIn(changes).map(questionText),
     ]),
   ];
+}
+
+export function questionsIn(changes: readonly Change[]): Question[] {
+  return changes.flatMap(({ questions = [] }) => questions);
 }

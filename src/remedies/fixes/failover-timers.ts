@@ -7,7 +7,7 @@ import { mean } from "../../engine/variates.js";
 import { durationUs } from "../../scenario/scalars.js";
 import type { Obstacle } from "../workloads/remedy.js";
 import { fixOf } from "./fix.js";
-import { patroniEdits, patroniNote, rewritten, values } from "./setting-text.js";
+import { patroniEdits, patroniSteps, rewritten, values } from "./setting-text.js";
 import { ofStore, type Store, type StoreChange, storeIn } from "./store.js";
 
 /** Patroni's smallest `ttl` is two thirds of its default. `leastFactor` has the products that can allow less than that. */
@@ -85,10 +85,12 @@ function patroniTimers(store: Store, { settings: { configuration = {} } }: Store
   if (ttl >= old) return { obstacle: PATRONI_LIMIT };
   const loop = Math.min(seconds("loopWait", "10s"), Math.floor(ttl / 4));
   const retry = Math.min(seconds("retryTimeout", "10s"), Math.floor((ttl - loop) / 2));
+  const timers = { ttl, loop_wait: loop, retry_timeout: retry };
   return {
     summary: `ttl ${old} -> ${ttl}, loop_wait ${loop}, retry_timeout ${retry}`,
-    cost: SHORTER_TIMERS + patroniNote(store),
-    edits: patroniEdits(store, { ttl, loop_wait: loop, retry_timeout: retry }),
+    cost: SHORTER_TIMERS,
+    edits: patroniEdits(store, timers),
+    stepsAfter: patroniSteps(store, timers),
     rule: { configuration: { ttl: `${ttl}s`, loopWait: `${loop}s`, retryTimeout: `${retry}s` } },
     setting: "Patroni's timers",
   };

@@ -1,9 +1,12 @@
 /** A fix is the part of a remedy that can be simulated: pure functions from the files and a diagnosis to edits that might help. */
+
 import type { CompactRun } from "../../base/metrics/replication.js";
+import type { Operation } from "../../base/operations.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
 import type { Need } from "../list/remedy.js";
 import type { Edit } from "../manifests/edits.js";
+import type { Question } from "../safety.js";
 import type { Obstacle } from "../workloads/remedy.js";
 import type { EditedFiles } from "./files.js";
 
@@ -17,13 +20,15 @@ export interface Change {
   readonly edits: readonly Edit[];
   /** What the change costs, such as slower writes, and what the simulation cannot tell, in full sentences. */
   readonly caveats: readonly string[];
-  /** What the owner must answer before the change is applied, in full sentences. */
-  readonly questions?: readonly string[];
+  /** They decide whether the change may enter a patch (remedies/safety.ts). */
+  readonly questions?: readonly Question[];
   /**
    * What a person must do besides applying the edited files, as imperative sentences in their order. An example is an object
    * that must be created again, because the API server refuses the update.
    */
   readonly manualSteps?: readonly string[];
+  /** Set if it is made only because the other changes would block this operation. */
+  readonly unblocks?: Operation | undefined;
   /** A value that Seatrial had to choose, as a clause such as "forceNewCluster takes 10m". */
   readonly assumes?: string;
 }
@@ -46,7 +51,7 @@ export interface Situation extends Omit<Need, "fix"> {
 export type WorkloadSituation = Pick<Situation, "files" | "model" | "subject">;
 
 /** A need, with the run that shows it. */
-export type Wanted = Need & Omit<Situation, "files">;
+export type Wanted = Need & Omit<Situation, "files"> & Pick<Change, "unblocks">;
 
 /** Returns undefined if it does not apply, or if the files already have it. */
 export type Proposal = (situation: Situation) => Change | Obstacle | undefined;

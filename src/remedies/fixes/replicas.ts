@@ -1,7 +1,7 @@
 /** More replicas for a workload that is overloaded. Each unit is one pod. */
 import { autoscalerOf } from "../manifests/targets.js";
 import { setMembers } from "../workloads/remedy.js";
-import { minimumOf, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
+import { minimumOf, questionAboutMaximum, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
 import { type Fix, fixOf, type Proposal, type Situation } from "./fix.js";
 import { ofWorkload } from "./workloads.js";
 
@@ -36,7 +36,7 @@ const higherMaximum: Proposal = (situation) => {
       topic: "maxReplicas",
       edits: setMembers(written.source, ["spec"], { [written.max]: maximum }),
       caveat: "The additional pods need capacity at each peak.",
-      question: undefined,
+      question: old === 1 ? questionAboutMaximum(target, old, maximum) : undefined,
     };
   })(situation);
 };

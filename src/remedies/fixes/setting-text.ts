@@ -131,8 +131,3 @@ export function patroniSteps(
     `${AFTER} wait until the pods of ${nameText(application.name)} are Ready, and run "patronictl edit-config ${flags.join(" ")}" in one of them. A running Patroni cluster ignores bootstrap.dcs.`,
   ];
 }
-
-/** The same advice as part of a cost, for a change that does not use `patroniSteps`. */
-export function patroniNote(store: Store): string {
-  return patroniSteps(store, {}).length > 0 ? " A running cluster needs patronictl edit-config." : "";
-}

@@ -1,4 +1,5 @@
 /** One ladder of spreads, for a diagnosed cause and for a risk alike. */
+
 import type { FailureTarget } from "../../base/failures/targets.js";
 import { sumOf } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
@@ -11,6 +12,7 @@ import { autoscalerOf, type FixTarget } from "../manifests/targets.js";
 import { keepApart, keepAway, type Spread, selectorOfAll } from "../workloads/keep-apart.js";
 import { minimumOf } from "../workloads/scaling.js";
 import { type Change, type Fix, failuresBehind, fixOf, type Proposal, type Situation } from "./fix.js";
+import { skipTaintedZones } from "./tainted-zones.js";
 import { ofWorkload } from "./workloads.js";
 
 const TOPOLOGY_KEYS: Partial<Record<FailureTarget["kind"], string>> = {
@@ -22,7 +24,14 @@ const TOPOLOGY_KEYS: Partial<Record<FailureTarget["kind"], string>> = {
   site: LABEL_REGION,
 };
 
-export const SPREAD: Fix = fixOf(allMembers, ownPods("preferred"), ownPods("Honor"), ownPods("Ignore"));
+export const SPREAD: Fix = {
+  alternatives: [
+    [allMembers],
+    [ownPods("preferred")],
+    [ownPods("Honor")],
+    [ownPods("Ignore"), skipTaintedZones],
+  ],
+};
 
 /** A pod that cannot be replicated stays away from the workloads with which it must not fail. */
 export const KEEP_AWAY = fixOf((situation) => {

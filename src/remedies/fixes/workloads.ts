@@ -4,9 +4,11 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { valueAt } from "../../base/units/plain-data.js";
 import { nameText } from "../../base/words.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
-import { pullsAlways } from "../../kube/api/containers.js";
+import { isLatest, pullsAlways } from "../../kube/api/containers.js";
 import { LABEL_REGION } from "../../kube/api/well-known.js";
 import { manifestKey } from "../manifests/edits.js";
+import { secondPodQuestion } from "../manifests/evidence.js";
+import { hasClaimTemplate, votersOf } from "../manifests/replication.js";
 import { PRE_STOP, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
 import {
   oneAtATime,
@@ -25,9 +27,10 @@ import {
   unpinned,
 } from "../workloads/placement.js";
 import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
-import { scaleTo } from "../workloads/scaling.js";
+import { minimumOf, scaleTo } from "../workloads/scaling.js";
 import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.js";
 import { relaxesIsolation } from "./isolation.js";
+import { updateSteps } from "./manual-steps.js";
 
 export const OWN_MANIFESTS = {
   obstacle: "Changes to manifests are not tried if a cluster has manifests of its own.",
@@ -46,11 +49,20 @@ export const pullIfNotPresent: Remedy = ({ source, paths: { pod }, workload, nam
         : [],
     ),
   );
+  const { initContainers, containers } = workload.template.spec;
+  const hasMovingTag = [...initContainers, ...containers].some(
+    (container) => pullsAlways(container) && isLatest(container.image),
+  );
   return ifChanged({
     summary: "imagePullPolicy Always -> IfNotPresent",
     edits,
     caveat: "A node then keeps its image when the tag moves, so give each release its own tag or digest.",
-    question: `Does each release of ${name} have its own tag or digest?`,
+    question: {
+      text: `Does each release of ${name} have its own tag or digest?`,
+      objection: hasMovingTag
+        ? "Its image has the tag latest, or none, so nodes would keep an old release."
+        : undefined,
+    },
   });
 };
 
@@ -100,12 +112,27 @@ export function ofWorkload(remedy: Remedy): (situation: WorkloadSituation) => Re
     if (remedy === honorTaints && hasChosenIgnore(situation)) return undefined;
     return {
       of: nameText(workload),
-      ...(replicas === undefined ? { summary, topic } : scaling(situation, replicas, summary)),
+      summary,
+      topic,
       edits,
+      manualSteps: [...updateSteps(files, edits), ...(topic === "spread" ? volumeSteps(situation) : [])],
       caveats: [COSTS.get(remedy) ?? [], caveat ?? []].flat(),
       questions: questionsOf(steps),
+      ...(replicas !== undefined && scaling(situation, replicas)),
     };
   };
+}
+
+/**
+ * The simulation starts with new volumes, but those of a running store keep its members where they are. Only a replicated
+ * store can do without one of them.
+ */
+function volumeSteps({ files, subject }: WorkloadSituation): string[] {
+  const original = files.original.manifests().target(subject);
+  if (original === undefined || !hasClaimTemplate(original) || (votersOf(original) ?? 0) < 2) return [];
+  return [
+    `If the volumes of ${nameText(subject)} are not spread yet, move one member at a time: delete its claim and its pod, and wait until it has copied the data again.`,
+  ];
 }
 
 /** Whether an earlier change has required a spread without Honor, because the pods gathered with it. */
@@ -126,15 +153,18 @@ function hasChosenIgnore({ files, subject }: WorkloadSituation): boolean {
   return counts.some((count, index) => count > (counts[index - 1] ?? count));
 }
 
-/** Several changes of the replicas are shown as one, which starts from the user's own number. */
-function scaling(
-  { files, subject }: WorkloadSituation,
-  replicas: number,
-  summary: string,
-): Pick<Change, "summary" | "topic"> {
+/**
+ * Several changes of the replicas are shown as one, which starts from the user's own number. The manifests cannot always show
+ * a singleton, such as one whose licence allows a single instance, so a step from one pod always has a question.
+ */
+function scaling({ files, subject }: WorkloadSituation, replicas: number): Partial<Change> {
   const original = files.original.manifests().target(subject);
   const whole = original && scaleTo(original, replicas, Number.POSITIVE_INFINITY);
-  return { summary: whole && "summary" in whole ? whole.summary : summary, topic: "replicas" };
+  if (original === undefined || whole === undefined || "obstacle" in whole) return { topic: "replicas" };
+  const { summary, question } = whole;
+  const wasSingle = (minimumOf(original) ?? 0) <= 1 && replicas > 1;
+  const asked = question ?? (wasSingle ? secondPodQuestion(original) : undefined);
+  return { summary, topic: "replicas", questions: asked ? [asked] : [] };
 }
 
 export const LOCAL_TRAFFIC = fixOf(({ files, subject }) => {
@@ -163,7 +193,11 @@ export const CLUSTER_TRAFFIC = fixOf(({ files, subject }) => {
   return {
     of: nameText(subject),
     summary: `${field} Local -> Cluster`,
-    edits: setMembers(source, ["spec"], { [field]: "Cluster" }),
+    edits: setMembers(source, ["spec"], {
+      [field]: "Cluster",
+      // The API server allows this port only with the policy Local.
+      ...(field === "externalTrafficPolicy" && { healthCheckNodePort: undefined }),
+    }),
     caveats: ["Requests can take one more hop, and the pods may no longer see the clients' addresses."],
   };
 });

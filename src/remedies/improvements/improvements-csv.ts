@@ -3,7 +3,7 @@
 import { derived, type Table, type TableCell } from "../../experiments/results/columns.js";
 import { formatPath } from "../../kube/read/field.js";
 import { flowText } from "../../kube/read/yaml-layout.js";
-import type { Effect, FieldEdit, Improvements } from "./types.js";
+import type { Effect, FieldEdit, Improvements, UnhelpfulChange } from "./types.js";
 
 export const IMPROVEMENTS_FILE = "improvements.csv";
 
@@ -41,10 +41,10 @@ export function improvementsCsv(improvements: Improvements | undefined): Table[]
         ...caveats.map((note) => ({ kind: "notSimulated", note })),
       ]),
     ),
-    ...unhelpful.flatMap(({ changes, worse, screened }) =>
-      rowsOf(null, changes, [
-        { kind: "noGain", note: screened && `Simulated only under ${screened.failures.join(", ")}.` },
-        ...worse.map((effect) => effectRow("worse", effect)),
+    ...unhelpful.flatMap((change) =>
+      rowsOf(null, change.changes, [
+        unhelpfulRow(change),
+        ...change.worse.map((effect) => effectRow("worse", effect)),
       ]),
     ),
     ...rowsOf(
@@ -54,6 +54,17 @@ export function improvementsCsv(improvements: Improvements | undefined): Table[]
     ),
   ];
   return [{ file: IMPROVEMENTS_FILE, header: ["rank", "change", ...COLUMNS], rows }];
+}
+
+function unhelpfulRow({ blocks, isUnsafe, isUnfinished, screened }: UnhelpfulChange): Row {
+  if (blocks) {
+    const { kind, of, pods } = blocks;
+    return { kind: "blocks", of, measure: kind, before: pods?.before, after: pods?.after };
+  }
+  return {
+    kind: isUnfinished ? "unfinished" : isUnsafe ? "unsafe" : "noGain",
+    note: screened && `Simulated only under ${screened.failures.join(", ")}.`,
+  };
 }
 
 function editRow({ file, line, object, path, from, to }: FieldEdit): Row {

@@ -2,9 +2,11 @@
 
 import type { Fix } from "../../base/check/result.js";
 import type { OutageEnd } from "../../base/metrics/outage-ends.js";
+import type { BlockedOperation, Operation } from "../../base/operations.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Objective } from "../../scenario/objectives.js";
+import type { Question } from "../safety.js";
 
 /** One field to change. A new object has an empty `path`, and a value that may hold a credential is `***`. */
 export interface FieldEdit {
@@ -70,11 +72,19 @@ export interface Improvement {
   readonly cost: Fix["cost"] & { readonly etcdMembers: number };
   /** The risks, costs and open questions that are not simulated, in full sentences. */
   readonly caveats: readonly string[];
+  /** What in the manifests speaks against the changes, in full sentences. It is absent if nothing does. */
+  readonly objections?: readonly string[];
   /** The table that `seatrial run` gives after the edits. */
   readonly recovery: RecoveryTable;
 }
 
 export interface UnhelpfulChange extends Pick<Improvement, "changes" | "better" | "worse"> {
+  /** Set if it was rejected because of this operation. */
+  readonly blocks?: BlockedOperation;
+  /** Set if it was left out because the manifests speak against it. */
+  readonly isUnsafe?: true;
+  /** Set if the search was stopped before it had decided about the change. */
+  readonly isUnfinished?: true;
   /** Set if the change was simulated only under some failures because it did not help there. */
   readonly screened?: {
     readonly failures: readonly string[];
@@ -91,8 +101,20 @@ export interface SolutionChange {
   readonly edits: readonly FieldEdit[];
   /** What it costs besides pods and nodes, in full sentences. The main cost comes first. */
   readonly costs: readonly string[];
+  /** What the owner must answer first. One with an objection is there only with `--unsafe-fixes`. */
+  readonly questions: readonly Question[];
+  /** What a person must do besides applying the edited files, as imperative sentences. */
+  readonly manualSteps: readonly string[];
+  /** Set if it is made only because the other changes would block this operation. */
+  readonly unblocks?: Operation;
   /** A value that Seatrial had to choose, as a clause. */
   readonly assumes?: string;
+}
+
+/** What `--unsafe-fixes` would add. */
+export interface UnsafeAlternative extends Pick<Solution, "label" | "meetsObjectives" | "isConfirmed"> {
+  /** Only those that the manifests speak against. */
+  readonly changes: readonly SolutionChange[];
 }
 
 /** The changes that give a PASS, or else those that come nearest. They are the first of the helpful improvements. */
@@ -101,6 +123,8 @@ export interface Solution {
   readonly label: string;
   /** Whether nothing is missed or at risk with them, even if another reason leaves a WARN. */
   readonly meetsObjectives: boolean;
+  /** False if another seed misses an objective that the changes meet with the scenario's own. They are then not recommended. */
+  readonly isConfirmed: boolean;
   readonly changes: readonly SolutionChange[];
   /** The rise of the monthly price. It is null if machines are added that have no price. */
   readonly price: number | null;
@@ -120,6 +144,10 @@ export interface Solution {
 export interface Improvements {
   /** Set if the input misses or risks an objective, and a change helps. */
   readonly solution?: Solution;
+  /** Set if changes that the manifests speak against do better, and were left out. */
+  readonly unsafe?: UnsafeAlternative;
+  /** The changes for what is still missed that were rejected because they block an operation. They are among `unhelpful`. */
+  readonly rejected: readonly (Pick<Improvement, "changes"> & { readonly blocks: BlockedOperation })[];
   /** Why the remedies for what is still missed were not simulated, in full sentences. They are among `notTried`. */
   readonly obstacles: readonly string[];
   /** The objectives that are missed without a change, counted as in `Improvement`. */
@@ -128,7 +156,7 @@ export interface Improvements {
   readonly helpful: readonly Improvement[];
   /** The other changes that were simulated. One that helps is also here if it adds nothing to a simpler one. */
   readonly unhelpful: readonly UnhelpfulChange[];
-  /** The failures that miss an objective with every change that was simulated. */
+  /** The failures that miss an objective with every change that was simulated. It is empty if the search was interrupted. */
   readonly unfixed: readonly string[];
   /** The last part of the path of each field that some simulated change edited, such as `trafficDistribution`. */
   readonly editedFields: readonly string[];

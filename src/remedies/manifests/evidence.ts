@@ -2,6 +2,7 @@
  * What the manifests show about how an application behaves. The simulation assumes that any pod can run twice and
  * listens on its Service's port, so it cannot tell whether a fix that relies on this is safe.
  */
+
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import type { Container } from "../../kube/api/containers.js";
 import { resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
@@ -11,6 +12,7 @@ import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { isMetricsPort, serviceClients } from "../../kube/rules/service-clients.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { imageName } from "../../scenario/applications/data-stores.js";
+import type { Question } from "../safety.js";
 import { isInterchangeable, signOfLocalData } from "./replication.js";
 import { autoscalerOf, type FixTarget, servicesOf } from "./targets.js";
 
@@ -39,40 +41,65 @@ export interface ServedPort {
   readonly isForMetrics: boolean;
 }
 
+/** A reason to ask before a workload gets a second pod, as a sentence. */
+interface ReasonToAsk {
+  readonly text: string;
+  /** False if evidence is only lacking. */
+  readonly isAgainst: boolean;
+}
+
 /** Returns the question that the owner must answer before a workload with one pod gets a second, if there is one. */
-export function questionAboutSecondPod(target: FixTarget): string | undefined {
-  const doubt = isInterchangeable(target) ? undefined : doubtAboutSecondPod(target);
-  return doubt && `Can two pods of ${target.name} run at once? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
+export function questionAboutSecondPod(target: FixTarget): Question | undefined {
+  const doubts = isInterchangeable(target) ? [] : doubtsAboutSecondPod(target);
+  const [first] = doubts;
+  return (
+    first && {
+      ...secondPodQuestion(target),
+      detail: `${first.text} ${DECLARE_INTERCHANGEABLE}`,
+      objection: doubts.find(({ isAgainst }) => isAgainst)?.text,
+    }
+  );
+}
+
+export function secondPodQuestion({ name }: FixTarget): Question {
+  return { text: `Can two pods of ${name} run at once?` };
 }
 
 /** A pod on a node that is cut off keeps running beside its replacement, and a worker then does its work twice. */
-export function questionAboutOverlap(target: FixTarget): string | undefined {
+export function questionAboutOverlap(target: FixTarget): Question | undefined {
   const isOnlyWorker =
     workloadSize(target.workload) === 1 && servedPorts(target).every((one) => one.isForMetrics);
   return isOnlyWorker ? questionAboutSecondPod(target) : undefined;
 }
 
-function doubtAboutSecondPod(target: FixTarget): string | undefined {
-  if ((autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1) return undefined;
-  const rollout = doubtFromRollouts(target);
-  if (rollout !== undefined) return rollout;
+function doubtsAboutSecondPod(target: FixTarget): ReasonToAsk[] {
+  if ((autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1) return [];
+  return [doubtFromRollouts(target) ?? [], doubtFromProgram(target) ?? []].flat();
+}
+
+function doubtFromProgram(target: FixTarget): ReasonToAsk | undefined {
+  const against = (text: string): ReasonToAsk => ({ text, isAgainst: true });
   const elections = argumentsOf(target).flatMap((text) => LEADER_ELECTION.exec(text)?.slice(1) ?? []);
-  if (elections.includes("false")) return "Its leader election is switched off.";
+  if (elections.includes("false")) return against("Its leader election is switched off.");
   const data = signOfLocalData(target);
-  if (data !== undefined) return `It seems to keep data of its own (${data}).`;
+  if (data !== undefined) return against(`It seems to keep data of its own (${data}).`);
   if (wordFor(target, DEVELOPMENT_MODE) !== undefined)
-    return "It runs in development mode, in which each pod has data of its own.";
+    return against("It runs in development mode, in which each pod has data of its own.");
   const word = wordFor(target, TIMED_WORK);
-  if (word !== undefined) return `Its name or command ("${word}") suggests work that must happen only once.`;
+  const hasElection = elections.length > 0;
+  if (word !== undefined) {
+    const text = `Its name or command ("${word}") suggests work that must happen only once.`;
+    return { text, isAgainst: !hasElection };
+  }
   // The flag of a sidecar says nothing about the other containers.
-  if (elections.length > 0 && target.workload.template.spec.containers.length === 1) return undefined;
-  if (isController(target) && elections.length === 0)
-    return "It seems to be a controller, and nothing shows that it elects a leader.";
-  if (!servedPorts(target).some(isForRequests))
-    return "Nothing shows that it serves requests, so it may do work that must happen only once.";
-  return hasOwnReadinessProbe(target)
-    ? undefined
-    : "It has no readiness probe of its own, so nothing shows that it is built to share its requests.";
+  if (hasElection && target.workload.template.spec.containers.length === 1) return undefined;
+  if (isController(target) && !hasElection)
+    return against("It seems to be a controller, and nothing shows that it elects a leader.");
+  if (hasOwnReadinessProbe(target)) return undefined;
+  const text = servedPorts(target).some(isForRequests)
+    ? "It has no readiness probe of its own, so nothing shows that it is built to share its requests."
+    : "Nothing shows that it serves requests, so it may do work that must happen only once.";
+  return { text, isAgainst: false };
 }
 
 /** An ingress controller that takes the requests itself is built to run twice. One that configures a load balancer is not. */
@@ -88,13 +115,16 @@ function isController(target: FixTarget): boolean {
 }
 
 /** A rollout that waits for the new pod to be Ready has already run two pods side by side. */
-function doubtFromRollouts({ workload }: FixTarget): string | undefined {
-  if (workload.kind !== "Deployment") return "It has no rollout in which they already do.";
+function doubtFromRollouts({ workload }: FixTarget): ReasonToAsk | undefined {
+  if (workload.kind !== "Deployment")
+    return { text: "It has no rollout in which they already do.", isAgainst: false };
   const { strategy } = workload;
-  if (strategy.type === "Recreate") return "Its strategy Recreate suggests that they must not.";
-  return resolveIntOrPercent(strategy.maxUnavailable, 1, "down") > 0 ||
-    resolveIntOrPercent(strategy.maxSurge, 1, "up") === 0
-    ? "Its rollouts stop the old pod without waiting for the new one."
+  if (strategy.type === "Recreate")
+    return { text: "Its strategy Recreate suggests that they must not.", isAgainst: true };
+  // With one replica, a maxSurge of 0 is another way to write Recreate.
+  const isWithoutSurge = resolveIntOrPercent(strategy.maxSurge, 1, "up") === 0;
+  return isWithoutSurge || resolveIntOrPercent(strategy.maxUnavailable, 1, "down") > 0
+    ? { text: "Its rollouts stop the old pod without waiting for the new one.", isAgainst: isWithoutSurge }
     : undefined;
 }
 
@@ -118,17 +148,22 @@ export function addedProbe(port: string | number): Mapping {
 }
 
 /** Returns the question that the owner must answer before a probe is added. A wrong probe keeps every pod unready. */
-export function questionAboutPort(target: FixTarget, served: ServedPort): string | undefined {
+export function questionAboutPort(target: FixTarget, served: ServedPort): Question | undefined {
   const { port, index, evidence } = served;
   if (evidence === "probed") return undefined;
   const container = target.workload.template.spec.containers[index]?.name;
-  const question = `Does the container ${container} of ${target.name} listen on port ${port}? If not, no new pod becomes Ready.`;
-  if (evidence === "none") return `${question} If so, declare that port in the container's ports.`;
   const word = wordFor(target, TIMED_WORK) ?? wordFor(target, QUEUED_WORK);
-  if (word !== undefined) return `${question} Its name or command ("${word}") suggests that it is no server.`;
+  const objection = word && `Its name or command ("${word}") suggests that it is no server.`;
+  const ask = (reason: string): Question => ({
+    text: `Does the container ${container} of ${target.name} listen on port ${port}?`,
+    detail: `If not, no new pod becomes Ready. ${reason}`,
+    objection,
+  });
+  if (evidence === "none") return ask("If so, declare that port in the container's ports.");
+  if (objection !== undefined) return ask(objection);
   const others = servedPorts(target).filter((one) => one.index === index && one.port !== port);
   return served.isForMetrics || others.some(isForRequests)
-    ? `${question} The manifests do not show that it is the port of the application's requests.`
+    ? ask("The manifests do not show that it is the port of the application's requests.")
     : undefined;
 }
 

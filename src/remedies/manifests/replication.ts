@@ -8,9 +8,10 @@ import { ROLES, type Role } from "../../cluster/applications/rules/model.js";
 import type { AccessMode } from "../../kube/api/storage.js";
 import { ANNOTATION_APPLICATION } from "../../kube/api/well-known.js";
 import { subjectOf, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { dataStoreOf, imageName } from "../../scenario/applications/data-stores.js";
+import { dataStoreKind, dataStoreOf, imageName } from "../../scenario/applications/data-stores.js";
 import type { FoundApplication } from "../../scenario/applications/detect.js";
 import { entryFor } from "../../scenario/applications/detect.js";
+import { type Question, questionFor } from "../safety.js";
 import { type FixTarget, servicesOf } from "./targets.js";
 
 /** Programs that store nothing durable, but that run as one instance unless they are configured for more. */
@@ -65,7 +66,7 @@ export function whyVolumeIsExclusive(target: FixTarget): string | undefined {
     if (claimName === undefined || isShared(accessModesOf(target, claimName))) continue;
     return `The volume of the claim ${claimName} attaches to one node at a time, so more pods cannot share it. ${remedy}`;
   }
-  const hostPath = writtenHostPath(target);
+  const hostPath = hostPathsOf(target).find((path) => !SYSTEM_PATHS.test(path));
   return hostPath === undefined
     ? undefined
     : `The pods keep data in a hostPath volume on their node. ${remedy}`;
@@ -78,16 +79,21 @@ export function holdsData(target: FixTarget): boolean {
 }
 
 /** Returns the question to ask before a change replaces the pods of a data store without a persistent volume. */
-export function questionAboutRestart(target: FixTarget): string | undefined {
+export function questionAboutRestart(target: FixTarget): Question | undefined {
   const { workload, name } = target;
   const isPersistent =
     hasClaimTemplate(target) ||
     whyVolumeIsExclusive(target) !== undefined ||
     workload.template.spec.volumes.some(({ claimName }) => claimName !== undefined);
   const store = dataStoreOf(workload.template.spec) ?? signOfLocalData(target);
-  return !isPersistent && store !== undefined && !isInterchangeable(target)
-    ? `Can ${name} lose its data? It looks like a data store (${store}) without a persistent volume, and the change replaces its pods.`
-    : undefined;
+  if (isPersistent || store === undefined || isInterchangeable(target)) return undefined;
+  // A cache fills again, and a rollout replaces the members of a replicated store one at a time.
+  const isRefilled = dataStoreKind(workload.template.spec) === "cache" || (votersOf(target) ?? 0) > 1;
+  return questionFor(
+    `Can ${name} lose its data?`,
+    `It looks like a data store (${store}) without a persistent volume, and the change replaces its pods.`,
+    !isRefilled,
+  );
 }
 
 /** Where programs keep their data. nginx has only temporary files there. */
@@ -186,9 +192,10 @@ function isShared(modes: readonly AccessMode[]): boolean {
 /** The node's own files, which a pod reads or logs to on any node. */
 const SYSTEM_PATHS = /^\/($|(etc|proc|sys|dev|run|lib|usr|tmp|var\/(run|log|lib\/(docker|kubelet)))(\/|$))/;
 
-function writtenHostPath({ source, paths }: FixTarget): string | undefined {
+/** Returns the paths of the pod's hostPath volumes. */
+export function hostPathsOf({ source, paths }: FixTarget): string[] {
   const volumes = paths.pod && valueAt(source?.manifest, [...paths.pod, "volumes"]);
   return (Array.isArray(volumes) ? volumes : [])
     .map((volume) => valueAt(volume, ["hostPath", "path"]))
-    .find((path): path is string => typeof path === "string" && !SYSTEM_PATHS.test(path));
+    .filter((path) => typeof path === "string");
 }

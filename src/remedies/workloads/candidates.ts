@@ -5,6 +5,7 @@ import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { changesPods } from "../manifests/edits.js";
 import { questionAboutRestart } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
+import { distinctQuestions, type Question } from "../safety.js";
 import {
   evictUnhealthy,
   oneAtATime,
@@ -34,7 +35,7 @@ export type RemedyCombination = readonly [Remedy, ...Remedy[]];
 export interface Change extends RemedyStep {
   readonly workload: string;
   /** What the owner must answer before the change starts a rollout. */
-  readonly restartQuestion: string | undefined;
+  readonly restartQuestion: Question | undefined;
 }
 
 /** Applies a candidate to one workload. The list is empty if it does not apply. */
@@ -121,8 +122,7 @@ export const ANY_OUTAGE: readonly RemedyCombination[] = [
   [shorterTolerations],
 ];
 
-/** A change is safe if the manifests leave no question about it. */
-export function questionsOf(changes: readonly Change[]): string[] {
+export function questionsOf(changes: readonly Change[]): Question[] {
   const all = changes.flatMap(({ question, restartQuestion }) => [question ?? [], restartQuestion ?? []]);
-  return [...new Set(all.flat())];
+  return distinctQuestions(all.flat());
 }

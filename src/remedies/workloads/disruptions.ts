@@ -1,4 +1,5 @@
 /** Remedies for planned changes: disruption budgets for drains, and strategies for rollouts. */
+
 import { valueAt } from "../../base/units/plain-data.js";
 import type { PodDisruptionBudget } from "../../kube/api/disruptions.js";
 import { type IntOrPercent, resolveIntOrPercent } from "../../kube/api/int-or-percent.js";
@@ -8,14 +9,20 @@ import { allowedDisruptions } from "../../kube/rules/disruption-budgets.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable, isWorkload, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { keyOfManifest } from "../manifests/edits.js";
-import { DECLARE_INTERCHANGEABLE, hasOwnReadinessProbe } from "../manifests/evidence.js";
+import {
+  DECLARE_INTERCHANGEABLE,
+  hasOwnReadinessProbe,
+  questionAboutSecondPod,
+} from "../manifests/evidence.js";
 import {
   holdsData,
   isInterchangeable,
+  votersOf,
   whyNoOverlap,
   whyVolumeIsExclusive,
 } from "../manifests/replication.js";
 import { autoscalerOf, type FixTarget, writtenBeside } from "../manifests/targets.js";
+import { type Question, questionFor } from "../safety.js";
 import { ifChanged, type Remedy, type RemedyStep, selectorOf, setMembers } from "./remedy.js";
 
 /** Lets a drain evict one pod at a time, through the existing budget or a new one. */
@@ -52,13 +59,16 @@ export const evictUnhealthy: Remedy = (target) => {
     edits: setMembers(source, ["spec"], { unhealthyPodEvictionPolicy: "AlwaysAllow" }),
     caveat: "The broken pods stay broken. The field needs Kubernetes 1.27 or later.",
     question: holdsData(target)
-      ? `May a drain evict a pod of ${name} that is not Ready? It may be recovering data that no other pod has.`
+      ? {
+          text: `May a drain evict a pod of ${name} that is not Ready?`,
+          detail: "It may be recovering data that no other pod has.",
+        }
       : undefined,
   });
 };
 
 /** A budget that allows no disruption may be meant to make an administrator ask first. */
-function questionAboutBudget(target: FixTarget, budget: PodDisruptionBudget): string | undefined {
+function questionAboutBudget(target: FixTarget, budget: PodDisruptionBudget): Question | undefined {
   const { workload, name, neighbours } = target;
   const { minAvailable, selector, metadata } = budget;
   const isSelected = compileLabelSelector(selector);
@@ -68,13 +78,18 @@ function questionAboutBudget(target: FixTarget, budget: PodDisruptionBudget): st
   const replicas = autoscalerOf(target)?.spec.minReplicas ?? workloadSize(workload) ?? 0;
   const question = `May a drain evict one pod of ${name} at any time?`;
   if (selected.length > 1)
-    return `${question} The PodDisruptionBudget ${metadata.name} also covers other workloads.`;
+    return {
+      text: question,
+      detail: `The PodDisruptionBudget ${metadata.name} also covers other workloads.`,
+    };
   // With a fixed number of pods to keep, the budget blocks drains only because there are too few replicas.
   const isAccidental = minAvailable !== undefined && "absolute" in minAvailable;
   const othersServe = replicas > 1 && !holdsData(target) && hasOwnReadinessProbe(target);
-  return allowedDisruptions(budget, replicas) > 0 || (isAccidental && othersServe)
-    ? undefined
-    : `${question} The PodDisruptionBudget ${metadata.name} may forbid that on purpose.`;
+  if (allowedDisruptions(budget, replicas) > 0 || (isAccidental && othersServe)) return undefined;
+  // Kubernetes' guide "Specifying a Disruption Budget" recommends such a budget for a single instance, and for no other.
+  const isProtective = replicas === 1 || (holdsData(target) && votersOf(target) === undefined);
+  const sign = `The PodDisruptionBudget ${metadata.name} may forbid that on purpose.`;
+  return questionFor(question, sign, isProtective);
 }
 
 function newBudget(target: FixTarget): ReturnType<Remedy> {
@@ -104,36 +119,54 @@ function newBudget(target: FixTarget): ReturnType<Remedy> {
     edits: [{ op: "create", object: keyOfManifest(manifest), manifest, beside: source.key }],
     question:
       manager !== undefined && paths.pod === undefined
-        ? `Does the operator of the ${manager} create no PodDisruptionBudget itself? A pod with two cannot be evicted.`
+        ? {
+            text: `Does the operator of the ${manager} create no PodDisruptionBudget itself?`,
+            detail: "A pod with two cannot be evicted.",
+          }
         : undefined,
   };
 }
 
 /** Starts a new pod before an old one stops. */
 export const surgeFirst: Remedy = (target) => {
-  const { workload, name } = target;
+  const { workload } = target;
   if (workload.kind !== "Deployment") return undefined;
   const obstacle = whyNoOverlap(target);
   if (obstacle !== undefined) return { obstacle };
   const { strategy, replicas } = workload;
-  const ask = (doubt: string): string | undefined =>
-    isInterchangeable(target)
-      ? undefined
-      : `Can an old and a new pod of ${name} run side by side? ${doubt} ${DECLARE_INTERCHANGEABLE}`;
+  // What speaks against a second pod also speaks against a surge pod.
+  const singleton = replicas === 1 ? questionAboutSecondPod(target)?.objection : undefined;
   if (strategy.type === "Recreate") {
-    const question = ask("Its strategy Recreate suggests that they must not.");
+    const sign = "Its strategy Recreate suggests that they must not.";
+    const question = questionAboutSurge(target, sign, sign);
     return withStrategy(target, "strategy Recreate -> RollingUpdate", { type: "RollingUpdate" }, question);
   }
   if (resolveIntOrPercent(strategy.maxSurge, replicas, "up") === 0)
     return withLimits(
       target,
       { maxSurge: 1, maxUnavailable: 0 },
-      ask("Its maxSurge of 0 allows no additional pod."),
+      questionAboutSurge(target, "Its maxSurge of 0 allows no additional pod.", singleton),
     );
   const doubt =
-    replicas > 1 ? undefined : ask("The new pod may become Ready only after the old one has stopped.");
+    replicas > 1
+      ? undefined
+      : questionAboutSurge(
+          target,
+          "The new pod may become Ready only after the old one has stopped.",
+          singleton,
+        );
   return withLimits(target, { maxUnavailable: 0 }, doubt);
 };
+
+function questionAboutSurge(
+  target: FixTarget,
+  doubt: string,
+  objection: string | undefined,
+): Question | undefined {
+  if (isInterchangeable(target)) return undefined;
+  const text = `Can an old and a new pod of ${target.name} run side by side?`;
+  return { text, detail: `${doubt} ${DECLARE_INTERCHANGEABLE}`, objection };
+}
 
 /** Stops one old pod if the new one needs its place. */
 export const replaceOne: Remedy = (target) => withOneUnavailable(target, {});
@@ -150,7 +183,10 @@ export const stopFirst: Remedy = (target) => {
   const { workload, name } = target;
   if (workload.kind !== "Deployment" || workload.strategy.type !== "RollingUpdate") return undefined;
   if (whyVolumeIsExclusive(target) === undefined) return undefined;
-  const question = `May ${name} be down in every rollout? The old pod then stops before the new one starts.`;
+  const question = {
+    text: `May ${name} be down in every rollout?`,
+    detail: "The old pod then stops before the new one starts.",
+  };
   return withLimits(target, { maxSurge: 0, maxUnavailable: workload.replicas > 1 ? "100%" : 1 }, question);
 };
 
@@ -163,17 +199,21 @@ function withOneUnavailable(target: FixTarget, limits: Mapping): RemedyStep | un
     resolveIntOrPercent(strategy.maxUnavailable, replicas, "down") >= replicas
       ? questionAboutVersions(target)
       : isZero(strategy.maxUnavailable)
-        ? `Can ${name} do with one pod less during a rollout? Its maxUnavailable of 0 forbids that.`
+        ? {
+            text: `Can ${name} do with one pod less during a rollout?`,
+            detail: "Its maxUnavailable of 0 forbids that.",
+          }
         : undefined;
   return withLimits(target, { ...limits, maxUnavailable: 1 }, question);
 }
 
 /** A rollout that stops all old pods at once, and starts no additional one, is the usual way to write Recreate. */
-function questionAboutVersions(target: FixTarget): string | undefined {
-  const { workload, name } = target;
+function questionAboutVersions(target: FixTarget): Question | undefined {
+  const { workload } = target;
+  const sign = "Its rollouts stop all old pods first.";
   const strategy = workload.kind === "Deployment" ? workload.strategy : undefined;
-  return strategy?.type === "RollingUpdate" && isZero(strategy.maxSurge) && !isInterchangeable(target)
-    ? `Can an old and a new pod of ${name} run side by side? Its rollouts stop all old pods first. ${DECLARE_INTERCHANGEABLE}`
+  return strategy?.type === "RollingUpdate" && isZero(strategy.maxSurge)
+    ? questionAboutSurge(target, sign, sign)
     : undefined;
 }
 
@@ -184,7 +224,7 @@ function isZero(limit: IntOrPercent): boolean {
 function withLimits(
   target: FixTarget,
   limits: Mapping,
-  question: string | undefined,
+  question: Question | undefined,
 ): RemedyStep | undefined {
   const old = valueAt(target.source?.manifest, ["spec", "strategy", "rollingUpdate"]) as Mapping | undefined;
   const changed = Object.entries(limits)
@@ -197,7 +237,7 @@ function withStrategy(
   { source, manager }: FixTarget,
   summary: string,
   members: Mapping,
-  question: string | undefined,
+  question: Question | undefined,
 ): RemedyStep | undefined {
   if (source === undefined || manager !== undefined) return undefined;
   return ifChanged({ summary, edits: setMembers(source, ["spec", "strategy"], members), question });

@@ -6,8 +6,10 @@ import { LABEL_HOSTNAME, LABEL_ZONE, LABEL_ZONE_BETA } from "../../kube/api/well
 import type { Mapping } from "../../kube/read/operators/manifest.js";
 import { workloadSize } from "../../kube/rules/workload-kinds.js";
 import { signOfSelfHosting } from "../manifests/cluster-signs.js";
-import { hasClaimTemplate, whyVolumeIsExclusive } from "../manifests/replication.js";
+import { tieToNode } from "../manifests/node-ties.js";
+import { hasClaimTemplate, holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
+import { type Question, questionFor } from "../safety.js";
 import { type ClusterTraits, ifChanged, itemsAt, orNothing, type Remedy, setMembers } from "./remedy.js";
 import {
   questionAboutSpread,
@@ -72,7 +74,9 @@ function spread(
   );
   const assumesZones = wanted.has(LABEL_ZONE) && !cluster.knowsNodes;
   const harm = assumesZones ? harmWithoutZones(existing, losesDefault) : undefined;
-  const question = questionAboutSpread(target, cluster, required) ?? (harm && questionAboutZones(target));
+  const question =
+    questionAboutSpread(target, cluster, required) ??
+    (harm === undefined ? undefined : questionAboutZones(target));
   const caveats = [
     ...(hasClaimTemplate(target) && workloadSize(workload) !== 1 ? [VOLUMES_STAY] : []),
     ...(harm === undefined ? [] : [harm]),
@@ -101,12 +105,13 @@ function harmWithoutZones(
 }
 
 /** The check assumes zones, unless the manifests give a reason to doubt them. */
-function questionAboutZones({ manifests }: FixTarget): string | undefined {
+function questionAboutZones({ manifests }: FixTarget): Question | undefined {
   const sign = signOfSelfHosting(manifests.written);
-  return (
-    sign &&
-    `Do the nodes have the label ${LABEL_ZONE}? The manifests use ${sign}, which suggests that no cloud provider sets it. Describe the nodes in spec.topology of seatrial.yaml.`
-  );
+  if (sign === undefined) return undefined;
+  return {
+    text: `Do the nodes have the label ${LABEL_ZONE}?`,
+    detail: `The manifests use ${sign}, which suggests that no cloud provider sets it. Describe the nodes in spec.topology of seatrial.yaml.`,
+  };
 }
 
 export const honorTaints: Remedy = ({ source, paths, name }) => {
@@ -118,7 +123,11 @@ export const honorTaints: Remedy = ({ source, paths, name }) => {
     summary: "nodeTaintsPolicy: Honor",
     edits: setMembers(source, paths.spread, { topologySpreadConstraints: orNothing(constraints) }),
     question: written.some((one) => isRequired(one) && one.nodeTaintsPolicy === "Ignore")
-      ? `May the pods of ${name} gather in fewer zones or nodes while others are down? Its nodeTaintsPolicy: Ignore forbids that.`
+      ? questionFor(
+          `May the pods of ${name} gather in fewer zones or nodes while others are down?`,
+          "Its nodeTaintsPolicy: Ignore forbids that.",
+          true,
+        )
       : undefined,
   });
 };
@@ -134,7 +143,10 @@ export const dropMinDomains: Remedy = ({ source, paths, name }) => {
   return {
     summary: "no minDomains, nodeTaintsPolicy: Honor",
     edits: setMembers(source, paths.spread, { topologySpreadConstraints: relaxed }),
-    question: `May ${name} run in fewer zones or nodes than its minDomains? A node autoscaler then no longer adds one for its pods.`,
+    question: {
+      text: `May ${name} run in fewer zones or nodes than its minDomains?`,
+      detail: "A node autoscaler then no longer adds one for its pods.",
+    },
   };
 };
 
@@ -162,7 +174,12 @@ export function unpinned(target: FixTarget, further: readonly string[] = []): Re
   return {
     summary: `remove the pin in ${fields.join(" and ")}`,
     edits: Object.values(removals).flat(),
-    question: `Can ${target.name} run in any zone and on any node? The pin may have a reason that the manifests do not show, such as a device, local data, latency or the cost of traffic.`,
+    question: {
+      text: `Can ${target.name} run in any zone and on any node?`,
+      detail:
+        "The pin may have a reason that the manifests do not show, such as a device, local data, latency or the cost of traffic.",
+      objection: tieToNode(target),
+    },
   };
 }
 
@@ -182,7 +199,11 @@ export const relaxAntiAffinity: Remedy = (target) => {
       ...withoutOwnTerms(target, "podAntiAffinity", (list) => list === REQUIRED),
       ...setMembers(source, paths.pod, { topologySpreadConstraints: constraints }),
     ],
-    question: `May two pods of ${target.name} share a zone or node? Nothing separates them again after a repair.`,
+    question: {
+      text: `May two pods of ${target.name} share a zone or node?`,
+      detail: "Nothing separates them again after a repair.",
+      objection: holdsData(target) ? "They hold data, and the manifest keeps its copies apart." : undefined,
+    },
   };
 };
 

@@ -8,11 +8,14 @@ import { type Edit, keyOfManifest } from "../manifests/edits.js";
 import { addedProbe, questionAboutOverlap, questionAboutPort, servedPorts } from "../manifests/evidence.js";
 import { holdsData, whyVolumeIsExclusive } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
+import { type Question, questionFor } from "../safety.js";
 import { longerProxyDrain } from "./mesh-proxy.js";
 import { itemsAt, type Remedy, setMembers, TOLERATION_SECONDS } from "./remedy.js";
 
 /** A grace period is extended if the hook would leave the application less than this to shut down. */
 const SHUTDOWN_SECONDS_MIN = 20;
+/** The API server adds tolerations of this length by itself. */
+const DEFAULT_TOLERATION_SECONDS = 300;
 const PRIORITY_CLASS = { name: "serving", value: 1000 } as const;
 
 /** Keeps the containers serving until their endpoint has been removed everywhere. */
@@ -56,12 +59,11 @@ export function preStopSleep(seconds: number): Remedy {
   };
 }
 
-function questionAboutVersion({ manifests }: FixTarget): string | undefined {
+function questionAboutVersion({ manifests }: FixTarget): Question | undefined {
   const removed = removedVersionIn(manifests.written);
-  return (
-    removed &&
-    `Does the cluster run Kubernetes 1.30 or newer? The manifests use ${removed}, which only older versions serve, and those reject the sleep action.`
-  );
+  if (removed === undefined) return undefined;
+  const sign = `The manifests use ${removed}, which only older versions serve, and those reject the sleep action.`;
+  return questionFor("Does the cluster run Kubernetes 1.30 or newer?", sign, true);
 }
 
 export const readinessProbe: Remedy = (target) => {
@@ -87,7 +89,8 @@ export const shorterTolerations: Remedy = (target) => {
   if (source === undefined || paths.pod === undefined || workload.kind === "StatefulSet") return undefined;
   const keys: readonly unknown[] = [TAINT_NOT_READY, TAINT_UNREACHABLE];
   const own = workload.template.spec.tolerations.find(({ key }) => key === TAINT_UNREACHABLE);
-  const current = own === undefined ? 300 : (own.tolerationSeconds ?? Number.POSITIVE_INFINITY);
+  const current =
+    own === undefined ? DEFAULT_TOLERATION_SECONDS : (own.tolerationSeconds ?? Number.POSITIVE_INFINITY);
   if (current <= TOLERATION_SECONDS || whyVolumeIsExclusive(target) !== undefined) return undefined;
   if (
     workload.template.spec.tolerations.some(
@@ -107,16 +110,21 @@ export const shorterTolerations: Remedy = (target) => {
       .filter((key) => !written.some((one) => one.key === key && isDelay(one)))
       .map((key) => ({ key, operator: "Exists", ...shortened })),
   ];
-  // The API server adds tolerations of 300 seconds by itself.
   const isChosenDelay = (one: (typeof written)[number]): boolean =>
-    isDelay(one) && one.tolerationSeconds !== 300;
+    isDelay(one) && one.tolerationSeconds !== DEFAULT_TOLERATION_SECONDS;
+  const asksToStay = "Their own toleration asks to stay longer.";
+  const overlap = questionAboutOverlap(target);
   const isAdvice = holdsData(target);
   return {
     summary: `tolerationSeconds ${Number.isFinite(current) ? `${current} -> ` : ""}${TOLERATION_SECONDS}`,
     edits: setMembers(source, paths.pod, { tolerations }),
     question: written.some(isChosenDelay)
-      ? `May the pods of ${target.name} leave a lost node after ${TOLERATION_SECONDS}s? Their own toleration asks to stay longer.`
-      : questionAboutOverlap(target),
+      ? {
+          text: `May the pods of ${target.name} leave a lost node after ${TOLERATION_SECONDS}s?`,
+          detail: asksToStay,
+          objection: current > DEFAULT_TOLERATION_SECONDS ? asksToStay : overlap?.objection,
+        }
+      : overlap,
     isAdvice,
     caveat: isAdvice
       ? "Even a short network problem then replaces the pod, and its data is lost."
@@ -139,6 +147,9 @@ export const higherPriority: Remedy = ({ source, paths, workload, manifests }) =
     summary: `priorityClassName: ${name} (${value})`,
     topic: "priority",
     edits: [...setMembers(source, paths.pod, { priorityClassName: name }), ...creation],
-    question: "May these pods preempt all pods of lower priority? Those stay Pending until the nodes return.",
+    question: {
+      text: "May these pods preempt all pods of lower priority?",
+      detail: "Those stay Pending until the nodes return.",
+    },
   };
 };

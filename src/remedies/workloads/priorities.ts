@@ -29,7 +29,7 @@ export const aboveItsClass: Remedy = (target) => {
     summary: `priorityClassName: ${name} (${value})`,
     topic: "priority",
     edits: [...setMembers(source, paths.pod, { priorityClassName: name }), ...creation],
-    question: `May these pods preempt the others of ${own.name}?`,
+    question: { text: `May these pods preempt the others of ${own.name}?` },
   };
 };
 

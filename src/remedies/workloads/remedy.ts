@@ -1,4 +1,5 @@
 /** What all remedies have in common. A remedy is a pure function from a workload to the edits that might help it. */
+
 import { isDeepEqual, valueAt } from "../../base/units/plain-data.js";
 import type { LabelSelector } from "../../kube/api/metadata.js";
 import type { Mapping } from "../../kube/read/operators/manifest.js";
@@ -6,6 +7,7 @@ import type { YamlPath } from "../../kube/read/yaml-document.js";
 import type { ClusterFacts } from "../../scenario/init/facts.js";
 import type { Edit, WrittenObject } from "../manifests/edits.js";
 import type { FixTarget } from "../manifests/targets.js";
+import type { Question } from "../safety.js";
 
 /** Long enough to outlast a restart of the kubelet. The default is 300. */
 export const TOLERATION_SECONDS = 30;
@@ -16,11 +18,8 @@ export interface RemedyStep {
   readonly edits: readonly Edit[];
   /** What the simulation cannot tell, in full sentences. */
   readonly caveat?: string | undefined;
-  /**
-   * What the owner must answer before the step is applied, in full sentences. It makes the step unsafe, and only
-   * evidence in the manifests may leave it undefined.
-   */
-  readonly question: string | undefined;
+  /** Only evidence in the manifests may leave it undefined, because the step then counts as safe. */
+  readonly question: Question | undefined;
   /** In the description of a fix, a step replaces an earlier one with the same topic. */
   readonly topic?: string;
   /** Set if it scales the workload: the new number, or the new minimum of its autoscaler. */

@@ -1,10 +1,12 @@
 /** Raises the replicas of a workload, or the minimum of the autoscaler that owns them. */
+
 import { valueAt } from "../../base/units/plain-data.js";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
 import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
 import { questionAboutSecondPod } from "../manifests/evidence.js";
 import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../manifests/replication.js";
 import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../manifests/targets.js";
+import { type Question, questionFor } from "../safety.js";
 import { type Obstacle, type Remedy, type RemedyStep, setMembers } from "./remedy.js";
 
 /** Beyond this size, one more replica is not what a workload lacks. */
@@ -64,17 +66,23 @@ export function scaleTo(target: FixTarget, replicas: number, replicasMax = REPLI
   };
 }
 
-function questionAboutScaling(target: FixTarget, current: number, replicas: number): string | undefined {
+function questionAboutScaling(target: FixTarget, current: number, replicas: number): Question | undefined {
   const { manager, paths, name, workload } = target;
   if (isInterchangeable(target)) return undefined;
   if (manager !== undefined && paths.pod === undefined) {
     const queues = manager.startsWith("RabbitmqCluster ")
       ? " Existing quorum queues get a replica on a new node only when they are grown."
       : "";
-    return `Can the ${manager} grow to ${replicas} pods? Its operator may copy all data to them, and may not support shrinking again.${queues}`;
+    return {
+      text: `Can the ${manager} grow to ${replicas} pods?`,
+      detail: `Its operator may copy all data to them, and may not support shrinking again.${queues}`,
+    };
   }
   if (votersOf(target) !== undefined || workload.kind === "StatefulSet")
-    return `Does a new pod of ${name} join the application by itself? Check any setting that holds the number of members.`;
+    return {
+      text: `Does a new pod of ${name} join the application by itself?`,
+      detail: "Check any setting that holds the number of members.",
+    };
   return current > 1 ? undefined : questionAboutSecondPod(target);
 }
 
@@ -94,17 +102,31 @@ function raiseMinimum(
   const members = { [min]: replicas, ...(maxReplicas < replicas && { [max]: replicas }) };
   // KEDA's default minimum is 0.
   const old = valueAt(source.manifest, ["spec", min]) ?? (min === "minReplicaCount" ? 0 : minReplicas);
+  const limit = questionAboutMaximum(target, maxReplicas, replicas);
   const maximum = maxReplicas < replicas ? ` and ${max} ${maxReplicas} -> ${replicas}` : "";
   return {
     summary: `${min} ${old} -> ${replicas}${maximum} in the ${source.manifest.kind}`,
     edits: setMembers(source, ["spec"], members),
     question:
       old === 0
-        ? `May ${target.name} stop scaling to zero? It would then always run ${replicas} pods.`
-        : maxReplicas < replicas
-          ? `Can ${replicas} pods of ${target.name} run at once? Its autoscaler allows only ${maxReplicas}.`
-          : undefined,
+        ? {
+            text: `May ${target.name} stop scaling to zero?`,
+            detail: `It would then always run ${replicas} pods.`,
+            objection: limit?.objection,
+          }
+        : limit,
   };
+}
+
+/** A maximum of 1 is how an autoscaler runs a singleton. A higher one is usually a matter of cost. */
+export function questionAboutMaximum(
+  { name }: FixTarget,
+  maxReplicas: number,
+  replicas: number,
+): Question | undefined {
+  if (replicas <= maxReplicas) return undefined;
+  const sign = `Its autoscaler allows only ${maxReplicas}.`;
+  return questionFor(`Can ${replicas} pods of ${name} run at once?`, sign, maxReplicas === 1);
 }
 
 /** Returns the autoscaler's manifest, or that of the KEDA ScaledObject which creates it, with the names of its limits. */

@@ -1,4 +1,5 @@
 /** What the remedies that edit topology spread constraints share. */
+
 import { ROLES } from "../../cluster/applications/rules/model.js";
 import type { PodAffinityTerm } from "../../kube/api/affinity.js";
 import type { Labels } from "../../kube/api/metadata.js";
@@ -9,6 +10,7 @@ import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
 import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { applicationOf, hasClaimTemplate } from "../manifests/replication.js";
 import type { FixTarget } from "../manifests/targets.js";
+import type { Question } from "../safety.js";
 import { type ClusterTraits, selectorOf } from "./remedy.js";
 
 export type Strength = "ScheduleAnyway" | "DoNotSchedule";
@@ -67,15 +69,21 @@ export function questionAboutSpread(
   target: FixTarget,
   { knowsNodes }: ClusterTraits,
   required: readonly Mapping[],
-): string | undefined {
+): Question | undefined {
   if (required.length === 0) return undefined;
   if (hasClaimTemplate(target))
-    return `Are the existing volumes of ${target.name} spread in the same way? If not, a pod that must follow its volume stays Pending.`;
+    return {
+      text: `Are the existing volumes of ${target.name} spread in the same way?`,
+      detail: "If not, a pod that must follow its volume stays Pending.",
+    };
   if (knowsNodes) return undefined;
   const needed = required.some(({ topologyKey }) => topologyKey === LABEL_ZONE)
     ? `Do the nodes have the label ${LABEL_ZONE}, and free capacity in every zone?`
     : "Does every node have free capacity for a pod?";
-  return `${needed} If not, pods of ${target.name} stay Pending. If so, describe the nodes in spec.topology of seatrial.yaml.`;
+  return {
+    text: needed,
+    detail: `If not, pods of ${target.name} stay Pending. If so, describe the nodes in spec.topology of seatrial.yaml.`,
+  };
 }
 
 export function selectsItself(

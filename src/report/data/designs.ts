@@ -9,6 +9,7 @@ import { isIntact } from "../../capacity/designs/trial.js";
 import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
 import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
+import { caveatsOf } from "../../remedies/fixes/change-set.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { designAnswer } from "../designs/answer.js";
 import { failureColumns, recoveryIn, resultText, shownDesigns, writeLatencyOf } from "../designs/table.js";
@@ -36,7 +37,7 @@ export function designReport(plan: DesignPlan, replay: PlanReport["replay"]): Pl
       ? [{ text: `${method} To confirm it, in the report's folder:`, command: planned.commandInFolder }]
       : [{ text: method }]),
   ];
-  const caveats = [...new Set(improvement?.changes.flatMap((one) => one.caveats))];
+  const caveats = caveatsOf(improvement?.changes ?? []);
   const blocks = [
     { title: "Today's design, and the best of each layout", notes: [{ text: "", table }] },
     {

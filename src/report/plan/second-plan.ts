@@ -11,8 +11,11 @@ import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { PlanTotals } from "../../capacity/plan-totals.js";
 import type { PricedPools } from "../../capacity/pools.js";
 import type { Excess } from "../../capacity/saving-changes.js";
-import type { PlanChange } from "../../capacity/second-plan.js";
+import type { PlanChange, SecondPlan } from "../../capacity/second-plan.js";
+import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
+import { shortQuestion } from "../change-text.js";
 import type { Note } from "../data/report.js";
+import type { PatchNotes } from "../patch-notes.js";
 import { applyCommand, byHandSentences } from "../solution-text.js";
 import { moneyOf } from "./money.js";
 
@@ -41,31 +44,87 @@ export interface ChangesAnswer {
 
 export function changesAnswer({ report, folder, changedFiles }: MultiPoolPlan): ChangesAnswer {
   const { withChanges, excess, byMonth } = report;
-  if (withChanges === undefined)
-    return { changes: excess ? [{ text: excessText(excess, byMonth !== undefined) }] : [], aboutChanges: [] };
-  const { changes, planned, alternative, simulated } = withChanges;
-  const saved = planned.nodes - alternative.nodes;
-  const costly = namesOf(changes.filter(({ cause }) => cause !== "preemptible"));
+  const leftOut = leftOutNotes(excess?.leftOut ?? []);
+  if (withChanges === undefined) {
+    const why = excess ? [{ text: excessText(excess, byMonth !== undefined) }] : [];
+    return { changes: [...why, ...leftOut], aboutChanges: [] };
+  }
   const lines = Array.from(
-    groupedBy(changes, ({ cause, summary }) => `${cause} ${summary}`).values(),
+    groupedBy(withChanges.changes, ({ cause, summary }) => `${cause} ${summary}`).values(),
     (own) => {
-      const { summary, cause, caveats } = present(own[0], "a group has a change");
-      return [`${namesOf(own, CHANGED_NAMES_MAX)}: ${summary}.`, EFFECTS[cause] ?? caveats].flat().join(" ");
+      const first = present(own[0], "a group has a change");
+      const change = `${namesOf(own, CHANGED_NAMES_MAX)}: ${first.summary}.`;
+      return [
+        change,
+        ...costsOf(first),
+        ...questionTexts(own),
+        ...own.flatMap(({ manualSteps }) => manualSteps),
+      ].join(" ");
     },
   );
-  const lead = `${counted(saved, "node")}${byMonth ? " of the peak" : ""} ${saved === 1 ? "is" : "are"} only for ${costly}. With ${changes.length === 1 ? "this change" : "these changes"}, ${totalsText(alternative, report)} would do${simulated ? ", confirmed by simulation" : ""}:`;
   const command = applyCommand(withChanges, folder);
   return {
     changes: [
-      { text: lead },
+      { text: `${leadText(withChanges, report)}:` },
       ...lines.map((text) => ({ text, isListItem: true as const })),
       ...(command ? [{ text: "To apply the patch:", command }] : []),
+      ...leftOut,
     ],
     aboutChanges: [
       ...byHandSentences(withChanges).map((text) => ({ text: `By hand: ${text}` })),
       ...(changedFiles ? [{ text: "To test the changed plan:", command: changedFiles.planned.command }] : []),
     ],
   };
+}
+
+/** What the top of the plan's patch says. */
+export function planPatchNotes(withChanges: SecondPlan, report: MultiPoolPlan["report"]): PatchNotes {
+  return {
+    title: leadText(withChanges, report),
+    changes: withChanges.changes.map((change) => ({
+      text: `${qualifiedName(change.of)}: ${change.summary}`,
+      costs: costsOf(change),
+      questions: change.questions,
+      manualSteps: change.manualSteps,
+      edits: change.edits,
+    })),
+    byHand: withChanges.byHand,
+    remarks: [
+      `The patch changes no node count. ${FIXED_FILE}, in the same folder, has the counts.`,
+      ...(withChanges.simulated
+        ? []
+        : ["Nothing was simulated, so scaling, drains and rollouts are not tested."]),
+    ],
+  };
+}
+
+function leadText(
+  { changes, planned, alternative, simulated }: SecondPlan,
+  report: MultiPoolPlan["report"],
+): string {
+  const saved = planned.nodes - alternative.nodes;
+  const costly = namesOf(changes.filter(({ cause }) => cause !== "preemptible"));
+  return `${counted(saved, "node")}${report.byMonth ? " of the peak" : ""} ${saved === 1 ? "is" : "are"} only for ${costly}. With ${changes.length === 1 ? "this change" : "these changes"}, ${totalsText(alternative, report)} would do${simulated ? ", confirmed by simulation" : ""}`;
+}
+
+function costsOf({ cause, caveats }: PlanChange): readonly string[] {
+  const effect = EFFECTS[cause];
+  return effect === undefined ? caveats : [effect];
+}
+
+function questionTexts(changes: readonly Pick<PlanChange, "questions">[]): string[] {
+  return [...new Set(changes.flatMap(({ questions }) => questions.map(shortQuestion)))];
+}
+
+function leftOutNotes(changes: NonNullable<Excess["leftOut"]>): Note[] {
+  if (changes.length === 0) return [];
+  const sentences = [
+    `Left out: ${listText(changes.map(({ of, summary }) => `${qualifiedName(of)}: ${summary}`))}.`,
+    "By placement, that saves more nodes, but the manifests speak against it.",
+    ...questionTexts(changes),
+    "If the answer is yes, add --unsafe-fixes.",
+  ];
+  return [{ text: sentences.join(" ") }];
 }
 
 function excessText({ boundNodes, blockers }: Excess, isOfPeak: boolean): string {

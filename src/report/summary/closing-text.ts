@@ -1,6 +1,6 @@
 /** The next step and the assumptions, with which the first screen of the terminal and of the report ends. */
 import { placeholderSentences } from "../../base/assumption.js";
-import { wasTriedInVain } from "../improvement-text.js";
+import { hasLeftOut, wasTriedInVain } from "../improvement-text.js";
 import { assumptionsText } from "./prose.js";
 import type { Summary } from "./types.js";
 import { unmodelledSentences } from "./unmodelled.js";
@@ -27,6 +27,7 @@ export function stepTexts(
   const isReplaced =
     !isSimulated &&
     (improvements?.helpful.length ||
+      (improvements && hasLeftOut(improvements)) ||
       wasTriedInVain({ setting, failure: recovery?.failures[0]?.failure }, improvements));
   const remedy = isReplaced ? undefined : explanation.remedy;
   const where = location === undefined ? "" : ` See ${location}.`;

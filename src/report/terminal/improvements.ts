@@ -3,6 +3,7 @@
 import { capitalised } from "../../base/words.js";
 import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
+import { leftOutLines } from "./solution.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { proseWidth, wrapped } from "./wrap.js";
 
@@ -18,26 +19,32 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
   const remainder = remainderTexts(improvements).map((text) =>
     wrapped(text, width - 2, "  ").map((line) => `  ${line}`),
   );
+  // A solution has these lines itself.
+  const leftOut = improvements.solution ? [] : leftOutLines(improvements, width, showAll);
   if (showAll) {
     const all = helpful.flatMap((one, index) => detailLines(one, index, improvements, width));
-    return [heading, ...unfixed, ...all, ...remainder.flat()];
+    return [...wrapped(heading, width, "  "), ...unfixed, ...leftOut, ...all, ...remainder.flat()];
   }
   const blocks =
     helpful.length > 0 ? helpful.map((one, index) => briefLines(one, index, improvements, width)) : remainder;
-  const lines: Line[] = [];
+  const lines: Line[] = [...leftOut];
   for (const block of blocks) {
     if (lines.length + block.length > LINES_MAX) break;
     lines.push(...block);
   }
   const hint = helpful.length > 0 && improvements.stoppedBy === null ? " --details has edits and risks." : "";
-  return [heading + hint, ...unfixed, ...lines];
+  return [...wrapped(heading + hint, width, "  "), ...unfixed, ...lines];
 }
 
 function briefLines(one: Improvement, index: number, all: Improvements, width: number): Line[] {
   const { title, better, worse, cost } = improvementText(one, all);
   const head = cut(wrapped(`${index + 1}. ${title}`, width - 2, "   "), TITLE_LINES_MAX, width - 2);
   // What becomes worse has its own lines, so that it is never the part that is cut off.
-  const harm = cut(wrapped(worse === "" ? "" : `Worse: ${worse}.`, width - 5), 2, width - 5);
+  const warnings = [
+    ...(one.objections ?? []).map((text) => `Unsafe: ${text}`),
+    ...(worse ? [`Worse: ${worse}.`] : []),
+  ];
+  const harm = cut(wrapped(warnings.join(" "), width - 5), 2, width - 5);
   const gain = wrapped(`${capitalised(better)}. ${cost}`, width - 5);
   const indented = (lines: readonly string[]): string[] => lines.map((line) => `     ${line}`);
   return [

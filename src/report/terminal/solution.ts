@@ -1,8 +1,11 @@
 /** Prints the changes that lead to a PASS, in the place of the next step. */
+
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
+import { listText } from "../../base/words.js";
 import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
 import type { Improvements, Solution, SolutionChange } from "../../remedies/improvements/types.js";
+import { changeNotes, leftOutTexts, type NoteDepth } from "../change-text.js";
 import {
   applyCommand,
   assumedSentence,
@@ -14,7 +17,7 @@ import {
   solutionTitle,
 } from "../solution-text.js";
 import type { ScreenLayout } from "./first-screen.js";
-import { growing, type Paragraph, whole } from "./screen.js";
+import { growing, type Paragraph, type Section, whole } from "./screen.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
@@ -42,45 +45,79 @@ export function solutionSections(
           { text: texts.join(" ") },
           width,
         );
-  const more = (count: number): string => (count > 0 ? `… and ${count} more (--details)` : "");
   const price = priceSentences(solution, best);
   const main = new Set([0, 1].flatMap((index) => changes.flatMap((one) => one.costs[index] ?? [])));
-  const costs = [price.join(" "), ...(showAll ? best.caveats : main)];
+  const all = new Set(changes.flatMap((change) => change.costs));
+  const costs = [price.join(" "), ...(showAll ? all : main)];
   return [
     whole(0, styledLines(wrapped(`${solutionTitle(solution)}:`, width), "bold")),
-    growing(
-      changes.map((_, index) => (index < CHANGES_MIN ? 0 : 0.1)),
-      changes.length,
-      showAll,
-      (count) => [
-        ...changes.slice(0, count).flatMap((change, index) => changeLines(change, index, width)),
-        ...wrapped(more(changes.length - count), width).map((line) => `  ${line}`),
-      ],
-    ),
+    showAll ? whole(0, listLines(changes, changes.length, width, "all")) : changeSection(changes, width),
     whole(
       0,
       effectSentences(solution, best).flatMap((text) => wrapped(text, width, "  ")),
     ),
     growing(COST_RANKS, costs.length, showAll, (count) =>
-      labelled("Cost", [
-        ...costs.slice(0, count),
-        ...(count <= best.caveats.length ? ["--details has more."] : []),
-      ]),
+      labelled("Cost", [...costs.slice(0, count), ...(count <= all.size ? ["--details has more."] : [])]),
     ),
     whole(0, [
       ...wrapped(assumedSentence(solution), width, "  "),
       ...labelled("Left", remainingSentences(improvements)),
+      ...leftOutLines(improvements, width, showAll),
     ]),
     whole(0, nextLines(solution, layout, showAll)),
   ];
 }
 
+/** Without `showAll`, only the first reason for which changes are not recommended. */
+export function leftOutLines(improvements: Improvements, width: number, showAll: boolean): Line[] {
+  return leftOutTexts(improvements)
+    .slice(0, showAll ? undefined : 1)
+    .flatMap(({ label, text }) => wrapped(`${label}: ${text}`, width, "  "));
+}
+
+/** The questions always stand on the screen. The manual steps give way to further changes, because the patch has them too. */
+function changeSection(changes: readonly SolutionChange[], width: number): Section {
+  const brief = changes.map((_, index) => ({
+    rank: index < CHANGES_MIN ? 0 : 0.1,
+    lines: listLines(changes, index + 1, width, "questions"),
+  }));
+  return [...brief, { rank: 0.1, lines: listLines(changes, changes.length, width, "steps") }];
+}
+
+/** Lists the first `count` changes, and says which questions and manual steps it leaves out. */
+function listLines(
+  changes: readonly SolutionChange[],
+  count: number,
+  width: number,
+  depth: NoteDepth,
+): string[] {
+  const hidden = changes.slice(count);
+  const asking = hidden.filter(({ questions }) => questions.length > 0).length;
+  const numbers = changes.flatMap(({ manualSteps }, index) => (manualSteps.length > 0 ? `${index + 1}` : []));
+  const omitted = [
+    hidden.length > 0 &&
+      `… and ${hidden.length} more${asking > 0 ? `, ${asking} with a question` : ""} (--details)`,
+    depth === "questions" &&
+      numbers.length > 0 &&
+      `${numbers.length === 1 ? "Change" : "Changes"} ${listText(numbers)} also ${numbers.length === 1 ? "needs" : "need"} steps by hand (--details).`,
+  ];
+  return [
+    ...changes.slice(0, count).flatMap((change, index) => changeLines(change, index, width, depth)),
+    ...omitted.flatMap((text) => wrapped(text || "", width - 2).map((line) => `  ${line}`)),
+  ];
+}
+
 /** The place stands at the right margin of the last line, or below it. */
-function changeLines(change: SolutionChange, index: number, width: number): string[] {
+function changeLines(change: SolutionChange, index: number, width: number, depth: NoteDepth): string[] {
   const lines = wrapped(`${index + 1}. ${change.text}`, width - 2, "   ").map((line) => `  ${line}`);
   const [last = "", place] = [lines.pop(), placeText(change)];
   const fits = last.length + 2 + place.length <= width;
-  return [...lines, ...(fits ? [last + place.padStart(width - last.length)] : [last, place.padStart(width)])];
+  const notes = changeNotes(change, depth).flatMap((text) => wrapped(text, width - 5, "  "));
+  return [
+    ...lines,
+    ...(fits ? [last + place.padStart(width - last.length)] : [last, place.padStart(width)]),
+    ...notes.map((line) => `     ${line}`),
+  ];
 }
 
 function nextLines(solution: Solution, { folder, program, width }: ScreenLayout, showAll: boolean): string[] {
@@ -89,6 +126,7 @@ function nextLines(solution: Solution, { folder, program, width }: ScreenLayout,
     `${label}: ${command}`.length <= line
       ? [`${label}: ${command}`]
       : [`${label}:`, ...commandLines(command, line)];
+  if (!solution.isConfirmed) return [];
   const apply = applyCommand(solution, folder);
   const byHand = byHandSentences(solution);
   const them = solution.changes.length === 1 ? "it" : "them";

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { addedProbe } from "../../../src/remedies/manifests/evidence.js";
 import { questionAboutRestart } from "../../../src/remedies/manifests/replication.js";
+import { questionText } from "../../../src/remedies/safety.js";
 import {
   oneAtATime,
   replaceOne,
@@ -22,7 +23,7 @@ import {
   readinessProbe,
   shorterTolerations,
 } from "../../../src/remedies/workloads/pods.js";
-import type { Remedy } from "../../../src/remedies/workloads/remedy.js";
+import type { Remedy, RemedyStep } from "../../../src/remedies/workloads/remedy.js";
 import { oddMembers, secondReplica, thirdReplica } from "../../../src/remedies/workloads/replicas.js";
 import {
   application,
@@ -47,6 +48,10 @@ const limits = (rollingUpdate: object, replicas = 1) => ({ replicas, strategy: {
 const two = (parts = {}): string => application("a", { spec: { replicas: 2 }, ...parts });
 const constraint = (more = {}) => ({ pod: { topologySpreadConstraints: [zoneSpread("a", more)] } });
 const claims = { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec() }] };
+
+function askedBy({ question }: RemedyStep): string | undefined {
+  return question && questionText(question);
+}
 
 describe("a safe fix", () => {
   it.each<[string, Remedy, string]>([
@@ -114,7 +119,7 @@ describe("a safe fix", () => {
   it("gives an ingress controller a second pod, but not the operator of one", () => {
     const ports = [{ name: "http", containerPort: 8080 }, { containerPort: 443 }];
     const questionOf = (name: string, container: Record<string, unknown> = { ports }) =>
-      stepOf(secondReplica, application(name, { container }), { name }).question;
+      askedBy(stepOf(secondReplica, application(name, { container }), { name }));
     expect(questionOf("alb-ingress-controller", {})).toContain("elects a leader");
     const webhook = { ports: [{ containerPort: 8080 }, { name: "https", containerPort: 8443 }] };
     expect(questionOf("tunnel-ingress-controller", webhook)).toContain("elects a leader");
@@ -143,7 +148,7 @@ describe("a safe fix", () => {
     ],
     ["the API group metallb.io", document("metallb.io/v1beta1", "IPAddressPool", "x", {})],
   ])("does not spread over assumed zones beside %s", (sign, other) => {
-    expect(stepOf(preferSpread, two() + other).question).toContain(`The manifests use ${sign},`);
+    expect(askedBy(stepOf(preferSpread, two() + other))).toContain(`The manifests use ${sign},`);
     expect(stepOf(preferSpread, two() + other, { knowsNodes: true }).question).toBeUndefined();
   });
 
@@ -153,7 +158,7 @@ describe("a safe fix", () => {
     const metalLb = document("metallb.io/v1beta1", "IPAddressPool", "x", {});
     const preferred = stepOf(preferSpread, overNodes("ScheduleAnyway") + metalLb);
     expect(preferred.caveat).toContain("ends the other preferred ones");
-    expect(preferred.question).toContain("metallb.io");
+    expect(askedBy(preferred)).toContain("metallb.io");
     const required = stepOf(preferSpread, overNodes("DoNotSchedule") + metalLb);
     expect([required.caveat, required.question]).toEqual([undefined, undefined]);
   });
@@ -166,12 +171,12 @@ describe("a safe fix", () => {
   it("adds no sleep action beside an API version that only older clusters serve", () => {
     const old = budget("a", { maxUnavailable: 1 }).replace("policy/v1", "policy/v1beta1");
     const text = application("a", { container: { lifecycle: undefined } }) + old;
-    expect(stepOf(preStopSleep(5), text).question).toContain("The manifests use policy/v1beta1");
+    expect(askedBy(stepOf(preStopSleep(5), text))).toContain("The manifests use policy/v1beta1");
   });
 
   it("requires a spread only where the nodes are known", () => {
     expect(stepOf(requireSpread, two(), { knowsNodes: true }).question).toBeUndefined();
-    expect(stepOf(requireSpread, two()).question).toContain(`Do the nodes have the label ${ZONE}`);
+    expect(askedBy(stepOf(requireSpread, two()))).toContain(`Do the nodes have the label ${ZONE}`);
   });
 });
 
@@ -276,7 +281,7 @@ describe("the owner is asked before a second replica of", () => {
       "grow to 2 pods",
     ],
   ])("%s", (_, text, question) => {
-    expect(stepOf(secondReplica, text).question).toContain(question);
+    expect(askedBy(stepOf(secondReplica, text))).toContain(question);
   });
 });
 
@@ -388,17 +393,17 @@ describe("the owner is asked before a fix", () => {
       "join",
     ],
   ])("%s", (_, remedy, text, question) => {
-    expect(stepOf(remedy, text).question).toContain(question);
+    expect(askedBy(stepOf(remedy, text))).toContain(question);
   });
 
   it("requires pods with volumes to spread, even on known nodes", () => {
     const text = application("a", { kind: "StatefulSet", spec: { replicas: 3, ...claims } });
-    expect(stepOf(requireSpread, text, { knowsNodes: true }).question).toContain("existing volumes");
+    expect(askedBy(stepOf(requireSpread, text, { knowsNodes: true }))).toContain("existing volumes");
   });
 
   it("replaces the pod of a data store without a persistent volume", () => {
     const container = { image: "postgres:17" };
-    expect(questionAboutRestart(targetOf(application("a", { container })))).toContain("lose its data");
+    expect(questionAboutRestart(targetOf(application("a", { container })))?.text).toContain("lose its data");
     expect(
       questionAboutRestart(targetOf(application("a", { container, pod: DATA }) + claim())),
     ).toBeUndefined();

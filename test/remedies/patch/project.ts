@@ -44,7 +44,8 @@ export class Project {
     mkdirSync(path, { recursive: true });
     const file = join(this.folder, fixes?.scenario.file ?? "");
     const placed = fixes && { ...fixes, scenario: { ...fixes.scenario, file } };
-    withResultsFolder(path, { files: [] }, (folder) => folder.write(fixResultFiles(placed, folder)));
+    const notes = { title: "Some edits", changes: [], byHand: fixes?.described ?? [], remarks: [] };
+    withResultsFolder(path, { files: [] }, (folder) => folder.write(fixResultFiles(placed, notes, folder)));
   }
 
   /** Applies the patch, and checks that fixed.yaml and, if the patch is whole, the files give the simulated model. */

@@ -175,6 +175,12 @@ export function addPlanCommand(program: Command, run: Run): void {
       "--without-rules <workload...>",
       "show the cost without a workload's required spread and pod affinity rules",
     )
+    .addOption(
+      new Option(
+        "--unsafe-fixes",
+        "let the answer with changed manifests have changes that the manifests speak against",
+      ).conflicts("layouts"),
+    )
     .optionsGroup("One pool, sized for the scenario's objectives:")
     .option("--pool <centre/pool>", "the node pool to size (default: spec.plan.pool)")
     .addOption(wholeNumber("--min <n>", "fewest nodes to consider (default: spec.plan.min)", 0))

@@ -71,6 +71,7 @@ export function addRunCommand(program: Command, run: Run): void {
         "also search for a few changes that give a PASS, and write them as a patch",
       ).conflicts(["shard", "replication", "variant"]),
     )
+    .option("--unsafe-fixes", "with --try-fixes: also write the changes that the manifests speak against")
     .addOption(
       new Option("--margins", "also find the value of each input at which an objective is missed").conflicts([
         "shard",

@@ -1,0 +1,71 @@
+/** Describes the changes that a search for fixes has simulated and does not recommend, and says why it does not. */
+import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
+import type { FixSearchResult } from "../../assessment/fixes/search.js";
+import type { FixProblem, FixTrial } from "../../assessment/fixes/trials.js";
+import { present } from "../../base/assert.js";
+import type { BlockedOperation } from "../../base/operations.js";
+import { groupedBy } from "../../base/units/lists.js";
+import { type ChangeSet, changeText } from "../../remedies/fixes/change-set.js";
+import { effectsBetween, type VersionResults } from "../../remedies/improvements/effects.js";
+import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
+
+/** Each is compared under the failures under which it was simulated. */
+export function otherChanges(
+  { trials, stoppedBy }: FixSearchResult<ScenarioEvidence>,
+  helpful: readonly FixTrial<ScenarioEvidence>[],
+  before: VersionResults,
+  allowsUnsafe: boolean,
+): UnhelpfulChange[] {
+  const simulated = trials.filter(
+    ({ candidate, found }) =>
+      found.results &&
+      candidate.moves.length > 0 &&
+      helpful.every((one) => one.candidate.key !== candidate.key),
+  );
+  return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (own) => {
+    const whole = own.findLast(({ scope }) => scope.depth === "challenge" || scope.failures === undefined);
+    const { candidate, scope, found } = present(whole ?? own.at(-1), "a group has a trial");
+    const failures = whole ? undefined : scope.failures;
+    const { better, worse } = effectsBetween(before, present(found.results, "it was simulated"));
+    const isTried = ({ failure }: Improvement["better"][number]): boolean =>
+      failures?.includes(failure ?? "") ?? true;
+    const [blocks] = own.flatMap(blockedIn);
+    return {
+      changes: textsOf(candidate),
+      better: better.filter(isTried),
+      worse: worse.filter(isTried),
+      ...(blocks && { blocks }),
+      ...(!allowsUnsafe && !candidate.isPatchable() && { isUnsafe: true }),
+      // Even a change without a gain can be the first step of a solution.
+      ...(!blocks && stoppedBy === "interrupt" && { isUnfinished: true }),
+      ...(failures && { screened: { failures, against: [] } }),
+    };
+  });
+}
+
+/** Returns the changes that were tried for an `unsolved` problem and block an operation, without those of the `solution`. */
+export function rejectedChanges(
+  trials: readonly FixTrial[],
+  unsolved: readonly FixProblem[],
+  solution: ChangeSet | undefined,
+): Improvements["rejected"] {
+  const kept = solution ? textsOf(solution) : [];
+  const rejected = trials.flatMap((trial) => {
+    const [blocks] = blockedIn(trial);
+    const { candidate, found } = trial;
+    const changes = blocks ? textsOf(candidate).filter((text) => !kept.includes(text)) : [];
+    // The runs of a scenario do not show a risk, so any candidate may have been tried for one.
+    const helps = unsolved.some(({ key }) => found.problems.every((problem) => problem.key !== key));
+    const isFirstStep = candidate.moves.every(({ wanted }) => wanted.unblocks === undefined);
+    return blocks && helps && isFirstStep && changes.length > 0 ? { changes, blocks } : [];
+  });
+  return [...new Map(rejected.map((entry) => [entry.changes.join(), entry])).values()];
+}
+
+export function textsOf(candidate: ChangeSet): string[] {
+  return candidate.shown().map(changeText);
+}
+
+function blockedIn({ found }: FixTrial): BlockedOperation[] {
+  return found.problems.flatMap(({ blocked }) => blocked ?? []);
+}

@@ -1,0 +1,66 @@
+/**
+ * Writes the comment at the top of fixes.patch. A reviewer sees the patch without the output of the command, so it has all that
+ * the screen says about the changes. Git ignores the text before the first header.
+ */
+import type { Improvements, Solution, SolutionChange } from "../remedies/improvements/types.js";
+import { fullQuestion, unblocksText } from "./change-text.js";
+import {
+  byHandSentences,
+  effectSentences,
+  placeText,
+  priceSentences,
+  solutionTitle,
+} from "./solution-text.js";
+import { wrapped } from "./terminal/wrap.js";
+
+export interface PatchNotes extends Pick<Solution, "changes" | "byHand"> {
+  /** What the changes achieve, as a sentence without its full stop. */
+  readonly title: string;
+  /** What holds for all the changes together. Each entry is a paragraph. */
+  readonly remarks: readonly string[];
+}
+
+/** With `# `, a line has 80 columns. */
+const WIDTH = 78;
+
+export function solutionNotes(improvements: Improvements | undefined): PatchNotes | undefined {
+  const { solution, helpful: [best] = [] } = improvements ?? {};
+  if (solution === undefined || best === undefined) return undefined;
+  const { changes, byHand, remaining, restatesLoad } = solution;
+  const remarks = [
+    `In all: ${priceSentences(solution, best).join(" ")}`,
+    ...effectSentences({ reached: [] }, best),
+    ...(remaining.length > 0 ? [`Left: ${remaining.join(" ")}`] : []),
+    ...(restatesLoad ? ["The patch also replaces busy with cpu, so that the total work stays."] : []),
+  ];
+  return { title: solutionTitle(solution), changes, byHand, remarks };
+}
+
+/** Returns lines that all begin with `#`, whatever names the user's files have. */
+export function patchComment({ title, changes, byHand, remarks }: PatchNotes): string[] {
+  const lacking = byHandSentences({ byHand }).flatMap((text) => wrapped(`- ${text}`, WIDTH, "  "));
+  const paragraphs = [
+    wrapped(`${title}:`, WIDTH),
+    ...changes.map(changeLines),
+    lacking.length > 0 ? ["The patch is not the whole fix. Make these edits by hand:", ...lacking] : [],
+    remarks.flatMap((text) => wrapped(text, WIDTH, "  ")),
+  ];
+  return paragraphs.flatMap((lines) => (lines.length > 0 ? ["#", ...lines.map((line) => `# ${line}`)] : []));
+}
+
+function changeLines(change: SolutionChange, index: number): string[] {
+  const { text, unblocks, costs, questions, manualSteps, assumes } = change;
+  const notes = [
+    ...(unblocks ? [unblocksText(unblocks)] : []),
+    ...(costs.length > 0 ? [`Cost: ${costs.join(" ")}`] : []),
+    ...questions.map(
+      (question) => `${question.objection ? "Unsafe" : "Question"}: ${fullQuestion(question)}`,
+    ),
+    ...manualSteps.map((step) => `By hand: ${step}`),
+    ...(assumes === undefined ? [] : [`Assumed: ${assumes}. Enter your own values.`]),
+  ];
+  return [
+    ...wrapped(`${index + 1}. ${text} (${placeText(change)})`, WIDTH, "   "),
+    ...notes.flatMap((note) => wrapped(note, WIDTH - 3, "  ").map((line) => `   ${line}`)),
+  ];
+}

@@ -1,0 +1,141 @@
+/** What `run --try-fixes` and `plan` put into a patch, leave out of it, and say at its top. */
+import { execFileSync } from "node:child_process";
+import { afterAll, expect, it } from "vitest";
+import { stringify } from "yaml";
+import { present } from "../../../src/base/assert.js";
+import type { Improvements } from "../../../src/remedies/improvements/types.js";
+import { app } from "../../outages/company.js";
+import { budget, zonesOf } from "../../remedies/operated-clusters.js";
+import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../../small-scenario.js";
+import { Workspace } from "./harness.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+/** The manifests show that it can run twice, unless its name says otherwise. */
+function server(name: string, replicas: number): object[] {
+  const containers = [{ name: "main", image: "server:1", readinessProbe: { tcpSocket: { port: 80 } } }];
+  return app(name, replicas, { pod: { containers } });
+}
+
+function write(objects: readonly object[], workers: readonly number[], names: readonly string[]): void {
+  workspace.write("app.yaml", objects.map((object) => stringify(object)).join("---\n"));
+  const spec = {
+    replications: 1,
+    warmUp: "1m",
+    horizon: "10m",
+    controlPlane: { managed: true },
+    network: { entryFailover: "10s" },
+    topology: zonesOf(workers),
+    failures: [{ name: "lost", kind: "power", scope: { eachZone: true }, at: "2m", separateRuns: true }],
+    objectives: [{ metric: "rto", of: "*", atMost: "75s", over: "worst" }],
+    workload: {
+      manifests: ["app.yaml"],
+      traffic: names.map((name) => ({ service: `default/${name}`, from: { city: "10/s" } })),
+    },
+  };
+  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "shop" } };
+  workspace.write("scenario.yaml", stringify({ ...head, spec }));
+}
+
+async function search(...flags: string[]): Promise<Improvements> {
+  const { stdout, stderr } = await workspace.inFolder(
+    "run",
+    "scenario.yaml",
+    "--try-fixes",
+    "--json",
+    "--out",
+    "out",
+    ...flags,
+  );
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout).answer.improvements;
+}
+
+/** The comment at the top of the patch, as one line. */
+function topOfPatch(folder = "out"): string {
+  const [top = ""] = workspace.read(`${folder}/fixes.patch`).split(/^--- /m);
+  expect(
+    top
+      .trimEnd()
+      .split("\n")
+      .filter((line) => !line.startsWith("#")),
+  ).toEqual([]);
+  return top.replace(/\s*^#\s*/gm, " ");
+}
+
+it("writes a second replica of a scheduler only with --unsafe-fixes, and asks about every second replica", async () => {
+  write([...server("web", 1), ...server("scheduler", 1)], [1, 1, 1], ["web", "scheduler"]);
+  const scaledIn = (changes: readonly { readonly text: string }[] = []): string[] =>
+    changes.flatMap(({ text }) => /^(\w+): .*replicas 1 -> 2/.exec(text)?.[1] ?? []).sort();
+
+  const careful = await search();
+  expect([scaledIn(careful.solution?.changes), careful.solution?.label]).toEqual([["web"], "FAIL"]);
+  expect([scaledIn(careful.unsafe?.changes), careful.unsafe?.label]).toEqual([["scheduler"], "PASS"]);
+  expect(workspace.read("out/fixes.patch").match(/^\+ +replicas: 2/gm)).toHaveLength(1);
+  expect(workspace.read("out/fixed.yaml").match(/replicas: 2/g)).toHaveLength(1);
+
+  const { solution, unsafe } = await search("--unsafe-fixes");
+  const { changes, label } = present(solution, "there is a solution");
+  expect([scaledIn(changes), label, unsafe]).toEqual([["scheduler", "web"], "PASS", undefined]);
+  for (const { text, costs, questions } of changes) {
+    expect(questions, text).toHaveLength(1);
+    const said = [
+      text,
+      ...costs,
+      ...questions.flatMap((question) => [question.text, question.objection ?? ""]),
+    ];
+    for (const sentence of said) expect(topOfPatch()).toContain(sentence);
+  }
+  execFileSync("git", ["apply", "out/fixes.patch"], { cwd: workspace.folder });
+  expect((await workspace.inFolder("run", "scenario.yaml", "--out", "again")).stdout).toMatch(/^PASS/);
+});
+
+it("rejects the spread that blocks a drain, and keeps that of the other workload", async () => {
+  write([...server("web", 4), budget("web"), ...server("api", 2)], [1, 1], ["web", "api"]);
+  const { solution, unhelpful } = await search();
+  const blocks = { kind: "drain", of: "deployment/default/web" };
+  expect(unhelpful).toContainEqual(expect.objectContaining({ blocks }));
+  const { changes = [] } = solution ?? {};
+  const isSpread = (name: string): boolean => changes.some(({ text }) => text.startsWith(`${name}: spread`));
+  expect(isSpread("api")).toBe(true);
+  expect(isSpread("web")).toBe(changes.some(({ unblocks }) => unblocks !== undefined));
+  expect(workspace.read("out/improvements.csv")).toContain(`,blocks,,,${blocks.of},,,drain,`);
+});
+
+it("refuses --unsafe-fixes without --try-fixes", async () => {
+  write(app("web", 1), [1, 1], ["web"]);
+  const { code, stderr } = await workspace.inFolder(
+    "run",
+    "scenario.yaml",
+    "--unsafe-fixes",
+    "--out",
+    "refused",
+  );
+  expect([code, stderr, workspace.has("refused")]).toEqual([
+    2,
+    expect.stringContaining("--try-fixes"),
+    false,
+  ]);
+});
+
+it("restarts a database without a volume for a plan's second answer only with --unsafe-fixes", async () => {
+  const containers = [{ name: "db", image: "mysql:8", resources: { requests: { cpu: "3" } } }];
+  const objects = [sizedWorkload("web", 12, 1), workloadOf("db", 1, { containers })];
+  const manifests = [workspace.write("mixed.yaml", objects.map((object) => stringify(object)).join("---\n"))];
+  const file = writeScenario(workspace, { a: [nodePool("app", 1, { price: 1 })] }, [], {
+    workload: { manifests },
+  });
+  const plan = async (...flags: string[]) =>
+    JSON.parse((await workspace.inFolder("plan", file, "--json", "--out", "plan", ...flags)).stdout);
+
+  const careful = await plan();
+  expect([careful.withChanges, workspace.has("plan/fixes.patch")]).toEqual([undefined, false]);
+  expect(careful.excess.leftOut).toMatchObject([{ of: "deployment/default/db" }]);
+
+  const { withChanges, excess } = await plan("--unsafe-fixes");
+  expect([withChanges.alternative.nodes, excess.leftOut]).toEqual([4, undefined]);
+  for (const { text } of withChanges.changes[0].questions) expect(topOfPatch("plan")).toContain(text);
+  expect(withChanges.changes[0].questions).toHaveLength(2);
+  execFileSync("git", ["apply", "--check", "plan/fixes.patch"], { cwd: workspace.folder });
+});

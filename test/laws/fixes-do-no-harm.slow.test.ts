@@ -1,0 +1,84 @@
+/**
+ * Law 14, on the command that users run: `--try-fixes` and `git apply`. Whether an operation finishes is read from ordinary runs
+ * of the files before and after, which share no code with the test that the search makes.
+ */
+import { execFileSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { parse as parseCsv } from "csv-parse/sync";
+import { afterAll } from "vitest";
+import { stringify } from "yaml";
+import { Workspace } from "../app/cli/harness.js";
+import { type OperatedWorkload, operatedClusterOf } from "../remedies/operated-clusters.js";
+import { testLaw } from "./law.js";
+
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
+
+type Row = Readonly<Record<string, string>>;
+
+const BEGIN_SECONDS = 180;
+
+/** Runs the scenario with these fields instead of its failures. Returns the pods of each run that exist at its end. */
+async function podsAtEnd(fields: object, workload: object = {}): Promise<Row[]> {
+  const spec = { extends: "scenario.yaml", failures: null, objectives: null, ...fields, workload };
+  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "operation" } };
+  workspace.write("operation.yaml", stringify({ ...head, spec }));
+  const flags = ["--no-challenge", "--workers", "0", "--out", "operation"];
+  const { code, stderr } = await workspace.inFolder("run", "operation.yaml", ...flags);
+  if (code > 1) throw new Error(stderr);
+  const rows: Row[] = parseCsv(workspace.read("operation/pods.csv"), { columns: true });
+  return rows.filter(({ endedSeconds }) => endedSeconds === "");
+}
+
+/** Returns the names of the operations that finish with the present files. */
+async function finishingOperations(workloads: readonly OperatedWorkload[]): Promise<Set<string>> {
+  const at = `${BEGIN_SECONDS}s`;
+  const finishing = new Set(workloads.map(({ name }) => `drain of ${name}`));
+  const podsOf = (name: string, pods: readonly Row[]): Row[] =>
+    pods.filter(({ workload }) => workload === `deployment/default/${name}`);
+  for (const node of new Set((await podsAtEnd({})).flatMap((pod) => pod.node || []))) {
+    const pods = await podsAtEnd({ failures: [{ name: "drain", kind: "drain", scope: { node }, at }] });
+    for (const { name } of workloads)
+      if (podsOf(name, pods).some((pod) => pod.node === node)) finishing.delete(`drain of ${name}`);
+  }
+  for (const { name, maximum } of workloads) {
+    const after = async (change: unknown): Promise<Row[]> =>
+      podsOf(name, await podsAtEnd({}, { rollouts: [{ at, deployment: `default/${name}`, change }] }));
+    const isNew = ({ createdSeconds, node }: Row): boolean =>
+      Number(createdSeconds) >= BEGIN_SECONDS && node !== "";
+    if ((await after("template")).every(isNew)) finishing.add(`rollout of ${name}`);
+    if (maximum && (await after({ replicas: maximum })).filter(({ node }) => node !== "").length === maximum)
+      finishing.add(`scaling of ${name}`);
+  }
+  return finishing;
+}
+
+testLaw("whatever could scale to its maximum, be drained or roll out before a patch, still can", {
+  seeds: [1, 2, 3],
+  decidedFractionMin: 0.5,
+  async check(seed) {
+    const { scenario, manifests, workloads } = operatedClusterOf(seed);
+    workspace.write("scenario.yaml", stringify(scenario));
+    workspace.write("app.yaml", manifests.map((manifest) => stringify(manifest)).join("---\n"));
+    rmSync(join(workspace.folder, "out"), { recursive: true, force: true });
+    const { code, stderr } = await workspace.inFolder(
+      "run",
+      "scenario.yaml",
+      "--try-fixes",
+      "--workers",
+      "0",
+      "--out",
+      "out",
+    );
+    if (code > 1) throw new Error(stderr);
+    if (!workspace.has("out/fixes.patch")) return { isDecided: false, violations: [] };
+    const before = await finishingOperations(workloads);
+    execFileSync("git", ["apply", "--unidiff-zero", "out/fixes.patch"], { cwd: workspace.folder });
+    const after = await finishingOperations(workloads);
+    return {
+      isDecided: before.size > 0,
+      violations: [...before].filter((operation) => !after.has(operation)),
+    };
+  },
+});
