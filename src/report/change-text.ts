@@ -1,6 +1,6 @@
 /** Puts into words what a reviewer must know about a change: its questions, its manual steps, and why it was left out. */
 import type { BlockedOperation, Operation } from "../base/operations.js";
-import { listText, nameText } from "../base/words.js";
+import { nameText } from "../base/words.js";
 import type { Improvements, SolutionChange, UnsafeAlternative } from "../remedies/improvements/types.js";
 import type { Question } from "../remedies/safety.js";
 
@@ -33,32 +33,49 @@ export function unblocksText(operation: Operation): string {
   return `Without it, the other changes would block ${operationText(operation)}.`;
 }
 
-/** Says what the changes would do to an operation, as a sentence. */
+/** Says what the changes would do to an operation, and why, as a sentence. */
 export function blockedText(operation: BlockedOperation): string {
-  const { pods } = operation;
-  return pods
-    ? `At its autoscaler's maximum, ${workloadText(operation)} would then run only ${pods.after} of ${pods.before} pods.`
-    : `That would block ${operationText(operation)}.`;
+  const { kind, pods, quota } = operation;
+  const cause =
+    quota === undefined ? "a pod finds no node" : `the ResourceQuota ${nameText(quota)} is used up`;
+  if (pods === undefined) return `That would block ${operationText(operation)}, because ${cause}.`;
+  const scale = kind === "scaling" ? " at its autoscaler's maximum" : "";
+  return `Then ${workloadText(operation)} would run only ${pods.after} of ${pods.before} pods${scale}, because ${cause}.`;
+}
+
+export interface LeftOutText {
+  readonly label: string;
+  readonly text: string;
+  /** For a screen that has no room for the text. */
+  readonly brief: string;
 }
 
 /** Returns the changes for what is still missed that were simulated and are not recommended, each with the reason. */
-export function leftOutTexts({ unsafe, rejected }: Improvements): { label: string; text: string }[] {
-  const texts = rejected.map(({ changes, blocks }) => ({
-    label: "Rejected",
-    text: `${changes.join(" + ")}. ${blockedText(blocks)}`,
-  }));
-  if (unsafe === undefined) return texts;
+export function leftOutTexts({ unsafe, rejected }: Improvements): LeftOutText[] {
+  return [...(unsafe ? [unsafeText(unsafe)] : []), ...rejected.map(rejectedText)];
+}
+
+export function rejectedText({ changes, blocks }: Improvements["rejected"][number]): LeftOutText {
+  const textOf = (shown: readonly string[]): string => `${shown.join(" + ")}. ${blockedText(blocks)}`;
+  const brief = changes.length > 1 ? textOf([`${changes.length} changes`]) : textOf(changes);
+  return { label: "Rejected", text: textOf(changes), brief };
+}
+
+function unsafeText(unsafe: UnsafeAlternative): LeftOutText {
   const { changes, label } = unsafe;
   const gain =
     label === "PASS" ? "gives a PASS" : missesNothing(unsafe) ? "meets the objectives" : "comes nearer";
-  const questions = changes.flatMap((change) => change.questions.filter(({ objection }) => objection));
-  const text = [
-    `${listText(changes.map((change) => change.text))}.`,
-    `That ${gain}, but the manifests speak against it.`,
-    ...questions.map(shortQuestion),
-    "If the answer is yes, add --unsafe-fixes.",
-  ];
-  return [{ label: "Left out", text: text.join(" ") }, ...texts];
+  const described = changes.map(({ text, questions }) =>
+    [`${text}.`, ...questions.filter(({ objection }) => objection).map(shortQuestion)].join(" "),
+  );
+  const advice = `That ${gain}, so add --unsafe-fixes if ${changes.length === 1 ? "the" : "every"} answer is yes.`;
+  const text = [...described, advice].join(" ");
+  const count = `${changes.length} changes that the manifests speak against (--details).`;
+  return {
+    label: "Left out",
+    text,
+    brief: changes.length === 1 ? text : `${count} With --unsafe-fixes, the search ${gain}.`,
+  };
 }
 
 /** A risk or a doubt that is left is a WARN, under which the objectives count as met. */
@@ -70,6 +87,7 @@ function operationText(operation: Operation): string {
   const workload = workloadText(operation);
   const scale = operation.isAtMaximum ? " at its autoscaler's maximum" : "";
   return {
+    running: `some pods of ${workload}`,
     scaling: `scaling ${workload} to its autoscaler's maximum`,
     drain: `the drain of a node of ${workload}${scale}`,
     rollout: `a rollout of ${workload}${scale}`,

@@ -26,10 +26,11 @@ const WIDTH = 78;
 export function solutionNotes(improvements: Improvements | undefined): PatchNotes | undefined {
   const { solution, helpful: [best] = [] } = improvements ?? {};
   if (solution === undefined || best === undefined) return undefined;
-  const { changes, byHand, remaining, restatesLoad } = solution;
+  const { changes, byHand, reached, remaining, restatesLoad } = solution;
   const remarks = [
     `In all: ${priceSentences(solution, best).join(" ")}`,
-    ...effectSentences({ reached: [] }, best),
+    ...reached.map(({ label, value }) => `Objective: ${label}. With the changes: ${value}.`),
+    ...effectSentences(solution, best),
     ...(remaining.length > 0 ? [`Left: ${remaining.join(" ")}`] : []),
     ...(restatesLoad ? ["The patch also replaces busy with cpu, so that the total work stays."] : []),
   ];

@@ -16,7 +16,7 @@ import type {
 } from "../remedies/improvements/types.js";
 import { fullQuestion, leftOutTexts, missesNothing } from "./change-text.js";
 import { costText, locationText } from "./check/words.js";
-import { editText, effectText, hasLeftOut } from "./improvement-text.js";
+import { editText, effectText } from "./improvement-text.js";
 
 /** For example `These 2 changes give a PASS, for €219 a month more`. */
 export function solutionTitle(solution: Solution): string {
@@ -80,12 +80,9 @@ export function placeText({ edits }: SolutionChange): string {
   return locationText(present(edits[0], "a change has an edit"));
 }
 
-/** What still prevents a PASS. */
-export function remainingSentences(improvements: Improvements): string[] {
-  const { solution, obstacles } = improvements;
-  if (solution === undefined) return [];
-  const isExplained = solution.meetsObjectives || hasLeftOut(improvements);
-  return [...solution.remaining, ...(isExplained ? [] : obstacles.slice(0, 1))];
+/** Says why a remedy for what is left was not simulated. It can be about another workload than the sentences before it. */
+export function untriedSentences({ solution, obstacles }: Improvements): string[] {
+  return solution?.meetsObjectives === false ? obstacles.slice(0, 1) : [];
 }
 
 /** The solution as the paragraphs of a page. */
@@ -94,7 +91,7 @@ export function solutionParts(
 ): { label: string; text: string; needsFolder: boolean }[] {
   const { solution, helpful: [best] = [] } = improvements ?? {};
   if (improvements === undefined) return [];
-  const leftOut = leftOutTexts(improvements).map((part) => ({ ...part, needsFolder: false }));
+  const leftOut = leftOutTexts(improvements).map(({ label, text }) => ({ label, text, needsFolder: false }));
   if (solution === undefined || best === undefined) return leftOut;
   const changes = solution.changes.map((one) => `${one.text} (${placeText(one)})`);
   const apply = solution.isConfirmed && applyCommand(solution, "FOLDER");
@@ -107,7 +104,8 @@ export function solutionParts(
       assumedSentence(solution),
     ],
     "By hand": [...solution.changes.flatMap(({ manualSteps }) => manualSteps), ...byHandSentences(solution)],
-    Left: remainingSentences(improvements),
+    Left: solution.remaining,
+    "Not tried": untriedSentences(improvements),
     Files: [
       `${FIXED_FILE}, in the folder of this report, is the scenario with the changes.`,
       ...(apply ? [`To make them in your own files: ${apply}`] : []),

@@ -22,8 +22,8 @@ it("rehearses each operation as the simulation runs it", async () => {
     const [model, policy] = [quietModel(full), present(policies[0], "there is a policy")];
     const task = { kind: "sampling", model, policy, atUs: STARTED_US, rehearsesOperations: true } as const;
     for (const operation of (await runJob(task, 0)).operations?.[0] ?? []) {
-      const { kind, nodes = [], reached, maximum } = operation;
-      const isFinished = reached === (kind === "scaling" ? maximum : 1);
+      const { kind, nodes = [], reached, goal } = operation;
+      const isFinished = reached === goal;
       const tried =
         kind !== "drain" ? [undefined] : isFinished ? model.topology.nodes.map(({ name }) => name) : nodes;
       const simulated = tried.map((node) => {

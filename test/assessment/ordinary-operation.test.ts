@@ -6,6 +6,13 @@ import { autoscaler, budget, surging, zonesOf } from "../remedies/operated-clust
 import { blockedBetween, clusterWith } from "./operation-designs.js";
 
 const of = "deployment/default/web";
+const QUOTA = "resourcequota/default/team";
+const quotaOf = (cpu: number) => ({
+  apiVersion: "v1",
+  kind: "ResourceQuota",
+  metadata: { name: "team" },
+  spec: { hard: { "requests.cpu": cpu } },
+});
 const REQUIRED = spread("web", ZONE, "DoNotSchedule");
 const blocked = (workers: readonly number[], before: readonly object[], after: readonly object[]) =>
   blockedBetween(clusterWith(zonesOf(workers), before), clusterWith(zonesOf(workers), after));
@@ -49,14 +56,21 @@ it("finds that a replica of another workload takes the capacity of a surge pod",
 });
 
 it("finds that a further replica uses up the quota of a surge pod", async () => {
-  const quota = {
-    apiVersion: "v1",
-    kind: "ResourceQuota",
-    metadata: { name: "pods" },
-    spec: { hard: { pods: "2" } },
-  };
-  const web = (replicas: number) => [quota, ...surging("web", replicas, {})];
-  expect(await blocked([1], web(1), web(2))).toEqual([{ kind: "rollout", of }]);
+  const web = (replicas: number) => [quotaOf(2), ...surging("web", replicas, {})];
+  expect(await blocked([1], web(1), web(2))).toEqual([{ kind: "rollout", of, quota: QUOTA }]);
+});
+
+it.each([
+  2, 1,
+])("finds that one workload takes the quota for one of the %d pods of another", async (count) => {
+  const objects = (cpu: number) => [quotaOf(count + 1), ...app("api", 1, { cpu }), ...app("web", count)];
+  const pods = { after: count - 1, before: count };
+  expect(await blocked([1], objects(1), objects(2))).toContainEqual({
+    kind: "running",
+    of,
+    pods,
+    quota: QUOTA,
+  });
 });
 
 it.each([

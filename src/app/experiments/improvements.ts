@@ -61,10 +61,12 @@ export async function tryFixes(
   const blocking = search.obstacles.filter(({ problem }) => unsolved.some(({ key }) => key === problem));
   const files = solved && fixFiles(solved.candidate.files);
   const leftOut = unsafeFixes || isStopped ? undefined : search.unsafe;
+  const rejected = rejectedChanges(search.trials, unsolved, solved?.candidate);
+  const isExplained = leftOut !== undefined || rejected.length > 0;
   const improvements: Improvements = {
-    ...(solved && files && { solution: solutionOf(solved, search.trials, before, files) }),
+    ...(solved && files && { solution: solutionOf(solved, search.trials, before, files, isExplained) }),
     ...(leftOut && { unsafe: unsafeAlternativeOf(leftOut, search.trials) }),
-    rejected: rejectedChanges(search.trials, unsolved, solved?.candidate),
+    rejected,
     obstacles: [...new Set(blocking.map(({ text }) => text))],
     missed: missedIn(before),
     helpful: helpful.map(({ improvement }) => improvement),

@@ -16,16 +16,17 @@ import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.js";
 import { mayWrite } from "../../remedies/safety.js";
 import { summaryOf } from "../../report/summary/summary.js";
 
-/** `trials` are all those of the search. */
+/** `trials` are all those of the search. `isExplained` says that the result tells why the advice for what is left was not taken. */
 export function solutionOf(
   trial: FixTrial<ScenarioEvidence>,
   trials: readonly FixTrial[],
   before: VersionResults,
   fixes: FixFiles,
+  isExplained: boolean,
 ): Solution {
   const { files } = trial.candidate;
   const after = present(trial.found.results, "a solution was simulated");
-  const { remaining, reached, ...outcome } = outcomeOf(trial, trials);
+  const { remaining, advice, reached, ...outcome } = outcomeOf(trial, trials);
   return {
     ...outcome,
     changes: describedChanges(trial.candidate.shown(), files),
@@ -34,7 +35,7 @@ export function solutionOf(
     reached,
     ...patchFields(fixes),
     restatesLoad: fixes.restatesLoad,
-    remaining,
+    remaining: [...remaining, ...(advice === undefined || isExplained ? [] : [advice])],
   };
 }
 
@@ -50,7 +51,9 @@ export function unsafeAlternativeOf(
 function outcomeOf(
   { candidate, found }: FixTrial<ScenarioEvidence>,
   trials: readonly FixTrial[],
-): Pick<Solution, "label" | "meetsObjectives" | "isConfirmed" | "reached" | "remaining"> {
+): Pick<Solution, "label" | "meetsObjectives" | "isConfirmed" | "reached" | "remaining"> & {
+  advice: string | undefined;
+} {
   const after = present(found.results, "a solution was simulated");
   const { judgement, opening, explanation, objectives } = summaryOf(after.whole, () => "");
   const isDeclined = candidate.files.opened.options.challenge === false;
@@ -60,13 +63,17 @@ function outcomeOf(
   const isConfirmed = unlucky === undefined || !isMiss(unlucky);
   // A WARN needs both its sentences, because the first can have the condition of the second.
   const said = status === "fail" ? [opening.sentences[0], explanation.cause[0]] : opening.sentences;
-  const left = [...said, explanation.decides ?? explanation.remedy].filter((text) => text !== undefined);
+  const left = [...said, explanation.decides].filter((text) => text !== undefined);
   return {
     label: unlucky && status === "pass" ? "WARN" : label,
     meetsObjectives: !judgement.reasons.some(isMiss) && isConfirmed,
     isConfirmed,
-    reached: objectives.map(({ objective, reached }) => ({ objective, value: reached })),
-    remaining: [...(unlucky ? [otherSeedText(unlucky)] : []), ...(status === "pass" ? [] : left)],
+    reached: objectives.map(({ objective, label, reached }) => ({ objective, label, value: reached })),
+    advice: status === "pass" || explanation.decides !== undefined ? undefined : explanation.remedy,
+    remaining: [
+      ...(unlucky && (!isConfirmed || status === "pass") ? [otherSeedText(unlucky)] : []),
+      ...(status === "pass" ? [] : left),
+    ],
   };
 }
 

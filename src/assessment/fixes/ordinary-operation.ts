@@ -12,7 +12,7 @@
 import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { formatSubject } from "../../base/metrics/subject.js";
-import { type BlockedOperation, type Operation, operationKey } from "../../base/operations.js";
+import { type BlockedOperation, countsPods, type Operation, operationKey } from "../../base/operations.js";
 import { resultOfTrial, unlessStopped } from "../../challenges/errors.js";
 import { runSampling } from "../../challenges/screened-samples.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
@@ -38,6 +38,7 @@ type ClusterOperation = RehearsedOperation & Operation;
 
 interface SimulatedOperation {
   readonly reached: number;
+  readonly quota: string | undefined;
   readonly needs: () => Wanted[];
 }
 
@@ -73,11 +74,11 @@ export class OrdinaryOperation {
 
   async #harmTo(rehearsed: ClusterOperation, before: ClusterOperation): Promise<OperationHarm[]> {
     if (!isWorse(rehearsed.reached, before)) return [];
-    const { reached, needs } = await this.#simulate(rehearsed);
+    const { reached, quota, needs } = await this.#simulate(rehearsed);
     if (!isWorse(reached, before)) return [];
-    const { maximum: _maximum, reached: _reached, nodes: _nodes, ...operation } = rehearsed;
-    const pods = operation.kind === "scaling" && { pods: { after: reached, before: before.reached } };
-    return [{ operation: { ...operation, ...pods }, needs }];
+    const { maximum: _maximum, goal: _goal, reached: _reached, nodes: _nodes, ...operation } = rehearsed;
+    const pods = countsPods(operation) && { pods: { after: reached, before: before.reached } };
+    return [{ operation: { ...operation, ...pods, ...(quota && { quota }) }, needs }];
   }
 
   #rehearse(): Promise<ReadonlyMap<string, ClusterOperation>> {
@@ -120,21 +121,29 @@ export class OrdinaryOperation {
     }));
     const [outcome] = await runPlan(plan, this.#runner);
     const { run, reached } = resultOfTrial(present(outcome, "the plan has a run"));
-    return { reached, needs: () => needsIn(compiled, run, operation) };
+    const refusal = run.conditions?.find(
+      ({ condition, of }) => condition === "overQuota" && of === operation.of,
+    );
+    return { reached, quota: refusal?.facts?.quota, needs: () => needsIn(compiled, run, operation) };
   }
 }
 
-function isFinished({ kind, maximum, reached }: RehearsedOperation): boolean {
-  return reached >= (kind === "scaling" ? present(maximum, "scaling has a maximum") : 1);
+function isFinished({ goal, reached }: RehearsedOperation): boolean {
+  return reached >= goal;
 }
 
 /** An autoscaler whose maximum never fitted may lose the few pods whose capacity a new replica takes. */
 function isWorse(reached: number, before: RehearsedOperation): boolean {
-  return isFinished(before) ? reached < before.reached : isClearlyLower(reached, before.reached);
+  return isFinished(before) || before.kind !== "scaling"
+    ? reached < before.reached
+    : isClearlyLower(reached, before.reached);
 }
 
-function needsIn(compiled: ScenarioModel, run: CompactRun, { of, node }: OperationRun): Wanted[] {
+function needsIn(compiled: ScenarioModel, run: CompactRun, { kind, of, node }: OperationRun): Wanted[] {
   const results = versionResults({ compiled, objectives: [] }, [heldRun(FIRST_RUN, run)], false);
   const subjects = node === undefined ? [of] : [of, formatSubject({ kind: "node", name: node })];
-  return subjects.flatMap((subject) => needsOf(results, { kind: "state", of: subject }));
+  const diagnosed = subjects.flatMap((subject) => needsOf(results, { kind: "state", of: subject }));
+  // Whatever keeps the surge pod from running, a rollout can stop an old pod first.
+  const strategy: Wanted = { fix: "unblockRollout", subject: of, model: compiled.model, run, failures: [] };
+  return kind === "rollout" ? [strategy, ...diagnosed] : diagnosed;
 }

@@ -47,8 +47,8 @@ export interface Aim {
   readonly openIn: OpenIn;
   /** The problems that may have the same remedy, and whose failures are repeated too. */
   readonly siblingsIn: OpenIn;
-  /** Whether further changes may make up for one that blocks an operation. Otherwise that one is taken back at once. */
-  readonly unblocks: boolean;
+  /** What may make up for a change that blocks an operation: only the limits of a rollout, which cost nothing, or any fix. */
+  readonly unblocksWith: "rolloutLimits" | "anyFix";
 }
 
 export class Pursuit<Found extends FixEvidence> {
@@ -75,10 +75,11 @@ export class Pursuit<Found extends FixEvidence> {
       const isWhole = scope.depth === "challenge" || (scope.depth === "runs" && scope.failures === undefined);
       return isWhole ? trial : yield* this.from(yield* log.tried(candidate, [OWN_RUNS], openIn));
     }
-    if (problem.blocked && !this.#aim.unblocks) return undefined;
+    const isLimited = problem.blocked !== undefined && this.#aim.unblocksWith === "rolloutLimits";
+    if (isLimited && problem.blocked.kind !== "rollout") return undefined;
     const siblings = [problem, ...siblingsIn(trial)];
     seen.push(...siblings);
-    for (const attempt of this.#attempts(trial, problem, siblings, only)) {
+    for (const attempt of this.#attempts(trial, problem, siblings, isLimited ? "unblockRollout" : only)) {
       const next = yield* log.tried(attempt.candidate, scopesFor(scope, siblings), openIn);
       const effect = this.#effectOf(attempt, problem, next);
       if (effect === "none" && !(FIXES[attempt.wanted.fix].units && stalls < STALLS_MAX)) continue;

@@ -1,7 +1,7 @@
 /** Builds the runs that test ordinary operation, and reads from their pods how far the operation got. */
 import { present } from "../../base/assert.js";
 import type { PodRow } from "../../base/metrics/replication.js";
-import type { Operation } from "../../base/operations.js";
+import { countsPods, type Operation } from "../../base/operations.js";
 import { HOUR, MINUTE } from "../../base/units/time.js";
 import type { FailureModel } from "../../cluster/model/failures.js";
 import type { Model } from "../../cluster/model/model.js";
@@ -58,7 +58,7 @@ export function reachedIn(pods: readonly PodRow[], run: OperationRun): number {
     ({ workload, cluster, endedUs }) => workload === run.of && cluster === run.cluster && endedUs === null,
   );
   const scheduled = alive.filter(({ node }) => node !== "");
-  if (run.kind === "scaling") return scheduled.length;
+  if (countsPods(run)) return scheduled.length;
   const isFinished =
     run.kind === "drain"
       ? alive.every(({ node }) => node !== run.node)

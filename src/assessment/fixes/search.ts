@@ -15,7 +15,7 @@ import type { ChangeSet, Move } from "../../remedies/fixes/change-set.js";
 import { FIXES } from "../../remedies/fixes/table.js";
 import { FIX_RANKS, type FixName } from "../../remedies/list/remedy.js";
 import { orderedNeeds } from "./attempts.js";
-import { Pursuit, type PursuitProgress } from "./pursuit.js";
+import { type Aim, Pursuit, type PursuitProgress } from "./pursuit.js";
 import {
   EVERYTHING,
   type EvaluateFix,
@@ -144,7 +144,7 @@ class FixSearcher<Found extends FixEvidence> {
           target,
           openIn,
           siblingsIn,
-          unblocks: true,
+          unblocksWith: "anyFix",
         }).from(start, fix);
         if (gained === undefined) continue;
         const reached = gained.found.problems.find(({ key }) => key === target.key)?.size ?? 0;
@@ -176,7 +176,7 @@ class FixSearcher<Found extends FixEvidence> {
     ]);
     // The challenge reports one culprit at a time, so its new findings are not the fault of a change.
     const harmsIn: OpenIn = (trial) => (trial.scope.depth === "challenge" ? [] : worseThan(known, trial));
-    const pursuitOf = (avoided: OpenIn, unblocks: boolean): Pursuit<Found> => {
+    const pursuitOf = (avoided: OpenIn, unblocksWith: Aim["unblocksWith"]): Pursuit<Found> => {
       const openIn: OpenIn = (trial) => [
         ...new Set([
           ...avoided(trial),
@@ -184,15 +184,15 @@ class FixSearcher<Found extends FixEvidence> {
           ...trial.found.problems.filter(({ key }) => key === target.key),
         ]),
       ];
-      return new Pursuit(this.#progress, { target, openIn, siblingsIn: this.#openIn, unblocks });
+      return new Pursuit(this.#progress, { target, openIn, siblingsIn: this.#openIn, unblocksWith });
     };
     const scope = scopeOf(start.scope.depth, this.#openIn(start));
     const old = this.#log.of(start.candidate).flatMap(({ found }) => found.uncovered ?? []);
     const addedIn: OpenIn = ({ found }) =>
       (found.uncovered ?? []).filter(({ key }) => old.every((one) => one.key !== key));
     const [careful, pursuit] = [
-      pursuitOf(addedIn, false),
-      pursuitOf(target.isMinor ? addedIn : () => [], true),
+      pursuitOf(addedIn, "rolloutLimits"),
+      pursuitOf(target.isMinor ? addedIn : () => [], "anyFix"),
     ];
     // The second pursuit repeats the known trials, unless one of them was refused for such a harm or blocked an operation.
     let next = (yield* careful.from(start)) ?? (yield* pursuit.from(start));

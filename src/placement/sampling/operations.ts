@@ -31,7 +31,9 @@ const SEED = "operations";
 export interface RehearsedOperation extends Omit<Operation, "cluster"> {
   /** The autoscaler's maximum, if the operation scales to it. */
   readonly maximum?: number;
-  /** For scaling, the pods that found a node. Otherwise it is 1 if the operation finished, and 0 if it did not. */
+  /** The value of `reached` with which it has finished. */
+  readonly goal: number;
+  /** For running and scaling, the pods that found a node. Otherwise it is 1 if the operation finished, and 0 if it did not. */
   readonly reached: number;
   /** For a drain: the nodes on which pods of the workload stayed. */
   readonly nodes?: readonly string[];
@@ -48,7 +50,7 @@ interface PlacedWorkload {
 export function rehearsedOperations(started: StartedCluster, options: ClusterOptions): RehearsedOperation[] {
   const { cluster } = asSimulated(Rehearsal.of(started, options));
   const drained = new RehearsedDrains(cluster, started);
-  return started.workloads.flatMap((workload) => {
+  const changing = started.workloads.flatMap((workload) => {
     const placed = {
       started,
       cluster,
@@ -56,6 +58,18 @@ export function rehearsedOperations(started: StartedCluster, options: ClusterOpt
       pods: workload.replicas.map(({ revisions }) => revisions[0]),
     };
     return [drainOperation(placed, drained), rolloutOperation(placed), ...operationsAtMaximum(placed)];
+  });
+  return [...runningOperations(started), ...changing];
+}
+
+/** A workload can have no pod at all, if the others have used up its quota. */
+function runningOperations({ model, workloads }: StartedCluster): RehearsedOperation[] {
+  const started = new Map(workloads.map(({ name, replicas }) => [name, replicas]));
+  return model.objects.filter(isScalable).flatMap((workload) => {
+    if (controllerKeyOf(workload.metadata) !== undefined) return [];
+    const of = subjectOf(workload);
+    const reached = (started.get(of) ?? []).filter(({ node }) => node !== undefined).length;
+    return { kind: "running", of, goal: workload.replicas, reached };
   });
 }
 
@@ -72,7 +86,7 @@ function operationsAtMaximum(placed: PlacedWorkload): RehearsedOperation[] {
   schedulePending(cluster);
   const scaled = { ...placed, cluster, pods: [...pods, ...added] };
   const reached = runningOf(scaled.pods, cluster).length;
-  const scaling = { kind: "scaling", of: workload.name, maximum, reached } as const;
+  const scaling = { kind: "scaling", of: workload.name, maximum, goal: maximum, reached } as const;
   if (maximum <= pods.length) return [scaling];
   // The budgets take the number of pods that they expect from the workload, or from its ReplicaSet.
   const isOwner = (object: KubernetesObject): boolean =>
@@ -99,7 +113,7 @@ function drainOperation(
     return [labels[LABEL_ZONE], labels[LABEL_POOL], own.length].join();
   });
   const nodes = sortTexts([...alike.values()].flatMap(([first]) => first?.[0] ?? []));
-  return { kind: "drain", of: workload.name, reached: Number(nodes.length === 0), nodes };
+  return { kind: "drain", of: workload.name, goal: 1, reached: Number(nodes.length === 0), nodes };
 }
 
 /** Drains each node once, however many workloads ask about it. */
@@ -140,7 +154,7 @@ function rolloutOperation(placed: PlacedWorkload): RehearsedOperation {
   const isWhole = runningOf(placed.pods, placed.cluster).length === placed.pods.length;
   const isFinished =
     isWhole && (placed.workload.rollout === undefined ? replacesInTurn(copy) : rollsOut(copy));
-  return { kind: "rollout", of: placed.workload.name, reached: Number(isFinished) };
+  return { kind: "rollout", of: placed.workload.name, goal: 1, reached: Number(isFinished) };
 }
 
 /** A StatefulSet replaces its pods from the highest ordinal down, and waits for each. */

@@ -4,8 +4,10 @@ import { durationText } from "../../base/units/duration-text.js";
 import { formatDuration, SECOND } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
+import { questionAboutSecondPod } from "../manifests/evidence.js";
 import { shorterTolerations } from "../workloads/pods.js";
 import { TOLERATION_SECONDS } from "../workloads/remedy.js";
+import { minimumOf } from "../workloads/scaling.js";
 import { changeOf, fixOf, type Proposal } from "./fix.js";
 import { ofWorkload } from "./workloads.js";
 
@@ -49,8 +51,20 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
 });
 
 export const SHORTER_TOLERATIONS = fixOf((situation) =>
-  (situation.files.canEditManifests ? ofWorkload(shorterTolerations) : shorterDefaultTolerations)(situation),
+  (situation.files.canEditManifests ? shorterOwnTolerations : shorterDefaultTolerations)(situation),
 );
+
+/** The pod on a node that is cut off keeps running, so a short toleration makes a singleton run twice in shorter outages. */
+const shorterOwnTolerations = ofWorkload((target, cluster) => {
+  const step = shorterTolerations(target, cluster);
+  const sign = minimumOf(target) === 1 && questionAboutSecondPod(target)?.objection;
+  if (step === undefined || "obstacle" in step || step.question !== undefined || !sign) return step;
+  const text = `May two pods of ${target.name} run at once while its node is cut off?`;
+  return {
+    ...step,
+    question: { text, detail: `${sign} Its old pod keeps running on a node that only loses the API.` },
+  };
+});
 
 /** For all pods at once, where the manifests cannot be edited. A managed control plane does not offer these flags. */
 const shorterDefaultTolerations: Proposal = ({ files, model }) => {

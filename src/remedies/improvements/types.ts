@@ -130,7 +130,11 @@ export interface Solution {
   readonly price: number | null;
   readonly currency: string;
   /** What each objective reaches with the changes, such as `45s`. */
-  readonly reached: readonly { readonly objective: Objective; readonly value: string }[];
+  readonly reached: readonly {
+    readonly objective: Objective;
+    readonly label: string;
+    readonly value: string;
+  }[];
   /** Set if fixes.patch was written. Without lines of context, `git apply` needs `--unidiff-zero`. `directory` is where its paths start. */
   readonly patch?: { readonly lacksContext: boolean; readonly directory?: string };
   /** Set if the patch also replaces `busy` with `cpu`, so that other replicas have the same total work. */

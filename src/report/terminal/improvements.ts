@@ -3,7 +3,7 @@
 import { capitalised } from "../../base/words.js";
 import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { effectText, improvementText, remainderTexts, triedText, unfixedText } from "../improvement-text.js";
-import { leftOutLines } from "./solution.js";
+import { allLeftOutLines, leftOutSection } from "./solution.js";
 import { type Line, labelledLines, styledLines } from "./styles.js";
 import { proseWidth, wrapped } from "./wrap.js";
 
@@ -19,15 +19,18 @@ export function improvementLines(improvements: Improvements, fullWidth: number, 
   const remainder = remainderTexts(improvements).map((text) =>
     wrapped(text, width - 2, "  ").map((line) => `  ${line}`),
   );
-  // A solution has these lines itself.
-  const leftOut = improvements.solution ? [] : leftOutLines(improvements, width, showAll);
   if (showAll) {
+    // A solution has these lines itself.
+    const leftOut = improvements.solution ? [] : allLeftOutLines(improvements, width);
     const all = helpful.flatMap((one, index) => detailLines(one, index, improvements, width));
     return [...wrapped(heading, width, "  "), ...unfixed, ...leftOut, ...all, ...remainder.flat()];
   }
   const blocks =
     helpful.length > 0 ? helpful.map((one, index) => briefLines(one, index, improvements, width)) : remainder;
-  const lines: Line[] = [...leftOut];
+  const fitting = leftOutSection(improvements, width).filter(
+    ({ rank, lines }) => rank === 0 || lines.length <= LINES_MAX,
+  );
+  const lines: Line[] = [...(fitting.at(-1)?.lines ?? [])];
   for (const block of blocks) {
     if (lines.length + block.length > LINES_MAX) break;
     lines.push(...block);

@@ -5,7 +5,7 @@ import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
 import type { Improvements, Solution, SolutionChange } from "../../remedies/improvements/types.js";
-import { changeNotes, leftOutTexts, type NoteDepth } from "../change-text.js";
+import { changeNotes, leftOutTexts, type NoteDepth, rejectedText } from "../change-text.js";
 import {
   applyCommand,
   assumedSentence,
@@ -13,8 +13,8 @@ import {
   effectSentences,
   placeText,
   priceSentences,
-  remainingSentences,
   solutionTitle,
+  untriedSentences,
 } from "../solution-text.js";
 import type { ScreenLayout } from "./first-screen.js";
 import { growing, type Paragraph, type Section, whole } from "./screen.js";
@@ -22,7 +22,11 @@ import { type Line, labelledLines, styledLines } from "./styles.js";
 import { commandLines, proseWidth, wrapped } from "./wrap.js";
 
 /** A screen has room for this many changes, and for more if the tables leave it. */
-const CHANGES_MIN = 5;
+const CHANGES_MIN = 4;
+/** The first two sentences have the verdict with the changes, and its cause or condition. */
+const REMAINING_RANKS = [0, 0, 0.15, 0.15];
+/** improvements.csv has all. */
+const REPLACED_MAX = 3;
 const COST_RANKS = [0, 0.1, 0.2, 0.2, 0.4, 0.4];
 
 export function solutionSections(
@@ -35,7 +39,7 @@ export function solutionSections(
     helpful: [best],
   } = improvements;
   if (solution === undefined || best === undefined) return [];
-  const { changes } = solution;
+  const { changes, remaining } = solution;
   const width = proseWidth(layout.width);
   const labelled = (label: string, texts: readonly string[]): Line[] =>
     texts.length === 0
@@ -59,20 +63,40 @@ export function solutionSections(
     growing(COST_RANKS, costs.length, showAll, (count) =>
       labelled("Cost", [...costs.slice(0, count), ...(count <= all.size ? ["--details has more."] : [])]),
     ),
-    whole(0, [
-      ...wrapped(assumedSentence(solution), width, "  "),
-      ...labelled("Left", remainingSentences(improvements)),
-      ...leftOutLines(improvements, width, showAll),
-    ]),
+    whole(0, wrapped(assumedSentence(solution), width, "  ")),
+    growing(REMAINING_RANKS, remaining.length, showAll, (count) =>
+      labelled("Left", remaining.slice(0, count)),
+    ),
+    showAll ? whole(0, allLeftOutLines(improvements, width)) : leftOutSection(improvements, width),
+    whole(
+      0.3,
+      (showAll ? [] : untriedSentences(improvements)).flatMap((text) =>
+        wrapped(`Not tried: ${text}`, width, "  "),
+      ),
+    ),
     whole(0, nextLines(solution, layout, showAll)),
   ];
 }
 
-/** Without `showAll`, only the first reason for which changes are not recommended. */
-export function leftOutLines(improvements: Improvements, width: number, showAll: boolean): Line[] {
-  return leftOutTexts(improvements)
-    .slice(0, showAll ? undefined : 1)
-    .flatMap(({ label, text }) => wrapped(`${label}: ${text}`, width, "  "));
+/** The first reason for which changes that would help are not recommended. */
+export function leftOutSection(improvements: Improvements, width: number): Section {
+  const [first] = leftOutTexts(improvements);
+  if (first === undefined) return [];
+  const linesOf = (text: string): Line[] => wrapped(`${first.label}: ${text}`, width, "  ");
+  return [
+    { rank: 0, lines: linesOf(first.brief) },
+    { rank: 0.15, lines: linesOf(first.text) },
+  ];
+}
+
+/** It also has the first rejected changes for which the search has found others. */
+export function allLeftOutLines(improvements: Improvements, width: number): Line[] {
+  const replaced = improvements.unhelpful
+    .flatMap(({ changes, blocks }) => (blocks ? rejectedText({ changes, blocks }) : []))
+    .slice(0, improvements.rejected.length > 0 ? 0 : REPLACED_MAX);
+  return [...leftOutTexts(improvements), ...replaced].flatMap(({ label, text }) =>
+    wrapped(`${label}: ${text}`, width, "  "),
+  );
 }
 
 /** The questions always stand on the screen. The manual steps give way to further changes, because the patch has them too. */

@@ -1,4 +1,5 @@
 /** What `run --try-fixes` and `plan` put into a patch, leave out of it, and say at its top. */
+
 import { execFileSync } from "node:child_process";
 import { afterAll, expect, it } from "vitest";
 import { stringify } from "yaml";
@@ -6,6 +7,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Improvements } from "../../../src/remedies/improvements/types.js";
 import { app } from "../../outages/company.js";
 import { budget, zonesOf } from "../../remedies/operated-clusters.js";
+import { apartFrom, selector } from "../../remedies/workload-scenarios.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
 
@@ -13,9 +15,9 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 /** The manifests show that it can run twice, unless its name says otherwise. */
-function server(name: string, replicas: number): object[] {
+function server(name: string, replicas: number, pod = {}): object[] {
   const containers = [{ name: "main", image: "server:1", readinessProbe: { tcpSocket: { port: 80 } } }];
-  return app(name, replicas, { pod: { containers } });
+  return app(name, replicas, { pod: { containers, ...pod } });
 }
 
 function write(objects: readonly object[], workers: readonly number[], names: readonly string[]): void {
@@ -101,6 +103,23 @@ it("rejects the spread that blocks a drain, and keeps that of the other workload
   expect(isSpread("api")).toBe(true);
   expect(isSpread("web")).toBe(changes.some(({ unblocks }) => unblocks !== undefined));
   expect(workspace.read("out/improvements.csv")).toContain(`,blocks,,,${blocks.of},,,drain,`);
+});
+
+it("lets a rollout stop an old pod first, before it buys a node for the surge pod", async () => {
+  write(server("web", 1, apartFrom(selector("web"))), [1, 1], ["web"]);
+  const { label, changes } = present((await search()).solution, "there is a solution");
+  const fields = changes.flatMap(({ edits }) => edits.map(({ path }) => path.at(-1)));
+  expect([label, fields.includes("rollingUpdate"), fields.includes("count")]).toEqual(["PASS", true, false]);
+});
+
+it("asks before it shortens the tolerations of a singleton", async () => {
+  write(server("scheduler", 1), [1, 1], ["scheduler"]);
+  workspace.write("scenario.yaml", workspace.read("scenario.yaml").replace("75s", "3m"));
+  const { label, changes } = present((await search()).solution, "there is a solution");
+  expect([label, changes]).toMatchObject([
+    "PASS",
+    [{ edits: [{ to: [{ tolerationSeconds: 30 }, {}] }], questions: [{}] }],
+  ]);
 });
 
 it("refuses --unsafe-fixes without --try-fixes", async () => {
