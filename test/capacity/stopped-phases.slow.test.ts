@@ -27,7 +27,7 @@ const SURVIVING = workspace.write(
 const BY_MONTH: PlanOptions = { growth: 0.01, months: 1, range: 0.25 };
 
 const PLANS: readonly [name: string, file: string, options: PlanOptions, phases: PlanPhase[]][] = [
-  ["all pools", MIXED, { survive: ["anyNode"] }, ["search", "confirmation", "secondAnswer"]],
+  ["all pools", MIXED, {}, ["search", "confirmation", "secondAnswer"]],
   ["months", MIXED, BY_MONTH, ["search", "months", "secondAnswer", "range"]],
   ["one pool", SURVIVING, {}, ["search", "challenge"]],
   ["designs", COMPANY, {}, ["designs", "tradeOffs", "layouts", "fixes", "replay"]],

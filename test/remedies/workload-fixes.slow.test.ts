@@ -33,7 +33,9 @@ it.each(
   Object.keys(DESIGNS) as (keyof typeof DESIGNS)[],
 )("finds the changes with which %s passes", async (name) => {
   const file = workspace.write(`${name}.yaml`, scenarioOf(DESIGNS[name]));
-  const { stdout, stderr } = await workspace.inProcess("run", file, "--try-fixes", "--json", "--out", name);
+  // The strategy Recreate speaks against the only change that helps.
+  const flags = ["--try-fixes", ...(name === "recreate" ? ["--unsafe-fixes"] : [])];
+  const { stdout, stderr } = await workspace.inProcess("run", file, ...flags, "--json", "--out", name);
   expect(stdout, stderr).not.toBe("");
   const { solution } = (JSON.parse(stdout).answer as Summary).improvements ?? {};
   expect([solution?.label, solution?.changes.map(({ text }) => text)]).toEqual(["PASS", CHANGES[name]]);

@@ -162,10 +162,10 @@ const WEBHOOK = [
 export const DESIGNS = {
   alwaysPulls: {
     objects: [
-      workload("web", 1, { container: { imagePullPolicy: "Always" } }),
+      workload("web", 1, { container: { image: "web:1", imagePullPolicy: "Always" } }),
       workload("puller", 3, {
         pod: apartFrom(selector("puller")),
-        container: { image: "web", imagePullPolicy: "IfNotPresent" },
+        container: { image: "web:1", imagePullPolicy: "IfNotPresent" },
       }),
     ],
     workload: { placement: [{ of: WEB, nodes: ["a-w-0"] }] },

@@ -1,7 +1,8 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
 import type { Assessment } from "../../assessment/assess.js";
-import { harmNameOf, isMiss } from "../../assessment/fixes/problems.js";
+import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
+import { isMiss } from "../../assessment/fixes/problems.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
 import { labelOf } from "../../assessment/label.js";
@@ -75,23 +76,6 @@ function outcomeOf(
       ...(status === "pass" ? [] : left),
     ],
   };
-}
-
-/**
- * Returns the reasons that only the trials with other seeds have, the misses first. A seed also decides which of several
- * failures takes a pod, so a harm that the scenario's own seed has under any failure is not among them.
- */
-function reasonsWithOtherSeeds(trials: readonly FixTrial[]): Reason[] {
-  const reasonsOf = (hasOtherSeeds: boolean): Reason[] =>
-    trials
-      .filter(({ scope }) => (scope.depth === "seeds") === hasOtherSeeds)
-      .flatMap(({ found }) => found.problems.flatMap(({ reason }) => reason ?? []));
-  const known = reasonsOf(false);
-  const isKnown = (reason: Reason): boolean =>
-    known.some((other) => other.of === reason.of && harmNameOf(other) === harmNameOf(reason));
-  return reasonsOf(true)
-    .filter((reason) => !isKnown(reason))
-    .sort((a, b) => Number(isMiss(b)) - Number(isMiss(a)));
 }
 
 function otherSeedText(reason: Reason): string {

@@ -1,9 +1,11 @@
 /** What `run --try-fixes` and `plan` put into a patch, leave out of it, and say at its top. */
 
 import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { present } from "../../../src/base/assert.js";
+import { executeExperiment, openExperiment } from "../../../src/index.js";
 import type { Improvements } from "../../../src/remedies/improvements/types.js";
 import { app } from "../../outages/company.js";
 import { budget, zonesOf } from "../../remedies/operated-clusters.js";
@@ -120,6 +122,24 @@ it("asks before it shortens the tolerations of a singleton", async () => {
     "PASS",
     [{ edits: [{ to: [{ tolerationSeconds: 30 }, {}] }], questions: [{}] }],
   ]);
+});
+
+it("reports the changes of a stopped search as unfinished", async () => {
+  write(server("web", 1), [1, 1, 1], ["web"]);
+  const stop = new AbortController();
+  const progressOf = (label: string) => {
+    if (label.includes("attempt") && label.includes("other placements")) stop.abort();
+    return () => {};
+  };
+  const experiment = await openExperiment([join(workspace.folder, "scenario.yaml")], { tryFixes: true });
+  const options = { workers: 0, out: join(workspace.folder, "stopped"), signal: stop.signal, progressOf };
+  const { details } = await executeExperiment(experiment, options);
+  expect(details).toMatchObject({
+    answer: {
+      improvements: { stoppedBy: "interrupt", helpful: [], unfixed: [], unhelpful: [{ isUnfinished: true }] },
+    },
+  });
+  expect(workspace.read("stopped/improvements.csv")).toContain(",unfinished,");
 });
 
 it("refuses --unsafe-fixes without --try-fixes", async () => {

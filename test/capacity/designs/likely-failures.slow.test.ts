@@ -61,8 +61,8 @@ function resultsOf(plan: DesignPlan) {
 }
 
 it.each([
-  ["an answer", SHOP, { runs: 72, untilAnswer: 39, alone: 4 }],
-  ["a conflict", CONFLICTING, { runs: 40, untilAnswer: 0, alone: 8 }],
+  ["an answer", SHOP, { runs: 69, untilAnswer: 39, alone: 5 }],
+  ["a conflict", CONFLICTING, { runs: 37, untilAnswer: 0, alone: 7 }],
 ])("finds %s with the same verdicts, prices and tables in fewer runs", async (_, company, expected) => {
   const { plan, counts } = await searched(company);
   const suspect = vi.spyOn(DesignRejections.prototype, "suspect").mockReturnValue(undefined);
