@@ -183,7 +183,9 @@ export function riskFixText(
 function changesText({ changes, edits, simulated }: RiskFix): string {
   const field = "topologySpreadConstraints";
   const isSpread = simulated === false && edits.some(({ path }) => path.includes(field));
-  return changes.join("; ") + (isSpread ? ` with ${field}` : "");
+  const hasAffinity = edits.some(({ path }) => path.includes("nodeAffinity"));
+  const means = hasAffinity ? `, with ${field} and a nodeAffinity` : ` with ${field}`;
+  return changes.join("; ") + (isSpread ? means : "");
 }
 
 function namesOf(risks: readonly ReportedRisk[]): string {
