@@ -1,23 +1,71 @@
-/** Tests the changed manifests of a plan's second answer in ordinary operation, as `run --try-fixes` tests its changes. */
+/**
+ * Keeps a plan's second answer from blocking ordinary operation. That answer changes manifests and takes nodes away, and either
+ * can do so. Whatever scales to its maximum, is drained or rolls out in the first answer must still do so in the second.
+ *
+ * Say that a priority lets 5 nodes do instead of 12, but leaves no capacity for a surge pod. The nodes are then given back, one
+ * at a time, until the rollout finishes. If that leaves too small a saving, there is no second answer.
+ */
 import { OrdinaryOperation } from "../assessment/fixes/ordinary-operation.js";
+import { present } from "../base/assert.js";
+import type { BlockedOperation } from "../base/operations.js";
 import { withFields } from "../experiments/input/derived-scenario.js";
 import { compileAndValidate } from "../experiments/input/open-scenario.js";
-import { type PlanHooks, poolOf } from "./plan-options.js";
-import type { SavingTask, Sized } from "./saving-changes.js";
+import type { Counts } from "../placement/pools/counts.js";
+import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 import type { PlanSetup } from "./setup.js";
 import { withCounts, withScenario } from "./variant.js";
 
-/** Both versions get the nodes of the first plan, so that only the changes differ. An interrupted test counts as failed. */
-export function harmlessnessTest({ setup, counts }: Sized, execution: PlanHooks): SavingTask["isHarmless"] {
-  const operationOf = async ({ opened }: PlanSetup): Promise<OrdinaryOperation> => {
+/** Returns an operation that these manifests and nodes block, if there is one. */
+export type OperationTest = (setup: PlanSetup, counts: Counts) => Promise<BlockedOperation | undefined>;
+
+/** `first` is the first answer. An autoscaler whose maximum it does not fit gets less far on fewer nodes, which is no harm. */
+export function operationTest(
+  first: { readonly setup: PlanSetup; readonly counts: Counts },
+  execution: PlanHooks,
+  folder: string,
+): OperationTest {
+  const operationOf = async ({ opened }: PlanSetup, counts: Counts): Promise<OrdinaryOperation> => {
     const scenario = withFields(withCounts(opened.parsed.scenario, counts), { failures: [], objectives: [] });
     const { compiled } = await compileAndValidate(withScenario(opened, scenario));
     return new OrdinaryOperation(compiled, poolOf(execution));
   };
   let original: OrdinaryOperation | undefined;
-  return async (changed) => {
-    original ??= await operationOf(setup);
-    const harms = await (await operationOf(changed)).harmsAgainst(original);
-    return harms?.length === 0;
+  return async (setup, counts) => {
+    original ??= await operationOf(first.setup, first.counts);
+    const harms = await (await operationOf(setup, counts)).harmsAgainst(original);
+    if (harms === undefined) throw new PlanStopped(folder);
+    return harms.find(({ hadFinished }) => hadFinished)?.operation;
   };
+}
+
+/**
+ * Returns the first of the `candidates` on which nothing is blocked, or else what is blocked on the last. Each has more nodes
+ * than the one before it, and more nodes are taken to block no more.
+ */
+export async function fewestHarmless(
+  candidates: readonly Counts[],
+  test: (counts: Counts) => ReturnType<OperationTest>,
+): Promise<{ readonly counts: Counts } | { readonly blocked: BlockedOperation }> {
+  const at = (index: number): Counts => present(candidates[index], "the index is that of a candidate");
+  if ((await test(at(0))) === undefined) return { counts: at(0) };
+  const blocked = await test(at(candidates.length - 1));
+  if (blocked !== undefined) return { blocked };
+  let [harmful, harmless] = [0, candidates.length - 1];
+  while (harmless - harmful > 1) {
+    const middle = Math.floor((harmful + harmless) / 2);
+    if ((await test(at(middle))) === undefined) harmless = middle;
+    else harmful = middle;
+  }
+  return { counts: at(harmless) };
+}
+
+/** Lists the counts on the way from `from` to `to`. Each step adds a node to the pool that lacks the most. */
+export function countsBetween(from: Counts, to: Counts): Counts[] {
+  const steps = [from];
+  for (let counts = from; ; steps.push(counts)) {
+    const lacking = (pool: string): number => (to[pool] ?? 0) - (counts[pool] ?? 0);
+    const [pool] = Object.keys(to).sort((a, b) => lacking(b) - lacking(a));
+    if (pool === undefined || lacking(pool) <= 0) return steps;
+    counts = { ...counts, [pool]: (counts[pool] ?? 0) + 1 };
+  }
 }

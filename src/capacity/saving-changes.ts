@@ -6,6 +6,7 @@
  * The changes that the manifests speak against (remedies/safety.ts) get a second search, if the first has met any.
  */
 
+import type { BlockedOperation } from "../base/operations.js";
 import { withFields } from "../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../experiments/input/open-scenario.js";
 import { isScalable, subjectOf } from "../kube/rules/workload-kinds.js";
@@ -46,6 +47,8 @@ export interface Excess {
   readonly boundNodes: number;
   /** `rule` is the name of an entry of `spec.isolation` that constrains the workload. */
   readonly blockers: readonly (Blocker & { readonly rule?: string })[];
+  /** Set if the fewer nodes that changes allow would block this operation, so that they are not offered. */
+  readonly blocks?: BlockedOperation;
   /** The changes that would save more nodes, and that the manifests speak against. `--unsafe-fixes` includes them. */
   readonly leftOut?: readonly (Pick<SavingChange, "of" | "summary"> & {
     readonly questions: readonly Question[];
@@ -69,8 +72,6 @@ export interface SavingTask {
   readonly plannerOf: (setup: PlanSetup) => Planner;
   /** The nodes that stay in any case. Only the others are compared with the bound, because only they are ordered. */
   readonly owned: Counts;
-  /** Whether changed manifests can still be scaled, drained and rolled out as far as the original ones. */
-  readonly isHarmless: (changed: PlanSetup) => Promise<boolean>;
 }
 
 export interface Savings {
@@ -137,7 +138,8 @@ export async function savingChanges(first: Sized, excess: Excess, task: SavingTa
   return { safe, unsafe: isBetter ? other : undefined };
 }
 
-function savesEnough(saving: Sized, than: Sized, { setup, planner: { space } }: Sized): boolean {
+/** The prices and the pools are those of the third argument. */
+export function savesEnough(saving: Sized, than: Sized, { setup, planner: { space } }: Sized): boolean {
   const nodesOf = ({ counts }: Sized): number => workersIn(setup.pools, counts);
   const priceOf = ({ counts }: Sized): number => costOf(space, pointOf(space, counts));
   return (
@@ -175,8 +177,7 @@ async function bestSaving(
     });
     if (counts === null) break;
     const saving = { ...changed, counts };
-    const isGain: boolean =
-      savesEnough(saving, best?.saving ?? first, first) && (await task.isHarmless(saving.setup));
+    const isGain = savesEnough(saving, best?.saving ?? first, first);
     if (best && !isGain) break;
     if (isGain) best = { saving, remedies };
     last = saving;
@@ -186,7 +187,7 @@ async function bestSaving(
     const others: ChosenRemedy[] = best.remedies.filter((one) => one !== dropped);
     const without: Saving | undefined =
       others.length > 0 ? await sizedWith(others, best.saving.counts) : undefined;
-    if (without && (await without.planner.check(without.counts)) && (await task.isHarmless(without.setup)))
+    if (without && (await without.planner.check(without.counts)))
       best = { saving: without, remedies: others };
   }
   return best.saving;

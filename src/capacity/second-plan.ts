@@ -3,17 +3,21 @@
  * confirmed like the first, and is given only if it is cheaper and has no weakness that the first lacks.
  */
 
+import type { BlockedOperation } from "../base/operations.js";
 import { sumOf } from "../base/units/lists.js";
+import { isDeepEqual } from "../base/units/plain-data.js";
 import { BadInput } from "../experiments/input/bad-input.js";
 import { FIXED_FILE, PATCH_FILE } from "../experiments/results/fix-file-names.js";
+import type { Counts } from "../placement/pools/counts.js";
 import type { FieldEdit, Solution } from "../remedies/improvements/types.js";
 import { type FixPatch, fixPatch, patchFields } from "../remedies/patch/fix-files.js";
 import { mayWrite, type Question } from "../remedies/safety.js";
 import { chosenOf, plannedOf, withRisks } from "./chosen-nodes.js";
-import { harmlessnessTest } from "./harmless-changes.js";
+import { countsBetween, fewestHarmless, operationTest } from "./harmless-changes.js";
 import type { SimulatorSetup } from "./loss-simulator.js";
 import { planMonths } from "./months/plan-months.js";
 import type { SupplyPool } from "./months/procurement.js";
+import { poolsFrom } from "./months/schedule.js";
 import { countsBy, leftOfToday, minimumOf } from "./months/supply.js";
 import { Timeline } from "./months/timeline.js";
 import type { MultiPoolPlan, MultiPoolReport } from "./multi-pool-report.js";
@@ -22,7 +26,7 @@ import { isAborted, PlanStopped } from "./plan-options.js";
 import { type PlanTotals, totalsOfMonths, totalsOfToday } from "./plan-totals.js";
 import type { PlannedFile } from "./planned.js";
 import type { ChallengeContext } from "./risks.js";
-import { excessOf, type Saving, type SavingChange, savingChanges } from "./saving-changes.js";
+import { excessOf, type Saving, type SavingChange, savesEnough, savingChanges } from "./saving-changes.js";
 import { objectiveKey } from "./set-aside.js";
 import type { PlanSetup } from "./setup.js";
 import { judgePlan } from "./status.js";
@@ -82,19 +86,36 @@ export async function withSecondPlan(
     timelineOf(changed)?.plannerIn(month) ?? new Planner(changed.cluster.inHardOrder(), basis.planner.task);
   try {
     const { opened, execution } = context;
-    const isHarmless = basis.simulator ? harmlessnessTest(sized, execution) : async () => true;
-    const { safe, unsafe } = await savingChanges(sized, excess, { opened, plannerOf, owned, isHarmless });
+    const { safe, unsafe } = await savingChanges(sized, excess, { opened, plannerOf, owned });
     const saving = (basis.setup.opened.options.unsafeFixes && unsafe) || safe;
     if (unsafe && saving !== unsafe) {
       const leftOut = planChangesOf(unsafe).filter(({ questions }) => !mayWrite(questions, "patch"));
       first = { ...first, report: { ...first.report, excess: { ...excess, leftOut } } };
     }
-    const second =
-      saving && (await confirmed(first, saving, { ...basis, timeline: timelineOf(saving.setup) }, context));
-    if (!saving || !second?.planned || isAborted(context.execution) || isWeaker(second, first)) return first;
+    if (saving === undefined) return first;
+    const test = basis.simulator && operationTest(sized, execution, context.folder.path);
+    const blockedOn = async (nodes: Counts) => test?.(saving.setup, nodes);
+    const rejected = (blocks: BlockedOperation): MultiPoolPlan => ({
+      ...first,
+      report: { ...first.report, excess: { ...excess, ...first.report.excess, blocks } },
+    });
+    const candidates = countsBetween(saving.counts, counts).filter((nodes) =>
+      savesEnough({ ...saving, counts: nodes }, sized, sized),
+    );
+    const harmless = await fewestHarmless(candidates, blockedOn);
+    if ("blocked" in harmless) return rejected(harmless.blocked);
+    const least = harmless.counts === saving.counts ? undefined : harmless.counts;
+    const changed = { ...basis, timeline: timelineOf(saving.setup) };
+    const second = await confirmed(first, saving, least, changed, context);
+    if (!second?.planned || isAborted(execution) || isWeaker(second, first)) return first;
     const [planned, alternative] = [first, second].map(({ report }) => totalsOf(report, basis));
     if (!planned || !alternative || alternative.nodes >= planned.nodes) return first;
     if (sumOf(alternative.costs, Number) >= sumOf(planned.costs, Number)) return first;
+    // The confirmation searches again, and can end with other counts.
+    const blocked = isDeepEqual(alternative.counts, harmless.counts)
+      ? undefined
+      : await blockedOn(alternative.counts);
+    if (blocked !== undefined) return rejected(blocked);
     return withFiles(first, saving, { planned, alternative }, second.planned, context);
   } catch (error) {
     // The changed manifests can be invalid with the fewer nodes, for example if the scenario names one of the others.
@@ -116,10 +137,14 @@ function timelines(first: Timeline | undefined): (changed: PlanSetup) => Timelin
   };
 }
 
-/** Returns the first plan with the counts and the findings of the changed manifests, whose timeline `basis` has. */
+/**
+ * Returns the first plan with the counts and the findings of the changed manifests, whose timeline `basis` has.
+ * `least` are the nodes that ordinary operation needs, if the pods alone would fit on fewer.
+ */
 async function confirmed(
   first: MultiPoolPlan,
   { setup, planner }: Saving,
+  least: Counts | undefined,
   basis: FirstPlanBasis,
   given: ChallengeContext,
 ): Promise<MultiPoolPlan | undefined> {
@@ -146,7 +171,10 @@ async function confirmed(
           simulator,
         ),
       };
-    const { search, ...verification } = await verified(await planner.search(), planner, setup, simulator);
+    const limited = least
+      ? new Planner(planner.cluster, { ...planner.task, pools: poolsFrom(planner, least) })
+      : planner;
+    const { search, ...verification } = await verified(await limited.search(), limited, setup, simulator);
     return { ...verification, plan: { ...report.plan, search } };
   };
   const plan = { ...first, placements: undefined, report: { ...report, ...(await own()) } };

@@ -2,7 +2,8 @@
  * Writes the comment at the top of fixes.patch. A reviewer sees the patch without the output of the command, so it has all that
  * the screen says about the changes. Git ignores the text before the first header.
  */
-import type { Improvements, Solution, SolutionChange } from "../remedies/improvements/types.js";
+import { placeholderSentences } from "../base/assumption.js";
+import type { Solution, SolutionChange } from "../remedies/improvements/types.js";
 import { fullQuestion, unblocksText } from "./change-text.js";
 import {
   byHandSentences,
@@ -11,6 +12,7 @@ import {
   priceSentences,
   solutionTitle,
 } from "./solution-text.js";
+import type { Summary } from "./summary/types.js";
 import { wrapped } from "./terminal/wrap.js";
 
 export interface PatchNotes extends Pick<Solution, "changes" | "byHand"> {
@@ -23,7 +25,7 @@ export interface PatchNotes extends Pick<Solution, "changes" | "byHand"> {
 /** With `# `, a line has 80 columns. */
 const WIDTH = 78;
 
-export function solutionNotes(improvements: Improvements | undefined): PatchNotes | undefined {
+export function solutionNotes({ improvements, assumptions }: Summary): PatchNotes | undefined {
   const { solution, helpful: [best] = [] } = improvements ?? {};
   if (solution === undefined || best === undefined) return undefined;
   const { changes, byHand, reached, remaining, restatesLoad } = solution;
@@ -32,6 +34,7 @@ export function solutionNotes(improvements: Improvements | undefined): PatchNote
     ...reached.map(({ label, value }) => `Objective: ${label}. With the changes: ${value}.`),
     ...effectSentences(solution, best),
     ...(remaining.length > 0 ? [`Left: ${remaining.join(" ")}`] : []),
+    ...placeholderSentences(assumptions),
     ...(restatesLoad ? ["The patch also replaces busy with cpu, so that the total work stays."] : []),
   ];
   return { title: solutionTitle(solution), changes, byHand, remarks };

@@ -12,6 +12,7 @@ import {
   application,
   autoscaler,
   budget,
+  document,
   HOSTNAME,
   ownTerms,
   type Parts,
@@ -28,6 +29,12 @@ function safetyIn(remedy: Remedy, parts: Parts, others = ""): Safety {
 
 const args = (...words: string[]): Parts => ({ container: { args: words } });
 const rolling = (rollingUpdate: object): Parts => ({ spec: { strategy: { rollingUpdate } } });
+const scaledObject = (limits: object): string =>
+  document("keda.sh/v1alpha1", "ScaledObject", "a", {
+    scaleTargetRef: { name: "a" },
+    triggers: [{ type: "cron", metadata: { start: "0 6 * * *", end: "0 20 * * *", desiredReplicas: "1" } }],
+    ...limits,
+  });
 const RECREATE = { spec: { strategy: { type: "Recreate" } } };
 const NO_PROBE = { readinessProbe: undefined };
 
@@ -42,6 +49,9 @@ it.each<[string, Safety, Parts, string?]>([
   ["a scheduler behind a weaker sign", "unsafe", { ...args("cron"), ...rolling({ maxUnavailable: 1 }) }],
   ["a program without leader election", "unsafe", args("--leader-elect=false")],
   ["a controller", "unsafe", args("controller")],
+  ["an ingress controller", "uncertain", { container: { image: "ingress-nginx/controller:1" } }],
+  ["a scheduler that KEDA scales to zero", "unsafe", args("scheduler"), scaledObject({})],
+  ["the same with a maximum of 3", "uncertain", args("scheduler"), scaledObject({ maxReplicaCount: 3 })],
   ["a server with SQLite", "unsafe", args("--database=sqlite")],
   ["an autoscaler with a maximum of 1", "unsafe", {}, autoscaler("a", 1)],
 ])("a second replica of %s is %s", (_, expected, parts, others) => {

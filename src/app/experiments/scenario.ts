@@ -168,7 +168,7 @@ export const SCENARIO: ExperimentKind<ScenarioDetails, Setup, RenderedRun> = {
           [
             reportFile(scenarioReport(details)),
             ...witnessFiles(evidence?.findings, evidence?.bases ?? {}, folder),
-            ...fixResultFiles(setup.fixFiles, solutionNotes(improvements), folder),
+            ...fixResultFiles(setup.fixFiles, solutionNotes(answer), folder),
           ],
         ),
     };

@@ -30,6 +30,8 @@ import { modelWith, type OperationRun, quietModel, reachedIn, STARTED_US } from 
 
 export interface OperationHarm {
   readonly operation: BlockedOperation;
+  /** False if it got only part of the way without the changes too. */
+  readonly hadFinished: boolean;
   /** What might let it finish again. */
   readonly needs: () => Wanted[];
 }
@@ -78,7 +80,13 @@ export class OrdinaryOperation {
     if (!isWorse(reached, before)) return [];
     const { maximum: _maximum, goal: _goal, reached: _reached, nodes: _nodes, ...operation } = rehearsed;
     const pods = countsPods(operation) && { pods: { after: reached, before: before.reached } };
-    return [{ operation: { ...operation, ...pods, ...(quota && { quota }) }, needs }];
+    return [
+      {
+        operation: { ...operation, ...pods, ...(quota && { quota }) },
+        hadFinished: isFinished(before),
+        needs,
+      },
+    ];
   }
 
   #rehearse(): Promise<ReadonlyMap<string, ClusterOperation>> {

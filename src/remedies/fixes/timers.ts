@@ -4,7 +4,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { formatDuration, SECOND } from "../../base/units/time.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { API_SERVER_DEFAULTS } from "../../scenario/defaults.js";
-import { questionAboutSecondPod } from "../manifests/evidence.js";
+import { signAgainstSecondPod } from "../manifests/evidence.js";
 import { shorterTolerations } from "../workloads/pods.js";
 import { TOLERATION_SECONDS } from "../workloads/remedy.js";
 import { minimumOf } from "../workloads/scaling.js";
@@ -47,7 +47,10 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
     `A network problem or a slow API server that lasts ${durationText(newUs)} then takes healthy nodes out of service.`,
   );
   const step = `Set --node-monitor-grace-period=${newUs / SECOND}s on every kube-controller-manager.`;
-  return change && { ...change, manualSteps: [step] };
+  // The flags apply to every pod, also to those of manifests that a fix cannot read.
+  const text = "May every workload with one pod, such as a scheduler, run twice while its node is cut off?";
+  const question = { text, detail: "Give those that must not a toleration of their own." };
+  return change && { ...change, manualSteps: [step], questions: [question] };
 });
 
 export const SHORTER_TOLERATIONS = fixOf((situation) =>
@@ -57,7 +60,7 @@ export const SHORTER_TOLERATIONS = fixOf((situation) =>
 /** The pod on a node that is cut off keeps running, so a short toleration makes a singleton run twice in shorter outages. */
 const shorterOwnTolerations = ofWorkload((target, cluster) => {
   const step = shorterTolerations(target, cluster);
-  const sign = minimumOf(target) === 1 && questionAboutSecondPod(target)?.objection;
+  const sign = minimumOf(target) === 1 && signAgainstSecondPod(target);
   if (step === undefined || "obstacle" in step || step.question !== undefined || !sign) return step;
   const text = `May two pods of ${target.name} run at once while its node is cut off?`;
   return {

@@ -9,6 +9,7 @@ import { LABEL_REGION } from "../../kube/api/well-known.js";
 import { manifestKey } from "../manifests/edits.js";
 import { secondPodQuestion } from "../manifests/evidence.js";
 import { hasClaimTemplate, votersOf } from "../manifests/replication.js";
+import { autoscalerOf } from "../manifests/targets.js";
 import { PRE_STOP, questionsOf, type RemedyCombination, stepsOf } from "../workloads/candidates.js";
 import {
   oneAtATime,
@@ -27,7 +28,7 @@ import {
   unpinned,
 } from "../workloads/placement.js";
 import { ifChanged, itemsAt, type Remedy, setMembers } from "../workloads/remedy.js";
-import { minimumOf, scaleTo } from "../workloads/scaling.js";
+import { minimumOf, scaleTo, writtenAutoscaler } from "../workloads/scaling.js";
 import { type Change, type Fix, fixOf, type Proposal, type WorkloadSituation } from "./fix.js";
 import { relaxesIsolation } from "./isolation.js";
 import { updateSteps } from "./manual-steps.js";
@@ -163,8 +164,11 @@ function scaling({ files, subject }: WorkloadSituation, replicas: number): Parti
   if (original === undefined || whole === undefined || "obstacle" in whole) return { topic: "replicas" };
   const { summary, question } = whole;
   const wasSingle = (minimumOf(original) ?? 0) <= 1 && replicas > 1;
-  const asked = question ?? (wasSingle ? secondPodQuestion(original) : undefined);
-  return { summary, topic: "replicas", questions: asked ? [asked] : [] };
+  // The question about a ScaledObject is whether it may stop scaling to zero.
+  const autoscaler = autoscalerOf(original);
+  const isOfKeda = autoscaler && writtenAutoscaler(original, autoscaler)?.min === "minReplicaCount";
+  const secondPod = wasSingle && (question === undefined || isOfKeda) ? [secondPodQuestion(original)] : [];
+  return { summary, topic: "replicas", questions: [...(question ? [question] : []), ...secondPod] };
 }
 
 export const LOCAL_TRAFFIC = fixOf(({ files, subject }) => {

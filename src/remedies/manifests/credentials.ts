@@ -22,9 +22,9 @@ export interface PrivateLines {
 }
 
 const CREDENTIAL_NAME = /auth|credential|key|pass|pwd|secret|token/i;
-/** A comment with a credential's name, a variable that is commented out, or a URL with a user. */
+/** A comment with a credential's name or flag, a variable that is commented out, or a URL with a user. */
 const PRIVATE_COMMENT =
-  /(?:^|\s)#.*(?:(?:auth|credential|key|pass|pwd|secret|token|value)\w*["']?\s*[:=]|:\/\/\S*@)/i;
+  /(?:^|\s)#.*(?:(?:auth|credential|key|pass|pwd|secret|token|value|密码)\w*["']?\s*[:=：]|--[\w-]*(?:pass|pwd|secret|token|key)\w*["', ]+\S|:\/\/\S*@)/i;
 /** Kubernetes also reads a comment that directly follows a quote or a bracket. */
 const COMMENT_START = /(?:^|[\s"'\]},])#/;
 /** An equals sign or a colon of either width, or a flag such as `--password` or `-p`. */

@@ -50,19 +50,26 @@ interface ReasonToAsk {
 
 /** Returns the question that the owner must answer before a workload with one pod gets a second, if there is one. */
 export function questionAboutSecondPod(target: FixTarget): Question | undefined {
-  const doubts = isInterchangeable(target) ? [] : doubtsAboutSecondPod(target);
+  const isAutoscaled = (autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1;
+  const doubts = isAutoscaled ? [] : doubtsAboutSecondPod(target);
   const [first] = doubts;
   return (
     first && {
       ...secondPodQuestion(target),
       detail: `${first.text} ${DECLARE_INTERCHANGEABLE}`,
-      objection: doubts.find(({ isAgainst }) => isAgainst)?.text,
+      objection: signAgainstSecondPod(target),
     }
   );
 }
 
-export function secondPodQuestion({ name }: FixTarget): Question {
-  return { text: `Can two pods of ${name} run at once?` };
+/** It has no objection, because it is also asked where an autoscaler may start a second pod already. */
+export function secondPodQuestion(target: FixTarget): Question {
+  return { text: `Can two pods of ${target.name} run at once?`, detail: signAgainstSecondPod(target) };
+}
+
+/** Returns what suggests that the workload is a singleton, whatever its autoscaler allows. */
+export function signAgainstSecondPod(target: FixTarget): string | undefined {
+  return doubtsAboutSecondPod(target).find(({ isAgainst }) => isAgainst)?.text;
 }
 
 /** A pod on a node that is cut off keeps running beside its replacement, and a worker then does its work twice. */
@@ -73,7 +80,7 @@ export function questionAboutOverlap(target: FixTarget): Question | undefined {
 }
 
 function doubtsAboutSecondPod(target: FixTarget): ReasonToAsk[] {
-  if ((autoscalerOf(target)?.spec.maxReplicas ?? 1) > 1) return [];
+  if (isInterchangeable(target)) return [];
   return [doubtFromRollouts(target) ?? [], doubtFromProgram(target) ?? []].flat();
 }
 
@@ -93,8 +100,10 @@ function doubtFromProgram(target: FixTarget): ReasonToAsk | undefined {
   }
   // The flag of a sidecar says nothing about the other containers.
   if (hasElection && target.workload.template.spec.containers.length === 1) return undefined;
-  if (isController(target) && !hasElection)
-    return against("It seems to be a controller, and nothing shows that it elects a leader.");
+  if (isController(target) && !hasElection) {
+    const text = "It seems to be a controller, and nothing shows that it elects a leader.";
+    return { text, isAgainst: !isNamedAfterIngress(target) };
+  }
   if (hasOwnReadinessProbe(target)) return undefined;
   const text = servedPorts(target).some(isForRequests)
     ? "It has no readiness probe of its own, so nothing shows that it is built to share its requests."
@@ -112,6 +121,12 @@ function isController(target: FixTarget): boolean {
     metadata.name.includes("ingress") &&
     template.spec.containers.some((one) => has(one, "http", 80) && has(one, "https", 443));
   return wordFor(target, OPERATOR) !== undefined || (!isProxy && wordFor(target, CONTROLLER) !== undefined);
+}
+
+/** Ingress controllers commonly run several pods, whatever their ports are called. */
+function isNamedAfterIngress({ workload: { metadata, template } }: FixTarget): boolean {
+  const names = [metadata.namespace, metadata.name, ...template.spec.containers.map(({ image }) => image)];
+  return names.some((name) => name.includes("ingress"));
 }
 
 /** A rollout that waits for the new pod to be Ready has already run two pods side by side. */

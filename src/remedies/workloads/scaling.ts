@@ -3,7 +3,7 @@
 import { valueAt } from "../../base/units/plain-data.js";
 import type { HorizontalPodAutoscaler } from "../../kube/api/autoscaling.js";
 import { isScalable, workloadSize } from "../../kube/rules/workload-kinds.js";
-import { questionAboutSecondPod } from "../manifests/evidence.js";
+import { questionAboutSecondPod, signAgainstSecondPod } from "../manifests/evidence.js";
 import { isInterchangeable, listsMembers, votersOf, whyNotScalable } from "../manifests/replication.js";
 import { autoscalerOf, type FixTarget, mayBe, writtenBeside } from "../manifests/targets.js";
 import { type Question, questionFor } from "../safety.js";
@@ -102,6 +102,8 @@ function raiseMinimum(
   const members = { [min]: replicas, ...(maxReplicas < replicas && { [max]: replicas }) };
   // KEDA's default minimum is 0.
   const old = valueAt(source.manifest, ["spec", min]) ?? (min === "minReplicaCount" ? 0 : minReplicas);
+  // KEDA's default maximum of 100 says nothing about the application.
+  const hasMaximum = valueAt(source.manifest, ["spec", max]) !== undefined;
   const limit = questionAboutMaximum(target, maxReplicas, replicas);
   const maximum = maxReplicas < replicas ? ` and ${max} ${maxReplicas} -> ${replicas}` : "";
   return {
@@ -112,7 +114,7 @@ function raiseMinimum(
         ? {
             text: `May ${target.name} stop scaling to zero?`,
             detail: `It would then always run ${replicas} pods.`,
-            objection: limit?.objection,
+            objection: limit?.objection ?? (hasMaximum ? undefined : signAgainstSecondPod(target)),
           }
         : limit,
   };

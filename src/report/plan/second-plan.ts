@@ -13,7 +13,7 @@ import type { PricedPools } from "../../capacity/pools.js";
 import type { Excess } from "../../capacity/saving-changes.js";
 import type { PlanChange, SecondPlan } from "../../capacity/second-plan.js";
 import { FIXED_FILE } from "../../experiments/results/fix-file-names.js";
-import { shortQuestion } from "../change-text.js";
+import { blockedText, shortQuestion } from "../change-text.js";
 import type { Note } from "../data/report.js";
 import type { PatchNotes } from "../patch-notes.js";
 import { applyCommand, byHandSentences } from "../solution-text.js";
@@ -47,7 +47,10 @@ export function changesAnswer({ report, folder, changedFiles }: MultiPoolPlan): 
   const leftOut = leftOutNotes(excess?.leftOut ?? []);
   if (withChanges === undefined) {
     const why = excess ? [{ text: excessText(excess, byMonth !== undefined) }] : [];
-    return { changes: [...why, ...leftOut], aboutChanges: [] };
+    const rejected = excess?.blocks
+      ? [{ text: `Rejected: fewer nodes with changed manifests. ${blockedText(excess.blocks)}` }]
+      : [];
+    return { changes: [...why, ...rejected, ...leftOut], aboutChanges: [] };
   }
   const lines = Array.from(
     groupedBy(withChanges.changes, ({ cause, summary }) => `${cause} ${summary}`).values(),

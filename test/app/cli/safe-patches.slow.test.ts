@@ -8,7 +8,7 @@ import { present } from "../../../src/base/assert.js";
 import { executeExperiment, openExperiment } from "../../../src/index.js";
 import type { Improvements } from "../../../src/remedies/improvements/types.js";
 import { app } from "../../outages/company.js";
-import { budget, zonesOf } from "../../remedies/operated-clusters.js";
+import { autoscaler, budget, zonesOf } from "../../remedies/operated-clusters.js";
 import { apartFrom, selector } from "../../remedies/workload-scenarios.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
@@ -156,6 +156,19 @@ it("refuses --unsafe-fixes without --try-fixes", async () => {
     expect.stringContaining("--try-fixes"),
     false,
   ]);
+});
+
+// The pods request 15 CPUs, which fit on 4 nodes with a priority and on 7 without. A node has 4 CPUs.
+it.each([
+  [17, { nodes: 5 }],
+  [24, { blocked: "scaling" }],
+])("a plan's second answer keeps the nodes for an autoscaler's maximum of %d: %j", async (maximum, expected) => {
+  const objects = [...app("web", 12).slice(0, 1), autoscaler("web", 12, maximum), sizedWorkload("big", 1, 3)];
+  const file = writeScenario(workspace, { a: [nodePool("app", 1, { price: 1 })] }, objects);
+  const { withChanges, excess } = JSON.parse(
+    (await workspace.inFolder("plan", file, "--json", "--out", "second")).stdout,
+  );
+  expect({ nodes: withChanges?.alternative.nodes, blocked: excess.blocks?.kind }).toEqual(expected);
 });
 
 it("restarts a database without a volume for a plan's second answer only with --unsafe-fixes", async () => {

@@ -32,6 +32,8 @@ describe("a comment", () => {
   it.each([
     ["# TODO: raise", true],
     ["# password: x", false],
+    ["# run with --db-password x", false],
+    ["# 数据库密码：x", false],
   ])("%s on a changed line allows a patch: %s", (comment, isPatched) => {
     expect(diffOf(`replicas: 1 ${comment}\n`, `replicas: 2 ${comment}\n`) !== undefined).toBe(isPatched);
   });
