@@ -7,7 +7,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parse as parseCsv } from "csv-parse/sync";
 import { afterAll } from "vitest";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { Workspace } from "../app/cli/harness.js";
 import { type OperatedWorkload, operatedClusterOf } from "../remedies/operated-clusters.js";
 import { testLaw } from "./law.js";
@@ -19,11 +19,11 @@ type Row = Readonly<Record<string, string>>;
 
 const BEGIN_SECONDS = 180;
 
-/** Runs the scenario with these fields instead of its failures. Returns the pods of each run that exist at its end. */
+/** Runs the scenario with these fields instead of its failures. Returns the pods that exist at the end. */
 async function podsAtEnd(fields: object, workload: object = {}): Promise<Row[]> {
-  const spec = { extends: "scenario.yaml", failures: null, objectives: null, ...fields, workload };
-  const head = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "operation" } };
-  workspace.write("operation.yaml", stringify({ ...head, spec }));
+  const { spec, ...head } = parse(workspace.read("scenario.yaml"));
+  const changed = { failures: [], objectives: [], ...fields, workload: { ...spec.workload, ...workload } };
+  workspace.write("operation.yaml", stringify({ ...head, spec: { ...spec, ...changed } }));
   const flags = ["--no-challenge", "--workers", "0", "--out", "operation"];
   const { code, stderr } = await workspace.inFolder("run", "operation.yaml", ...flags);
   if (code > 1) throw new Error(stderr);
@@ -55,7 +55,8 @@ async function finishingOperations(workloads: readonly OperatedWorkload[]): Prom
 }
 
 testLaw("whatever could scale to its maximum, be drained or roll out before a patch, still can", {
-  seeds: [1, 2, 3],
+  // Without the test of ordinary operation, the first two block a drain. The third has a tainted zone and an autoscaler.
+  seeds: [17, 7, 15],
   decidedFractionMin: 0.5,
   async check(seed) {
     const { scenario, manifests, workloads } = operatedClusterOf(seed);
