@@ -20,6 +20,8 @@ export interface PatchNotes extends Pick<Solution, "changes" | "byHand"> {
   readonly title: string;
   /** What holds for all the changes together. Each entry is a paragraph. */
   readonly remarks: readonly string[];
+  /** Set if the changes failed their confirmation. The patch then does not say how to apply it. */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** With `# `, a line has 80 columns. */
@@ -37,7 +39,7 @@ export function solutionNotes({ improvements, assumptions }: Summary): PatchNote
     ...placeholderSentences(assumptions),
     ...(restatesLoad ? ["The patch also replaces busy with cpu, so that the total work stays."] : []),
   ];
-  return { title: solutionTitle(solution), changes, byHand, remarks };
+  return { title: solutionTitle(solution), changes, byHand, remarks, isUnconfirmed: !solution.isConfirmed };
 }
 
 /** Returns lines that all begin with `#`, whatever names the user's files have. */

@@ -1,8 +1,11 @@
 import { expect, it } from "vitest";
+import { patchFiles } from "../../src/app/experiments/fix-files.js";
 import { reasonsWithOtherSeeds } from "../../src/assessment/fixes/other-seeds.js";
 import type { FixTrial, FixTrialScope } from "../../src/assessment/fixes/trials.js";
+import { present } from "../../src/base/assert.js";
 import type { Reason } from "../../src/outages/judgement/reasons.js";
 import type { Improvements } from "../../src/remedies/improvements/types.js";
+import { solutionNotes } from "../../src/report/patch-notes.js";
 import { solutionParts } from "../../src/report/solution-text.js";
 import { fittedLines } from "../../src/report/terminal/screen.js";
 import { solutionSections } from "../../src/report/terminal/solution.js";
@@ -59,8 +62,9 @@ it.each([
     plainText,
   );
   const page = solutionParts(improvements).map(({ text }) => text);
-  expect([screen, page].map((lines) => lines.join().includes("git apply"))).toEqual([
-    isConfirmed,
-    isConfirmed,
-  ]);
+  const notes = present(solutionNotes(partly({ improvements, assumptions: [] })), "there is a solution");
+  const patch = { patch: "x", lacksContext: false, restatesLoad: false, described: [] };
+  const [top = ""] = patchFiles(patch, "", notes).flatMap(({ chunks }) => [...chunks]);
+  for (const text of [screen.join(), page.join(), String(top)])
+    expect(text.includes("git apply"), text).toBe(isConfirmed);
 });

@@ -38,12 +38,8 @@ export function patchFiles(
   notes: PatchNotes,
 ): ResultFile[] {
   if (patch === "") return [];
-  const comment = [
-    notice,
-    ...patchComment(notes),
-    "#",
-    `# Apply it with "git apply${lacksContext ? " --unidiff-zero" : ""}" in ${directory ? `${JSON.stringify(directory)}, as seen from ` : ""}the directory where that command ran.`,
-  ];
+  const howToApply = `# Apply it with "git apply${lacksContext ? " --unidiff-zero" : ""}" in ${directory ? `${JSON.stringify(directory)}, as seen from ` : ""}the directory where that command ran.`;
+  const comment = [notice, ...patchComment(notes), ...(notes.isUnconfirmed ? [] : ["#", howToApply])];
   // A comment in the user's file can have bytes that are not UTF-8, and Git compares them.
   const bytes = encodeLike(new Uint8Array(0), patch) ?? patch;
   return [{ file: PATCH_FILE, chunks: [`${comment.join("\n")}\n`, bytes] }];

@@ -20,16 +20,18 @@ export function otherChanges(
     ({ candidate, found }) =>
       found.results &&
       candidate.moves.length > 0 &&
-      helpful.every((one) => one.candidate.key !== candidate.key),
+      helpful.every((trial) => trial.candidate.key !== candidate.key),
   );
-  return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (own) => {
-    const whole = own.findLast(({ scope }) => scope.depth === "challenge" || scope.failures === undefined);
-    const { candidate, scope, found } = present(whole ?? own.at(-1), "a group has a trial");
+  return Array.from(groupedBy(simulated, ({ candidate }) => candidate.key).values(), (ofCandidate) => {
+    const whole = ofCandidate.findLast(
+      ({ scope }) => scope.depth === "challenge" || scope.failures === undefined,
+    );
+    const { candidate, scope, found } = present(whole ?? ofCandidate.at(-1), "a group has a trial");
     const failures = whole ? undefined : scope.failures;
     const { better, worse } = effectsBetween(before, present(found.results, "it was simulated"));
     const isTried = ({ failure }: Improvement["better"][number]): boolean =>
       failures?.includes(failure ?? "") ?? true;
-    const [blocks] = own.flatMap(blockedIn);
+    const [blocks] = ofCandidate.flatMap(blockedIn);
     return {
       changes: textsOf(candidate),
       better: better.filter(isTried),

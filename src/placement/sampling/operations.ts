@@ -77,7 +77,8 @@ function operationsAtMaximum(placed: PlacedWorkload): RehearsedOperation[] {
   const { started, workload, pods } = placed;
   // An autoscaler whose load the scenario does not state can reach its maximum too.
   const autoscalers = started.objects.filter((object) => object.kind === "HorizontalPodAutoscaler");
-  const maximum = autoscalers.find((one) => scaleTargetOf(one) === workload.name)?.spec.maxReplicas;
+  const maximum = autoscalers.find((autoscaler) => scaleTargetOf(autoscaler) === workload.name)?.spec
+    .maxReplicas;
   if (maximum === undefined) return [];
   const cluster = copyOf(placed.cluster);
   const template = present(pods[0], "a started workload has a pod");
@@ -106,11 +107,11 @@ function drainOperation(
   drains: RehearsedDrains,
 ): RehearsedOperation {
   const byNode = groupedBy(runningOf(pods, cluster), (pod) => cluster.pod(podKey(pod)).node ?? "");
-  const held = [...byNode].filter(([node, own]) => own.some((pod) => drains.holds(node, pod)));
+  const held = [...byNode].filter(([node, onNode]) => onNode.some((pod) => drains.holds(node, pod)));
   // Nodes of one pool and zone that hold as many of the pods stand for each other.
-  const alike = groupedBy(held, ([node, own]) => {
+  const alike = groupedBy(held, ([node, onNode]) => {
     const { labels } = present(cluster.node(node), "a pod's node exists").metadata;
-    return [labels[LABEL_ZONE], labels[LABEL_POOL], own.length].join();
+    return [labels[LABEL_ZONE], labels[LABEL_POOL], onNode.length].join();
   });
   const nodes = sortTexts([...alike.values()].flatMap(([first]) => first?.[0] ?? []));
   return { kind: "drain", of: workload.name, goal: 1, reached: Number(nodes.length === 0), nodes };

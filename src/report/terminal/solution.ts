@@ -99,7 +99,7 @@ export function allLeftOutLines(improvements: Improvements, width: number): Line
   );
 }
 
-/** The questions always stand on the screen. The manual steps give way to further changes, because the patch has them too. */
+/** A change is never shown without its questions. Its manual steps give way to further changes, because the patch has them too. */
 function changeSection(changes: readonly SolutionChange[], width: number): Section {
   const brief = changes.map((_, index) => ({
     rank: index < CHANGES_MIN ? 0 : 0.1,
