@@ -175,7 +175,7 @@ describe("seatrial run --try-fixes", () => {
     const args = ["--each-failure", "--horizon", "150s", "--try-fixes"];
     const { improvements } = await run("each", SCENARIOS.FULL, ...args);
     const [best] = improvements?.helpful ?? [];
-    expect(best?.better.map(effectText)).toContain("RTO over 1m 30s -> 45s (web, any node lost)");
+    expect(best?.better.map(effectText)).toContain("RTO over 1m 30s -> 50s (web, any node lost)");
     const again = await run(
       "each-edited",
       editedByHand(SCENARIOS.FULL, best?.edits ?? []),
@@ -186,7 +186,8 @@ describe("seatrial run --try-fixes", () => {
 
   it("states the cost in nodes and requests", async () => {
     const costs = (await tried("FULL")).helpful.map(({ cost }) => cost);
-    expect(costs).toContainEqual(expect.objectContaining({ nodes: 0, pods: 1, cpuCores: 1.5 }));
+    // Without a further node, the second replica would take that of the other workload.
+    expect(costs).toContainEqual(expect.objectContaining({ nodes: 1, pods: 1, cpuCores: 1.5 }));
     expect(costs).toContainEqual(expect.objectContaining({ nodes: 1, pods: 0 }));
   });
 
