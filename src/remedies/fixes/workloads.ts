@@ -132,7 +132,7 @@ function volumeSteps({ files, subject }: WorkloadSituation): string[] {
   const original = files.original.manifests().target(subject);
   if (original === undefined || !hasClaimTemplate(original) || (votersOf(original) ?? 0) < 2) return [];
   return [
-    `If the volumes of ${nameText(subject)} are not spread yet, move one member at a time: delete its claim and its pod, and wait until it has copied the data again.`,
+    `If the volumes of ${nameText(subject)} are not spread yet, take a backup and move one member at a time. First check that it is not the primary, and that other members have all its data. Only then delete its claim and its pod, and wait until it has copied the data again.`,
   ];
 }
 
