@@ -102,7 +102,7 @@ function shorterEntryFailover(seconds: number): Proposal {
 
 function shorterTtl(seconds: number): Proposal {
   return ({ files, model }) => {
-    const dns = model.network.entryPoints?.find((one) => one.kind === "dns");
+    const dns = model.network.entryPoints?.find((entry) => entry.kind === "dns");
     if (dns === undefined || statedEntry(files, dns.name).stated.kind === undefined) return undefined;
     const isAlias = hasLoadBalancerOf("aws", model);
     const longer = ttlsOf(files, dns, isAlias).filter(({ us }) => us > seconds * SECOND);
@@ -111,7 +111,7 @@ function shorterTtl(seconds: number): Proposal {
     if (least !== undefined && seconds < least.seconds) return { obstacle: least.obstacle };
     const oldUs = Math.max(...ttlsOf(files.original, dns, isAlias).map(({ us }) => us));
     const ttl = durationText(seconds * SECOND);
-    const isInManifests = longer.some((one) => one.isInManifests);
+    const isInManifests = longer.some((record) => record.isInManifests);
     // The provider is unknown here.
     const limit =
       seconds < CLOUDFLARE_TTL.seconds ? " Cloudflare needs 60s, or 30s in an Enterprise zone." : "";
@@ -132,7 +132,7 @@ function shorterTtl(seconds: number): Proposal {
 /** The DNS name in front of a provider's load balancer is taken to be that provider's too. */
 function hasLoadBalancerOf(provider: CloudProvider, { network }: Model): boolean {
   return (network.entryPoints ?? []).some(
-    (one) => one.kind === "cloudLoadBalancer" && one.provider === provider,
+    (entry) => entry.kind === "cloudLoadBalancer" && entry.provider === provider,
   );
 }
 

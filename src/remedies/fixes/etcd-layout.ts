@@ -21,8 +21,9 @@ type Layout = readonly number[];
 type Reach = (from: number, to: number) => boolean;
 
 export const OTHER_ETCD_LAYOUT = fixOf((situation) => {
-  const own = clustersOf(situation.model).map((cluster) => otherLayout(situation, cluster));
-  return own.find((one) => one !== undefined && "edits" in one) ?? own.find((one) => one !== undefined);
+  const proposals = clustersOf(situation.model).map((cluster) => otherLayout(situation, cluster));
+  const stated = proposals.filter((proposal) => proposal !== undefined);
+  return stated.find((proposal) => "edits" in proposal) ?? stated[0];
 });
 
 function otherLayout({ files, model }: Situation, cluster: ClusterModel): ReturnType<Proposal> {
@@ -33,7 +34,7 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
     return {
       obstacle: "The etcd members run on named nodes. To try another layout, list other nodes and compare.",
     };
-  const own = centres.map(({ id }) => voters.filter(({ centre }) => centre === id).length);
+  const current = centres.map(({ id }) => voters.filter(({ centre }) => centre === id).length);
   const failures = model.failures.map((failure) => reachDuring(failure, model));
   const losses = centres.map(
     ({ id }): Reach =>
@@ -43,7 +44,7 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
   const kept = (layout: Layout, among: readonly Reach[]): number =>
     among.filter((reach) => hasQuorum(layout, reach)).length;
   const added = (layout: Layout): number =>
-    layout.reduce((sum, count, id) => sum + Math.max(0, count - (own[id] ?? 0)), 0);
+    layout.reduce((sum, count, id) => sum + Math.max(0, count - (current[id] ?? 0)), 0);
   const usable = centres
     .filter(({ id }) => cluster.centres.includes(id) && !model.network.standby?.includes(id))
     .slice(0, CENTRES_MAX);
@@ -57,15 +58,15 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
     )
     .map((layout) => ({ layout, failures: kept(layout, failures), losses: kept(layout, losses) }))
     .sort((a, b) => b.failures - a.failures || b.losses - a.losses || added(a.layout) - added(b.layout));
-  if (best === undefined || best.failures <= kept(own, failures))
+  if (best === undefined || best.failures <= kept(current, failures))
     return {
       obstacle: "No other layout of etcd in these centres keeps its quorum under more of the failures.",
     };
   const exposed = losses.flatMap((loss, id) =>
-    hasQuorum(own, loss) && !hasQuorum(best.layout, loss) ? (centres[id]?.name ?? []) : [],
+    hasQuorum(current, loss) && !hasQuorum(best.layout, loss) ? (centres[id]?.name ?? []) : [],
   );
   // A layout that survives the loss of any centre is not given up for one failure, which a runbook can cover.
-  if (exposed.length > 0 && kept(own, losses) === losses.length)
+  if (exposed.length > 0 && kept(current, losses) === losses.length)
     return { obstacle: `Another layout of etcd would lose its quorum with ${listText(exposed)}.` };
   const members = Object.fromEntries(
     centres.flatMap(({ id, name }) => (best.layout[id] ? [[name, best.layout[id]]] : [])),
@@ -74,7 +75,7 @@ function otherLayout({ files, model }: Situation, cluster: ClusterModel): Return
   const inCluster = model.clusters ? ` in cluster ${cluster.name}` : "";
   const places = Object.entries(members).map(([name, count]) => `${count} in ${name}`);
   const change = changeOf(
-    `etcd members ${countsText(own)} -> ${countsText(best.layout)}${inCluster}`,
+    `etcd members ${countsText(current)} -> ${countsText(best.layout)}${inCluster}`,
     files.set([...files.controlPlaneOf(cluster.model.cluster ?? 0), "etcd"], { members }),
     exposed.length > 0
       ? `The loss of ${listText(exposed)} then costs the quorum, whether or not the scenario has that failure.`

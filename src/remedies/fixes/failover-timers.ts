@@ -28,17 +28,20 @@ export const FASTER_FAILOVER = fixOf(
       return patroniTimers(store, original);
     const factor = leastFactor(application, original);
     if (typeof factor !== "number") return factor;
-    const downAfter = (one: Store) =>
+    const downAfter = (version: Store) =>
       rewritten(
-        one.targets,
+        version.targets,
         values({
           "down_after_milliseconds(?: +[a-z][\\w-]*)?": (old) => Math.round(factor * Number(old)) || old,
         }),
       );
     const edits = profile === "redis-sentinel" ? downAfter(store) : undefined;
     // The timer is shortened only once.
-    const timers = (one: Store): string =>
-      JSON.stringify([one.stated.detection, downAfter(one)?.map((edit) => "value" in edit && edit.value)]);
+    const timers = (version: Store): string =>
+      JSON.stringify([
+        version.stated.detection,
+        downAfter(version)?.map((edit) => "value" in edit && edit.value),
+      ]);
     if (timers(store) !== timers(original)) return undefined;
     return {
       summary: `failover detection ${durationText(mean(detectionUs))} -> ${durationText(factor * mean(detectionUs))}`,

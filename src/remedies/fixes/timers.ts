@@ -49,7 +49,7 @@ export const SHORTER_GRACE_PERIOD = fixOf(({ files, model }) => {
   const step = `Set --node-monitor-grace-period=${newUs / SECOND}s on every kube-controller-manager.`;
   // The flags apply to every pod, also to those of manifests that a fix cannot read.
   const text = "May every workload with one pod, such as a scheduler, run twice while its node is cut off?";
-  const question = { text, detail: "Give those that must not a toleration of their own." };
+  const question = { text, detail: "If a workload must not, give it a toleration of its own." };
   return change && { ...change, manualSteps: [step], questions: [question] };
 });
 

@@ -26,7 +26,7 @@ export function likenessOf(
   name: string,
   { failures, topology }: Pick<Model, "failures" | "topology">,
 ): Likeness {
-  const failure = failures.find((one) => one.name === name);
+  const failure = failures.find((candidate) => candidate.name === name);
   const classified = failure ? classifyFailure(failure, topology) : { name, classes: [] };
   if (!failure?.targets.every(({ kind }) => PLACES.includes(kind)))
     return { group: name, groups: [name], classified };
@@ -35,9 +35,9 @@ export function likenessOf(
   const duration = classified.key === undefined ? repairUs : undefined;
   const groupOf = (level: string): string =>
     JSON.stringify([kind, level, duration, slow, clock, provider, spot]);
-  const group = groupOf(targets.map((one) => one.kind).join());
-  const others = Object.entries(LEVELS).flatMap(([one, level]) =>
-    classified.classes.some((own) => own === one) ? groupOf(level) : [],
+  const group = groupOf(targets.map((target) => target.kind).join());
+  const others = Object.entries(LEVELS).flatMap(([failureClass, level]) =>
+    classified.classes.some((found) => found === failureClass) ? groupOf(level) : [],
   );
   return { group, groups: [group, ...others], classified };
 }

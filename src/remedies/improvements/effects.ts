@@ -68,7 +68,10 @@ export function effectsBetween(
   const order = ({ measure }: Effect): number =>
     measure === "objective" ? -2 : missed.has(measure) ? -1 : measures.indexOf(measure);
   const sorted = effects.sort((a, b) => order(a) - order(b) || Math.abs(gainOf(b)) - Math.abs(gainOf(a)));
-  return { better: sorted.filter((one) => gainOf(one) > 0), worse: sorted.filter((one) => gainOf(one) < 0) };
+  return {
+    better: sorted.filter((effect) => gainOf(effect) > 0),
+    worse: sorted.filter((effect) => gainOf(effect) < 0),
+  };
 }
 
 /** One value before and after the change, whether or not it differs. */
@@ -96,9 +99,9 @@ function comparisonsOf(before: VersionResults, after: VersionResults): Compariso
     const name = failure ?? "";
     const likeness = likenesses.get(name) ?? likenessOf(name, (old.has(key) ? before : after).model);
     likenesses.set(name, likeness);
-    const objectives = [...new Set(verdicts.get(`${measure} ${of}`)?.map((one) => one.objective))];
+    const objectives = [...new Set(verdicts.get(`${measure} ${of}`)?.map((verdict) => verdict.objective))];
     const applies = ({ under }: Objective): boolean =>
-      under?.some((one) => selects(one, likeness.classified)) ?? true;
+      under?.some((selector) => selects(selector, likeness.classified)) ?? true;
     const bounds = (objective ? [objective] : objectives.filter(applies)).map(({ under: _, ...bound }) =>
       JSON.stringify(bound),
     );
@@ -109,14 +112,15 @@ function comparisonsOf(before: VersionResults, after: VersionResults): Compariso
 
 /** Returns the effects on one subject. A gain counts only if the worst of the alike failures is better too. */
 function withoutLuck(comparisons: readonly Comparison[]): Effect[] {
-  return [...groupedBy(comparisons, ({ likeness }) => likeness.group).values()].flatMap((own) => {
-    const groups = new Set(own.flatMap(({ likeness }) => likeness.groups));
-    const alike = comparisons.filter(({ likeness }) => likeness.groups.some((one) => groups.has(one)));
+  return [...groupedBy(comparisons, ({ likeness }) => likeness.group).values()].flatMap((members) => {
+    const groups = new Set(members.flatMap(({ likeness }) => likeness.groups));
+    const alike = comparisons.filter(({ likeness }) => likeness.groups.some((group) => groups.has(group)));
     const [worst] = pairedByRank(alike.map(({ effect }) => effect));
     const isBetter = gainOf(present(worst, "a failure is like itself")) > 0;
-    const changed = own.map(({ effect }) => effect).filter((one) => gainOf(one) !== 0);
-    const hasMoved = changed.some((one) => gainOf(one) > 0) && changed.some((one) => gainOf(one) < 0);
-    return (hasMoved ? pairedByRank(changed) : changed).filter((one) => isBetter || gainOf(one) < 0);
+    const changed = members.map(({ effect }) => effect).filter((effect) => gainOf(effect) !== 0);
+    const hasMoved =
+      changed.some((effect) => gainOf(effect) > 0) && changed.some((effect) => gainOf(effect) < 0);
+    return (hasMoved ? pairedByRank(changed) : changed).filter((effect) => isBetter || gainOf(effect) < 0);
   });
 }
 

@@ -28,7 +28,7 @@ export function withPreset(
     reject(`expected zones of one region for ${preset} (a replica elsewhere is a standby)`);
   const [site = -1] = sites;
   const unoffered = topology.centres.find(
-    (one) => input.standby?.centres.includes(one.name) && !offersStandby(product, site, one.site),
+    (centre) => input.standby?.centres.includes(centre.name) && !offersStandby(product, site, centre.site),
   );
   if (unoffered !== undefined) {
     const message = `the standby in ${unoffered.name} is simulated, but ${standbyLimit(preset, product)}`;
