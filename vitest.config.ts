@@ -1,8 +1,12 @@
 import { devNull } from "node:os";
+import { join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
 import { v8FlagsFor } from "./src/app/cli/v8-flags.js";
 import { compiledModules } from "./test/compiled-modules.js";
+
+const TESTS = fileURLToPath(new URL("test", import.meta.url));
 
 /** Tests that use the built package: the CLI, worker threads and the library. */
 const BUILT = [
@@ -77,6 +81,10 @@ export default defineConfig(({ mode }) => {
       // Use every core. On two cores the default would leave one idle.
       maxWorkers: "100%",
       sequence: { sequencer: LongestFirst },
+      // Only `--update` writes a snapshot. Otherwise a missing one would be written, and its test would pass.
+      update: "none",
+      resolveSnapshotPath: (path, extension) =>
+        join(TESTS, "answers/wording", relative(TESTS, path) + extension),
       projects: [
         ...quickProjects.map(sharingModules),
         { test: { ...COMMON, name: "mocking", include: MOCKING } },
