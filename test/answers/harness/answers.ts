@@ -6,10 +6,15 @@ import { ROOT, Workspace } from "../../app/cli/harness.js";
 import { type Command, PARTS } from "./parts.js";
 import { mismatches, readRightAnswer } from "./right-answer.js";
 import { transcript } from "./transcript.js";
+import { writtenFiles } from "./written-files.js";
 
 const ANSWERS = join(ROOT, "test/answers");
 
-export function testAnswers(command: Command): void {
+/** Without `names`, it tests every answer of the command. */
+export function testAnswers(
+  command: Command,
+  names: readonly string[] = readdirSync(join(ANSWERS, command)).sort(),
+): void {
   // Commands write their results beside their input, so they run in a copy.
   let workspace: Workspace;
   beforeAll(() => {
@@ -19,19 +24,21 @@ export function testAnswers(command: Command): void {
   });
   afterAll(() => workspace.remove());
 
-  for (const name of readdirSync(join(ANSWERS, command)).sort()) {
+  for (const name of names) {
     const folder = `${command}/${name}`;
     it(folder, async () => {
-      const right = readRightAnswer(readFileSync(join(ANSWERS, folder, "answer.yaml"), "utf8"));
+      const [original, copy] = [join(ANSWERS, folder), join(workspace.folder, folder)];
+      const right = readRightAnswer(readFileSync(join(original, "answer.yaml"), "utf8"));
       const args = [command, ...right.arguments.split(/\s+/)];
-      const outcome = await workspace.withJson(args, folder);
+      const result = await workspace.withJson(args, folder);
+      const outcome = { ...result, written: writtenFiles(original, copy) };
       // This comes first, so that a wrong answer is never written.
       expect(
         mismatches(right, outcome),
         `${right.calculation}\n\n${outcome.stderr}${outcome.stdout}`,
       ).toEqual([]);
 
-      const output = join(ANSWERS, folder, "output.txt");
+      const output = join(original, "output.txt");
       await expect(transcript(args, outcome, PARTS[command])).toMatchFileSnapshot(output);
     });
   }

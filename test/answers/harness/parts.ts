@@ -27,8 +27,12 @@ const EXPERIMENT: Parts = {
   "answer.assumptions[decidesResult=true].field": "",
   "answer.placements": "samples untried",
   "answer.placements.risks[*]": RISKS,
+  "answer.improvements": "missed unfixed stoppedBy",
+  "answer.improvements.solution": "label meetsObjectives isConfirmed price",
+  "answer.improvements.unsafe": "label meetsObjectives isConfirmed changes[*].text",
+  "answer.improvements.rejected[*]": "",
   "answer.improvements.helpful[*]": "changes missed better worse cost",
-  "answer.improvements.unhelpful[*]": "changes",
+  "answer.improvements.unhelpful[*]": "changes blocks isUnsafe screened.failures",
   "answer.margins.objectives[*].margins[*]": "input value holdsAt missedAt failure",
   "objectives[met=false]": "variant policy failure objective.metric of value missedRuns",
   "yearly[*]": "",
@@ -80,6 +84,8 @@ const PLAN: Parts = {
 export const PARTS = {
   run: EXPERIMENT,
   compare: EXPERIMENT,
+  etcd: EXPERIMENT,
+  init: {},
   plan: PLAN,
   drill: {
     "verdict.status": "",

@@ -6,7 +6,8 @@ const rows = [
   { name: "a lost", rto: { value: 350 }, missed: ["rto"] },
   { name: "b lost", rto: { value: 50 }, missed: [] },
 ];
-const OUTCOME = { code: 1, stdout: "1 OF 2 FAIL  Choose default.\n", stderr: "", json: { rows } };
+const written = [{ name: "scenario.yaml", text: "kind: Scenario\n", documents: [{ kind: "Scenario" }] }];
+const OUTCOME = { code: 1, stdout: "1 OF 2 FAIL  Choose default.\n", stderr: "", json: { rows }, written };
 
 const mismatchesOf = (text: string, outcome = OUTCOME) => mismatches(readRightAnswer(HEAD + text), outcome);
 
@@ -26,11 +27,17 @@ describe("the right answer", () => {
       "rows[name=a lost].rto.value: { from: 340, to: 380 }",
       "rows[0].missed: { contains: rto }",
       "rows[rto.value=50].missed: []",
+      "written[name=scenario.yaml].documents[0].kind: Scenario",
     ];
     expect(mismatchesOf(`label: FAIL\nfigures:\n  ${figures.join("\n  ")}`)).toEqual([]);
   });
 
+  it("is met if no path of `absent` matches", () => {
+    expect(mismatchesOf('label: FAIL\nabsent: ["rows[2]", "written[name=fixes.patch]"]')).toEqual([]);
+  });
+
   it.each([
+    ["label: FAIL\nabsent: [rows]", "rows: expected no match"],
     ["label: PASS", "label: expected PASS, got FAIL"],
     ["error: no such zone", 'error: expected "no such zone"'],
     ["figures:\n  rows[name=c lost].rto: 1", "rows[name=c lost].rto: matches nothing"],

@@ -4,10 +4,12 @@ import { parse } from "yaml";
 import { z } from "zod";
 import type { CommandResult } from "../../app/cli/harness.js";
 import { valuesAt } from "./json-path.js";
+import type { WrittenFile } from "./written-files.js";
 
 export interface Outcome extends CommandResult {
-  /** What `--json` would print. Bad input has none. */
+  /** What `--json` would print. Bad input and `init` have none. */
   readonly json: unknown;
+  readonly written: readonly WrittenFile[];
 }
 
 const SCALAR = z.union([z.string(), z.number(), z.boolean(), z.null()]);
@@ -25,6 +27,7 @@ const RIGHT_ANSWER = z
     exitCode: z.int(),
     label: z.enum(["PASS", "MET", "WARN", "FAIL"]).optional(),
     figures: z.record(z.string(), FIGURE).default({}),
+    absent: z.array(z.string().min(1)).default([]),
     error: z.string().min(1).optional(),
   })
   .refine(
@@ -42,15 +45,19 @@ export function readRightAnswer(text: string): RightAnswer {
 }
 
 /** Returns a sentence for each way in which the outcome is wrong. */
-export function mismatches({ exitCode, label, figures, error }: RightAnswer, outcome: Outcome): string[] {
+export function mismatches(right: RightAnswer, outcome: Outcome): string[] {
+  const { exitCode, label, figures, absent, error } = right;
   const found: string[] = [];
   if (outcome.code !== exitCode) found.push(`exit code: expected ${exitCode}, got ${outcome.code}`);
   // A comparison counts its failed candidates in the label, as in "1 OF 2 FAIL".
   const printed = /^(?:\d+ OF \d+ )?(PASS|MET|WARN|FAIL)\b/.exec(outcome.stdout)?.[1] ?? "none";
   if (label !== undefined && printed !== label) found.push(`label: expected ${label}, got ${printed}`);
   if (error !== undefined && !outcome.stderr.includes(error)) found.push(`error: expected "${error}"`);
+  const valuesOf = (path: string): unknown[] =>
+    valuesAt(/^written\b/.test(path) ? outcome : outcome.json, path);
+  for (const path of absent) if (valuesOf(path).length > 0) found.push(`${path}: expected no match`);
   for (const [path, figure] of Object.entries(figures)) {
-    const values = valuesAt(outcome.json, path);
+    const values = valuesOf(path);
     if (values.length === 0) found.push(`${path}: matches nothing`);
     else if (!values.every((value) => meets(value, figure)))
       found.push(`${path}: expected ${JSON.stringify(figure)}, got ${JSON.stringify(values).slice(1, -1)}`);
