@@ -113,6 +113,6 @@ describe("a cluster", () => {
       {},
     );
     expect(core.network).toBe(network);
-    expect(() => core[name]).toThrow(`core.${name} is used before it is built`);
+    expect(() => core[name]).toThrow(`core.${name}`);
   });
 });

@@ -1,7 +1,9 @@
 /** Tests control planes that run outside the cluster or on its nodes. Every run checks the invariants. */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { locationName } from "../../src/cluster/network/rules/locations.js";
+import { expectRefusal } from "./refusal.js";
 import { clusterOf, compiledOf } from "./scenarios.js";
 
 const STACKED = "controlPlane: { nodes: [n0, n1, n2] }";
@@ -51,9 +53,7 @@ describe("a managed control plane", () => {
 
   it("has no etcd member to fail", () => {
     const failures = "failures: [{ kind: crash, scope: { eachEtcdMember: true }, at: 2m }]";
-    expect(() => study(["controlPlane: { managed: true }", failures])).toThrow(
-      "external etcd is not simulated",
-    );
+    expectRefusal(() => study(["controlPlane: { managed: true }", failures]), "scope.eachEtcdMember");
   });
 });
 

@@ -79,6 +79,7 @@ describe("the scheduler's client rate limit", () => {
     expect(waited).toBeLessThan(8);
     const big = cluster.store.pods.find((pod) => pod.workload.includes("big"));
     expect(big?.boundUs).toBe(-1);
+    // Verbatim from kube-scheduler.
     expect(big?.message).toBe(
       "0/100 nodes are available: 100 Insufficient cpu. no new claims to deallocate, preemption: 0/100 nodes are available: 100 Preemption is not helpful for scheduling.",
     );

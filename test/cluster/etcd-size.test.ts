@@ -1,8 +1,10 @@
 /** Tests a full etcd database and its maintenance in a Scenario. */
+
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { simulate } from "../../src/cluster/simulate.js";
+import { expectRefusal } from "./refusal.js";
 import { clusterOf, compiledOf } from "./scenarios.js";
 
 const FILES = {
@@ -181,13 +183,13 @@ describe("a planned defragmentation", () => {
 });
 
 it.each([
-  [`managed: true, ${FILLING}`, "", "expected no etcd together with managed: true"],
-  [`mode: ideal, ${FILLING}`, "", "expected no size with controlPlane.mode: ideal"],
-  ["managed: true", RECOVERY, "the database of a managed, external or ideal one is not simulated"],
-  ["", RECOVERY, "when.etcdNoSpaceFor: expected a size for the database"],
-  ["etcd: { liveData: 1Gi, quota: 100m }", "", "expected at least 1Mi"],
-  [FILLING, runbook('{ deleteKeys: "150%" }'), "or a percentage of the live data"],
-  ["etcd: { liveData: 1Gi, fileSize: 1Mi }", "", "expected at least liveData (1Gi)"],
-])("refuses { %s } with the actors [%s]", (controlPlane, actors, message) => {
-  expect(() => scenario(controlPlane, actors, "", "")).toThrow(message);
+  [`managed: true, ${FILLING}`, "", "controlPlane.etcd"],
+  [`mode: ideal, ${FILLING}`, "", "etcd.liveData"],
+  ["managed: true", RECOVERY, "when.etcdNoSpaceFor"],
+  ["", RECOVERY, "when.etcdNoSpaceFor"],
+  ["etcd: { liveData: 1Gi, quota: 100m }", "", "etcd.quota"],
+  [FILLING, runbook('{ deleteKeys: "150%" }'), "deleteKeys"],
+  ["etcd: { liveData: 1Gi, fileSize: 1Mi }", "", "etcd.fileSize"],
+])("refuses { %s } with the actors [%s]", (controlPlane, actors, path) => {
+  expectRefusal(() => scenario(controlPlane, actors, "", ""), path);
 });

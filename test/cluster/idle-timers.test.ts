@@ -34,7 +34,7 @@ describe("idle fast-forward of leader election, monitor passes and pod garbage c
     ["a node stays NotReady", from10m("notReady", { node: "b-web-0" })],
     ["the leaders' centre stays isolated", from10m("isolate", { centre: "a" })],
     [
-      "too many nodes of a zone are down to evict",
+      "an unhealthy zone stops evictions",
       [0, 1, 2].flatMap((nth) => from10m("power", { node: `b-web-${nth}` })),
     ],
   ])("handles few timer events in a day in which %s", (_, failures) => {

@@ -131,6 +131,7 @@ spec:
     };
     const pinned = outcome("volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]");
     expect(pinned.zone).toBeUndefined();
+    // Verbatim from kube-scheduler.
     expect(pinned.message).toContain("node(s) didn't match PersistentVolume's node affinity");
     expect(["alpha", "beta"]).toContain(outcome("volumes: []").zone);
   });

@@ -1,12 +1,25 @@
 /** Small scenario files for tests that run the whole cluster. */
+
 import { Cluster } from "../../src/cluster/cluster.js";
 import { Invariants } from "../../src/cluster/invariants/invariants.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { formatProblem } from "../../src/kube/read/problems.js";
+import { JsonLocator } from "../../src/kube/read/json-locator.js";
+import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
+import type { YamlPath } from "../../src/kube/read/yaml-document.js";
+import { lineAndColumn } from "../../src/kube/read/yaml-parts.js";
 import { registryWith } from "../../src/policies/registry.js";
 import { compile } from "../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../src/scenario/scenario.js";
+import { type ParsedScenario, parseScenario, validateScenario } from "../../src/scenario/scenario.js";
+
+export class InvalidScenario extends Error {
+  readonly problems: readonly Problem[];
+
+  constructor(problems: readonly Problem[]) {
+    super(problems.map(formatProblem).join("\n"));
+    this.problems = problems;
+  }
+}
 
 /**
  * Compiles the YAML text of a scenario. `files` holds the other files that it references. If the scenario is
@@ -15,16 +28,25 @@ import { parseScenario } from "../../src/scenario/scenario.js";
 export function compiledOf(text: string, files: Readonly<Record<string, string>> = {}): ScenarioModel {
   const all: Readonly<Record<string, string>> = { ...files, "scenario.yaml": text };
   const from = { readFile: (path: string) => all[path], list: () => undefined };
-  const parsed = parseScenario("scenario.yaml", from);
-  const complain = (): never => {
-    throw new Error(parsed.problems.list().map(formatProblem).join("\n"));
-  };
-  if (parsed.scenario === undefined) return complain();
+  const parsed = parseJsonScenario(text) ?? parseScenario("scenario.yaml", from);
+  if (parsed.scenario === undefined) throw new InvalidScenario(parsed.problems.list());
   const compiled = compile(parsed.scenario, from);
-  if (compiled.compiled === undefined) {
-    throw new Error(compiled.problems.list().map(formatProblem).join("\n"));
-  }
+  if (compiled.compiled === undefined) throw new InvalidScenario(compiled.problems.list());
   return compiled.compiled;
+}
+
+/** Reads a scenario that is JSON and extends no other. The YAML parser would take longer than a short simulation. */
+function parseJsonScenario(text: string): ParsedScenario | undefined {
+  if (!/^\{\s*"/.test(text) || text.includes('"extends"')) return undefined;
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  const locator = new JsonLocator(text);
+  const positionOf = (path: YamlPath) => lineAndColumn(text, locator.offsetOf(path));
+  return validateScenario(data, { file: "scenario.yaml", data, positionOf }, new Problems());
 }
 
 /** Returns a cluster that has not started yet. */

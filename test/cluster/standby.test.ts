@@ -1,9 +1,11 @@
 /** Tests a standby cluster that serves users while the primary cluster is down. */
+
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
+import { expectRefusal } from "./refusal.js";
 import { clusterOf, compiledOf } from "./scenarios.js";
 
 function scenarioWith(failures: string, more = "", network = "entryFailover: 60s"): ScenarioModel {
@@ -83,11 +85,10 @@ spec:
   horizon: 20m
   topology: { sites: [{ name: m, centres: [{ name: a, nodePools: [{ name: w, count: 2, allocatable: { cpu: "4" } }] }, { name: b }] }] }
   ${more}`);
-    expect(study("network: { standby: [a] }")).toThrow(
-      /expected a centre without nodes, because a standby centre/,
-    );
-    expect(study("network: { standby: [c] }")).toThrow(/a centre/);
+    expectRefusal(study("network: { standby: [a] }"), "standby[0]");
+    expectRefusal(study("network: { standby: [c] }"), "standby[0]");
     const inside = "network: { standby: [b] }\n  controlPlane: { etcd: { members: { a: 2, b: 1 } } }";
-    expect(study(inside)).toThrow(/expected no control plane component in b.*etcd-b-0/s);
+    expectRefusal(study(inside), "spec.controlPlane");
+    expect(study(inside)).toThrow("etcd-b-0");
   });
 });

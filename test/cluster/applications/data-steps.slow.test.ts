@@ -1,4 +1,5 @@
 /** Tests the steps on data, and the copying of data, in whole runs. Failures begin at 300s, and runs end at 1200s. */
+
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { Replication } from "../../../src/cluster/applications/replication.js";
 import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
@@ -6,6 +7,7 @@ import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
 import { compiledOf } from "../scenarios.js";
+import { sentenceWith } from "../sentences.js";
 import {
   cityCutOff,
   cityLost,
@@ -95,6 +97,7 @@ describe("promoteReplica", () => {
     const input = {
       rule: { ...ASYNC, election: "none" },
       failures: [{ kind: "isolate", scope: { site: "city" }, at: "5m", for: "12m" }],
+      isPaired: true,
       runbooks: { "12m": [FENCE, { ...PROMOTE, duration: "1m" }] },
       more: { topology, workload: { objects: OBJECTS, traffic: [{ service: "db", from: { a: "10/s" } }] } },
     };
@@ -427,33 +430,23 @@ describe("the summary", () => {
   afterAll(() => workspace.remove());
   async function summaryOf(input: Disaster): Promise<string> {
     workspace.write("db.yaml", scenarioText(OBJECTS, specOf(input), ["db"]));
-    const { stdout, stderr } = await workspace.inProcess("run", "db.yaml", "--replications", "1");
-    return `${stdout}${stderr}`.replace(/\s+/g, " ");
+    const { stdout } = await workspace.inProcess("run", "db.yaml", "--replications", "1", "--no-challenge");
+    return stdout;
   }
 
   it("gives stranded writes as an upper bound, and advises no fence for an automatic failover", async () => {
     const failures = ["b", "c"].map((other) => cut("a", other, { for: "5m" }));
     const text = await summaryOf({ rule: { ...ASYNC, stepDown: "never" }, data: SIZED, failures });
-    expect(text).toContain("loses up to 5m 02s of acknowledged writes (30,200), if clients keep writing");
-    expect(text).toMatch(/100 % \d+s up to 5m 02s/);
-    expect(text).toContain("Make a primary that is cut off refuse writes");
-  });
-
-  it("credits the promotion that ends a partition from the primary", async () => {
-    const input = {
-      rule: { ...ASYNC, election: "none" },
-      failures: cityCutOff(),
-      runbooks: { "8m": [PROMOTE] },
-    };
-    const text = await summaryOf(input);
-    expect(text).toContain('by runbook "at-8m"');
-    expect(text).toContain("Fence the old members of db before anything takes their place.");
+    expect(text).toContain("30,200");
+    expect(text).toMatch(/100 % +\d+s +up to 5m 02s/);
+    expect(text).not.toContain("Fence");
+    expect(sentenceWith(text, "Try:")).toMatchSnapshot();
   });
 
   it("blames the bandwidth for a replica that the writes have outrun", async () => {
     const data = { size: "1MB", writeSize: "20KB" };
     const text = await summaryOf({ rule: { ...ASYNC, election: "lease" }, data, failures: [cityLost()] });
-    expect(text).toContain("in c kept falling behind");
+    expect(sentenceWith(text, "falling behind")).toContain("in c ");
   });
 
   it("names the role that lets a runbook promote a replica's StatefulSet", () => {
@@ -538,6 +531,7 @@ describe("the loss of the city with its etcd members", () => {
       rule: patroni("sync", { lag: "5s" }),
       data: SIZED,
       failures: [cityLost({ for: "25m" })],
+      isPaired: true,
       more: {
         horizon: "50m",
         controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } },

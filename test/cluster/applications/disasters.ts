@@ -3,7 +3,7 @@
  * each link carries 1 MB/s. The database takes 100 writes a second, and its primary is in a.
  */
 import { SECOND } from "../../../src/base/units/time.js";
-import { DB, run, service, workload } from "./harness.js";
+import { DB, run, runUnpaired, service, workload } from "./harness.js";
 
 const nodePools = [{ name: "w", count: 1, allocatable: { cpu: "8", memory: "32Gi" } }];
 
@@ -55,6 +55,8 @@ export interface Disaster {
   readonly runbooks?: Readonly<Record<string, readonly object[]>>;
   readonly data?: object | null;
   readonly more?: object;
+  /** Set if the test reads which failure or runbook caused or ended an outage. */
+  readonly isPaired?: boolean;
 }
 
 export function specOf({ rule, failures = [], runbooks = {}, data = {}, more = {} }: Disaster) {
@@ -72,7 +74,7 @@ export function specOf({ rule, failures = [], runbooks = {}, data = {}, more = {
 }
 
 export function disaster(input: Disaster, objects: readonly object[] = OBJECTS) {
-  const outcome = run(objects, specOf(input));
+  const outcome = (input.isPaired ? run : runUnpaired)(objects, specOf(input));
   const { runbooks = [], conditions = [], pods } = outcome.result;
   const secondsOf = (us: number | null) => (us === null ? null : Math.round(us / SECOND));
   const zoneOf = (name: string) => pods.findLast(({ pod }) => name.endsWith(pod))?.zone;

@@ -10,7 +10,7 @@ import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { adviceFor } from "../../../src/remedies/list/list.js";
 import { compiledOf } from "../scenarios.js";
 import { cityLost, cut, lost, TOPOLOGY } from "./disasters.js";
-import { run, service, workload } from "./harness.js";
+import { run, runUnpaired, service, workload } from "./harness.js";
 
 const of = "external/orders";
 const WEB = "deployment/default/web";
@@ -28,9 +28,9 @@ interface Case {
   readonly more?: object;
 }
 
-function outcomeOf({ failures = [lost("a")], entry, call, users, steps, more }: Case) {
+function outcomeOf({ failures = [lost("a")], entry, call, users, steps, more }: Case, simulate = run) {
   const backup = { every: "1m", in: "c", restore: "30s" };
-  return run([], {
+  return simulate([], {
     topology: TOPOLOGY,
     horizon: "15m",
     network: { healRetransmission: false },
@@ -150,7 +150,7 @@ describe("a service outside the cluster", () => {
       ],
     },
   ])("serves again after $steps", (input) => {
-    const { runbooks = [], causes = [] } = outcomeOf(input).result;
+    const { runbooks = [], causes = [] } = outcomeOf(input, runUnpaired).result;
     expect(runbooks[0]?.steps.map(({ refusal }) => refusal)).toEqual(input.steps?.map(() => undefined));
     expect(causes.at(-1)).toMatchObject({ object: of, ongoing: false });
   });
@@ -182,7 +182,7 @@ describe("the procedures of a managed database", () => {
 
   function stepOf(step: object, { failures = [cityLost()], entry }: Case = {}) {
     const managed = { preset: "rds-multi-az", ...STANDBY, ...entry };
-    const { result } = outcomeOf({ failures, entry: managed, steps: [step] });
+    const { result } = outcomeOf({ failures, entry: managed, steps: [step] }, runUnpaired);
     const { refusal, endUs } = present(result.runbooks?.[0]?.steps[0], "the step has begun");
     const rows = result.conditions ?? [];
     return {
@@ -238,10 +238,9 @@ describe("the procedures of a managed database", () => {
     ["of a standby", { entry: { centres: ["a"] } }, "control", 700],
     ["of the last zone", { entry: { election: "quorum" }, failures: [lost("a")] }, "b", 454],
   ])("let forceQuorum %s act, with a warning", (_, input, location, end) => {
-    expect(stepOf({ forceQuorum: { of, in: location } }, input)).toMatchObject({
-      end,
-      risks: ["its provider documents no such operation"],
-    });
+    const step = stepOf({ forceQuorum: { of, in: location } }, input);
+    expect(step).toMatchObject({ end, risks: [expect.any(String)] });
+    expect(step.risks).toMatchSnapshot();
   });
 });
 

@@ -1,5 +1,7 @@
 /** A scenario with three zones, a control plane in a fourth, and the manifests of one application. */
+
 import { present } from "../../../src/base/assert.js";
+import type { Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { pairedRunsOf } from "../../../src/cluster/simulate.js";
 import { registryWith } from "../../../src/policies/registry.js";
@@ -99,20 +101,25 @@ export function scenarioText(
 }
 
 /** Runs a scenario, with all invariants checked. The users enter in zone c. */
-export function run(
-  objects: readonly object[],
-  spec: object,
-  traffic: readonly string[] = ["db"],
-  replication = 0,
-) {
-  const compiled = compiledOf(scenarioText(objects, spec, traffic));
-  const { cluster } = clusterOf(compiled, replication);
-  cluster.sim.run(compiled.model.horizonUs);
-  const policy = present(compiled.policies[0], "a scenario has a policy");
-  const result = cluster.results(
-    replication,
-    pairedRunsOf(compiled.model, policy, replication, {}, registryWith()),
-  );
+export const run = runner({ isPaired: true });
+
+/** Like {@link run}, without the further runs that decide which failure or runbook caused or ended an outage. */
+export const runUnpaired = runner({ isPaired: false });
+
+function runner({ isPaired }: { readonly isPaired: boolean }) {
+  return (objects: readonly object[], spec: object, traffic: readonly string[] = ["db"], replication = 0) => {
+    const compiled = compiledOf(scenarioText(objects, spec, traffic));
+    const { cluster } = clusterOf(compiled, replication);
+    cluster.sim.run(compiled.model.horizonUs);
+    const policy = present(compiled.policies[0], "a scenario has a policy");
+    const paired = isPaired
+      ? pairedRunsOf(compiled.model, policy, replication, {}, registryWith())
+      : undefined;
+    return outcomeOf(cluster.results(replication, paired));
+  };
+}
+
+function outcomeOf(result: Replication) {
   const metric = (name: string, of = DB) =>
     present(
       result.metrics.find((one) => one.metric === name && one.of === of),

@@ -6,7 +6,7 @@ import { compile } from "../../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../../src/scenario/scenario.js";
 import { strimzi } from "../../scenario/applications/stores.js";
 import { compiledOf } from "../scenarios.js";
-import { DB, run, scenarioText, service, workload } from "./harness.js";
+import { DB, run, runUnpaired, scenarioText, service, workload } from "./harness.js";
 
 const ZONE = "topology.kubernetes.io/zone";
 const CONTROLLER = "statefulset/default/controller";
@@ -18,10 +18,18 @@ function brokers(replicas: number, container = {}, pod = {}) {
 }
 
 /** `zones` has a letter for each broker. The controller and the users are in c. */
-function kafka(zones: string, factor: number, minInSync: number, spec: object, rule = {}, requests = {}) {
+function kafka(
+  zones: string,
+  factor: number,
+  minInSync: number,
+  spec: object,
+  rule = {},
+  requests = {},
+  simulate = runUnpaired,
+) {
   const configuration = { "default.replication.factor": factor, "min.insync.replicas": minInSync };
   const roles = { [CONTROLLER]: "controller", [DB]: "replica" };
-  const { result, metric, outageSeconds } = run([], {
+  const { result, metric, outageSeconds } = simulate([], {
     workload: {
       objects: [
         brokers(zones.length),
@@ -224,9 +232,17 @@ describe("a broker that has left the in-sync replicas", () => {
   });
 
   it("has not recovered while a lossy link keeps taking it out", () => {
-    const { result } = kafka("abc", 3, 1, {
-      failures: [{ kind: "slow", scope: between, loss: "40%", at: "200s" }],
-    });
+    const { result } = kafka(
+      "abc",
+      3,
+      1,
+      {
+        failures: [{ kind: "slow", scope: between, loss: "40%", at: "200s" }],
+      },
+      {},
+      {},
+      run,
+    );
     expect(result.outages?.length).toBeGreaterThan(2);
     const rto = result.metrics.find(({ metric, of }) => metric === "rto" && of === DB);
     expect([rto?.censored, (rto?.value ?? 0) > 600]).toEqual([true, true]);

@@ -1,7 +1,7 @@
 /** Tests the state that Patroni keeps beside its lock. The primary starts in a, and its nearest replica is in b. */
 import { describe, expect, it } from "vitest";
 import { compiledOf } from "../scenarios.js";
-import { DB, run, scenarioText, service, workload } from "./harness.js";
+import { DB, runUnpaired, scenarioText, service, workload } from "./harness.js";
 
 const ZONES = ["a", "b", "c"];
 const IN_ETCD = { configuration: { lockInEtcd: true } };
@@ -13,7 +13,7 @@ function patroni(rule: object, failures: readonly object[], more = {}, replicati
   const rules = [{ of: DB, profile: "patroni", primaryIn: ["a"], promotion: "1s", ...rule }];
   const data = [{ of: DB, writes: "10/s", writeSize: "20KB" }];
   const spec = { horizon: "10m", applications: { rules }, data, failures, ...more };
-  const ran = run([workload("db", ZONES), service("db", { app: "db" })], spec, ["db"], replication);
+  const ran = runUnpaired([workload("db", ZONES), service("db", { app: "db" })], spec, ["db"], replication);
   return { ...ran, stopped: ran.metric("writesStopped").value };
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { compiledOf } from "../scenarios.js";
-import { DB, run, scenarioText, service, withVolumes, workload } from "./harness.js";
+import { DB, run, runUnpaired, scenarioText, service, withVolumes, workload } from "./harness.js";
 
 const SERVICE = "service/default/db";
 const exec = (command: string) => ({ exec: { command: command.split(" ") } });
@@ -44,8 +44,8 @@ describe("Members that need their peers to be Ready", () => {
     ["quorum", "are all deleted", DELETE, "Parallel", false],
     ["peer", "stop in order", SCALE, "OrderedReady", false],
     ["quorum", "stop in order", SCALE, "OrderedReady", true],
-    ["peer", "restart one at a time", ROLL, "OrderedReady", false],
-    ["quorum", "restart one at a time", ROLL, "OrderedReady", false],
+    ["peer", "lose one node to a drain", ROLL, "OrderedReady", false],
+    ["quorum", "lose one node to a drain", ROLL, "OrderedReady", false],
     ["peer", "keep their pods in a blackout", BLACKOUT, "OrderedReady", false],
     ["quorum", "keep their pods in a blackout", BLACKOUT, "OrderedReady", false],
     ["quorum", "lose one zone", lose("b", "8m"), "OrderedReady", false],
@@ -55,7 +55,10 @@ describe("Members that need their peers to be Ready", () => {
     ["quorumAtStart", "are all deleted", DELETE, "OrderedReady", true],
   ])("with the rule %s, which %s (%#)", (readiness, _, event, podManagementPolicy, isStuck) => {
     const objects = manifests("example", BOOTED, [], { podManagementPolicy });
-    const { result } = run(objects, { ...ruled({ profile: "rabbitmq", readiness }), ...event });
+    const { result } = (isStuck ? run : runUnpaired)(objects, {
+      ...ruled({ profile: "rabbitmq", readiness }),
+      ...event,
+    });
     const lasting = result.causes?.filter(({ ongoing }) => ongoing).map(({ kind }) => kind) ?? [];
     expect(lasting).toEqual(isStuck ? ["orderedStart"] : []);
     expect(result.conditions?.some(({ untilUs }) => untilUs === null) === true).toBe(isStuck);
@@ -69,7 +72,11 @@ describe("Members that need their peers to be Ready", () => {
     [600, false],
   ])("notice the loss of a majority only after %i failed probes", (failureThreshold, isStuck) => {
     const objects = manifests("example", { ...BOOTED, periodSeconds: 1, failureThreshold });
-    const { result } = run(objects, { ...ruled({ profile: "etcd", readiness: "quorum" }), ...MAJORITY });
+    const { result } = runUnpaired(objects, {
+      ...ruled({ profile: "etcd", readiness: "quorum" }),
+      ...MAJORITY,
+      horizon: "7m",
+    });
     expect(result.causes?.some(({ kind }) => kind === "orderedStart")).toBe(isStuck);
   });
 });

@@ -1,7 +1,7 @@
 /** Tests the serving rules in whole runs. Failures begin at 5m. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { DB, run, service, workload } from "./harness.js";
+import { DB, run, runUnpaired, service, workload } from "./harness.js";
 
 const PLAIN = [workload("db", ["a", "b", "c"]), service("db", { app: "db" })];
 const LABELLED = [
@@ -28,24 +28,24 @@ describe("the rule majority", () => {
   const majority = { serves: "majority", clients: "direct" };
 
   it("stops for the detection and promotion times when the leader is lost", () => {
-    const { outageSeconds, primaries } = run(PLAIN, spec(majority, [lost("a")]));
+    const { outageSeconds, primaries } = runUnpaired(PLAIN, spec(majority, [lost("a")]));
     expect(outageSeconds()).toBeCloseTo(25, 3);
     expect(primaries.map(({ atUs }) => atUs / SECOND)).toEqual([300, 325]);
   });
 
   it("loses only a follower's requests, until its loss is detected", () => {
-    expect(run(PLAIN, spec(majority, [lost("b")])).outageSeconds()).toBeCloseTo(20 / 3, 3);
+    expect(runUnpaired(PLAIN, spec(majority, [lost("b")])).outageSeconds()).toBeCloseTo(20 / 3, 3);
   });
 
   it("detects the loss of each follower separately", () => {
     const rule = { ...majority, quorum: 1, primaryIn: ["c"] };
-    const { outageSeconds } = run(PLAIN, spec(rule, [lost("a"), lost("b", { at: "5m15s" })]));
+    const { outageSeconds } = runUnpaired(PLAIN, spec(rule, [lost("a"), lost("b", { at: "5m15s" })]));
     expect(outageSeconds()).toBeCloseTo(15 / 3 + (5 * 2) / 3 + 15 / 2, 3);
   });
 
   it("does not count the added members that have not started", () => {
     const actors = [{ name: "grow", at: "5m", do: [{ scale: { of: DB, replicas: 7 } }] }];
-    expect(run(PLAIN, spec(majority, [], { actors })).outageSeconds()).toBeCloseTo(0, 6);
+    expect(runUnpaired(PLAIN, spec(majority, [], { actors })).outageSeconds()).toBeCloseTo(0, 6);
   });
 
   it("does not blame a failure elsewhere for a quorum that a scale-down ended", () => {
@@ -69,7 +69,7 @@ describe("the rule majority", () => {
   });
 
   it("serves nothing without a majority, although a pod runs", () => {
-    const { outageSeconds, causes } = run(PLAIN, spec(majority, [lost("a"), lost("b")]));
+    const { outageSeconds, causes } = runUnpaired(PLAIN, spec(majority, [lost("a"), lost("b")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
     expect(causes).toContain("noQuorum/tooFewMembers");
   });
@@ -77,7 +77,7 @@ describe("the rule majority", () => {
   it("blames the voting members for a lost quorum, and not the proxy that refuses the requests", () => {
     const proxy = [workload("proxy", ["c"], { kind: "Deployment" }), service("proxy", { app: "proxy" })];
     const rule = { serves: "majority", roles: { "deployment/default/proxy": "proxy" } };
-    const { result } = run([...PLAIN, ...proxy], spec(rule, [lost("a"), lost("b")]), ["proxy"]);
+    const { result } = runUnpaired([...PLAIN, ...proxy], spec(rule, [lost("a"), lost("b")]), ["proxy"]);
     const blamed = (result.causes ?? [])
       .filter(({ kind }) => kind === "noQuorum")
       .map(({ object }) => object);
@@ -85,22 +85,28 @@ describe("the rule majority", () => {
   });
 
   it("does not serve on the minority side of a partition", () => {
-    const { outageSeconds } = run(PLAIN, spec({ serves: "majority" }, [cut("a", "c"), cut("b", "c")]));
+    const { outageSeconds } = runUnpaired(
+      PLAIN,
+      spec({ serves: "majority" }, [cut("a", "c"), cut("b", "c")]),
+    );
     expect(outageSeconds()).toBeCloseTo(900, 3);
   });
 
   it("counts the vote of an arbiter, which never leads", () => {
     const objects = [workload("db", ["a", "b"]), workload("vote", ["c"]), service("db", { app: "db" })];
     const roles = { "statefulset/default/vote": "arbiter" };
-    expect(run(objects, spec({ ...majority, roles }, [lost("a")])).outageSeconds()).toBeCloseTo(25, 3);
-    expect(run(objects, spec(majority, [lost("a")])).outageSeconds()).toBeCloseTo(900, 3);
+    expect(runUnpaired(objects, spec({ ...majority, roles }, [lost("a")])).outageSeconds()).toBeCloseTo(
+      25,
+      3,
+    );
+    expect(runUnpaired(objects, spec(majority, [lost("a")])).outageSeconds()).toBeCloseTo(900, 3);
   });
 });
 
 describe("the rule quorum", () => {
   it("needs the given number of members", () => {
     const outage = (quorum: number) =>
-      run(PLAIN, {
+      runUnpaired(PLAIN, {
         applications: { rules: [{ of: DB, serves: "quorum", quorum }] },
         failures: [lost("a")],
       }).outageSeconds();
@@ -128,26 +134,30 @@ describe("the rule primary", () => {
     const traffic = [{ service: "reads", from: { c: "10/s" }, timeout: "1s" }];
     const workload = { objects: LABELLED, traffic };
     const rule = { ...primary, ...LABELS, election: "none" };
-    expect(run(LABELLED, spec(rule, [lost("a")], { workload })).outageSeconds("reads")).toBeLessThan(1);
+    expect(runUnpaired(LABELLED, spec(rule, [lost("a")], { workload })).outageSeconds("reads")).toBeLessThan(
+      1,
+    );
   });
 
   it("cannot move the label while the API is down", () => {
     const failures = [lost("a"), lost("control", { for: "5m" })];
-    expect(run(LABELLED, spec({ ...primary, ...LABELS }, failures)).outageSeconds()).toBeGreaterThan(300);
-    expect(run(PLAIN, spec(primary, failures)).outageSeconds()).toBeCloseTo(25, 3);
+    expect(runUnpaired(LABELLED, spec({ ...primary, ...LABELS }, failures)).outageSeconds()).toBeGreaterThan(
+      300,
+    );
+    expect(runUnpaired(PLAIN, spec(primary, failures)).outageSeconds()).toBeCloseTo(25, 3);
   });
 
   it("skips the detection when the primary's pod is deleted, and loses no data", () => {
     const actors = [{ name: "restart", at: "5m", do: [{ deletePods: { of: "pod/default/db-0" } }] }];
     const objects = [workload("db", ["a"]), workload("spare", ["b", "c"])];
     const rule = { ...primary, of: [DB, "statefulset/default/spare"] };
-    const { metric } = run(objects, spec(rule, [], { actors }), []);
+    const { metric } = runUnpaired(objects, spec(rule, [], { actors }), []);
     expect(metric("writesStopped").value).toBeCloseTo(5, 3);
     expect(metric("rpo").value).toBe(0);
   });
 
   it("waits for the primary itself if nothing promotes a replica", () => {
-    const { outageSeconds, causes } = run(PLAIN, spec({ ...primary, election: "none" }, [lost("a")]));
+    const { outageSeconds, causes } = runUnpaired(PLAIN, spec({ ...primary, election: "none" }, [lost("a")]));
     expect(outageSeconds()).toBeCloseTo(900, 3);
     expect(causes).toEqual(["noPrimary/noFailover"]);
   });
@@ -156,7 +166,7 @@ describe("the rule primary", () => {
     const objects = [workload("db", ["a"], { kind: "Deployment" }), service("db", { app: "db" })];
     const of = "deployment/default/db";
     const actors = [{ name: "restart", at: "5m", do: [{ deletePods: { of } }] }];
-    const { outageSeconds, metric } = run(
+    const { outageSeconds, metric } = runUnpaired(
       objects,
       spec({ ...primary, of, election: "none" }, [], { actors }),
     );
@@ -170,7 +180,7 @@ describe("the rule primary", () => {
   ])("replaces a primary that needs no majority and is cut off %s", (_, sets) => {
     const members = sets.map(({ metadata }) => `statefulset/default/${metadata.name}`);
     const isolated = ["b", "c", "control"].map((other) => cut("a", other));
-    const { primaries } = run(sets, spec({ ...primary, of: members, quorum: 1 }, isolated), []);
+    const { primaries } = runUnpaired(sets, spec({ ...primary, of: members, quorum: 1 }, isolated), []);
     expect(primaries.map(({ atUs }) => atUs / SECOND)).toEqual([325]);
   });
 
@@ -182,19 +192,22 @@ describe("the rule primary", () => {
     ];
 
     it("starts the failover when the pod is not Ready", () => {
-      const seconds = run(withOperatorIn("b"), spec(rule, [lost("a")])).outageSeconds();
+      const seconds = runUnpaired(withOperatorIn("b"), spec(rule, [lost("a")])).outageSeconds();
       expect(seconds).toBeGreaterThan(40 + 25);
       expect(seconds).toBeLessThan(58 + 25);
     });
 
     it("waits for an operator that was lost too", () => {
-      const { outageSeconds, causes } = run(withOperatorIn("a"), spec(rule, [lost("a")]));
+      const { outageSeconds, causes } = runUnpaired(withOperatorIn("a"), spec(rule, [lost("a")]));
       expect(outageSeconds()).toBeCloseTo(900, 3);
       expect(causes).toEqual(["noPrimary/noOperator"]);
     });
 
     it("keeps its primary while the API is down", () => {
-      expect(run(withOperatorIn("b"), spec(rule, [lost("control")])).outageSeconds()).toBeCloseTo(0, 6);
+      expect(runUnpaired(withOperatorIn("b"), spec(rule, [lost("control")])).outageSeconds()).toBeCloseTo(
+        0,
+        6,
+      );
     });
   });
 
@@ -202,13 +215,12 @@ describe("the rule primary", () => {
     const rule = { ...primary, ...LABELS, election: "lease", stepDown: "10s" };
 
     it("steps down while the API is down, unless it is in failsafe mode", () => {
-      const { outageSeconds, causes } = run(LABELLED, spec(rule, [lost("control")]));
+      const { outageSeconds, causes } = runUnpaired(LABELLED, spec(rule, [lost("control")]));
       expect(outageSeconds()).toBeCloseTo(890, 3);
       expect(causes).toEqual(["noPrimary/noApiAccess"]);
-      expect(run(LABELLED, spec({ ...rule, failsafe: true }, [lost("control")])).outageSeconds()).toBeCloseTo(
-        0,
-        6,
-      );
+      expect(
+        runUnpaired(LABELLED, spec({ ...rule, failsafe: true }, [lost("control")])).outageSeconds(),
+      ).toBeCloseTo(0, 6);
     });
   });
 });
@@ -216,7 +228,7 @@ describe("the rule primary", () => {
 describe("replication", () => {
   const data = [{ of: DB, writes: "100/s" }];
   const replicated = (replication: object, failures: readonly object[], more: object = {}) =>
-    run(
+    runUnpaired(
       LABELLED,
       spec({ serves: "primary", ...LABELS, election: "lease", replication, ...more }, failures, { data }),
     );

@@ -93,10 +93,12 @@ const NO_LOSS = { metric: "rpo", of: "*", atMost: "0s", over: "worst" } as const
 const ANY_OUTAGE = { metric: "availability", of: "*", atLeast: 0 } as const;
 
 /** The users are in the zone c. Without `objectives`, every store has an RPO objective of 0s. */
+export function compileDatabase(database: Database, { objectives = [NO_LOSS], ...spec }: Spec) {
+  return compiledOf(scenarioText(objectsOf(database), { topology: TOPOLOGY, objectives, ...spec }, ["db"]));
+}
+
 export function runDatabase(database: Database, { objectives = [NO_LOSS], ...spec }: Spec) {
-  const compiled = compiledOf(
-    scenarioText(objectsOf(database), { topology: TOPOLOGY, objectives, ...spec }, ["db"]),
-  );
+  const compiled = compileDatabase(database, { objectives, ...spec });
   const { model } = compiled;
   const run = simulate(model, present(compiled.policies[0], "a policy"), 0, { checkInvariants: true });
   const bounds = compileObjectives([...objectives, ANY_OUTAGE]);

@@ -5,6 +5,7 @@ import { cityLost, disaster, lost } from "./disasters.js";
 import { DB, scenarioText, service, workload } from "./harness.js";
 import {
   backupOf,
+  compileDatabase,
   type Database,
   objectsOf,
   restoreSteps,
@@ -163,7 +164,7 @@ describe("the storage of a database", () => {
     const volumes = Object.values(mounts).map((source, nth) => ({ name: `v${nth}`, ...source }));
     const volumeMounts = Object.keys(mounts).map((mountPath, nth) => ({ name: `v${nth}`, mountPath }));
     const pod = { volumes, containers: [{ name: "main", image: "mysql:8", volumeMounts }] };
-    return runDatabase({ storage: "none", pod }, { horizon: "3m" }).model.singleStores?.[0]?.storage;
+    return compileDatabase({ storage: "none", pod }, {}).model.singleStores?.[0]?.storage;
   };
   const [emptyDir, claim] = [{ emptyDir: {} }, { persistentVolumeClaim: { claimName: "db" } }];
 
@@ -210,7 +211,7 @@ it.each([
   const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];
   const containers = images.map((image, nth) => ({ name: `c${nth}`, image, volumeMounts }));
   const pod = { volumes: [{ name: "tmp", emptyDir: {} }], containers };
-  const { model } = runDatabase({ storage: "none", pod }, { horizon: "3m", objectives: [] });
+  const { model } = compileDatabase({ storage: "none", pod }, { objectives: [] });
   expect(model.singleStores !== undefined).toBe(isStore);
 });
 

@@ -1,7 +1,7 @@
 /** Tests what slow and lossy links do to the roles, the commits and the lag of a store. */
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
-import { DB, run, service, workload } from "./harness.js";
+import { DB, runUnpaired, service, workload } from "./harness.js";
 
 const OBJECTS = [workload("db", ["a", "b", "c"]), service("db", { app: "db" })];
 const links = (...pairs: string[]) => ({ all: pairs.map((pair) => ({ between: pair.split("-") })) });
@@ -23,7 +23,7 @@ const topology = {
 function under(rule: object, failures: object[], spec: object = {}) {
   const applications = { rules: [{ of: DB, primaryIn: ["a"], ...rule }] };
   const data = [{ of: DB, writes: "1/s" }];
-  const outcome = run(OBJECTS, { horizon: "270s", topology, applications, data, failures, ...spec });
+  const outcome = runUnpaired(OBJECTS, { horizon: "270s", topology, applications, data, failures, ...spec });
   const promotions = outcome.primaries.filter(({ detail }) => detail !== "none");
   return {
     ...outcome,
@@ -82,7 +82,7 @@ describe("A member on lossy links", () => {
     const rules = [{ of: names.map((name) => `statefulset/default/${name}`), serves: "quorum" }];
     const set = workload("db", ["a"]);
     const failures = [slow({ centre: "a" }, { loss: "99%" })];
-    const { causes } = run(
+    const { causes } = runUnpaired(
       [set, workload("peer", ["a"])],
       { horizon: "160s", topology, applications: { rules }, failures },
       [],

@@ -88,7 +88,7 @@ function stepOf(
   return { ...store, actions, leadership, replication, progressAt };
 }
 
-const REFUSED = { refusal: "the product has no such command" };
+const REFUSED = { refusal: "not offered" };
 
 it.each<[DataStep["kind"], State[], Partly<Procedure>, Progress]>([
   ["promoteReplica", ["target leads"], REFUSED, "done"],

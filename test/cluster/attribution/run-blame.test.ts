@@ -100,7 +100,7 @@ describe("the recovery time after one failure at 100s", () => {
     ["ends after exactly the hold time", "100=0 130=1 140=0 150=1", 30, 0, 400],
     ["does not end after less than the hold time", "100=0 130=1 139=0 200=1", 100, 0, 910],
     ["includes the time in which the cluster detects the failure", "150=0 170=1", 70, 0, 200],
-    ["counts from the start of a later outage", "160=0 170=1", 10, 0, 100],
+    ["begins when a later outage begins", "160=0 170=1", 10, 0, 100],
     ["is that of the longest outage", "100=0 110=1 130=0.5 180=1", 50, 0.5, 350],
     ["is a lower bound if the outage lasts", "100=0.5", ">= 900", 0.5, 4500],
     ["is a lower bound if the hold time is cut short", "100=0 995=1", ">= 895", 0, 8950],

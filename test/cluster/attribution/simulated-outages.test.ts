@@ -96,7 +96,7 @@ describe("an outage that a failure causes after a recovery", () => {
     const horizon = `${Math.ceil(startUs / SECOND) + 5}s`;
     const { model, result, rowOf } = run([LINK], { horizon });
     expect(rowOf("link")).toMatchObject({ rtoUs: null, censored: true });
-    expect(summaryOfRun(result, model).verdict.text).toContain("into an outage that began after the link");
+    expect(summaryOfRun(result, model).verdict.headline).toMatchSnapshot();
   });
 
   it("does not undo the recovery from a longer one if it is over when the run ends", () => {

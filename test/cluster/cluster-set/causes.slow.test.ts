@@ -18,11 +18,15 @@ function withStandbyObjects(objects: object[], traffic: object[] = EVERYWHERE): 
 describe("the causes in several clusters", () => {
   it("name the lost cluster, and ask for scaleUp in a standby without replicas", () => {
     const causes = causesOf({ clusters: [MAIN, { ...STANDBY, replicas: 0 }], failures: [LOSE_MAIN] });
-    expect(causes.map(({ clause }) => clause)).toEqual([
-      "in cluster dr, Deployment web had 0 replicas, so no pod was Ready",
-      "users' requests entered at cluster main, which was down",
+    expect(causes).toMatchObject([
+      {
+        kind: "noReplicas",
+        clause: expect.stringContaining("cluster dr"),
+        remedy: expect.stringMatching(/cluster dr.*scaleUp/),
+      },
+      { kind: "entryFailover", clause: expect.stringContaining("cluster main") },
     ]);
-    expect(causes[0]?.remedy).toContain("Add a runbook step that scales up cluster dr (scaleUp)");
+    expect(causes.map(({ clause, remedy }) => [clause, remedy])).toMatchSnapshot();
   });
 
   it("ask for check.service only if another cluster could have answered", () => {
@@ -32,7 +36,9 @@ describe("the causes in several clusters", () => {
         actors: [{ name: "mistake", at: "2m", cluster: "main", do: [{ scale: { of: WEB, replicas: 0 } }] }],
       })[0]?.remedy;
     expect(remedyWith(1)).toContain("check.service");
-    expect(remedyWith(0)).toBe("Keep at least one replica while the Service is in use.");
+    const withoutStandby = remedyWith(0);
+    expect(withoutStandby).not.toContain("check.service");
+    expect(withoutStandby).toMatchSnapshot();
   });
 
   it("do not advise spreading pods to the centres of another cluster", () => {
@@ -115,7 +121,7 @@ describe("a Service that differs between clusters", () => {
       ).problems;
     expect(problemsWith({ ports: [{ port: 8080 }] })).toEqual([]);
     expect(problemsWith({ trafficDistribution: "PreferClose" })).toEqual([
-      expect.stringContaining("spec.clusters[1]: the routing of service/default/web differs"),
+      expect.stringMatching(/spec\.clusters\[1\]: .*service\/default\/web/),
     ]);
   });
 });

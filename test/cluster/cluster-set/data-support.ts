@@ -3,7 +3,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
-import { metricOf, runOf, serviceOf, WEB } from "./support.js";
+import { metricOf, serviceOf, unpairedRunOf, WEB } from "./support.js";
 
 export const DB = "statefulset/default/db";
 
@@ -114,7 +114,7 @@ export function step(kind: string, location: string, of = DB): object {
 
 /** All times are in whole seconds, and a period that lasts until the end of the run ends with null. */
 export function outcomeOf(data: DataCase) {
-  const run: Replication = runOf(specOf(data), { events: true });
+  const run: Replication = unpairedRunOf(specOf(data), { events: true });
   const seconds = (us: number | null) => (us === null ? null : Math.round(us / SECOND));
   const steps = (run.runbooks ?? []).flatMap((one) => one.steps);
   return {

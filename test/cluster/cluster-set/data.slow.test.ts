@@ -19,28 +19,32 @@ import {
   storeOf,
   TIMERS,
 } from "./data-support.js";
-import { CITY, MAIN, problemsOf, REMOTE, STANDBY, serviceOf, twoClusters, WEB } from "./support.js";
+import { CITY, MAIN, problemsOf, REMOTE, runOf, STANDBY, serviceOf, twoClusters, WEB } from "./support.js";
 
 const PROMOTE = step("promoteReplica", "dr");
 const BROKER = "statefulset/default/broker";
 const SIZED = { size: "60MB" };
 
-function assumptionsOf(data: DataCase): string {
+/** Returns the assumptions about the database that contain the term. */
+function assumptionsOf(data: DataCase, term: string): string[] {
   const text = JSON.stringify(twoClusters(specOf(data)));
   const { compiled } = loadScenario("scenario.yaml", { readFile: () => text, list: () => undefined });
-  return (compiled?.assumptions ?? []).map((one) => one.text).join("\n");
+  const texts = (compiled?.assumptions ?? []).map(({ text }) => text);
+  return texts.filter((text) => text.includes("default/db") && text.includes(term));
 }
 
 describe("a standby cluster", () => {
   it("leaves an outage that counts in the RTO if a runbook fences a primary that is only cut off", () => {
-    const { run } = outcomeOf({
-      workload: { traffic: [{ service: "web", from: { a: "10/s" } }] },
-      failures: [LINK_CUT],
-      network: GLOBAL,
-      runbooks: {
-        "6m": [step("fence", "main"), { ...PROMOTE, duration: "2m" }],
-      },
-    });
+    const run = runOf(
+      specOf({
+        workload: { traffic: [{ service: "web", from: { a: "10/s" } }] },
+        failures: [LINK_CUT],
+        network: GLOBAL,
+        runbooks: {
+          "6m": [step("fence", "main"), { ...PROMOTE, duration: "2m" }],
+        },
+      }),
+    );
     const row = run.failures.find(({ workload }) => workload === WEB);
     // The users stay beside the fenced primary, so their outage lasts from 6m to the end of the run.
     expect(row).toMatchObject({ outageAfterUs: 180_000_000, censored: true, rtoAtLeastUs: 360_000_000 });
@@ -302,26 +306,24 @@ describe("the modes of acrossClusters", () => {
   });
 
   it("states the default, which for a cache is independent", () => {
-    expect(assumptionsOf({ across: null })).toContain("db accepts writes only in cluster main");
-    expect(assumptionsOf({ across: null, data: { cache: true } })).toContain(
-      "each cluster has its own default/db",
-    );
-    expect(assumptionsOf({})).not.toContain("accepts writes only");
+    const store = assumptionsOf({ across: null }, "data[].acrossClusters");
+    const cache = assumptionsOf({ across: null, data: { cache: true } }, "data[].acrossClusters");
+    expect(store).toContainEqual(expect.stringContaining("cluster main"));
+    expect(cache).toEqual([expect.not.stringContaining("cluster main")]);
+    expect({ store, cache }).toMatchSnapshot();
+    expect(assumptionsOf({}, "cluster main")).toEqual([]);
   });
 
-  it("reports what cannot work, and what has no effect", () => {
-    const problems = (data: DataCase) => problemsOf(specOf(data)).problems.join("\n");
-    expect(problems({ across: { primary: "mian" } })).toMatch(
-      /acrossClusters.primary: .*a cluster that has pods/,
-    );
-    expect(problems({ across: { mode: "independent", promoteAfter: "1m" } })).toMatch(
-      /promoteAfter: .*no effect/,
-    );
-    expect(problems({ data: { of: WEB } })).toMatch(
-      /acrossClusters: expected this only for a workload with a serving rule/,
-    );
-    expect(problems({ clusters: undefined })).toMatch(/acrossClusters: .*without several `clusters`/);
-    expect(problems({ network: { globalServices: ["bd"] } })).toMatch(/globalServices\[0\]: .*a Service/);
+  it.each<[string, DataCase]>([
+    ["data[0].acrossClusters.primary", { across: { primary: "mian" } }],
+    ["data[0].acrossClusters.promoteAfter", { across: { mode: "independent", promoteAfter: "1m" } }],
+    ["data[0].acrossClusters", { data: { of: WEB } }],
+    ["data[0].acrossClusters", { clusters: undefined }],
+    ["network.globalServices[0]", { network: { globalServices: ["bd"] } }],
+  ])("reports that %s cannot work or has no effect in %j", (path, data) => {
+    const problems = problemsOf(specOf(data)).problems.filter((text) => text.includes(`spec.${path}: `));
+    expect(problems).toHaveLength(1);
+    expect(problems).toMatchSnapshot();
   });
 });
 
@@ -390,11 +392,12 @@ describe("a store that is no application", () => {
   });
 
   it("is assumed to take over at once in a cluster that has a copy", () => {
-    const text = "db in another cluster takes over at once, without a promotion";
     const data = { copies: { from: "a", to: "far", mode: "async" } };
-    expect(assumptionsOf({ ...plain, data })).toContain(text);
-    expect(assumptionsOf({ ...plain, data, clusters: undefined })).not.toContain(text);
-    expect(assumptionsOf({})).not.toContain(text);
+    const assumptions = assumptionsOf({ ...plain, data }, "promotion");
+    expect(assumptions).toEqual([expect.stringContaining("data[].copies")]);
+    expect(assumptions).toMatchSnapshot();
+    expect(assumptionsOf({ ...plain, data, clusters: undefined }, "promotion")).toEqual([]);
+    expect(assumptionsOf({}, "data[].copies")).toEqual([]);
   });
 
   it("does not serve in a cluster that has none", () => {
@@ -410,9 +413,10 @@ describe("a store that is no application", () => {
         .map(([cause, , until]) => [cause, until])
         .at(-1),
     ).toEqual(["noCopyThere", null]);
-    const text = "db between the clusters, so it serves only in main";
-    expect(assumptionsOf({ ...plain, data: null })).toContain(text);
-    expect(assumptionsOf({})).not.toContain(text);
+    const assumptions = assumptionsOf({ ...plain, data: null }, "main");
+    expect(assumptions).toHaveLength(1);
+    expect(assumptions).toMatchSnapshot();
+    expect(assumptionsOf({}, "main")).toEqual([]);
   });
 
   it("may be a Deployment with a claim", () => {

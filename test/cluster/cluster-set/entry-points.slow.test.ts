@@ -6,7 +6,17 @@ import { SECOND } from "../../../src/base/units/time.js";
 import { runModel } from "../../../src/cluster/simulate.js";
 import { workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
-import { CITY, MAIN, problemsOf, runOf, STANDBY, serviceOf, twoClusters, WEB, WORKLOAD } from "./support.js";
+import {
+  CITY,
+  MAIN,
+  problemsOf,
+  STANDBY,
+  serviceOf,
+  twoClusters,
+  unpairedRunOf,
+  WEB,
+  WORKLOAD,
+} from "./support.js";
 
 const DNS = { name: "gslb", kind: "dns", ttl: "60s", check: { every: "10s", failures: 3 } };
 const DEEP_DNS = { ...DNS, check: { ...DNS.check, service: "web" }, prefer: ["main"] };
@@ -39,7 +49,7 @@ function lastFailure({ causes = [] }: Replication): number {
 
 describe("the global entry point", () => {
   it("moves the users of a lost cluster after three checks, a timeout and the TTL", () => {
-    const run = runOf({ ...behind({ ...DNS, prefer: ["main"] }), failures: [LOSE_MAIN] });
+    const run = unpairedRunOf({ ...behind({ ...DNS, prefer: ["main"] }), failures: [LOSE_MAIN] });
     expect(lastFailure(run) - 120).toBeGreaterThanOrEqual(20 + 60);
     expect(lastFailure(run) - 120).toBeLessThanOrEqual(3 * (10 + 4) + 60);
     expect(new Set(run.causes?.map(({ kind }) => kind))).toEqual(new Set(["entryFailover"]));
@@ -47,7 +57,7 @@ describe("the global entry point", () => {
 
   it("is implied by entryFailover, and takes the users back once a node has booted", () => {
     const network = { entryFailover: "45s" };
-    expect(failedIn(runOf({ network, failures: [LOSE_MAIN] }))).toBeCloseTo(45 * 100);
+    expect(failedIn(unpairedRunOf({ network, failures: [LOSE_MAIN] }))).toBeCloseTo(45 * 100);
     const repaired = { network, kubelet: { boot: "2m" }, failures: [{ ...LOSE_MAIN, for: "2m" }] };
     expect(entriesAtEnd({ ...repaired, horizon: "404s" })).toEqual({ far: 100 });
     expect(entriesAtEnd({ ...repaired, horizon: "406s" })).toEqual({ a: 100 });
@@ -57,8 +67,8 @@ describe("the global entry point", () => {
     const weighted = behind({ ...DNS, weights: { main: 80, dr: 20 } });
     expect(entriesAtEnd({ ...weighted, horizon: "2m" })).toEqual({ a: 80, far: 20 });
     expect(entriesAtEnd({ ...weighted, failures: [LOSE_MAIN], horizon: "5m" })).toEqual({ far: 100 });
-    const all = failedIn(runOf({ ...behind({ ...DNS, prefer: ["main"] }), failures: [LOSE_MAIN] }));
-    expect(failedIn(runOf({ ...weighted, failures: [LOSE_MAIN] }))).toBeCloseTo(0.8 * all);
+    const all = failedIn(unpairedRunOf({ ...behind({ ...DNS, prefer: ["main"] }), failures: [LOSE_MAIN] }));
+    expect(failedIn(unpairedRunOf({ ...weighted, failures: [LOSE_MAIN] }))).toBeCloseTo(0.8 * all);
   });
 
   it.each([
@@ -70,7 +80,7 @@ describe("the global entry point", () => {
     const spec = { ...network, actors: [{ name: "switchover", at: "90s", do: steps }] };
     expect(entriesAtEnd({ ...spec, horizon: "2m" })).toEqual({ far: 100 });
     expect(entriesAtEnd({ ...spec, horizon: "4m" })).not.toHaveProperty("far");
-    expect(failedIn(runOf({ ...spec, horizon: "4m" }))).toBe(0);
+    expect(failedIn(unpairedRunOf({ ...spec, horizon: "4m" }))).toBe(0);
   });
 
   it("holds back the lost cluster for a manual failback, but not a pilot light that has never served", () => {
@@ -111,7 +121,7 @@ describe("the entry points behind a DNS name", () => {
   ])("keep a request in its cluster, and fail with that cluster: $kind", (inner) => {
     const to = (cluster: string) => behind({ ...DNS, prefer: [cluster] }, { name: "inner", ...inner });
     expect(entriesAtEnd({ ...to("main"), horizon: "90s" })).not.toHaveProperty("far");
-    expect(failedIn(runOf({ ...to("dr"), failures: [LOSE_MAIN], horizon: "4m" }))).toBe(0);
+    expect(failedIn(unpairedRunOf({ ...to("dr"), failures: [LOSE_MAIN], horizon: "4m" }))).toBe(0);
     expect(entriesAtEnd({ ...to("main"), failures: [LOSE_MAIN], horizon: "5m" })).toEqual({ far: 100 });
   });
 
@@ -121,8 +131,8 @@ describe("the entry points behind a DNS name", () => {
       failures: [{ kind: "power", scope: { centre: "a" }, at: "2m" }],
       horizon: "6m",
     };
-    const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
-    expect(failedIn(runOf(spec))).toBeCloseTo(failedIn(alone));
+    const alone = unpairedRunOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } });
+    expect(failedIn(unpairedRunOf(spec))).toBeCloseTo(failedIn(alone));
   });
 
   it("compare the capacity of a cluster's hosts with the requests that it gets", () => {
@@ -135,7 +145,11 @@ describe("the entry points behind a DNS name", () => {
     const rollouts = [{ at: "2m", deployment: "web", change: { replicas: 5 } }];
     const readyUs = (readinessGate: boolean): number => {
       const gated = { ...AWS, readinessGate, registration: "30s", check: { every: "10s" } };
-      const { pods } = runOf({ ...behind(DNS, gated), workload: { ...WORKLOAD, rollouts }, horizon: "4m" });
+      const { pods } = unpairedRunOf({
+        ...behind(DNS, gated),
+        workload: { ...WORKLOAD, rollouts },
+        horizon: "4m",
+      });
       return Math.max(...pods.map((pod) => pod.readyUs ?? 0));
     };
     expect((readyUs(true) - readyUs(false)) / SECOND).toBeCloseTo(30 + 10 / 2, 0);
@@ -153,15 +167,17 @@ describe("an outermost entry point", () => {
   });
 
   it.each([
-    [[AWS], "[0].kind: expected an entry point of kind dns before this one"],
-    [[{ name: "proxy", kind: "nginx", to: ["a", "far"] }], "retries of nginx in another cluster"],
-    [[DNS, { name: "lb", kind: "loadBalancer", in: ["a"], to: ["a", "far"] }], "[1].to: expected hosts and"],
-    [[{ ...DNS, prefer: ["main"], weights: { dr: 1 } }], "at most one of prefer and weights"],
-    [[{ ...DNS, weights: { main: 1, a: 2 } }], "weights.a: expected a location that is listed"],
-    [[{ ...DNS, weights: { mian: 1 } }], 'did you mean "main"'],
-    [[{ ...DNS, weights: {} }], "at least one location"],
-  ])("is refused if it cannot be simulated (%#)", (entryPoints, message) => {
-    expect(problemsOf(behind(...entryPoints)).problems).toEqual([expect.stringContaining(message)]);
+    [[AWS], "[0].kind: "],
+    [[{ name: "proxy", kind: "nginx", to: ["a", "far"] }], "[0].kind: "],
+    [[DNS, { name: "lb", kind: "loadBalancer", in: ["a"], to: ["a", "far"] }], "[1].to: "],
+    [[{ ...DNS, prefer: ["main"], weights: { dr: 1 } }], "[0].weights: "],
+    [[{ ...DNS, weights: { main: 1, a: 2 } }], "weights.a: "],
+    [[{ ...DNS, weights: { mian: 1 } }], '"main"'],
+    [[{ ...DNS, weights: {} }], "[0].weights: "],
+  ])("is refused if it cannot be simulated (%#)", (entryPoints, part) => {
+    const { problems } = problemsOf(behind(...entryPoints));
+    expect(problems).toEqual([expect.stringContaining(part)]);
+    expect(problems).toMatchSnapshot();
   });
 });
 
@@ -175,13 +191,13 @@ describe("a bad rollout in one cluster", () => {
   };
 
   it("keeps its users as long as the check only asks whether the cluster answers", () => {
-    const run = runOf({ ...spec, ...behind({ ...DNS, prefer: ["main"] }) });
+    const run = unpairedRunOf({ ...spec, ...behind({ ...DNS, prefer: ["main"] }) });
     expect(lastFailure(run)).toBe(600);
     expect(new Set(run.causes?.map(({ cluster }) => cluster))).toEqual(new Set(["main"]));
   });
 
   it("loses them to the other cluster after three checks of the Service and the TTL", () => {
-    const { causes = [] } = runOf({ ...spec, ...behind(DEEP_DNS) });
+    const { causes = [] } = unpairedRunOf({ ...spec, ...behind(DEEP_DNS) });
     const outageUs = Math.max(...causes.map((one) => one.untilUs)) - (causes[0]?.fromUs ?? 0);
     expect(outageUs / SECOND).toBeGreaterThanOrEqual(20 + 60);
     expect(outageUs / SECOND).toBeLessThanOrEqual(30 + 4 + 60);
@@ -192,7 +208,7 @@ describe("a bad rollout in one cluster", () => {
 // after 83 s. The account lacks some timers, so only the order of the events is compared.
 describe("the published Route 53 drill", () => {
   const drill = (scaleUpAt: string, check: object = { ...DNS.check, service: "web" }): Replication =>
-    runOf({
+    unpairedRunOf({
       clusters: [MAIN, { ...STANDBY, replicas: 0 }],
       workload: { ...WORKLOAD, timings: [{ of: WEB, start: "1s", ready: "9s" }] },
       ...behind({ ...DNS, ttl: "30s", check, in: ["main"], whenAllUnhealthy: { fallback: "dr" } }),

@@ -6,7 +6,7 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import { rankCauses } from "../../../src/report/causes.js";
 import { scalingSentence } from "../../../src/report/summary/outage-course.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
-import { CITY, MAIN, runOf, STANDBY, serviceOf, WEB } from "./support.js";
+import { CITY, MAIN, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.js";
 
 /** A pod answers 100 requests a second, and the users send 300. */
 const CONTAINER = { name: "web", image: "web", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
@@ -45,17 +45,15 @@ describe("the users of a lost cluster", () => {
     expect(overloads).toMatchObject([{ cluster: "dr", failure: "lost", ongoing: true }]);
     // For 2 minutes, 200 requests a second are too many. About 100 of them are still in the queue.
     expect(Math.abs((overloads?.[0]?.failedRequests ?? 0) - (200 * 120 - 100))).toBeLessThan(200);
-    expect(rankCauses([run])[0]).toMatchObject({
-      clause:
-        "in cluster dr, the pods of Deployment web got more requests than they could answer in time (3 cores of work on 1)",
-      remedy:
-        "Add a runbook step that scales up cluster dr (scaleUp), or raise its replicas in spec.clusters.",
-    });
+    const { clause, remedy } = present(rankCauses([run])[0], "requests have failed");
+    expect(overloads?.[0]?.facts?.cpuShortage).toMatchObject({ workCores: expect.closeTo(3, 1), cores: 1 });
+    expect(remedy).toMatch(/cluster dr.*scaleUp.*spec\.clusters/);
+    expect([clause, remedy]).toMatchSnapshot();
   });
 
   it("get all the nodes for a scale-up from a node group without a maximum", () => {
     const groups = [{ name: "burst", template: { allocatable: { cpu: "1", memory: "4Gi" } } }];
-    const run = runOf({
+    const run = unpairedRunOf({
       ...FAILOVER,
       clusters: [MAIN, { ...STANDBY, replicas: 1, autoscaling: { nodes: { groups } } }],
       workload: {
@@ -96,10 +94,10 @@ describe("the users of a lost cluster", () => {
     expect(podsAtEnd(run, "dr")).toBe(6);
     expect(new Set(run.pods.flatMap(({ cluster, node }) => (cluster === "dr" ? node : []))).size).toBe(2);
     const [overload] = run.causes?.filter(({ kind }) => kind === "overloaded") ?? [];
-    expect(overload?.note).toContain("raised the replicas from 1 to 2");
+    expect(overload?.note).toContain("from 1 to 2");
     expect(overload?.untilUs).toBeLessThan(6 * MINUTE);
     const row = present(run.failures[0], "the failure has a row");
-    expect(scalingSentence(run, row)).toMatch(/^Meanwhile, web was scaled up by [2-5] replicas/);
+    expect(scalingSentence(run, row)).toMatch(/web .*up by [2-5] replicas/);
   });
 });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { workloadOf } from "../../small-scenario.js";
-import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, WEB } from "./support.js";
+import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.js";
 
 /** `npm run nightly` raises the number. */
 const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 3) }, (_, index) => index + 1);
@@ -63,17 +63,20 @@ describe("several clusters", () => {
 
   it.each(SEEDS)("keep the failures of one cluster from changing anything in the other (seed %i)", (seed) => {
     const options = { events: true, checkInvariants: seed === 1 };
-    const quiet = runOf({ seed, workload: WORKLOAD }, options);
-    const failing = runOf({ seed, workload: WORKLOAD, failures: failuresFor(seed) }, options);
+    const quiet = unpairedRunOf({ seed, workload: WORKLOAD }, options);
+    const failing = unpairedRunOf({ seed, workload: WORKLOAD, failures: failuresFor(seed) }, options);
     expect(historyOf(failing, "main")).not.toEqual(historyOf(quiet, "main"));
     expect(historyOf(failing, "dr")).toEqual(historyOf(quiet, "dr"));
   });
 
   it.each(SEEDS)("let a cluster behave exactly as it does in a scenario of its own (seed %i)", (seed) => {
     const spec = { seed, workload: WORKLOAD, failures: failuresFor(seed) };
-    const alone = runOf({ ...spec, clusters: undefined, topology: { sites: [CITY] } }, { events: true });
+    const alone = unpairedRunOf(
+      { ...spec, clusters: undefined, topology: { sites: [CITY] } },
+      { events: true },
+    );
     // As the second cluster, it has other ids in the set than its own.
-    const together = runOf(
+    const together = unpairedRunOf(
       { ...spec, clusters: [STANDBY, MAIN], topology: { sites: [CITY, REMOTE] } },
       { events: true },
     );

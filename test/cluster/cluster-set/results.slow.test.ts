@@ -1,4 +1,5 @@
 /** What `run` and `compare` say about several clusters. Each node has 4 cores, and each pod of web requests one. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { pricePerHour } from "../../../src/cluster/model/prices.js";
@@ -6,6 +7,7 @@ import { Workspace } from "../../app/cli/harness.js";
 import { outcomesOf } from "../../outages/trial-support.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
+import { sentenceWith } from "../sentences.js";
 import { DB, MAIN_LOST, PLAIN, specOf, step } from "./data-support.js";
 import {
   MAIN,
@@ -48,15 +50,16 @@ function write(name: string, spec: object): string {
   return workspace.write(`${name}.yaml`, JSON.stringify({ ...twoClusters(spec), metadata: { name } }));
 }
 
-/** Returns the output on one line. */
 async function output(...args: string[]): Promise<string> {
-  const { stdout, stderr } = await workspace.inFolder(...args, "--workers", "0");
-  return (stdout + stderr).replace(/\s+/g, " ");
+  const { stdout, stderr } = await workspace.inFolder(...args, "--no-challenge");
+  return stdout + stderr;
 }
+
+const oneLine = (text: string): string => text.replace(/\s+/g, " ");
 
 describe("the files of several clusters", () => {
   it("have the cluster as their last column, also after shards are merged", async () => {
-    const file = write("files", { ...WARM, actors: SCALE_UP, replications: 2 });
+    const file = write("files", { ...WARM, actors: SCALE_UP, replications: 2, horizon: "6m" });
     await output("run", file, "--out", "whole");
     for (const shard of [1, 2]) await output("run", file, "--shard", `${shard}/2`, "--out", `part${shard}`);
     await workspace.inFolder("merge", "part1", "part2", "--out", "merged");
@@ -93,9 +96,11 @@ describe("an objective", () => {
 describe("the loss of a whole cluster", () => {
   it("needs no manual action for its etcd, but a standby that stays small gets a caveat", async () => {
     const text = await output("run", write("warm", WARM), "--out", "warm", "--details");
-    expect(text).toContain("Only 1 of the 4 replicas of web run in cluster dr (25 %)");
-    expect(text).toContain("kept in dr");
-    expect(text).not.toMatch(/needs manual action|had no leader|not replaced/);
+    const caveat = sentenceWith(text, "(25 %)");
+    expect(caveat).toMatch(/\b1 .* 4 replicas .*cluster dr/);
+    expect(caveat).toMatchSnapshot();
+    expect(oneLine(text)).toContain("kept in dr");
+    expect(oneLine(text)).not.toMatch(/needs manual action|had no leader|not replaced/);
   });
 
   it("does not take the Pending pods of the lost cluster for replicas of the standby", async () => {
@@ -110,7 +115,7 @@ describe("the loss of a whole cluster", () => {
       "pending",
       "--details",
     );
-    expect(text).toMatch(/Only 1 of the \d+ replicas of web run in cluster dr/);
+    expect(oneLine(text)).toMatch(/\b1 of the \d+ replicas [^.]*cluster dr/);
   });
 
   it("credits the switchover that users of a former primary cluster wait for, and blames no placement", () => {
@@ -195,8 +200,8 @@ describe("the loss of a part of a cluster", () => {
 
   it("names the cluster whose etcd has no quorum", async () => {
     const text = await output("run", write("part", { ...WARM, failures }), "--out", "part", "--details");
-    expect(text).toContain("lost in main");
-    expect(text).toContain("In cluster main, etcd had no leader");
+    expect(oneLine(text)).toContain("lost in main");
+    expect(oneLine(text)).toContain("In cluster main, etcd");
   });
 
   it("takes neither the election nor the pods of another cluster for its recovery", () => {
@@ -256,13 +261,11 @@ describe("the price of a layout", () => {
     const small = write("small", { ...WARM, topology: priced(1), objectives });
     const grown = write("grown", { ...WARM, topology: priced(2), objectives, actors: SCALE_UP });
     const text = await output("compare", small, grown, "--out", "layouts");
-    expect(text).toMatch(
-      /^WARN Choose grown: .* for 4,380 a month\. With grown, the result under lost assumes .* less than 25 % busy/,
-    );
-    expect(text).toContain("Avoid small: under lost, too few replicas are left");
-    expect(text).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
-    expect(text).toContain("capacity 100 % 25 %");
-    expect(text).toContain("The prices leave out the control plane");
+    expect(oneLine(text)).toMatch(/^WARN Choose grown: .*4,380 .* 25 % busy/);
+    expect(sentenceWith(text, "Avoid small")).toMatchSnapshot();
+    expect(oneLine(text)).toContain("clusters 2 (a+b, far) 2 (a+b, far)");
+    expect(oneLine(text)).toContain("capacity 100 % 25 %");
+    expect(sentenceWith(text, "prices")).toContain("control plane");
   });
 });
 
@@ -273,7 +276,7 @@ describe("a comparison under the standard failures", () => {
       { ...STANDBY, name: "two" },
     ];
     const files = [write("single", { clusters: undefined }), write("pair", { clusters })];
-    const text = await output("compare", ...files, "--each-failure", "--out", "standard");
+    const text = oneLine(await output("compare", ...files, "--each-failure", "--out", "standard"));
     expect(text).toMatch(/a cluster lost [\dms ]+ until repair/);
     expect(text).toMatch(
       /a cluster lost .* site city lost .* centre \w+ lost .* centre \w+ isolated .* link /,
@@ -295,9 +298,9 @@ describe("a comparison with a standby database", () => {
     const data = [{ of: db, acrossClusters: { promoteAfter: "30s" } }];
     const files = [write("waits", spec), write("promotes", { ...spec, data })];
     const text = await output("compare", ...files, "--out", "promotion");
-    expect(text).toContain("Avoid waits: under lost, no standby is promoted to primary");
-    expect(text).toContain("(no primary)");
-    expect(text).not.toContain("no quorum");
+    expect(sentenceWith(text, "Avoid waits")).toMatchSnapshot();
+    expect(oneLine(text)).toContain("(no primary)");
+    expect(oneLine(text)).not.toContain("no quorum");
   });
 
   it("calls a recovery manual, also if the first cluster stays without its quorum", async () => {
@@ -319,8 +322,8 @@ describe("a comparison with a standby database", () => {
       ],
     };
     const text = await output("compare", write("one", manual), write("two", manual), "--out", "manual");
-    expect(text).toMatch(/\(manual\) .* etcd quorum lost in main/);
-    expect(text).toContain("the recovery needs manual action under a-lost");
+    expect(oneLine(text)).toMatch(/\(manual\) .* etcd quorum lost in main/);
+    expect(sentenceWith(text, "manual action")).toContain("a-lost");
   });
 });
 
@@ -334,11 +337,11 @@ describe("network.standby", () => {
 
   it("has an unknown capacity and cost in a run and in a comparison", async () => {
     const file = write("stand-in", spec);
-    expect(await output("run", file, "--out", "stand-in")).toContain("its capacity and cost are unknown");
+    expect(sentenceWith(await output("run", file, "--out", "stand-in"), "unknown")).toMatchSnapshot();
     const real = write("real", { ...WARM, topology: priced(), actors: SCALE_UP });
     const text = await output("compare", file, real, "--out", "stand-in-layouts");
-    expect(text).toContain("The capacity and cost of the standby in stand-in are unknown");
-    expect(text).not.toMatch(/lowest price|2,920/);
+    expect(sentenceWith(text, "are unknown")).toMatchSnapshot();
+    expect(oneLine(text)).not.toMatch(/lowest price|2,920/);
   });
 
   it("does not win a study of the cost", async () => {
@@ -347,12 +350,10 @@ describe("network.standby", () => {
     const study = { base: "base.yaml", replications: 2, vary, primary: { metric: "cost" } };
     const header = { apiVersion: "seatrial.dev/v1alpha1", kind: "Study", metadata: { name: "study" } };
     workspace.write("study.yaml", JSON.stringify({ ...header, spec: study }));
-    const text = await output("run", "study.yaml", "--out", "study");
-    expect(text).toMatch(
-      /^WARN The node cost per run is 0\.6 with a mapping with entryPoints\. .* it is unknown\./,
-    );
-    expect(text).toContain("web had not recovered after 8m");
-    expect(text).toContain("that of network.standby is unknown");
+    const text = oneLine(await output("run", "study.yaml", "--out", "study"));
+    expect(text).toMatch(/^WARN [^.]* 0\.6 [^.]*entryPoints\. .* unknown\./);
+    expect(text).toMatch(/web [^.]*not recovered [^.]*8m/);
+    expect(text).toContain("network.standby is unknown");
   });
 });
 
@@ -362,7 +363,7 @@ describe("the advice on writes that a standby cluster lacks", () => {
     ["a store without a leader", { rule: { of: DB, serves: "quorum" }, workload: PLAIN }, "Reduce the lag"],
   ])("fits %s", async (_, kind, advice) => {
     const file = write("advice", specOf({ ...kind, failures: [MAIN_LOST], horizon: "4m" }));
-    expect(await output("run", file, "--details")).toContain(advice);
+    expect(oneLine(await output("run", file, "--details"))).toContain(advice);
   });
 });
 
@@ -376,11 +377,11 @@ describe("the summary", () => {
         load: [{ of: WEB, cpu: "10ms" }],
       };
       const objectives = [{ metric: "rto", of: WEB, atMost: "5m" }];
-      return output("run", write("slow", { ...WARM, workload, objectives }));
+      return output("run", write("slow", { ...WARM, workload, objectives })).then(oneLine);
     };
-    expect(await summaryWith({})).toMatch(/^FAIL .* web had not recovered/);
+    expect(await summaryWith({})).toMatch(/^FAIL .*not recovered/);
     expect(await summaryWith({ timeout: "2m" })).toMatch(/^FAIL/);
-    expect(await summaryWith({ from: { city: "90/s" } })).toMatch(/^PASS/);
+    expect(await summaryWith({ from: { city: "90/s" } })).toMatch(/^MET/);
   });
 
   it.each([
@@ -392,8 +393,8 @@ describe("the summary", () => {
       "run",
       write("all-lost", { network, failures, kubelet: { boot: "1m" }, horizon: "12m" }),
     );
-    expect(text).toContain("4m until a lost cluster is repaired and has booted");
-    expect(text.includes("after 1m (network.entryFailover)")).toBe(network !== FAILOVER);
+    expect(oneLine(text)).toMatch(/ 4m until [a-z ]*repaired[a-z ]*booted/);
+    expect(oneLine(text).includes("after 1m (network.entryFailover)")).toBe(network !== FAILOVER);
   });
 
   it("asks for no longer run once only a step can end the outage of a former primary cluster", () => {

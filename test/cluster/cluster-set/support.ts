@@ -2,7 +2,7 @@
 import { present } from "../../../src/base/assert.js";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import type { RunOptions } from "../../../src/cluster/model/model.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.js";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
@@ -52,6 +52,12 @@ export function twoClusters(spec: object = {}): object {
 export function runOf(spec: object = {}, options: RunOptions = {}): Replication {
   const { model, policies } = compiledOf(JSON.stringify(twoClusters(spec)));
   return simulate(model, present(policies[0], "a scenario has a policy"), 0, options);
+}
+
+/** Like {@link runOf}, without the further runs that decide which failure or runbook caused or ended an outage. */
+export function unpairedRunOf(spec: object = {}, options: RunOptions = {}): Replication {
+  const { model, policies } = compiledOf(JSON.stringify(twoClusters(spec)));
+  return tablesOf(runModel(model, present(policies[0], "a scenario has a policy"), 0, options), model, 0);
 }
 
 /** The file has one value on each line, so that the line of an error tells which it means. */

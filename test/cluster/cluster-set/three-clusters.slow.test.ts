@@ -85,9 +85,10 @@ describe("a step on nodes", () => {
     ];
     const { problems } = problemsOf({ actors: [{ name: "move", at: "2m", cluster: "dr", do: steps }] });
     expect(problems).toEqual([
-      expect.stringMatching(/do\[1\]\.drain: expected a place that has nodes of this step's cluster.*"a"/),
-      expect.stringMatching(/do\[2\]\.waitUntil\.nodesReady: expected a place that has nodes.*"city"/),
+      expect.stringMatching(/do\[1\]\.drain: .*"a"/),
+      expect.stringMatching(/do\[2\]\.waitUntil\.nodesReady: .*"city"/),
     ]);
+    expect(problems).toMatchSnapshot();
   });
 });
 
@@ -96,7 +97,9 @@ describe("the summary", () => {
     const { incident } = summaryOf({
       failures: [{ kind: "crash", scope: { controlPlane: "near" }, at: "2m" }],
     });
-    expect(incident).toBe("The control plane of cluster near was killed at 2m, permanently.");
+    expect(incident).toContain("cluster near");
+    expect(incident).not.toMatch(/etcd|scheduler/);
+    expect(incident).toMatchSnapshot();
   });
 
   it("names a second lost cluster once", () => {

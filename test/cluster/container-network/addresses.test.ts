@@ -54,25 +54,26 @@ describe("a range for pods, Services and nodes", () => {
   });
 
   it("is reported by its most problematic part, which the message names", () => {
-    expect(compilePlan({ nodes: "192.0.0.0/4" }).problems.map(({ message }) => message)).toContain(
-      "192.0.2.0/24 is reserved for documentation, and real networks filter it",
-    );
-    expect(compilePlan({ pods: "224.0.0.0/16" }).problems[0]?.message).toBe(
-      "224.0.0.0/4 is class D, multicast: no pod can have such an address",
-    );
+    const messagesOf = (ranges: Parameters<typeof compilePlan>[0]) =>
+      compilePlan(ranges).problems.map(({ message }) => message);
+    const [nodes, pods] = [messagesOf({ nodes: "192.0.0.0/4" }), messagesOf({ pods: "224.0.0.0/16" })];
+    expect(nodes.join()).toContain("192.0.2.0/24");
+    expect(pods[0]).toContain("224.0.0.0/4");
+    expect({ nodes, pods }).toMatchSnapshot();
   });
 });
 
 describe("CIDR notation", () => {
   it.each([
-    ["10.244.3.0/16", "expected the first address of the range: the bits after /16 are not zero"],
-    ["10.244.0.0", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
-    ["10.244.0.0/33", "expected a prefix length of at most 32 for an IPv4 range"],
-    ["010.244.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
-    ["10.244/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
-    ["10.256.0.0/16", 'expected a range of addresses such as "10.244.0.0/16" or "fd00:10:244::/56"'],
-  ])("%s is rejected", (text, problem) => {
-    expect(readRange(text)).toMatchObject({ problem });
+    "10.244.3.0/16",
+    "10.244.0.0",
+    "10.244.0.0/33",
+    "010.244.0.0/16",
+    "10.244/16",
+    "10.256.0.0/16",
+  ])("%s is rejected", (text) => {
+    expect(readRange(text)).toHaveProperty("problem");
+    expect(readRange(text)).toMatchSnapshot();
   });
 
   it("with host bits set gets a suggestion for the intended range", () => {

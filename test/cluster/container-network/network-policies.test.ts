@@ -96,18 +96,11 @@ describe("a NetworkPolicy", () => {
 
   it("gets a warning if the network does not enforce it, or else one that names the blocked flow", () => {
     const spec = "{ podSelector: { matchLabels: { app: back } } }";
-    expect(evaluate([spec], "flannel")).toEqual({
-      denied: [],
-      messages: [
-        expect.stringContaining(
-          "flannel does not enforce NetworkPolicies, so nothing is blocked by the NetworkPolicy in the manifests",
-        ),
-      ],
-    });
-    expect(evaluate([spec]).messages).toEqual([
-      expect.stringContaining(
-        "default/p0 blocks requests from deployment/default/web to deployment/default/back, so they fail",
-      ),
+    const [ignored, enforced] = [evaluate([spec], "flannel"), evaluate([spec])];
+    expect(ignored).toEqual({ denied: [], messages: [expect.stringContaining("flannel")] });
+    expect(enforced.messages).toEqual([
+      expect.stringMatching(/default\/p0 .*deployment\/default\/web .*deployment\/default\/back/),
     ]);
+    expect([...ignored.messages, ...enforced.messages]).toMatchSnapshot();
   });
 });

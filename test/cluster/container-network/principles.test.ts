@@ -88,11 +88,13 @@ describe("the principles that a configuration gives up", () => {
       return { ...deployment(name, 1), template } as Deployment;
     });
     const objects = [agent, proxy, web].filter((object) => object !== undefined);
-    expect(principleExceptions({ objects, hasPolicies: true, unrouted: ["old"] })).toEqual([
-      "departs from the Kubernetes principle that every pod has an address of its own: deployment/shop/agent (hostNetwork)",
-      "departs from the Kubernetes principle that pods are reachable without host ports: deployment/shop/proxy (hostPort)",
-      "departs from the Kubernetes principle that pods communicate without NAT: peer old (not routed, so it needs NAT)",
-    ]);
+    const exceptions = principleExceptions({ objects, hasPolicies: true, unrouted: ["old"] });
+    expect(exceptions).toEqual(
+      ["deployment/shop/agent (hostNetwork)", "deployment/shop/proxy (hostPort)", "peer old"].map((name) =>
+        expect.stringContaining(name),
+      ),
+    );
+    expect(exceptions).toMatchSnapshot();
   });
 });
 

@@ -1,9 +1,11 @@
 /** Tests DNS names whose health checks request a Service, and their rules for failover and failback. */
+
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { HOUR, MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { rankCauses } from "../../../src/report/causes.js";
+import { expectRefusal } from "../refusal.js";
 import { app, READINESS } from "../requests/runs.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 
@@ -250,7 +252,7 @@ describe("an active-passive DNS name", () => {
     expect(rankCauses([resultOf({ dns: "prefer: [a]", objects, failures })])[0]).toMatchObject({
       kind: "entryFailover",
       setting: "",
-      remedy: expect.stringContaining("(check and ttl in network.entryPoints)"),
+      remedy: expect.stringContaining("network.entryPoints"),
     });
   });
 
@@ -299,15 +301,15 @@ describe("manual failback", () => {
 
 describe("the fields of a DNS name", () => {
   it.each([
-    [{ dns: "check: { service: wep }" }, /check\.service.*a Service in the manifests/],
-    [{ dns: "in: [a, b], prefer: [far]" }, /prefer\[0\].*listed in `in`/],
-    [{ dns: "prefer: [city, a]" }, /prefer\[1\].*no earlier item/],
-    [{ dns: "whenAllUnhealthy: { fallback: moon }" }, /fallback.*a centre or a site/],
-    [{ dns: "whenAllUnhealthy: far" }, /expected failOpen, noAddress or \{ fallback/],
-    [{ dns: "in: [a], failback: manual" }, /at least two centres/],
-    [{ dns: "", behind: `{ name: lb, kind: loadBalancer, ${DEEP} }` }, /expected kind: dns/],
-    [{ dns: "", behind: "{ name: lb, kind: bgp, failback: manual }" }, /applies only to dns/],
-  ])("are refused in %j", (parts, message) => {
-    expect(() => scenario(parts)).toThrow(message);
+    [{ dns: "check: { service: wep }" }, "check.service"],
+    [{ dns: "in: [a, b], prefer: [far]" }, "prefer[0]"],
+    [{ dns: "prefer: [city, a]" }, "prefer[1]"],
+    [{ dns: "whenAllUnhealthy: { fallback: moon }" }, "fallback"],
+    [{ dns: "whenAllUnhealthy: far" }, "whenAllUnhealthy"],
+    [{ dns: "in: [a], failback: manual" }, "failback"],
+    [{ dns: "", behind: `{ name: lb, kind: loadBalancer, ${DEEP} }` }, "[1].check.service"],
+    [{ dns: "", behind: "{ name: lb, kind: bgp, failback: manual }" }, "[1].failback"],
+  ])("are refused in %j", (parts, path) => {
+    expectRefusal(() => scenario(parts), path);
   });
 });

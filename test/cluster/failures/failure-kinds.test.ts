@@ -3,7 +3,7 @@ import { FAILURE_KIND_NAMES, FAILURE_KINDS } from "../../../src/base/failures/fa
 import type { FailureParameters } from "../../../src/base/failures/fault-injector.js";
 import type { FailureScope } from "../../../src/base/failures/targets.js";
 import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel, tablesOf } from "../../../src/cluster/simulate.js";
 import { incidentSentence } from "../../../src/report/incidents.js";
 import { clusterOf, compiledOf, threeCentres } from "../scenarios.js";
 
@@ -76,9 +76,11 @@ describe("the table of failure kinds", () => {
 
   it("names a failure whose scope resolved to no node", () => {
     const { failures, unfelt = [] } = runOf("name: loss, kind: power, scope: { nodeOf: pod/shop/none }");
-    expect(
-      incidentSentence([...failures, ...unfelt].map((row) => ({ ...row, kind: "power", name: row.failure }))),
-    ).toMatch(/^failure loss found no node to affect at 1m/);
+    const sentence = incidentSentence(
+      [...failures, ...unfelt].map((row) => ({ ...row, kind: "power", name: row.failure })),
+    );
+    expect(sentence).toMatch(/\bloss .*no node/);
+    expect(sentence).toMatchSnapshot();
   });
 });
 
@@ -106,5 +108,5 @@ function scenarioWith(...failures: string[]) {
 function runOf(...failures: string[]) {
   const { model, policies } = scenarioWith(...failures);
   if (policies[0] === undefined) throw new Error("a scenario has a policy");
-  return simulate(model, policies[0], 0, { checkInvariants: true });
+  return tablesOf(runModel(model, policies[0], 0, { checkInvariants: true }), model, 0);
 }

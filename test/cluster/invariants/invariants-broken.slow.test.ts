@@ -2,9 +2,11 @@
  * Violates each invariant on purpose, by changing a running cluster's records directly, and expects the next
  * check to fail.
  */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE, type Micros, SECOND } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
+import { PRINCIPLES } from "../../../src/cluster/container-network/rules/principles.js";
 import type { CentreFraction } from "../../../src/cluster/entry-points/entry-point.js";
 import { Invariants } from "../../../src/cluster/invariants/invariants.js";
 import type { PodRecord } from "../../../src/cluster/store/records.js";
@@ -183,7 +185,7 @@ const VIOLATIONS: readonly (readonly [rule: string, violate: (fixture: Fixture) 
         later(5 * SECOND);
         emit({ type: "podStatus", pod: pod("web") });
       },
-      /a write is applied while etcd has no quorum/,
+      /no quorum/,
     ],
     [
       "two leaders",
@@ -374,23 +376,22 @@ function everyOther(): () => boolean {
  * Cases for the invariants of the pod network and of user traffic. Each has a description, the fake values
  * that violate the invariant, and the expected message.
  */
-const OVERRIDE_CASES: readonly (readonly [rule: string, override: Fixture["overrides"], message: RegExp])[] =
+const OVERRIDE_CASES: readonly (readonly [
+  rule: string,
+  override: Fixture["overrides"],
+  message: RegExp | string,
+])[] = [
+  ["two pods share an address", { offset: 7 }, PRINCIPLES.ownAddress],
+  ["a container has its own address", { allocations: 2 }, PRINCIPLES.perPod],
+  ["packets pass in only one direction", { connected: everyOther() }, PRINCIPLES.flat],
+  ["a success rate above 1", { successRate: 1.1 }, /success rate 1.1 is outside/],
+  ["requests succeed without a serving pod", { serving: false }, /although no pod is serving/],
   [
-    ["two pods share an address", { offset: 7 }, /every pod has an address of its own/],
-    ["a container has its own address", { allocations: 2 }, /addresses are given to pods, not to containers/],
-    [
-      "packets pass in only one direction",
-      { connected: everyOther() },
-      /every pod can reach every other pod/,
-    ],
-    ["a success rate above 1", { successRate: 1.1 }, /success rate 1.1 is outside/],
-    ["requests succeed without a serving pod", { serving: false }, /although no pod is serving/],
-    [
-      "entry fractions above 1",
-      { entries: [0.6, 0.6].map((fraction) => ({ centre: 0, fraction })) },
-      /add up to more than 1/,
-    ],
-  ];
+    "entry fractions above 1",
+    { entries: [0.6, 0.6].map((fraction) => ({ centre: 0, fraction })) },
+    /add up to more than 1/,
+  ],
+];
 
 describe("a violated network or traffic invariant", () => {
   it.each(OVERRIDE_CASES)("is caught: %s", (_, override, message) => {
@@ -408,7 +409,7 @@ it("two containers of a running pod that use the same port are caught", () => {
   const containers = template.spec.containers.flatMap((one) => [one, { ...one, name: "other" }]);
   Object.assign(pod, { template: { ...template, spec: { ...template.spec, containers } } });
   Object.assign(subject.cluster.kubelets.addresses, { changes: -2 });
-  expect(() => subject.check()).toThrow(/share one address and its ports/);
+  expect(() => subject.check()).toThrow(PRINCIPLES.oneStack);
 });
 
 describe("a violated invariant", () => {

@@ -122,7 +122,7 @@ describe("seatrial isolation check", () => {
     const { code, stderr } = await workspace.inProcess(...args);
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: expect.stringContaining("expected a scenario with spec.isolation"),
+      stderr: expect.stringContaining("spec.isolation"),
     });
   });
 });

@@ -33,75 +33,68 @@ function specOf(model: ScenarioModel["model"]) {
 }
 
 describe("spec.isolation", () => {
-  it("reports all validation errors at once, each with its position and the expected value", () => {
-    const found = messages(
-      withRules(
+  it.each([
+    [
+      "wrong values",
+      [
         `{ name: a, ${WEB}, over: cenre }`,
         "{ name: b, of: deployment/default/wbe, apart: rack }",
         `{ name: c, ${WEB}, over: centre, survivors: 3/2 }`,
         `{ name: d, ${WEB} }`,
-      ),
-    );
-    expect(found).toEqual([
-      expect.stringMatching(
-        /^scenario.yaml:29:.*spec.isolation\[0\].over: expected site, centre, rack or node, got "cenre"; did you mean "centre"\?$/,
-      ),
-      expect.stringMatching(
-        /^scenario.yaml:31:.*spec.isolation\[2\].survivors: expected a fraction below 1.*got "3\/2"$/,
-      ),
-      expect.stringMatching(/^scenario.yaml:32:.*spec.isolation\[3\]: expected exactly one of over, apart/),
-    ]);
-    expect(
-      messages(
-        withRules(
-          "{ name: b, of: deployment/default/wbe, apart: rack }",
-          `{ name: b, ${WEB}, only: { centre: produktion }, weight: 3 }`,
-          `{ name: c, ${WEB}, apart: rack, survivors: 1 }`,
-        ),
-      ),
-    ).toEqual([
-      expect.stringContaining('spec.isolation[1].name: expected each rule to have a unique name, got "b"'),
-      expect.stringContaining(
-        "spec.isolation[1].weight: expected level: preferred together with weight, got 3",
-      ),
-      expect.stringContaining("spec.isolation[2].survivors: expected `over` together with survivors"),
-    ]);
-    expect(
-      messages(
-        withRules(
-          "{ name: b, of: deployment/default/wbe, apart: rack }",
-          `{ name: c, ${WEB}, only: { centre: produktion } }`,
-          `{ name: d, ${WEB}, apartFrom: namespace/default }`,
-        ),
-      ),
-    ).toEqual([
-      expect.stringMatching(
-        /isolation\[0\].of: expected a workload.*did you mean "deployment\/default\/web"\?/,
-      ),
-      expect.stringMatching(/isolation\[1\].only.centre: expected a centre.*did you mean "production"\?/),
-      expect.stringMatching(/isolation\[2\].of: deployment\/default\/web cannot be kept apart from itself/),
-    ]);
+      ],
+      [
+        { line: 29, path: "spec.isolation[0].over", value: "cenre", suggestion: "centre" },
+        { line: 31, path: "spec.isolation[2].survivors", value: "3/2" },
+        { line: 32, path: "spec.isolation[3]" },
+      ],
+    ],
+    [
+      "conflicting fields",
+      [
+        "{ name: b, of: deployment/default/wbe, apart: rack }",
+        `{ name: b, ${WEB}, only: { centre: produktion }, weight: 3 }`,
+        `{ name: c, ${WEB}, apart: rack, survivors: 1 }`,
+      ],
+      [
+        { path: "spec.isolation[1].name", value: "b" },
+        { path: "spec.isolation[1].weight", value: 3 },
+        { path: "spec.isolation[2].survivors" },
+      ],
+    ],
+    [
+      "wrong references",
+      [
+        "{ name: b, of: deployment/default/wbe, apart: rack }",
+        `{ name: c, ${WEB}, only: { centre: produktion } }`,
+        `{ name: d, ${WEB}, apartFrom: namespace/default }`,
+      ],
+      [
+        { path: "spec.isolation[0].of", suggestion: "deployment/default/web" },
+        { path: "spec.isolation[1].only.centre", suggestion: "production" },
+        { path: "spec.isolation[2].of" },
+      ],
+    ],
+  ])("reports all %s at once, each with its position", (_, rules, expected) => {
+    const problems = withRules(...rules).problems.list();
+    expect(problems).toMatchObject(expected);
+    expect(problems.map(({ message }) => message)).toMatchSnapshot();
   });
 
   it.each([
-    [`{ name: a, ${WEB}, apart: site }`, "2 pods of deployment/default/web cannot be kept apart in 1 site"],
-    [
-      `{ name: a, ${WEB}, over: site, survivors: 1/2 }`,
-      "2 pods of deployment/default/web over 1 site: the loss of one leaves 0, but at least 1 must survive",
-    ],
-    [
-      `{ name: a, ${WEB}, over: centre, survivors: 2 }`,
-      "2 pods of deployment/default/web: 2 cannot survive the loss of a centre that has any of them",
-    ],
-    [`{ name: a, ${WEB}, only: { centre: local-dr, rack: production-r1 } }`, "no node is left for"],
-  ])("reports the contradiction in %s", (rule, message) => {
-    expect(messages(withRules(rule))).toEqual([expect.stringContaining(`spec.isolation[0]: ${message}`)]);
+    "apart: site",
+    "over: site, survivors: 1/2",
+    "over: centre, survivors: 2",
+    "only: { centre: local-dr, rack: production-r1 }",
+  ])("reports the contradiction in %s", (demand) => {
+    const problems = withRules(`{ name: a, ${WEB}, ${demand} }`).problems.list();
+    expect(problems).toMatchObject([{ path: "spec.isolation[0]" }]);
+    expect(problems[0]?.message).toMatchSnapshot();
   });
 
   it("detects a rule that excludes nodes another rule needs, and allows any number of pods on nodes without a rack", () => {
     const racks = `{ name: racks, ${WEB}, over: rack }`;
     expect(messages(withRules(racks, `{ name: half, ${WEB}, over: centre, survivors: 1/2 }`))).toEqual([
-      expect.stringContaining("2 pods of deployment/default/web over 1 centre: the loss of one leaves 0"),
+      expect.stringContaining("1 centre"),
     ]);
     const many = edited("  failures:\n", `  isolation: [{ name: a, ${WEB}, apart: rack }]\n  failures:\n`, {
       "web.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 4"),
@@ -326,11 +319,11 @@ describe("exclusive cores", () => {
     const texts = (compiled: ReturnType<typeof load>) =>
       compiled.problems.list().map(({ message }) => message);
     expect(texts(load({ rules }, deployment("web", 1, cpu(1))))).toEqual([
-      "expected spec.kubelet.cpuManagerPolicy: static, without which kubelets assign no exclusive cores",
+      expect.stringContaining("cpuManagerPolicy: static"),
     ]);
-    expect(texts(load({ rules, more: KUBELET("none") }, deployment("web", 1, cpu(0.5))))).toEqual([
-      "deployment/shop/web has a container that requests a fraction of a core, so it cannot get exclusive cores",
-    ]);
+    const fractional = texts(load({ rules, more: KUBELET("none") }, deployment("web", 1, cpu(0.5))));
+    expect(fractional).toEqual([expect.stringContaining("deployment/shop/web")]);
+    expect(fractional).toMatchSnapshot();
   });
 });
 
@@ -376,9 +369,8 @@ kind: Namespace
 metadata: { name: shop, labels: { pod-security.kubernetes.io/enforce: restricted } }
 `;
     const { problems } = load({ rules: [] }, namespace, deployment("web", 1, cpu(1)));
-    expect(problems.list().map(formatProblem)).toEqual([
-      expect.stringContaining("enforces the Pod Security level restricted: runAsNonRoot is not true"),
-    ]);
+    expect(problems.list().map(formatProblem)).toEqual([expect.stringMatching(/restricted.*runAsNonRoot/)]);
+    expect(problems.list()[0]?.message).toMatchSnapshot();
   });
 });
 

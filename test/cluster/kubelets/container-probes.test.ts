@@ -46,7 +46,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 describe("a starting pod", () => {
   it.each([
-    ["without probes is Ready as soon as it is observed running, even before it responds", [{}], 30, 4.5],
+    ["without probes is Ready once observed running, even before it responds", [{}], 30, 4.5],
     [
       "is Ready immediately if the application responds to the first probe",
       [{ readinessProbe: {} }],

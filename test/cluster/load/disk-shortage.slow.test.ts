@@ -1,6 +1,8 @@
 /** Tests disks that fill up in a complete cluster. */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
+import { expectRefusal } from "../refusal.js";
 import { compiledOf } from "../scenarios.js";
 import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.js";
 
@@ -138,23 +140,23 @@ describe("the settings of disks", () => {
   ];
 
   it.each([
-    [{ to: "hostPath" }, {}, /expected a volume of this kind.*has none/],
-    [{ to: "localVolume" }, {}, /expected a workload that mounts a claim/],
-    [{ to: "emptyDir" }, {}, /expected `volume`.*several: a, b/],
-    [{ to: "emptyDir", volume: "c" }, {}, /expected an emptyDir of deployment.default.writer \(a, b\)/],
-    [{}, { nodes: "west-*" }, /disks\[0\].nodes.*expected a node/],
-    [{}, { used: "101Gi" }, /at most the size of the disk/],
-    [{}, { used: 0.4 }, /or a percentage/],
-  ])("are refused for the write %j and the disk %j", (write, disk, message) => {
+    [{ to: "hostPath" }, {}, "[0].to"],
+    [{ to: "localVolume" }, {}, "[0].to"],
+    [{ to: "emptyDir" }, {}, "[0].to"],
+    [{ to: "emptyDir", volume: "c" }, {}, "[0].volume"],
+    [{}, { nodes: "west-*" }, "disks[0].nodes"],
+    [{}, { used: "101Gi" }, "topology.disks"],
+    [{}, { used: 0.4 }, "disks[0].used"],
+  ])("are refused for the write %j and the disk %j", (write, disk, path) => {
     const scenario = scenarioOf({ workload: { objects, diskWrites: [{ ...WRITES, ...write }] } }, 1, [disk]);
-    expect(() => compiledOf(scenario)).toThrow(message);
+    expectRefusal(() => compiledOf(scenario), path);
   });
 
   it("need thresholds that leave some of the disk to use", () => {
     const scenario = scenarioOf({ kubelet: { evictionHard: { "nodefs.available": "20Gi" } } }, 1, [
       { size: "10Gi" },
     ]);
-    expect(() => compiledOf(scenario)).toThrow(/expected thresholds below the size of every disk/);
+    expectRefusal(() => compiledOf(scenario), "kubelet.evictionHard");
   });
 
   it("assume a size for a pool without ephemeral-storage", () => {

@@ -1,5 +1,7 @@
 /** Tests memory that grows with a container's age, in workloads that have no Service and no request cost. */
+
 import { describe, expect, it } from "vitest";
+import { expectRefusal } from "../refusal.js";
 import { compiledOf } from "../scenarios.js";
 import { cronJob, scenarioOf, started, workload } from "./growth-scenarios.js";
 
@@ -73,13 +75,14 @@ describe("a memory leak", () => {
   });
 
   it.each([
-    [{}, /expected busy, cpu, memory or memoryGrowth/],
-    [{ memory: "1Gi", queue: 5 }, /queue.*expected cpu beside this field/],
-    [{ memoryGrowth: "100Mi" }, /expected a size per time/],
-  ])("is refused as %j", (fields, message) => {
+    [{}, "load[0]"],
+    [{ memory: "1Gi", queue: 5 }, "load[0].queue"],
+    [{ memoryGrowth: "100Mi" }, "load[0].memoryGrowth"],
+  ])("is refused as %j", (fields, path) => {
     const objects = [workload("Deployment", "worker")];
-    expect(() =>
-      compiledOf(scenarioOf({ workload: { objects, load: [{ of: WORKER, ...fields }] } })),
-    ).toThrow(message);
+    expectRefusal(
+      () => compiledOf(scenarioOf({ workload: { objects, load: [{ of: WORKER, ...fields }] } })),
+      path,
+    );
   });
 });

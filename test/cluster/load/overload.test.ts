@@ -72,7 +72,9 @@ it("says until when an autoscaler added no replica", () => {
   const objects = [...workloadOf("web", 2, { resources: { limits: { cpu: "1" } } }), autoscalerOf("web", 6)];
   const pool = { count: 1, allocatable: { cpu: "4", memory: "8Gi" } };
   const { causes = [] } = runOf(busyScenario({ objects }, { failures: [LOSS] }, pool));
-  expect(causes.map(({ note }) => note).join()).toContain("added no replica to the 2 until");
+  const notes = new Set(causes.flatMap(({ note }) => note ?? []));
+  expect([...notes].join()).toMatch(/\b2 until \d/);
+  expect(notes).toMatchSnapshot();
 });
 
 it("fails no request of a short burst", () => {

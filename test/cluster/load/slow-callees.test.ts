@@ -12,7 +12,7 @@ interface Case {
   readonly failure?: string;
 }
 
-function sentenceOf({ call = "", db, disk, traffic = "", failure = "" }: Case): string | undefined {
+function noteOf({ call = "", db, disk, traffic = "", failure = "" }: Case): string | undefined {
   const inZone = (zone: string) => ({
     container: "",
     pod: `nodeSelector: { topology.kubernetes.io/zone: ${zone} }`,
@@ -30,36 +30,34 @@ function sentenceOf({ call = "", db, disk, traffic = "", failure = "" }: Case): 
     ],
     spec: [`failures: [${failure}]`],
   });
-  return rankCauses([result]).find(({ kind }) => kind === "slowDependency")?.sentence;
+  return rankCauses([result]).find(({ kind }) => kind === "slowDependency")?.note;
 }
 
 const SLOW_LINK = "{ kind: slow, scope: { between: [a, b] }, latency: 1000, at: 2m }";
 
 describe("the note on a slow dependency", () => {
-  it.each<[string, Case]>([
-    ["Service default/db needs 1s for a request even without a queue.", { db: "cpu: 1ms, serviceTime: 1s" }],
-    ["Service default/db had too little capacity for the calls, even without retries.", { db: "cpu: 80ms" }],
+  it.each<[string, Case, string]>([
+    ["a slow request", { db: "cpu: 1ms, serviceTime: 1s" }, "1s"],
+    ["missing capacity", { db: "cpu: 80ms" }, "capacity"],
     [
-      "Retries kept Service default/db overloaded, although it could have served the first attempts. Its queues were full of requests whose callers had given up.",
+      "a retry storm",
       {
         db: "cpu: 36ms",
         call: "timeout: 400ms, retries: 2",
         traffic: "shape: { steps: [{ at: 70s, times: 2 }, { at: 80s, times: 1 }] }",
       },
+      "Retries",
     ],
+    ["a slow link", { db: "cpu: 1ms", failure: SLOW_LINK }, "network"],
     [
-      "The network path to Service default/db was slow or lost packets.",
-      { db: "cpu: 1ms", failure: SLOW_LINK },
-    ],
-    [
-      "Calls waited for pods of Service default/db that were unreachable.",
+      "an unreachable pod",
       { db: "cpu: 1ms", failure: "{ kind: isolate, scope: { nodeOf: deployment/default/db }, at: 2m }" },
+      "unreachable",
     ],
-    [
-      "Service default/db was itself waiting for Service default/disk. Service default/disk needs 1s for a request",
-      { db: "cpu: 1ms", disk: "cpu: 1ms, serviceTime: 1s" },
-    ],
-  ])("says: %s", (note, parts) => {
-    expect(sentenceOf(parts)).toContain(`tied up waiting for Service default/db. ${note}`);
+    ["a further callee", { db: "cpu: 1ms", disk: "cpu: 1ms, serviceTime: 1s" }, "default/disk"],
+  ])("names %s", (_, parts, term) => {
+    const note = noteOf(parts);
+    expect(note).toContain(term);
+    expect(note).toMatchSnapshot();
   });
 });

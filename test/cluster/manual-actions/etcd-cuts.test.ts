@@ -1,7 +1,9 @@
 /** Tests what steps on etcd do to the members that the operator cannot reach. */
+
 import { describe, expect, it } from "vitest";
 import { SECOND } from "../../../src/base/units/time.js";
 import { conditionSentences } from "../../../src/report/condition-sentences.js";
+import { expectRefusal } from "../refusal.js";
 import { clusterOf } from "../scenarios.js";
 import { stretchedEtcd } from "./stretched-etcd.js";
 
@@ -69,7 +71,7 @@ describe("a step on etcd", () => {
   it("adds every member that was left out with addMember: all", () => {
     const { cluster, results } = run([POWER], { 100: [FENCE, FORCE, { addMember: "all" }] });
     expect([0, 1, 2].map((member) => cluster.etcd.writableAt(member))).toEqual([true, true, true]);
-    expect(results.runbooks?.[0]?.steps.at(-1)?.text).toBe("add the etcd members that were left out");
+    expect(results.runbooks?.[0]?.steps.at(-1)?.text).toMatchSnapshot();
   });
 
   it("is refused for what the operator can see", () => {
@@ -90,6 +92,6 @@ describe("a step on etcd", () => {
 
   it("cannot fence a location without members", () => {
     const actors = [{ name: "admin", at: "1m", do: [FENCE] }];
-    expect(() => stretchedEtcd({ actors }, { far: 1 })).toThrow("expected a location that has etcd members");
+    expectRefusal(() => stretchedEtcd({ actors }, { far: 1 }), "fence.in");
   });
 });

@@ -1,18 +1,26 @@
 /** Tests the triggers, times and waits of runbooks against times that are worked out by hand. */
+
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
+import type { RunOptions } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
+import { expectRefusal } from "../refusal.js";
 import { compiledOf } from "../scenarios.js";
 import { CITY_LOST, SCALE_STANDBY, twoSites } from "./runbook-support.js";
 
 const WEB_DOWN = { serviceDown: { service: "default/web", for: "1m" } };
 const unreachable = (location: string) => ({ unreachable: { location, for: "1m" } });
 
-function runOf(actor: object, failures: readonly object[] = [CITY_LOST], spec: object = {}) {
+function runOf(
+  actor: object,
+  failures: readonly object[] = [CITY_LOST],
+  spec: object = {},
+  options: RunOptions = {},
+) {
   const actors = [{ name: "dr", when: WEB_DOWN, after: "2m", do: [SCALE_STANDBY], ...actor }];
   const { model, policies } = compiledOf(JSON.stringify(twoSites({ failures, actors, ...spec })));
-  return simulate(model, present(policies[0], "a policy"), 0);
+  return simulate(model, present(policies[0], "a policy"), 0, options);
 }
 
 const minutes = (us: number | null | undefined) => (us == null ? us : us / MINUTE);
@@ -146,22 +154,23 @@ it("compares the requests of a lost workload with the nodes of its standby", () 
 });
 
 it.each([
-  [{ after: undefined }, "expected after, the time that people need to decide"],
-  [{ when: { serviceDown: { service: "default/wbe", for: "1m" } } }, "a Service with traffic"],
-  [{ when: { unreachable: { location: "city", from: "a", for: "1m" } } }, "a location outside city"],
-  [{ when: unreachable("town") }, "a centre or a site"],
-  [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "expected duration"],
-  [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, duration: "1m" }] }, "far-app-9"],
-  [{ do: [{ addNodes: { like: "far/db", count: 1 }, duration: "1m" }] }, "far/db"],
-  [{ do: [{ wait: "1m", duration: "1m" }] }, "expected no duration for a wait"],
-  [{ do: [{ duration: "1m" }] }, "expected exactly one of"],
-  [{ do: [{ waitUntil: { etcdHasLeader: true } }] }, "a control plane with etcd members"],
-])("refuses the actor %j", (actor, message) => {
-  expect(() => runOf(actor)).toThrow(message);
+  [{ after: undefined }, "actors[0]"],
+  [{ when: { serviceDown: { service: "default/wbe", for: "1m" } } }, "serviceDown.service"],
+  [{ when: { unreachable: { location: "city", from: "a", for: "1m" } } }, "unreachable.from"],
+  [{ when: unreachable("town") }, "unreachable.location"],
+  [{ do: [{ addNodes: { like: "far-app-0", count: 1 } }] }, "do[0]"],
+  [{ do: [{ addNodes: { like: "far-app-9", count: 1 }, duration: "1m" }] }, "addNodes.like"],
+  [{ do: [{ addNodes: { like: "far/db", count: 1 }, duration: "1m" }] }, "addNodes.like"],
+  [{ do: [{ wait: "1m", duration: "1m" }] }, "do[0].duration"],
+  [{ do: [{ duration: "1m" }] }, "do[0]"],
+  [{ do: [{ waitUntil: { etcdHasLeader: true } }] }, "etcdHasLeader"],
+])("refuses the actor %j", (actor, path) => {
+  expectRefusal(() => runOf(actor), path);
 });
 
 it("a runbook runs 10,000 steps that take no time", () => {
   const steps = Array.from({ length: 10_000 }, () => ({ waitUntil: { reachable: "far" } }));
-  const [run] = runOf({ do: [...steps, SCALE_STANDBY] }).runbooks ?? [];
+  const [run] =
+    runOf({ do: [...steps, SCALE_STANDBY] }, [CITY_LOST], {}, { runbookCredit: false }).runbooks ?? [];
   expect(minutes(run?.steps[10_000]?.startUs)).toBe(5);
 });

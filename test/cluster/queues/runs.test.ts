@@ -83,9 +83,10 @@ describe("Kueue in a run", () => {
     expect(boundMinutes(run, "later")).toEqual([5]);
     expect(boundMinutes(run, "borrower")).toEqual([0, 0, 15, 15]);
     expect([metricOf(run, "workloadPreemptions"), metricOf(run, "jobsCompleted")]).toEqual([1, 2]);
-    expect(summaryOfRun(run, compiled({ objects }).model).findings).toContain(
-      "Kueue preempted a Workload of ClusterQueue red once, so that ClusterQueue blue could reclaim its quota (preemption.reclaimWithinCohort).",
-    );
+    const { findings } = summaryOfRun(run, compiled({ objects }).model);
+    const finding = findings.find((text) => text.includes("preemption.reclaimWithinCohort"));
+    expect(finding).toMatch(/ClusterQueue red .*ClusterQueue blue /);
+    expect(finding).toMatchSnapshot();
   });
 
   it("sends the pods to the nodes of their flavor", () => {
@@ -127,7 +128,8 @@ describe("Kueue in a run", () => {
     expect(boundMinutes(run, "slow")).toEqual([0, 0, 14, 14]);
     expect(run.queues?.[0]?.usageMean).toBeCloseTo((8 * 10) / 60, 1);
     expect(metricOf(run, "workloadsWaitingAtEnd")).toBe(0);
-    expect(run.warnings).toContain("Kueue deactivated default/slow: it exceeded its maximum execution time");
+    expect(run.warnings).toEqual([expect.stringContaining("default/slow")]);
+    expect(run.warnings).toMatchSnapshot();
   });
 
   it("lowers the completions of a partly admitted Job if its annotation asks for that", () => {

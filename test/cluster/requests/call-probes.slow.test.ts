@@ -1,8 +1,10 @@
 /** A tenth of the requests to `web` need `db`, and so do some of the probes of `web`. */
+
 import { describe, expect, it } from "vitest";
 import type { Replication } from "../../../src/base/metrics/replication.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { rankCauses } from "../../../src/report/causes.js";
+import { expectRefusal } from "../refusal.js";
 import { app, type Parts, READINESS, run, totalsOf } from "./runs.js";
 
 const probe = (kind: string): string => `${kind}Probe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }`;
@@ -45,7 +47,7 @@ describe("a probe that calls another Service", () => {
     expect(totalsOf(result).failed).toBeCloseTo(without + 0.9 * 50 * (until - from), -2.5);
     expect(rankCauses([result])[0]).toMatchObject({
       setting: "readinessProbe",
-      remedy: expect.stringContaining("Take the call to Service default/db out of the readinessProbe"),
+      remedy: expect.stringMatching(/default\/db .*readinessProbe/),
     });
   });
 
@@ -92,8 +94,9 @@ describe("a probe that calls another Service", () => {
   });
 
   it("must exist", () => {
-    expect(() => runWith("probes: [liveness]", "", { objects: [...app("web"), ...app("db")] })).toThrow(
-      /none of its containers has a livenessProbe/,
+    expectRefusal(
+      () => runWith("probes: [liveness]", "", { objects: [...app("web"), ...app("db")] }),
+      "probes[0]",
     );
   });
 });

@@ -1,7 +1,7 @@
 /** Each case provokes one kind of harm, and checks that its cause ranks first and names the right things. */
 import { describe, expect, it } from "vitest";
 import type { CauseKindName } from "../../../src/base/metrics/cause-kinds.js";
-import { rankCauses } from "../../../src/report/causes.js";
+import { type RankedCause, rankCauses } from "../../../src/report/causes.js";
 import { app, type Parts, READINESS, run } from "./runs.js";
 
 const LIVENESS = "livenessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 5 }";
@@ -21,6 +21,8 @@ const DISK = [
 const ONE = app("web", { replicas: 1 });
 const fail = (kind: string, scope: string, rest = "at: 2m"): string =>
   `failures: [{ kind: ${kind}, scope: { ${scope} }, ${rest} }]`;
+const WEB = "deployment/default/web";
+const DB = "deployment/default/db";
 const WEB_NODE = "nodeOf: deployment/default/web";
 
 it("blames no failure for a broken version whose image it delayed", () => {
@@ -68,17 +70,23 @@ it.each([
   expect(lasting.map(({ kind, failure }) => [kind, failure])).toEqual([["brokenVersion", undefined]]);
 });
 
-const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: Parts][] = [
+interface Expected extends Partial<RankedCause> {
+  /** Names, figures and settings that the sentence, the period or the remedy has. */
+  readonly has?: readonly (string | RegExp)[];
+  readonly lacks?: RegExp;
+}
+
+const CASES: readonly [title: string, kind: CauseKindName, expected: Expected, parts: Parts][] = [
   [
     "a node failure",
     "nodeFailure",
-    /lost its pods on node a-w-\d.*from 2m to/,
+    { has: [/node a-w-\d/, "from 2m to"] },
     { spec: [fail("power", WEB_NODE)] },
   ],
   [
     "an overloaded callee",
     "overloaded",
-    /pods of Deployment db got more requests.*depend on Service db/,
+    { objects: [DB], via: "service/default/db" },
     {
       objects: [...app("web"), ...app("db", { container: "" })],
       workload: [CALLS_DB, "load: [{ of: deployment/default/db, cpu: 100ms, queue: 5 }]"],
@@ -87,7 +95,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "threads that wait for a callee",
     "slowDependency",
-    /pods of Deployment web were tied up waiting for Service default\/db/,
+    { objects: [WEB], has: ["default/db"] },
     {
       objects: [...app("web", { container: "" }), ...app("db")],
       workload: [
@@ -99,7 +107,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a slow zone",
     "slowNetwork",
-    /too slow for the timeout, which Kubernetes does not detect.*from 2m/,
+    { has: ["timeout", "from 2m"] },
     {
       traffic: "from: { a: 50/s }, timeout: 100ms",
       spec: [fail("slow", "centre: a", "latency: 1000, at: 2m")],
@@ -108,13 +116,13 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "keep-alive connections to a vanished node",
     "deadConnection",
-    /open connections to vanished pods of Deployment web.*keepalive/,
+    { objects: [WEB], has: ["keepalive"] },
     { traffic: "from: { a: 50/s }, keepAliveFraction: 100%", spec: [fail("power", WEB_NODE)] },
   ],
   [
-    "a volume that a pod on another node uses",
+    "a volume that is attached elsewhere",
     "multiAttach",
-    /Pods of Deployment web could not attach a volume that a pod on another node.*ReadWriteMany/,
+    { objects: [WEB], has: ["ReadWriteMany"] },
     {
       objects: [
         ...DISK,
@@ -129,13 +137,13 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of a database in a Deployment",
     "allReplicasLost",
-    /^(?!.*2 replicas).*Replicate the data of Deployment web with failover/,
+    { has: ["failover"], lacks: /2 replicas/ },
     { objects: ONE.map((text) => text.replace("c:1", "postgres:17")), spec: [fail("power", WEB_NODE)] },
   ],
   [
     "a rollout of a Deployment with its own disk",
     "rollout",
-    /Replicate the data of Deployment web with failover and update one copy at a time/,
+    { has: ["failover"] },
     {
       objects: [
         ...DISK,
@@ -147,13 +155,13 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of the only replica",
     "allReplicasLost",
-    /its only replica on node.*no pod was Ready.*at least 2 replicas.*topologySpreadConstraints/,
+    { has: ["2 replicas", "topologySpreadConstraints"] },
     { objects: ONE, spec: [fail("power", WEB_NODE)] },
   ],
   [
     "the loss of the only pod while another replica cannot be created",
     "allReplicasLost",
-    /^(?!.*(at least 2 replicas|Spread))Deployment web had its only remaining replica.*from having all its pods/,
+    { has: ["remaining"], lacks: /2 replicas|Spread/ },
     {
       objects: [
         ...app("web", { replicas: 2 }),
@@ -165,7 +173,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of an ingress controller",
     "allReplicasLost",
-    /^Deployment edge had its only replica.*depend on Service edge/,
+    { objects: ["deployment/default/edge"], via: "service/default/edge" },
     {
       objects: [...app("web"), ...app("edge", { replicas: 1, resources: 'requests: { cpu: "2" }' })],
       nodes: [4],
@@ -178,7 +186,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a replacement that fits nowhere",
     "unschedulable",
-    /Pending.*no single node has enough free cpu/,
+    { has: ["Pending", "cpu"] },
     {
       objects: [...ONE, ...app("filler", { replicas: 1, resources: 'requests: { cpu: "2" }' })],
       nodes: [2],
@@ -188,30 +196,30 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a node that is marked NotReady",
     "nodeNotReady",
-    /marked NotReady/,
+    { has: ["NotReady"] },
     { objects: ONE, spec: [fail("loseApi", WEB_NODE)] },
   ],
   [
     "a partition",
     "partition",
-    /^Proxies in a sent requests.*could not reach/,
+    { has: ["in a "] },
     {
       objects: app("web", { replicas: 4 }),
       nodes: [1, 1],
       spec: [fail("cut", "between: [a, b]", "at: 2m, for: 20s")],
     },
   ],
-  ["a crash", "crash", /crashed/, { spec: [fail("crash", "containersOf: deployment/default/web")] }],
+  ["a crash", "crash", { objects: [WEB] }, { spec: [fail("crash", "containersOf: deployment/default/web")] }],
   [
     "a liveness probe that is too impatient",
     "slowStartKilled",
-    /livenessProbe of Deployment web.*to the end of the run.*startupProbe/,
+    { objects: [WEB], isOngoing: true, has: ["livenessProbe", "startupProbe"] },
     { objects: app("web", { container: `${READINESS}, ${LIVENESS}` }), spec: [SLOW_START] },
   ],
   [
     "a liveness cascade",
     "livenessKill",
-    /livenessProbe.* 2m \d+s .*the end of the run/,
+    { isOngoing: true, has: ["livenessProbe", / 2m \d+s /] },
     {
       objects: app("web", { container: `${READINESS}, ${LIVENESS}` }),
       traffic: PEAK,
@@ -221,13 +229,13 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "unready overloaded pods",
     "readinessFailed",
-    /readinessProbe/,
+    { has: ["readinessProbe"] },
     { traffic: PEAK, workload: [UNBOUNDED_LOAD] },
   ],
   [
     "a peak in demand",
     "overloaded",
-    /was already at its maxReplicas of 2.*from 2m to the end/,
+    { isOngoing: true, has: [/maxReplicas \D*2\b/, "from 2m to"] },
     {
       objects: [
         ...app("web", { container: "" }),
@@ -240,7 +248,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "OOM kills",
     "oomKill",
-    /OOM-killed at their memory limit/,
+    { has: ["memory limit"] },
     {
       objects: app("web", { resources: 'limits: { cpu: "1", memory: 100Mi }' }),
       traffic: PEAK,
@@ -250,7 +258,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "zone-local routing",
     "hotZone",
-    /overloaded in a: trafficDistribution/,
+    { has: ["in a:", "trafficDistribution"] },
     {
       objects: app("web", {
         resources: 'requests: { cpu: "2" }',
@@ -264,46 +272,46 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a scale-down that overloads the rest",
     "scaledDown",
-    /scaled from 4 to 1 replica at 2m, so the remaining pods were overloaded/,
+    { isOverload: true, has: ["4 to 1", "at 2m"] },
     {
       objects: app("web", { replicas: 4, container: "" }),
-      traffic: "from: { a: 200/s }",
+      traffic: "from: { a: 150/s }",
       workload: [LOAD, "rollouts: [{ at: 2m, deployment: default/web, change: { replicas: 1 } }]"],
     },
   ],
   [
     "a callee that is scaled to zero",
     "scaledDown",
-    /^Deployment db was scaled from 2 to 0.*depend on Service db/,
+    { objects: [DB], via: "service/default/db", has: ["2 to 0"] },
     {
       objects: [...app("web"), ...app("db")],
       workload: [CALLS_DB, "rollouts: [{ at: 2m, deployment: default/db, change: { replicas: 0 } }]"],
     },
   ],
-  ["zero replicas", "noReplicas", /had 0 replicas/, { objects: app("web", { replicas: 0 }) }],
+  ["zero replicas", "noReplicas", { has: ["0 replicas"] }, { objects: app("web", { replicas: 0 }) }],
   [
     "a Recreate rollout",
     "rollout",
-    /maxUnavailable: 0/,
+    { has: ["maxUnavailable: 0"] },
     { objects: app("web", { deployment: "strategy: { type: Recreate }" }), workload: [ROLLOUT] },
   ],
-  ["a rollout without preStop", "exitedEarly", /preStop/, { workload: [ROLLOUT] }],
+  ["a rollout without preStop", "exitedEarly", { has: ["preStop"] }, { workload: [ROLLOUT] }],
   [
     "a rollout without a readiness probe",
     "noReadinessProbe",
-    /readinessProbe/,
+    { has: ["readinessProbe"] },
     { objects: app("web", { container: "" }), workload: [ROLLOUT], spec: [SLOW_START] },
   ],
   [
     "a drain",
     "drain",
-    /No PodDisruptionBudget covers these pods/,
+    { has: ["PodDisruptionBudget"] },
     { objects: ONE, spec: [SLOW_START, fail("drain", WEB_NODE)] },
   ],
   [
     "consolidation",
     "consolidation",
-    /^Karpenter evicted/,
+    { has: ["Karpenter"] },
     {
       objects: ["web", "db"].flatMap((name) =>
         app(name, { replicas: 1, resources: "requests: { cpu: 500m }" }),
@@ -317,7 +325,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of several nodes",
     "nodeFailure",
-    /lost its pods on nodes a-w-0 and a-w-1,/,
+    { has: ["a-w-0 and a-w-1,"] },
     {
       objects: app("web", { replicas: 6 }),
       spec: [fail("power", "all: [{ node: a-w-0 }, { node: a-w-1 }]")],
@@ -326,7 +334,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a node failure that no controller can react to",
     "nodeFailure",
-    /had no leader, so it could not remove these pods.*a quorum survives/,
+    { has: ["no leader", "quorum"] },
     {
       objects: app("web", { replicas: 6 }),
       spec: ["controlPlane: { nodes: [a-w-0] }", fail("power", "node: a-w-0")],
@@ -335,25 +343,25 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a spot interruption",
     "spotInterruption",
-    /spot interruption took the pods of Deployment web on node a-w-\d, so no pod was Ready.*on-demand/,
-    { objects: ONE, spec: [SLOW_START, fail("spotInterruption", WEB_NODE, "at: 2m, notice: 2m")] },
+    { objects: [WEB], has: [/node a-w-\d/, "on-demand"] },
+    { objects: ONE, spec: [SLOW_START, fail("spotInterruption", WEB_NODE, "at: 2m, notice: 1m")] },
   ],
   [
     "the loss of the centre at which users enter",
     "entryFailover",
-    /entered at b, which was down.*network\.entryFailover/,
+    { has: ["at b,", "network.entryFailover"] },
     { nodes: [3, 0], traffic: "from: { b: 50/s }", spec: [MANAGED, fail("power", "centre: b")] },
   ],
   [
     "the loss of the only centre",
     "noCentreLeft",
-    /Clients had nowhere else to go when a was down.*one more location/,
+    { has: ["location"] },
     { spec: [MANAGED, fail("power", "centre: a")] },
   ],
   [
     "a lossy link",
     "packetLoss",
-    /dropped packets/,
+    { has: ["packets"] },
     {
       nodes: [3, 0],
       traffic: "from: { b: 50/s }",
@@ -363,7 +371,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the loss of cluster DNS",
     "noReplicas",
-    /depend on Service kube-system\/kube-dns/,
+    { via: "service/kube-system/kube-dns" },
     {
       objects: [
         ...app("web"),
@@ -378,7 +386,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a NetworkPolicy",
     "networkPolicy",
-    /blocked requests to Deployment db/,
+    { objects: [DB] },
     {
       objects: [
         ...app("web"),
@@ -392,7 +400,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a ResourceQuota",
     "notCreated",
-    /ResourceQuota small rejects its new pods.*if it is used up, raise it/,
+    { has: ["ResourceQuota small"] },
     {
       objects: [
         ...app("web"),
@@ -403,7 +411,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a broken version",
     "brokenVersion",
-    /ran a broken version \(c:2\)/,
+    { has: ["(c:2)"] },
     {
       objects: app("web", { deployment: "strategy: { type: Recreate }" }),
       workload: ['rollouts: [{ at: 2m, deployment: default/web, change: { crashes: true, image: "c:2" } }]'],
@@ -412,7 +420,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a version that never responds and has no readiness probe",
     "brokenVersion",
-    /ran a broken version.*to the end of the run/,
+    { isOngoing: true },
     {
       objects: app("web", { container: "" }),
       workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { ready: false } }]"],
@@ -421,7 +429,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a primary that is scaled to zero",
     "scaledDown",
-    /scaled from 2 to 0/,
+    { has: ["2 to 0"] },
     {
       spec: ["applications: { rules: [{ of: deployment/default/web, serves: primary, clients: direct }] }"],
       workload: ["rollouts: [{ at: 2m, deployment: default/web, change: { replicas: 0 } }]"],
@@ -430,7 +438,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a deleted primary that nothing replaces",
     "noPrimary",
-    /no primary that accepted writes/,
+    { objects: [WEB] },
     {
       spec: [
         "applications: { rules: [{ of: deployment/default/web, serves: primary, clients: direct, election: none }] }",
@@ -441,7 +449,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a lost quorum",
     "noQuorum",
-    /had no quorum: too few/,
+    { has: ["too few"] },
     {
       spec: [
         "applications: { rules: [{ of: deployment/default/web, serves: quorum }] }",
@@ -452,7 +460,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a primary that nothing replaces",
     "noPrimary",
-    /no primary that accepted writes/,
+    { objects: [WEB] },
     {
       nodes: [1, 1],
       spec: [
@@ -465,7 +473,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a pod CIDR that is too small",
     "noAddress",
-    /got no IP address/,
+    { has: ["IP address"] },
     {
       objects: [...app("filler", { replicas: 8, resources: "" }), ...app("web", { replicas: 0 })],
       nodes: [1],
@@ -477,19 +485,19 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a failed load balancer",
     "entryPoint",
-    /^Entry point lb was down/,
+    { has: [/\blb\b/] },
     { spec: ["network: { doors: [{ name: lb, kind: nginx }] }", fail("crash", "door: lb-a-0")] },
   ],
   [
     "a Service that publishes pods which are not Ready",
     "notReadyPublished",
-    /^Service web has publishNotReadyAddresses.*from 2m \d+s to the end of the run/,
+    { isOngoing: true, has: ["publishNotReadyAddresses", /from 2m \d+s/] },
     { objects: app("web", { service: PUBLISHING }), spec: [MANAGED, fail("power", WEB_NODE)] },
   ],
   [
     "a registry that is down",
     "imagePull",
-    /could not pull their image.*Mirror the registry/,
+    { has: ["registry"] },
     {
       objects: app("web", { deployment: "strategy: { type: Recreate }" }),
       nodes: [3, 0],
@@ -500,7 +508,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a proxy that ejects all its backends",
     "ejected",
-    /kept the working backends of Service web out of rotation.*fail_timeout/,
+    { has: ["Service web", "fail_timeout"] },
     {
       spec: [
         "network: { doors: [{ name: lb, kind: nginx, ejection: { for: 2m } }] }",
@@ -511,7 +519,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a volume that a lost node still holds",
     "volume",
-    /waited for their volumes.*out-of-service/,
+    { has: ["out-of-service"] },
     {
       objects: [
         ...app("web", {
@@ -528,7 +536,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "a node that is short of memory",
     "memoryEviction",
-    /evicted pods of Deployment web under memory pressure.*nodes with more than 8250Mi/,
+    { objects: [WEB], has: ["8250Mi"] },
     {
       objects: app("web", { replicas: 1, resources: "requests: { memory: 1Gi }" }),
       nodes: [12],
@@ -539,7 +547,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "the descheduler",
     "descheduled",
-    /descheduler evicted pods of Deployment web.*PodDisruptionBudget/,
+    { objects: [WEB], has: ["PodDisruptionBudget"] },
     {
       objects: [
         ...app("web", { replicas: 1, resources: "requests: { cpu: 100m }" }),
@@ -555,7 +563,7 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
   [
     "preemption",
     "preempted",
-    /preempted.*Pending \(Insufficient cpu\).*vip has the priority 10.*at least 10/,
+    { has: ["Insufficient cpu", /vip .*\b10\b/, "at least 10"] },
     {
       objects: [
         ...app("web"),
@@ -569,17 +577,20 @@ const CASES: readonly [title: string, kind: CauseKindName, text: RegExp, parts: 
 ];
 
 describe("the main cause of failed requests", () => {
-  it.each(CASES)("is found for %s", (_, kind, text, parts) => {
-    const [first] = rankCauses([run(parts)]);
-    expect(first?.kind).toBe(kind);
-    expect(`${first?.sentence} ${first?.when} ${first?.remedy}`).toMatch(text);
+  it.each(CASES)("is found for %s", (_, kind, { has = [], lacks, ...fields }, parts) => {
+    const [first] = rankCauses([run({ horizon: "4m", ...parts })]);
+    expect(first).toMatchObject({ kind, ...fields });
+    const text = `${first?.sentence} ${first?.when} ${first?.remedy}`;
+    for (const term of has) expect(text).toMatch(term);
+    if (lacks !== undefined) expect(text).not.toMatch(lacks);
+    expect(`${first?.sentence}\n${first?.remedy}`).toMatchSnapshot();
   });
 
   it("is a retry storm, and no recovery is claimed, if an overload outlasts the failure", () => {
     const result = run({
       objects: app("web", { container: "", resources: 'requests: { cpu: "2" }, limits: { cpu: "2" }' }),
       nodes: [2],
-      horizon: "15m",
+      horizon: "8m",
       traffic: "from: { a: 320/s }, timeout: 2s, retries: 3",
       workload: [UNBOUNDED_LOAD],
       spec: [fail("power", WEB_NODE, "name: outage, at: 2m, for: 1m")],

@@ -25,11 +25,11 @@ it.each([
 
 it.each([
   ["a drain", NO_SURGE, "drain", /rollout undo; .*PodDisruptionBudget/],
-  ["the last healthy pod was lost", NO_SURGE, "power", /rollout undo\.$/],
+  ["a node failure", NO_SURGE, "power", /rollout undo\.$/],
   ["the update strategy", { deployment: "strategy: { type: Recreate }" }, undefined, /undo; .*RollingUpdate/],
-])("advises a rollback, and gives the reason '%s'", (reason, web, failure, remedy) => {
+])("advises a rollback, and gives %s as the reason", (_, web, failure, remedy) => {
   const cause = causesOf(web, failure).find(({ kind }) => kind === "brokenVersion");
-  expect(cause?.sentence).toContain(`never became Ready, and ${reason}`);
+  expect(cause?.sentence).toMatchSnapshot();
   expect(cause?.remedy).toMatch(remedy);
   expect(cause?.setting).toBe(failure ? "image" : "strategy");
 });

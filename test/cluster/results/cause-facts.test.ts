@@ -33,7 +33,7 @@ it.each<[string, PodRecord[], string | undefined]>([
   ],
   ["a taint", [deletedAt(100, { disruptionReason: "DeletionByTaintManager" })], "lost"],
   ["a pod that stopped before its deletion", [deletedAt(101)], "lost"],
-  ["a pod that is never deleted", [deletedAt(50), podRecord(0)], "lost"],
+  ["a pod without a deletion", [deletedAt(50), podRecord(0)], "lost"],
   ["a broken pod that had left", [deletedAt(50, EVICTED), deletedAt(99, { revision: 2 })], "evicted"],
   ["a broken pod that was Ready", [deletedAt(100, { revision: 2 })], undefined],
 ])("a stalled rollout tells what became of its last healthy pod after %s", (_, pods, expected) => {

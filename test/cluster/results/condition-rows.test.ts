@@ -346,7 +346,7 @@ describe("a rollout at 100s", () => {
 describe("the requests to a Service", () => {
   it.each<[string, [number, number][], Partly<Model>, string[]]>([
     [
-      "succeed from the end of the warm-up",
+      "succeed once the warm-up ends",
       [
         [0, 0],
         [60, 0.99],
@@ -396,12 +396,7 @@ describe("the requests to a Service", () => {
       {},
       ["unanswered 0.96 800-end"],
     ],
-    [
-      "fail from the first step of the load model",
-      [[5, 0]],
-      { load: { stepUs: seconds(5) } },
-      ["unanswered 1 0-end"],
-    ],
+    ["fail from the first load step", [[5, 0]], { load: { stepUs: seconds(5) } }, ["unanswered 1 0-end"]],
   ])("%s", (_, steps, fields, expected) => {
     const model = modelWith({ warmUpUs: seconds(60), ...fields });
     expect(failingServiceRows(model, storeOf(), "shop/web", successHistory(...steps)).map(textOf)).toEqual(
@@ -585,7 +580,7 @@ describe("the conditions that are recorded during a run", () => {
       [100, 110, 169, 180, 240, 250],
       ["noLeader cutOff 2 100-180", "noLeader cutOff 1 240-250"],
     ],
-    ["leave out an election at the end of the run", [990.1], []],
+    ["leave out a short election at the end", [990.1], []],
     ["report one of 10s at the end", [990], ["noLeader cutOff 1 990-end"]],
   ])("%s", (_, changes, expected) => {
     const { conditions, rows } = conditionsOf();

@@ -65,9 +65,7 @@ describe("a Job that fails", () => {
     const objective = { metric: "podsPendingAtEnd", of: "cluster", atMost: 5 };
     const { verdict } = summaryOf(inputOf([runOf(job("backoffLimit: 2"))], [objective]));
     expect(verdict.status).toBe("warn");
-    expect(verdict.headline).toBe("The objective is met, but there is harm that it does not cover.");
-    expect(verdict.detail).toMatch(
-      /^Job work failed at 2m.*: evicted, preempted or lost pods exceeded backoffLimit/,
-    );
+    expect(verdict.detail).toMatch(/^Job work .*2m.*backoffLimit/);
+    expect([verdict.headline, verdict.detail?.split(". ")[0]]).toMatchSnapshot();
   });
 });

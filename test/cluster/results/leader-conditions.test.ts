@@ -20,7 +20,7 @@ const member = (id: number): FailureTarget => ({ kind: "etcdMember", member: id 
 const scheduler = (id: number): FailureTarget => ({ kind: "scheduler", centre: id });
 
 describe("why etcd has no leader", () => {
-  const REACH = "2 of 3 members have to reach each other";
+  const REACH = expect.stringMatching(/^2 of 3 .*reach/);
 
   it.each([
     [active("power", [centre(0), centre(2)]), "quorumLost", "2 of 3 members are down (a, c)"],
@@ -34,6 +34,12 @@ describe("why etcd has no leader", () => {
     [active("slow", [member(1), centre(0), member(2)]), "slowDisk", "etcd-b, etcd-c"],
   ])("after $model.kind of $targets is %s", (failure, cause, detail) => {
     expect(whyEtcdHasNoLeader(modelWith(), [failure], [0, 1, 2])).toEqual({ cause, detail });
+  });
+
+  it("says how many members need to be connected", () => {
+    expect(
+      whyEtcdHasNoLeader(modelWith(), [active("power", [centre(0)])], [0, 1, 2]).detail,
+    ).toMatchSnapshot();
   });
 
   it("is a lost quorum if half of the voters are down, whatever the learners do", () => {

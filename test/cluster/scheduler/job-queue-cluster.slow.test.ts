@@ -130,7 +130,9 @@ it("Fcfs does not start a part of a PodGroup in a cluster that has Coscheduling"
   const profiles = withQueuePlugin("Coscheduling");
   const setup = { policy: "Fcfs", allocatable: {}, workload: { objects }, profiles };
   expect(boundAt(setup)).toEqual([null, null, null]);
-  expect(runsOf(setup)[0]?.warnings).toEqual([expect.stringContaining("later jobs can overtake the group")]);
+  const warnings = runsOf(setup)[0]?.warnings;
+  expect(warnings).toHaveLength(1);
+  expect(warnings).toMatchSnapshot();
 });
 
 it("a policy that only holds jobs keeps the order of the cluster's configuration", () => {

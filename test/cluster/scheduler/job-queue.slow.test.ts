@@ -253,16 +253,23 @@ describe("a user's policy", () => {
   });
 
   it.each([
-    [{ queueSort: () => true }, "queueSort returned true, expected a number"],
-    [{ queueSort: () => Number.NaN }, "a misspelt field gives NaN, and so does Infinity - Infinity"],
-    [{ queueSort: (job: PolicyJob) => job.requestOf("cpu" as never) }, 'requestOf got "cpu"'],
+    ["a queueSort that returns true", { queueSort: () => true }, "queueSort"],
+    ["a queueSort that returns NaN", { queueSort: () => Number.NaN }, "NaN"],
     [
-      { create: (context: PolicyContext) => backfilling(context, () => Number.NaN) },
-      "the estimate of a run time is NaN",
+      "a resource that is given by name",
+      { queueSort: (job: PolicyJob) => job.requestOf("cpu" as never) },
+      "requestOf",
     ],
-    [{ hold: () => false }, "hold returned false, expected a reason or undefined"],
-    [{ preempt: () => [1] }, "preempt returned another object, expected a list of running jobs"],
-  ])("is stopped by an invalid result of %o", (rules, message) => {
-    expect(() => replay(generatedLog(0, 4, 20), { ...mine(rules as never), nodes: 4 })).toThrow(message);
+    [
+      "an estimate of NaN",
+      { create: (context: PolicyContext) => backfilling(context, () => Number.NaN) },
+      "NaN",
+    ],
+    ["a hold that returns false", { hold: () => false }, "hold"],
+    ["a preempt that returns no jobs", { preempt: () => [1] }, "preempt"],
+  ])("is stopped by %s", (_, rules, term) => {
+    const run = () => replay(generatedLog(0, 4, 20), { ...mine(rules as never), nodes: 4 });
+    expect(run).toThrow(term);
+    expect(run).toThrowErrorMatchingSnapshot();
   });
 });

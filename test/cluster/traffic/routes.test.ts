@@ -174,9 +174,9 @@ describe("an HTTPRoute", () => {
         ),
       ),
     ).toEqual(["cart", "old", "cart", "404", "404"]);
-    expect(objectsOf(text).warnings).toEqual([
-      "this is not a valid JavaScript regular expression, so it matches no request in the simulation",
-    ]);
+    const { warnings } = objectsOf(text);
+    expect(warnings).toHaveLength(1);
+    expect(warnings).toMatchSnapshot();
   });
 });
 

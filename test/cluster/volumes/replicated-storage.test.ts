@@ -8,7 +8,7 @@ import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/outages/simplifications/
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { inputOf } from "../../check/harness.js";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";
-import { DB, run, scenarioText, service, workload } from "../applications/harness.js";
+import { DB, run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 import { expectSameRun, warmUpOf } from "../warm-up-support.js";
 
@@ -58,8 +58,8 @@ function objectsOf(storageClass: object, zones: string[]): object[] {
   ];
 }
 
-function runOn(storageClass: object, zones: string[], spec: object) {
-  const ran = run(objectsOf(storageClass, zones), {
+function runOn(storageClass: object, zones: string[], spec: object, simulate = runUnpaired) {
+  const ran = simulate(objectsOf(storageClass, zones), {
     topology: TOPOLOGY,
     horizon: "10m",
     network: { healRetransmission: false },
@@ -78,7 +78,7 @@ describe("a declared mirror", () => {
   it.each<[string, object, string, object, number, string]>([
     ["pauses while it fails over", {}, "b", lost("a"), 20, "failover"],
     ["hangs if its witness is lost too", { witness: "a" }, "b", lost("a"), 300, "noQuorum"],
-    ["hangs on the losing side of a cut", {}, "b", cut("a", "b"), 300, "noAccess"],
+    ["hangs on the side that loses a partition", {}, "b", cut("a", "b"), 300, "noAccess"],
     [
       "blocks if it must stay synchronous",
       { replication: { mode: "sync" } },
@@ -356,10 +356,15 @@ describe("the verdict on replicated storage", () => {
     const isolation = { kind: "isolate", scope: { centre: "c" }, at: "290s", for: "20s" };
     const failures = [isolation, cut("a", "c"), cut("b", "c")];
     expect(
-      runOn(longhorn("2"), ["c"], {
-        failures,
-        storage: [{ class: OF.split("/")[1], centres: ["a", "b"] }],
-      }).metric("rto", OF).censored,
+      runOn(
+        longhorn("2"),
+        ["c"],
+        {
+          failures,
+          storage: [{ class: OF.split("/")[1], centres: ["a", "b"] }],
+        },
+        run,
+      ).metric("rto", OF).censored,
     ).toBe(true);
   });
 

@@ -144,7 +144,7 @@ const CLAIMS: readonly Claim[] = [
     ([count = 0, before = 0], _, { run }) => count <= before && count <= eventsOf(run, "Node/removed").length,
   ],
   [
-    /there are (\d+) cheaper instance types, and Karpenter found (\d+)/,
+    /(\d+) cheaper instance types\D+(\d+)/,
     // MinInstanceTypesForSpotToSpotConsolidation
     ([needed, found = 0]) => needed === 15 && found < needed,
   ],
@@ -210,7 +210,7 @@ const CLAIMS: readonly Claim[] = [
   ],
   [/(\d+) Pending pods?/, ([count = 0], _, { run }) => count <= run.pods.filter(isPending).length],
   [
-    /Kueue preempted a Workload of ClusterQueue (\S+) (\d+) times?/,
+    /preempted [^.]*?ClusterQueue (\S+) (\d+) times?/,
     ([, count = 0], [name], { run }) =>
       count <= (run.queues?.find(({ clusterQueue }) => clusterQueue === name)?.preemptions ?? 0),
   ],
@@ -278,7 +278,7 @@ const CLAIMS: readonly Claim[] = [
       from !== to && [from, to].every((count) => count <= replicasMax(evidence, name)),
   ],
   [
-    /added no replica to the (\d+)|(?:from \d+ to|then) (\d+) at (?=\d)/,
+    /no replica [a-z ]+(\d+)|(?:from \d+ to|then) (\d+) at (?=\d)/,
     (counts, _, evidence) => Math.max(...counts) <= replicasMax(evidence, ""),
   ],
   [
@@ -302,7 +302,7 @@ const CLAIMS: readonly Claim[] = [
   ],
   [/(\d+) of (\d+) members have to reach/, ([quorum, members = 0]) => quorum === Math.floor(members / 2) + 1],
   [
-    /needs (\d+) of its (\d+) members(?:, and however they are spread over (\d+) \w+, one has (\d+))?/,
+    /needs (\d+) of its (\d+) members(?:,[a-z ]+ spread over (\d+) \w+,[a-z ]+(\d+))?/,
     ([quorum, members = 0, domains = 0, most]) =>
       quorum === Math.floor(members / 2) + 1 && (domains === 0 || most === Math.ceil(members / domains)),
   ],
