@@ -1,4 +1,4 @@
-/** Finds the patches and YAML files that a command has written. */
+/** Finds the patches, tables and YAML files that a command has written. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -7,14 +7,14 @@ export interface WrittenFile {
   /** Without its folder. */
   readonly name: string;
   readonly text: string;
-  /** The documents of a YAML file. A patch has none. */
+  /** The documents of a YAML file. Other files have none. */
   readonly documents: readonly unknown[];
 }
 
 /** Returns those that are in the folder `copy`, where the command ran, and not in `original`. */
 export function writtenFiles(original: string, copy: string): WrittenFile[] {
   return readdirSync(copy, { recursive: true, encoding: "utf8" })
-    .filter((path) => /\.(?:patch|yaml)$/.test(path) && !existsSync(join(original, path)))
+    .filter((path) => /\.(?:patch|csv|yaml)$/.test(path) && !existsSync(join(original, path)))
     .sort()
     .map((path) => {
       const text = readFileSync(join(copy, path), "utf8");
