@@ -4,6 +4,7 @@ metadata: { name: shop }
 spec:
   replications: 4
   horizon: 1h
+  controlPlane: { managed: true }
   topology:
     sites:
     - name: region

@@ -2,7 +2,7 @@ apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: shop }
 spec:
-  horizon: 15m
+  horizon: 12m
   warmUp: 1m
   replications: 1
   controlPlane: { managed: true }
@@ -19,12 +19,12 @@ spec:
         kind: Deployment
         metadata: { name: web }
         spec:
-          replicas: 4
+          replicas: 2
           selector: { matchLabels: { app: web } }
           template:
             metadata: { labels: { app: web } }
             spec:
-              containers: [{ name: main, image: "registry.example/web:1", resources: { requests: { cpu: "2", memory: 1Gi } } }]
+              containers: [{ name: main, image: "registry.example/web:1", resources: { requests: { cpu: "4", memory: 1Gi } } }]
       - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
       - apiVersion: apps/v1
         kind: StatefulSet
@@ -41,7 +41,7 @@ spec:
               topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: pg } } }]
               containers: [{ name: main, image: "registry.example/pg:1", resources: { requests: { cpu: "4", memory: 1Gi } } }]
       - { apiVersion: v1, kind: Service, metadata: { name: pg }, spec: { selector: { app: pg, spilo-role: master }, ports: [{ port: 80 }] } }
-    traffic: [{ service: default/web, from: { region: 100/s } }]
+    traffic: [{ service: default/web, from: { region: 10/s } }]
     calls: [{ from: deployment/default/web, to: default/pg }]
   applications:
     rules:

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: { name: shop }
 spec:
   replications: 1
-  warmUp: 2m
+  warmUp: 1m
   horizon: 10m
   topology:
     sites:
@@ -31,11 +31,11 @@ spec:
         kind: Deployment
         metadata: { name: web }
         spec:
-          replicas: 9
+          replicas: 5
           selector: { matchLabels: { app: web } }
           template:
             metadata: { labels: { app: web } }
             spec:
               topologySpreadConstraints: [{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: web } } }]
-              containers: [{ name: main, image: "web:1", resources: { requests: { cpu: "1", memory: 1Gi } } }]
+              containers: [{ name: main, image: "web:1", resources: { requests: { cpu: "2", memory: 1Gi } } }]
       - { apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }

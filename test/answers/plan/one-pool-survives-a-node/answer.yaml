@@ -1,6 +1,6 @@
 arguments: scenario.yaml
 calculation: >
-  20 pods of 1 CPU need 3 nodes of 8, and one more node is lost. The pods on the other nodes serve again after about
+  5 pods of 4 CPUs need 3 nodes of 8, and one more node is lost. The pods on the other nodes serve again after about
   50 s.
 exitCode: 0
 figures:

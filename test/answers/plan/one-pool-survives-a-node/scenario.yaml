@@ -15,7 +15,10 @@ spec:
         kind: Deployment
         metadata: { name: web }
         spec:
-          replicas: 20
+          replicas: 5
+          template:
+            spec:
+              containers: [{ name: main, resources: { requests: { cpu: "4" } } }]
   failures: [{ name: node-lost, kind: power, scope: { nodeOf: deployment/default/web }, at: 2m }]
   objectives:
     - { metric: podsPendingAtEnd, atMost: 0 }

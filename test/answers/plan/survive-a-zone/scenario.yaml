@@ -9,4 +9,7 @@ spec:
         kind: Deployment
         metadata: { name: web }
         spec:
-          replicas: 32
+          replicas: 8
+          template:
+            spec:
+              containers: [{ name: main, resources: { requests: { cpu: "4" } } }]

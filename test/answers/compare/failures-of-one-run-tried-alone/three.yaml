@@ -1,10 +1,10 @@
 apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
-metadata: { name: six }
+metadata: { name: three }
 spec:
   extends: ../../common/three-zones.yaml
   workload:
-    overrides: [{ of: deployment/default/web, replicas: 6 }]
+    overrides: [{ of: deployment/default/web, replicas: 3 }]
   failures:
     - { name: a-lost, kind: power, scope: { zone: a }, at: 2m }
     - { name: b-lost, kind: power, scope: { zone: b }, at: 3m }
