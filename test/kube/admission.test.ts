@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { PodSpec } from "../../src/kube/api/pods.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type Problem, Problems } from "../../src/kube/read/problems.js";
 import { admitObjects, DEFAULT_ADMISSION } from "../../src/kube/rules/admission.js";
 import { isWorkload } from "../../src/kube/rules/workload-kinds.js";
-import { objectsOf } from "./helpers.js";
+import { expectProblems, objectsOf } from "./helpers.js";
 
 const CLASSES =
   "kind: PriorityClass\nmetadata: {name: high}\nvalue: 1000\n---\n" +
   "kind: PriorityClass\nmetadata: {name: patient}\nvalue: 500\npreemptionPolicy: Never\n---\n";
 const GLOBAL = "kind: PriorityClass\nmetadata: {name: normal}\nvalue: 7\nglobalDefault: true\n---\n";
 
-function admit(text: string): { objects: KubernetesObject[]; messages: string[] } {
+function admit(text: string): { objects: KubernetesObject[]; problems: readonly Problem[] } {
   const problems = new Problems();
   const objects = admitObjects(objectsOf(text), { ...DEFAULT_ADMISSION, file: "scenario.yaml" }, problems);
-  return { objects, messages: problems.list().map(formatProblem) };
+  return { objects, problems: problems.list() };
 }
 
 function podSpec(fields: string, classes = CLASSES): PodSpec {
-  const { objects, messages } = admit(
+  const { objects, problems } = admit(
     `${classes}kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], ${fields}}\n`,
   );
-  expect(messages).toEqual([]);
+  expect(problems).toEqual([]);
   const pod = objects.find((object) => object.kind === "Pod");
   if (pod?.kind !== "Pod") throw new Error("no pod");
   return pod.spec;
@@ -42,24 +42,22 @@ describe("Priority admission", () => {
   });
 
   it("keeps a priority without a class, and warns that the API server would reject it", () => {
-    const { objects, messages } = admit(
+    const { objects, problems } = admit(
       "kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], priority: 42}\n",
     );
     expect(objects).toMatchObject([{ spec: { priority: 42 } }]);
-    expect(messages).toEqual([
-      "scenario.yaml: warning: Pod default/p: spec.priority: expected a priorityClassName instead: the API server rejects an explicit priority, got 42",
-    ]);
+    expectProblems(problems, ["scenario.yaml warning Pod default/p: spec.priority = 42"]);
   });
 
   it("reports a missing class, and a priority that contradicts its class", () => {
     const pod = (fields: string): string =>
       `${CLASSES}kind: Pod\nmetadata: {name: p}\nspec: {containers: [{name: c}], ${fields}}\n`;
-    expect(admit(pod("priorityClassName: hihg")).messages).toEqual([
-      'scenario.yaml: Pod default/p: spec.priorityClassName: expected the name of a PriorityClass, got "hihg"; did you mean "high"?',
+    expectProblems(admit(pod("priorityClassName: hihg")).problems, [
+      "scenario.yaml error Pod default/p: spec.priorityClassName = hihg -> high",
     ]);
-    expect(admit(pod("priorityClassName: high, priority: 5")).messages).toEqual([
-      "scenario.yaml: Pod default/p: spec.priority: expected no priority, or 1000 to match the PriorityClass high, got 5",
-    ]);
+    const { problems } = admit(pod("priorityClassName: high, priority: 5"));
+    expectProblems(problems, ["scenario.yaml error Pod default/p: spec.priority = 5"]);
+    expect(problems[0]?.message).toContain("1000");
   });
 });
 

@@ -107,17 +107,18 @@ describe("A fault that decides the result", () => {
 
 describe("What a cluster may accept but the simulation cannot use", () => {
   it.each([
-    [`Deployment {spec.replicas: "${variable("COUNT:=2")}"}`, 0, "needs the value of the variable COUNT"],
-    [`Service {spec.selector: {app: "${variable("APP")}"}}`, 0, "needs the value of the variable APP"],
-    [`Deployment {spec.replicas: "${ENCRYPTED}"}`, 0, "encrypted with SOPS"],
-    ["Deployment {apiVersion: extensions/v1beta1, spec.selector: null}", 0, "schema of extensions/v1beta1"],
-    ["Deployment {spec.nodeSelector: {disk: ssd}}", 1, "unknown field nodeSelector"],
-    ["Deployment {spec.updateStrategy: {type: Recreate}}", 1, "unknown field updateStrategy"],
+    [`Deployment {spec.replicas: "${variable("COUNT:=2")}"}`, 0, "COUNT"],
+    [`Service {spec.selector: {app: "${variable("APP")}"}}`, 0, "APP"],
+    [`Deployment {spec.replicas: "${ENCRYPTED}"}`, 0, "SOPS"],
+    ["Deployment {apiVersion: extensions/v1beta1, spec.selector: null}", 0, "extensions/v1beta1"],
+    ["Deployment {spec.nodeSelector: {disk: ssd}}", 1, "nodeSelector"],
+    ["Deployment {spec.updateStrategy: {type: Recreate}}", 1, "updateStrategy"],
   ])("counts as not simulated: %s", (line, count, text) => {
     const { objects, problems } = read(textOf(line));
     expect(objects).toHaveLength(count);
     expect(problems.hasErrors).toBe(false);
     expect(problems.unmodelled()).toEqual([{ file: "f.yaml", line: 1, text: expect.stringContaining(text) }]);
+    expect(problems.unmodelled()[0]?.text).toMatchSnapshot();
   });
 
   it("includes a custom resource whose size is a variable", () => {
@@ -191,11 +192,11 @@ describe("An absurd size", () => {
     [["Job {spec.parallelism: 2000000}"], "spec.parallelism"],
     [["Deployment {}", hpa(2_000_000)], "spec.minReplicas"],
   ])("is refused with its value and the limit: %s", (lines, path) => {
-    expect(read(textOf(...lines)).messages).toEqual([
-      expect.stringContaining(
-        `${path}: expected at most 1000000 pods in a workload (the limit of a simulation), got 2000000`,
-      ),
+    const { problems } = read(textOf(...lines));
+    expect(problems.list()).toMatchObject([
+      { severity: "error", path, value: 2_000_000, message: expect.stringContaining("1000000") },
     ]);
+    expect(problems.list()[0]?.message).toMatchSnapshot();
   });
 
   it("is accepted in a bound that creates no pods", () => {
@@ -211,9 +212,9 @@ describe("An absurd size", () => {
     const sized = (replicas: number, nth = 0) =>
       `Deployment {metadata.name: web-${nth}, spec.replicas: ${replicas}}`;
     expect(check({ "f.yaml": textOf(sized(10_000)) })).toEqual([]);
-    expect(() => check({ "f.yaml": textOf(sized(10_001)) })).toThrow("at most 10000 pods in a workload");
+    expect(() => check({ "f.yaml": textOf(sized(10_001)) })).toThrow(/\b10000\b.*\b10001\b/);
     const files = Array.from({ length: 16 }, (_, nth) => [`${nth}.yaml`, textOf(sized(10_000, nth))]);
-    expect(() => check(Object.fromEntries(files))).toThrow(/at most 150000 pods in all .* got 160000/);
+    expect(() => check(Object.fromEntries(files))).toThrow(/\b150000\b.*\b160000\b/);
   });
 
   it("is refused in the nodes of seatrial.yaml and of a node group", () => {
@@ -222,8 +223,10 @@ describe("An absurd size", () => {
     const problems = new Problems();
     const config = textOf({ apiVersion: "seatrial.dev/v1alpha1", kind: "Check", spec: { topology } });
     readCheckConfig("f.yaml", memorySource({ "f.yaml": config }), problems);
-    const refusal = "expected at most 5000 nodes in all (the limit of seatrial check), got 100000";
-    expect(problems.list().map(formatProblem)).toEqual([expect.stringContaining(`count: ${refusal}`)]);
+    const refusal = /\b5000\b.*\b100000\b/;
+    expect(problems.list()).toMatchObject([{ severity: "error", path: expect.stringMatching(/count$/) }]);
+    expect(problems.list().map(formatProblem)).toEqual([expect.stringMatching(refusal)]);
+    expect(problems.list()[0]?.message).toMatchSnapshot();
     const nodeGroups = [{ name: "p", desiredCapacity: 100_000 }];
     const eksctl = { apiVersion: "eksctl.io/v1alpha5", kind: "ClusterConfig", nodeGroups };
     expect(() => check({ "f.yaml": textOf("Deployment {}", eksctl) })).toThrow(refusal);

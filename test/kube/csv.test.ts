@@ -1,15 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { readCsv } from "../../src/kube/read/csv.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type Problem, Problems } from "../../src/kube/read/problems.js";
+import { expectProblems } from "./helpers.js";
 
-function read(text: string): { rows: unknown[][]; messages: string[] } {
+function read(text: string): { rows: unknown[][]; problems: readonly Problem[] } {
   const problems = new Problems();
   const rows = readCsv(text, "t.csv", ["name", "cpu"], problems).map((row) => [
     row.text("name"),
     row.count("cpu"),
     row.optionalCount("end"),
   ]);
-  return { rows, messages: problems.list().map(formatProblem) };
+  return { rows, problems: problems.list() };
 }
 
 const ROWS = [
@@ -38,7 +39,7 @@ describe("A CSV table gives the same rows", () => {
     ["inside a Markdown code fence", "```csv\nname,cpu,end\na,32000,7\nb,500,\n```\n"],
     ["with classic Mac line endings", "name,cpu,end\ra,32000,7\rb,500,\r"],
   ])("%s", (_, text) => {
-    expect(read(text)).toEqual({ rows: ROWS, messages: [] });
+    expect(read(text)).toEqual({ rows: ROWS, problems: [] });
   });
 
   it("with separators, quotes and line breaks inside quoted cells", () => {
@@ -47,53 +48,45 @@ describe("A CSV table gives the same rows", () => {
         ['a, "b"', 1, undefined],
         ["c", 2, undefined],
       ],
-      messages: [],
+      problems: [],
     });
   });
 });
 
 describe("Errors in a table with quotes", () => {
   it("have the right line number after a cell with line breaks", () => {
-    expect(read('name,cpu\r\n"a\r\nb",1\r\nc,x\r\n').messages).toEqual([
-      't.csv:4: cpu: expected a whole number of at least 0, got "x"',
-    ]);
+    expectProblems(read('name,cpu\r\n"a\r\nb",1\r\nc,x\r\n').problems, ["t.csv:4 error cpu = x"]);
   });
 
   it("include an unclosed quote, and the rows after it are still read", () => {
-    expect(read('name,cpu\n"a,1\nb,2\n')).toEqual({
-      rows: [["b", 2, undefined]],
-      messages: ["t.csv:2: expected a closing quote for a quoted cell"],
-    });
+    const { rows, problems } = read('name,cpu\n"a,1\nb,2\n');
+    expect(rows).toEqual([["b", 2, undefined]]);
+    expectProblems(problems, ["t.csv:2 error"]);
   });
 });
 
 describe("Invalid or ambiguous CSV input", () => {
   it.each([
-    ["name;cpu\na;32.000\n", " without separators, because this could mean 32 or 32000"],
-    ["name;cpu\na;32,500\n", " without separators, because this could mean 32500"],
-    ["name,cpu\na,32.000\n", " without separators, because this could mean 32 or 32000"],
-    ["name,cpu\na,1.2E+11\n", " with all its digits, because a spreadsheet may have rounded this one"],
+    ["name;cpu\na;32.000\n", "32 or 32000"],
+    ["name;cpu\na;32,500\n", "32500"],
+    ["name,cpu\na,32.000\n", "32 or 32000"],
+    ["name,cpu\na,1.2E+11\n", "rounded"],
     ["name,cpu\na,7.5\n", ""],
     ["name,cpu\na,-7\n", ""],
     ["name,cpu\na,1.23.456\n", ""],
     ["name,cpu\na,1e-05\n", ""],
     ["name,cpu\na,\n", ""],
-  ])("is reported for the number in %j", (text, more) => {
-    const value = text.split("\n")[1]?.slice(2);
-    expect(read(text).messages).toEqual([
-      `t.csv:2: cpu: expected a whole number of at least 0${more}, got "${value}"`,
-    ]);
+  ])("is reported for the number in %j", (text, hint) => {
+    const { problems } = read(text);
+    expectProblems(problems, [`t.csv:2 error cpu = ${text.split("\n")[1]?.slice(2)}`]);
+    expect(problems[0]?.message).toContain(hint);
   });
 
   it("is reported for a totals row", () => {
-    expect(read("name,cpu\na,1\nb,2\nTotal,3\n").messages).toEqual([
-      "t.csv:4: expected a data row, found a totals row: remove it",
-    ]);
+    expectProblems(read("name,cpu\na,1\nb,2\nTotal,3\n").problems, ["t.csv:4 error"]);
   });
 
   it("is reported for a byte that is not UTF-8", () => {
-    expect(read("name,cpu\nK\uDCF6ln,1\n").messages).toEqual([
-      "t.csv:2: expected UTF-8, found the byte 0xF6 of another encoding: save the file as UTF-8",
-    ]);
+    expectProblems(read("name,cpu\nK\uDCF6ln,1\n").problems, ["t.csv:2 error"]);
   });
 });

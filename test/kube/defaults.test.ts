@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseQuantity, type Quantity } from "../../src/base/units/quantity.js";
 import { type Pod, podDeletionCost, preStopSeconds } from "../../src/kube/api/pods.js";
-import { messagesFor, objectOf, objectsOf } from "./helpers.js";
+import { expectProblems, objectOf, objectsOf, problemsIn } from "./helpers.js";
 
 const TEMPLATE = "  template:\n    metadata: {labels: {app: a}}\n    spec: {containers: [{name: c}]}\n";
 const OWNER = `metadata: {name: a}\nspec:\n  selector: {matchLabels: {app: a}}\n${TEMPLATE}`;
@@ -272,11 +272,10 @@ describe("Reading a workload", () => {
       maxSurge: { percent: 10 },
       maxUnavailable: { absolute: 0 },
     });
-    expect(
-      messagesFor(`kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate: {maxSurge: 1}}\n`),
-    ).toEqual([
-      "f.yaml:8:46: warning: spec.updateStrategy.rollingUpdate.maxSurge: the API server accepts maxSurge only with maxUnavailable: 0, which is assumed here, got 1",
-    ]);
+    expectProblems(
+      problemsIn(`kind: DaemonSet\n${OWNER}  updateStrategy: {rollingUpdate: {maxSurge: 1}}\n`),
+      ["f.yaml:8:46 warning spec.updateStrategy.rollingUpdate.maxSurge = 1"],
+    );
   });
 
   it("defaults a ReplicationController's selector to its template's labels", () => {

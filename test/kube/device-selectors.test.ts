@@ -42,10 +42,12 @@ describe("a device selector", () => {
 
   it.each([
     ["A.nvlink", "no such key: nvlink"],
-    ["A.index", "the result is not a bool"],
-    ["C.memory == quantity('1GB')", '"1GB" is not a quantity'],
-  ])("fails for %s", (expression, error) => {
-    expect(evaluate(expression)).toEqual({ error });
+    ["A.index", "bool"],
+    ["C.memory == quantity('1GB')", '"1GB"'],
+  ])("fails for %s", (expression, term) => {
+    const result = evaluate(expression);
+    expect(result).toEqual({ error: expect.stringContaining(term) });
+    expect(result).toMatchSnapshot();
   });
 
   it("is invalid if it cannot be parsed, but only suspect if it calls an unknown function", () => {

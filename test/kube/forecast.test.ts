@@ -35,17 +35,19 @@ describe("a forecast", () => {
   });
 
   it.each([
-    ["month,load\n2026-12,4%\n2027-01,4%\n", /^f.csv:2: load: expected 100% for today/],
-    ["month,load\n1,4\n2,5\n", /^f.csv:2: month: expected 0, because/],
-    ["month,load\n2027-01,4\n2027-04,5\n", /^f.csv:3: month: expected February 2027, with one row for each/],
-    ["month,load\nQ1 2027,4\nQ2 2027,5\n", /^f.csv:2: month: expected a month, such as/],
-    ["month,load\n0,4\n1,\n", /^f.csv:3: load: expected a number/],
-    ["month,load\n0,0\n1,5\n", /^f.csv:2: load: expected today's load, above 0/],
-    ["month,load\n0,950\n1,1.050\n", /^f.csv:3: load: expected a load in the same unit as the 950/],
-    ["month;load\n0;950\n1;1.050\n", /^f.csv:3: load: expected a number that is unambiguous/],
-    ["month,load,Load\n0,1,2\n1,2,3\n", /^f.csv:1: expected each column once/],
-    ["month,load\n0,1\n", /expected a row for today and one for each later month/],
-  ])("names the cause if it cannot read %j", (text, message) => {
-    expect(read(text)).toMatchObject({ load: undefined, messages: [expect.stringMatching(message)] });
+    ["month,load\n2026-12,4%\n2027-01,4%\n", /^f.csv:2: load: .*100%/],
+    ["month,load\n1,4\n2,5\n", /^f.csv:2: month: .*\b0\b/],
+    ["month,load\n2027-01,4\n2027-04,5\n", /^f.csv:3: month: .*February 2027/],
+    ["month,load\nQ1 2027,4\nQ2 2027,5\n", /^f.csv:2: month: /],
+    ["month,load\n0,4\n1,\n", /^f.csv:3: load: /],
+    ["month,load\n0,0\n1,5\n", /^f.csv:2: load: /],
+    ["month,load\n0,950\n1,1.050\n", /^f.csv:3: load: .*950/],
+    ["month;load\n0;950\n1;1.050\n", /^f.csv:3: load: .*1\.050/],
+    ["month,load,Load\n0,1,2\n1,2,3\n", /^f.csv:1: /],
+    ["month,load\n0,1\n", /^f.csv/],
+  ])("names the cause if it cannot read %j", (text, place) => {
+    const { load, messages } = read(text);
+    expect({ load, messages }).toEqual({ load: undefined, messages: [expect.stringMatching(place)] });
+    expect(messages[0]).toMatchSnapshot();
   });
 });

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
 import type { FileSource } from "../../src/kube/read/files.js";
 import { readManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
 import { readSnapshotFiles, type Snapshot } from "../../src/kube/read/snapshot.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { readManifestYaml, readYaml } from "../../src/kube/read/yaml-reader.js";
@@ -44,11 +44,37 @@ export function objectOf<Kind extends KubernetesObject["kind"]>(
   return object as Extract<KubernetesObject, { kind: Kind }>;
 }
 
-/** Returns the errors and warnings that a user would see for a text. */
-export function messagesFor(text: string): string[] {
+/** Returns the errors and warnings about the manifests in a text. */
+export function problemsIn(text: string): readonly Problem[] {
   const problems = new Problems();
   readManifests(readManifestYaml(text, "f.yaml", problems), problems);
-  return problems.list().map(formatProblem);
+  return problems.list();
+}
+
+/** Returns the errors and warnings that a user would see for a text. */
+export function messagesFor(text: string): string[] {
+  return problemsIn(text).map(formatProblem);
+}
+
+/**
+ * Describes a problem without its wording, as `FILE:LINE:COLUMN SEVERITY PATH = VALUE -> SUGGESTION`. It leaves out
+ * the parts that the problem lacks, and a value that is a list or a mapping.
+ */
+export function outlineOf({ file, line, column, severity, path, value, suggestion }: Problem): string {
+  const place = [file, line, column].filter((part) => part !== undefined).join(":");
+  const isScalar = value !== undefined && (typeof value !== "object" || value === null);
+  return [
+    `${place} ${severity}`,
+    path === "" ? "" : ` ${path}`,
+    isScalar ? ` = ${value}` : "",
+    suggestion === undefined ? "" : ` -> ${suggestion}`,
+  ].join("");
+}
+
+/** Compares the outlines of problems with `outlines`, and their messages with the recorded wording. */
+export function expectProblems(problems: readonly Problem[], outlines: readonly string[]): void {
+  expect(problems.map(outlineOf)).toEqual(outlines);
+  expect(problems.map(formatProblem).join("\n")).toMatchSnapshot();
 }
 
 export function readSnapshot(text: string, path: string, problems: Problems): Snapshot {

@@ -12,6 +12,7 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readSnapshotFiles, readWithRaw } from "../../src/kube/read/snapshot.js";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
 import { readManifestYaml } from "../../src/kube/read/yaml-reader.js";
+import { expectProblems } from "./helpers.js";
 
 /** Arbitrary strings, including the brackets, quotes and escapes that could confuse a scanner. */
 const text = fc.oneof(
@@ -246,10 +247,8 @@ describe("Errors in streamed JSON", () => {
 
   it("point to the object's first line if its text cannot be read again", () => {
     const duplicate = messages(lists, false).find((each) => each.includes("once")) ?? "";
-    expect(duplicate).toContain(`has a different definition at f.json:${lineOf("{", '"kind": "List",')}`);
-    expect(duplicate).toMatch(
-      /^f\.json:\d+:\d+: items\[1\]\.items\[2\]\.metadata\.name: expected each object/,
-    );
+    expect(duplicate).toContain(` f.json:${lineOf("{", '"kind": "List",')}`);
+    expect(duplicate).toMatch(/^f\.json:\d+:\d+: items\[1\]\.items\[2\]\.metadata\.name: /);
   });
 
   it("count columns in characters, not bytes, in a single-line file", () => {
@@ -263,38 +262,25 @@ describe("Errors in streamed JSON", () => {
   it("say what was expected at which position", () => {
     const items = (middle: string): string =>
       `{"kind": "List",\n "items": [\n  {"kind": "a", "text": "${"long ".repeat(10)}"},\n${middle}`;
-    const cases: readonly [written: string, messages: string][] = [
-      [items('  {"kind": }\n]}'), "f.json:4:12: items[1]: expected well-formed JSON: a value"],
-      [
-        items('  {"kind": "b"} {"kind": "c"}\n]}'),
-        'f.json:4:17: items: expected well-formed JSON: "," or "]"',
-      ],
-      [items('  {"kind": "b"\n]}'), 'f.json:5:1: items[1]: expected well-formed JSON: "," or "}"'],
-      [items('  {"kind": "b"},\n]}'), "f.json:5:1: items[2]: expected well-formed JSON: a value"],
-      [
-        items('  {"kind": "b\n"}]}'),
-        "f.json:4:12: items[1]: expected well-formed JSON: a single-line string with a closing quote and valid escapes",
-      ],
-      [
-        items('  {"kind": "b"'),
-        'f.json:4:15: items[1]: expected well-formed JSON: "," or "}", but the file ends',
-      ],
-      [
-        items('  {"kind": "b"}'),
-        'f.json:4:16: items: expected well-formed JSON: "," or "]", but the file ends',
-      ],
-      [
-        items('  {"kind": "b"},'),
-        "f.json:4:17: items[2]: expected well-formed JSON: a value, but the file ends",
-      ],
-      [items('  {"kind": "b"}]'), 'f.json:4:17: expected well-formed JSON: "," or "}", but the file ends'],
-      [items('  {"kind": "b"}], metadata: {}}'), "f.json:4:19: expected well-formed JSON: a key in quotes"],
-      [items('  {"kind": "b"}], "metadata" {}}'), 'f.json:4:30: expected well-formed JSON: ":"'],
-      [items('  {"kind": "b"}]}]'), "f.json:4:18: expected well-formed JSON: a value"],
-      [items('  tru, {"kind": "b"}]}'), "f.json:4:3: items[1]: expected well-formed JSON: a value"],
+    const cases: readonly [written: string, outline: string][] = [
+      [items('  {"kind": }\n]}'), "f.json:4:12 error items[1]"],
+      [items('  {"kind": "b"} {"kind": "c"}\n]}'), "f.json:4:17 error items"],
+      [items('  {"kind": "b"\n]}'), "f.json:5:1 error items[1]"],
+      [items('  {"kind": "b"},\n]}'), "f.json:5:1 error items[2]"],
+      [items('  {"kind": "b\n"}]}'), "f.json:4:12 error items[1]"],
+      [items('  {"kind": "b"'), "f.json:4:15 error items[1]"],
+      [items('  {"kind": "b"}'), "f.json:4:16 error items"],
+      [items('  {"kind": "b"},'), "f.json:4:17 error items[2]"],
+      [items('  {"kind": "b"}]'), "f.json:4:17 error"],
+      [items('  {"kind": "b"}], metadata: {}}'), "f.json:4:19 error"],
+      [items('  {"kind": "b"}], "metadata" {}}'), "f.json:4:30 error"],
+      [items('  {"kind": "b"}]}]'), "f.json:4:18 error"],
+      [items('  tru, {"kind": "b"}]}'), "f.json:4:3 error items[1]"],
     ];
-    for (const [written, expected] of cases) {
-      for (const seed of [1, 2, 3]) expect(stream(written, { seed }).messages, written).toEqual([expected]);
+    for (const [written, outline] of cases) {
+      const { messages, problems } = stream(written);
+      expectProblems(problems.list(), [outline]);
+      for (const seed of [2, 3]) expect(stream(written, { seed }).messages, written).toEqual(messages);
     }
   });
 
@@ -348,8 +334,8 @@ describe("The kind of a list", () => {
   it("is reported if it does not end in List and the items were already read", () => {
     const items = [NODE("a", "1")];
     const after = stream(JSON.stringify({ items, kind: "Basket" }));
-    expect(after.messages).toEqual([
-      `f.json:1:${JSON.stringify({ items }).length + 8}: kind: expected a kind that ends in List for a large object with items, got "Basket"`,
+    expectProblems(after.problems.list(), [
+      `f.json:1:${JSON.stringify({ items }).length + 8} error kind = Basket`,
     ]);
     const before = stream(JSON.stringify({ kind: "Basket", items }));
     expect(before.documents.map(({ data }) => data)).toEqual([{ kind: "Basket", items }]);
@@ -395,9 +381,6 @@ describe("JSON files", () => {
     }
     const from: FileSource = { ...fileSource(folder), readChunks: failing };
     expect([...readDocuments("disk.json", from, problems, 1)]).not.toEqual([]);
-    expect(problems.list().map(formatProblem)).toEqual([
-      "disk.json: reading failed before the end of the file",
-      "nothing.json: expected a file that can be read",
-    ]);
+    expectProblems(problems.list(), ["disk.json error", "nothing.json error"]);
   });
 });

@@ -51,9 +51,10 @@ describe("a LimitRange", () => {
     const item = { type: "Container", max: { cpu: "500m" } };
     const big = podJson("big", { cpu: "1" });
     const { messages } = admitted([range(item), big, podJson("other", { cpu: "1", namespace: "else" })]);
-    expect(messages).toEqual([
-      "f: Pod default/big: spec: expected a pod that the namespace's LimitRange allows: maximum cpu usage per Container is 500m, but request is 1",
-    ]);
+    // Verbatim from kube-apiserver.
+    const refusal = "maximum cpu usage per Container is 500m, but request is 1";
+    expect(messages).toEqual([expect.stringMatching(`^f: Pod default/big: spec: .*${refusal}$`)]);
+    expect(messages[0]).toMatchSnapshot();
   });
 });
 
@@ -75,15 +76,17 @@ describe("a ResourceQuota", () => {
   it("warns about a workload that does not fit, and keeps its replicas", () => {
     const { objects, messages } = admitted([quota({ "requests.cpu": "2", pods: "9" }), web]);
     expect(objects.find(({ kind }) => kind === "Deployment")).toMatchObject({ replicas: 10 });
+    // Verbatim from kube-apiserver.
+    const refusal =
+      "exceeded quota: team, requested: requests.cpu=300m, used: requests.cpu=1800m, limited: requests.cpu=2";
     expect(messages).toEqual([
-      "f: warning: Deployment default/web: 6 of 10 pods are created at first: exceeded quota: team, requested: requests.cpu=300m, used: requests.cpu=1800m, limited: requests.cpu=2",
+      expect.stringMatching(`^f: warning: Deployment default/web: 6 of 10 .*${refusal}$`),
     ]);
+    expect(messages[0]).toMatchSnapshot();
   });
 
   it("requires pods to specify the resources that it limits", () => {
     const { messages } = admitted([quota({ memory: "1Gi" }), web]);
-    expect(messages[0]).toContain(
-      "0 of 10 pods are created at first: failed quota: team: must specify memory",
-    );
+    expect(messages[0]).toMatch(/ 0 of 10 .*failed quota: team: must specify memory/);
   });
 });

@@ -17,33 +17,34 @@ describe("a Service keeps all its pods and is not checked", () => {
     [
       "with an invalid VirtualService",
       istio("VirtualService", route({ subset: "v1" }, { timeout: 5 })),
-      "VirtualService default/a is not valid",
+      "VirtualService default/a",
     ],
     [
       "with an invalid DestinationRule",
       istio("DestinationRule", { host: "a", subsets: [{ name: "v1", labels: { version: 1 } }] }) +
         istio("VirtualService", route({ subset: "v1" })),
-      "DestinationRule default/a is not valid",
+      "DestinationRule default/a",
     ],
     [
       "without the DestinationRule of a subset",
       istio("VirtualService", route({ subset: "v1" })),
-      "no valid DestinationRule",
+      "DestinationRule",
     ],
     [
       "with two VirtualServices",
       istio("VirtualService", route({})) + istio("VirtualService", route({ subset: "v1" }), "b"),
-      "default/b is not the only one",
+      "default/b",
     ],
-    ["under a partial name", istio("DestinationRule", { host: "a.default" }), "calls it a.default,"],
+    ["under a partial name", istio("DestinationRule", { host: "a.default" }), "a.default"],
     [
       "in another cluster domain",
       istio("VirtualService", { ...route({ subset: "v1" }), hosts: ["a.default.svc.example"] }),
-      "calls it a.default.svc.example,",
+      "a.default.svc.example",
     ],
-  ])("%s", (_, text, reason) => {
+  ])("%s", (_, text, name) => {
     const { mesh } = modelOf(text);
-    expect(mesh?.gaps[0]).toEqual({ service: "service/default/a", reason: expect.stringContaining(reason) });
+    expect(mesh?.gaps[0]).toEqual({ service: "service/default/a", reason: expect.stringContaining(name) });
+    expect(mesh?.gaps[0]?.reason).toMatchSnapshot();
     expect(mesh?.routes).toMatchObject([{ destinations: [{ subset: undefined, fraction: 1 }] }]);
   });
 

@@ -86,7 +86,7 @@ describe("a mesh adds the requests of its proxy", () => {
       200,
     ],
     [
-      "once, as the pods of a snapshot have them",
+      "once, like the running pods in a snapshot",
       [
         ISTIO,
         web(),

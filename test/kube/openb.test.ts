@@ -3,7 +3,7 @@ import { fromMilli, fromWhole } from "../../src/base/units/quantity.js";
 import { SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { GPU_MILLI, GPU_MODEL_LABEL } from "../../src/kube/api/well-known.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { generateArrivals } from "../../src/kube/traces/generators.js";
 import {
   openbArrivals,
@@ -13,6 +13,7 @@ import {
   readOpenbPods,
 } from "../../src/kube/traces/openb.js";
 import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
+import { expectProblems } from "./helpers.js";
 
 const NODE_HEADER = "sn,cpu_milli,memory_mib,gpu,model";
 const POD_HEADER =
@@ -20,18 +21,18 @@ const POD_HEADER =
 
 function nodes(text: string) {
   const problems = new Problems();
-  return { nodes: readOpenbNodes(text, "nodes.csv", problems), messages: problems.list().map(formatProblem) };
+  return { nodes: readOpenbNodes(text, "nodes.csv", problems), problems: problems.list() };
 }
 
 function pods(text: string) {
   const problems = new Problems();
-  return { pods: readOpenbPods(text, "pods.csv", problems), messages: problems.list().map(formatProblem) };
+  return { pods: readOpenbPods(text, "pods.csv", problems), problems: problems.list() };
 }
 
 describe("The openb tables", () => {
   it("give nodes with GPUs in thousandths and a label for the model", () => {
     const read = nodes(`${NODE_HEADER}\na,32000,262144,0,\nb,96000,393216,8,G2\n`);
-    expect(read.messages).toEqual([]);
+    expect(read.problems).toEqual([]);
     const [a, b] = openbNodeObjects(read.nodes);
     expect(a?.allocatable).toEqual({
       cpu: fromMilli(32_000),
@@ -44,10 +45,10 @@ describe("The openb tables", () => {
   });
 
   it("give pods that request fractions of GPUs, restricted to the models that the trace lists", () => {
-    const { pods: read, messages } = pods(
+    const { pods: read, problems } = pods(
       `${POD_HEADER}\np,4000,0,1,460,V100M16|V100M32|V100M16,LS,Running,5,105,15\nq,2000,1024,2,1000,,BE,Pending,7,9,\nr,1000,1,0,0,T4,BE,Failed,8,9,8\n`,
     );
-    expect(messages).toEqual([]);
+    expect(problems).toEqual([]);
     const [p, q, r] = read.map((pod) => openbTemplate(pod).spec);
     expect(p?.containers[0]?.resources.requests).toEqual({
       cpu: fromMilli(4000),
@@ -91,34 +92,36 @@ describe("The openb tables", () => {
   });
 
   it("report errors with file and line", () => {
-    expect(
-      nodes(`${NODE_HEADER}\na,32000,1,0,\nb,x,1,0,\nc,1,1\nd,1,1,"2,T4\n\ne,1,1,2,\n,1,1,0,\n`).messages,
-    ).toEqual([
-      'nodes.csv:3: cpu_milli: expected a whole number of at least 0, got "x"',
-      "nodes.csv:4: expected 5 cells as in the header, got 3",
-      "nodes.csv:5: expected a closing quote for a quoted cell",
-      'nodes.csv:7: model: expected the model of the node\'s GPUs, got ""',
-      'nodes.csv:8: sn: expected a string, got ""',
-    ]);
-    expect(nodes("sn,cpu_mili,memory_mib,gpu,model\na,1,1,0,\n")).toEqual({
-      nodes: [],
-      messages: ['nodes.csv:1: expected a column "cpu_milli", found "cpu_mili"'],
-    });
-    expect(
-      pods(`${POD_HEADER}\np,1,1,2,500,,LS,Running,9,5,\nq,1,1,0,500,,LS,Running,1,-5,\n`).messages,
-    ).toEqual([
-      'pods.csv:2: deletion_time: expected a time after creation_time, got "5"',
-      'pods.csv:2: gpu_milli: expected 1000 (whole GPUs) when num_gpu is above 1, got "500"',
-      'pods.csv:3: deletion_time: expected a whole number of at least 0, got "-5"',
-      'pods.csv:3: gpu_milli: expected 0 when num_gpu is 0, got "500"',
-    ]);
+    expectProblems(
+      nodes(`${NODE_HEADER}\na,32000,1,0,\nb,x,1,0,\nc,1,1\nd,1,1,"2,T4\n\ne,1,1,2,\n,1,1,0,\n`).problems,
+      [
+        "nodes.csv:3 error cpu_milli = x",
+        "nodes.csv:4 error",
+        "nodes.csv:5 error",
+        "nodes.csv:7 error model = ",
+        "nodes.csv:8 error sn = ",
+      ],
+    );
+    const misspelt = nodes("sn,cpu_mili,memory_mib,gpu,model\na,1,1,0,\n");
+    expect(misspelt.nodes).toEqual([]);
+    expectProblems(misspelt.problems, ["nodes.csv:1 error"]);
+    expect(misspelt.problems[0]?.message).toMatch(/"cpu_milli".*"cpu_mili"/);
+    expectProblems(
+      pods(`${POD_HEADER}\np,1,1,2,500,,LS,Running,9,5,\nq,1,1,0,500,,LS,Running,1,-5,\n`).problems,
+      [
+        "pods.csv:2 error deletion_time = 5",
+        "pods.csv:2 error gpu_milli = 500",
+        "pods.csv:3 error deletion_time = -5",
+        "pods.csv:3 error gpu_milli = 500",
+      ],
+    );
   });
 
   it("may omit the optional columns", () => {
-    const { pods: read, messages } = pods(
+    const { pods: read, problems } = pods(
       "name,cpu_milli,memory_mib,num_gpu,gpu_milli,creation_time,deletion_time\r\np,1,2,1,1500,3,4\r\n",
     );
-    expect(messages).toEqual([]);
+    expect(problems).toEqual([]);
     expect(read).toEqual([
       {
         name: "p",
@@ -142,8 +145,8 @@ describe("The generated sample in the openb format", () => {
 
   it("has no errors and roughly the same mix of pods as the trace", () => {
     const read = nodes(sample.nodeList);
-    const { pods: list, messages } = pods(sample.podList);
-    expect([...read.messages, ...messages]).toEqual([]);
+    const { pods: list, problems } = pods(sample.podList);
+    expect([...read.problems, ...problems]).toEqual([]);
     expect(read.nodes).toHaveLength(40);
     expect(list).toHaveLength(400);
     const fraction = (of: (pod: (typeof list)[number]) => boolean): number => list.filter(of).length / 400;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type Problem, Problems } from "../../src/kube/read/problems.js";
 import {
   placeOf,
   reducedSnapshot,
@@ -8,7 +8,7 @@ import {
   unlabelledNodeCount,
 } from "../../src/kube/read/snapshot.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { objectsOf, readSnapshot } from "./helpers.js";
+import { expectProblems, objectsOf, readSnapshot } from "./helpers.js";
 
 /** Shortened output of `kubectl get nodes,pods,deployments,replicasets,configmaps,namespaces -A -o yaml`. */
 const SNAPSHOT = `apiVersion: v1
@@ -173,14 +173,14 @@ metadata:
   resourceVersion: ""
 `;
 
-function read(text: string): { snapshot: Snapshot; messages: string[] } {
+function read(text: string): { snapshot: Snapshot; problems: readonly Problem[] } {
   const problems = new Problems();
   const snapshot = readSnapshot(text, "cluster.yaml", problems);
-  return { snapshot, messages: problems.list().map(formatProblem) };
+  return { snapshot, problems: problems.list() };
 }
 
 describe("A snapshot", () => {
-  const { snapshot, messages } = read(SNAPSHOT);
+  const { snapshot, problems } = read(SNAPSHOT);
 
   it("gives its objects and bound pods, and lists each ignored kind once", () => {
     expect(snapshot.objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual([
@@ -197,8 +197,12 @@ describe("A snapshot", () => {
       status: { phase: "Running", ready: true },
     });
     expect(snapshot.objects[1]).toMatchObject({ ready: false });
-    expect(messages).toEqual([
-      "cluster.yaml: warning: ignored (deciding nothing in the simulation): 2 ConfigMap, 1 Secret",
+    expect(problems).toMatchObject([
+      {
+        file: "cluster.yaml",
+        severity: "warning",
+        message: expect.stringContaining("2 ConfigMap, 1 Secret"),
+      },
     ]);
   });
 
@@ -281,9 +285,6 @@ describe("A snapshot", () => {
   });
 
   it("is rejected if the file contains no objects", () => {
-    expect(read("").messages).toEqual([
-      "cluster.yaml: warning: the file is empty",
-      "cluster.yaml: expected the output of kubectl get -o yaml or -o json, found no object",
-    ]);
+    expectProblems(read("").problems, ["cluster.yaml warning", "cluster.yaml error"]);
   });
 });

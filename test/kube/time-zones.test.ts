@@ -3,7 +3,7 @@ import { present } from "../../src/base/assert.js";
 import { parseCron } from "../../src/kube/read/cron.js";
 import { cronMinutes } from "../../src/kube/read/cron-times.js";
 import { findTimeZone, timeZoneNames, toLocalTime } from "../../src/kube/read/time-zones.js";
-import { messagesFor } from "./helpers.js";
+import { expectProblems, messagesFor, problemsIn } from "./helpers.js";
 
 const minuteOf = (text: string): number => Date.parse(text) / 60_000;
 
@@ -120,12 +120,9 @@ spec:
   timeZone: Mars/Olympus
   jobTemplate: { spec: { template: { spec: { restartPolicy: Never, containers: [{ name: c }] } } } }
 `;
-    const [messages = ""] = messagesFor(text);
-    expect(messages).toMatch(
-      /^f\.yaml:6:13: spec\.timeZone: expected an IANA time zone name such as "Europe\/Berlin", got "Mars\/Olympus"$/,
-    );
+    expectProblems(problemsIn(text), ["f.yaml:6:13 error spec.timeZone = Mars/Olympus"]);
     expect(messagesFor(text.replace("Mars/Olympus", "Australia/Sidney")).join()).toContain(
-      'such as "Australia/Sydney"',
+      '"Australia/Sydney"',
     );
     expect(messagesFor(text.replace("Mars/Olympus", "Australia/Sydney"))).toEqual([]);
   });

@@ -1,17 +1,18 @@
 /** Tests the trace importers with rows in each trace's own schema. */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { type Problem, Problems } from "../../src/kube/read/problems.js";
 import { readTextParts } from "../../src/kube/read/text-parts.js";
 import { RowProblems, type TraceFormat, type TraceTask } from "../../src/kube/traces/format.js";
 import { TRACE_FORMATS } from "../../src/kube/traces/formats.js";
 import { generateArrivals } from "../../src/kube/traces/generators.js";
 import { LineFeeder } from "../../src/kube/traces/lines.js";
 import { readTasks, TASKS_HEADER, taskArrivals, taskLine } from "../../src/kube/traces/tasks.js";
+import { expectProblems } from "./helpers.js";
 
 interface Read {
   readonly tasks: readonly TraceTask[];
-  readonly bad: readonly string[];
+  readonly bad: readonly Problem[];
 }
 
 function read(name: string, rows: string, types?: string): Read {
@@ -32,7 +33,7 @@ function read(name: string, rows: string, types?: string): Read {
   if (table !== undefined) feed(rows, "rows", table);
   return {
     tasks,
-    bad: [...problems.kept, ...(problems.refusal ? [problems.refusal] : [])].map(formatProblem),
+    bad: [...problems.kept, ...(problems.refusal ? [problems.refusal] : [])],
   };
 }
 
@@ -87,7 +88,8 @@ describe("The Google 2011 importer", () => {
     const events = [event(1, 7, 0), event(2, 7, 1), event(9, 7, 4)];
     for (const order of ["021", "102", "120", "201", "210"]) {
       const { bad, tasks } = read("google-2011", [...order].map((index) => events[Number(index)]).join("\n"));
-      expect(bad.join(), `${order} gave ${JSON.stringify(tasks)}`).toMatch(/expected rows in order of time/);
+      expect(bad, `${order} gave ${JSON.stringify(tasks)}`).toMatchObject([{ severity: "error" }]);
+      expect(bad[0]?.message).toMatchSnapshot(order);
     }
   });
 
@@ -101,10 +103,10 @@ describe("The Google 2011 importer", () => {
 
   it("reports invalid rows with file, line, column and value", () => {
     const rows = [event(1, 7, 0), event(2, 7, 9), "1,2,3", event(3, 7, 0).replace("0.2", "much")];
-    expect(read("google-2011", rows.join("\n")).bad).toEqual([
-      'rows:2: event type: expected an event type from 0 to 8, got "9"',
-      "rows:3: expected 13 columns, got 3",
-      'rows:4: memory request: expected a number of at least 0, got "much"',
+    expectProblems(read("google-2011", rows.join("\n")).bad, [
+      "rows:2 error event type = 9",
+      "rows:3 error",
+      "rows:4 error memory request = much",
     ]);
   });
 });
@@ -172,7 +174,7 @@ describe("quotes in a trace", () => {
       [row('"a'), row('b"'), row("c", '"4'), row('"d,e"')].join("\n"),
     );
     expect(tasks).toHaveLength(3);
-    expect(bad).toEqual(['rows:3: instance_num: expected a number of at least 0, got "\\"4"']);
+    expect(bad).toMatchObject([{ line: 3, path: "instance_num", value: '"4' }]);
   });
 });
 
@@ -186,13 +188,12 @@ describe("The Azure packing importer", () => {
 0,1,7,0,-3.5,0.5
 1,1,7,1,1,
 2,1,8,1,1,2`;
-    expect(read("azure-packing", rows, types)).toEqual({
-      tasks: [
-        task({ atSeconds: 0, seconds: 43_200, cpuMilli: 5000, memoryMib: 250, priority: 1 }),
-        task({ atSeconds: 86_400, seconds: undefined, cpuMilli: 5000, memoryMib: 250 }),
-      ],
-      bad: ['rows:4: vmTypeId: expected a VM type from the vmType table, got "8"'],
-    });
+    const { tasks, bad } = read("azure-packing", rows, types);
+    expect(tasks).toEqual([
+      task({ atSeconds: 0, seconds: 43_200, cpuMilli: 5000, memoryMib: 250, priority: 1 }),
+      task({ atSeconds: 86_400, seconds: undefined, cpuMilli: 5000, memoryMib: 250 }),
+    ]);
+    expectProblems(bad, ["rows:4 error vmTypeId = 8"]);
   });
 });
 

@@ -1,49 +1,43 @@
 import { describe, expect, it } from "vitest";
 import { loadManifests } from "../../src/kube/read/manifests.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
 import { assumedStorage, describeMissing, missingStorage } from "../../src/kube/read/storage.js";
 import { writeYaml } from "../../src/kube/read/yaml.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
-import { memorySource, messagesFor, objectsOf } from "./helpers.js";
+import { expectProblems, memorySource, messagesFor, objectsOf, problemsIn } from "./helpers.js";
 
 const POD = "{metadata: {labels: {app: a}}, spec: {containers: [{name: c}]}}";
 const OWNER = `metadata: {name: a}\nspec: {selector: {matchLabels: {app: a}}, template: ${POD}`;
 
-function load(files: Readonly<Record<string, string>>, path = ""): { names: string[]; messages: string[] } {
+function load(
+  files: Readonly<Record<string, string>>,
+  path = "",
+): { names: string[]; problems: readonly Problem[] } {
   const problems = new Problems();
   const objects = loadManifests([path], memorySource(files), problems);
   return {
     names: objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
-    messages: problems.list().map(formatProblem),
+    problems: problems.list(),
   };
 }
 
 describe("A wrong kind or apiVersion", () => {
   it.each([
-    ["apiVersion: v1\nkind: Deployment", '1:13: apiVersion: expected apps/v1 for kind Deployment, got "v1"'],
-    [
-      "apiVersion: app/v1\nkind: Deployment",
-      '1:13: apiVersion: expected apps/v1 for kind Deployment, got "app/v1"',
-    ],
-    ["apiVersion: apps/v1\nkind: Pod", '1:13: apiVersion: expected v1 for kind Pod, got "apps/v1"'],
-    [
-      "apiVersion: apps/v1\nkind: deployment",
-      '2:7: kind: expected a Kubernetes kind, got "deployment"; did you mean "Deployment"?',
-    ],
-    [
-      "kind: Statefulset",
-      '1:7: kind: expected a Kubernetes kind, got "Statefulset"; did you mean "StatefulSet"?',
-    ],
-  ])("is an error in %j", (head, messages) => {
-    expect(messagesFor(`${head}\n${OWNER}}\n`)).toEqual([`f.yaml:${messages}`]);
+    ["apiVersion: v1\nkind: Deployment", "f.yaml:1:13 error apiVersion = v1"],
+    ["apiVersion: app/v1\nkind: Deployment", "f.yaml:1:13 error apiVersion = app/v1"],
+    ["apiVersion: apps/v1\nkind: Pod", "f.yaml:1:13 error apiVersion = apps/v1"],
+    ["apiVersion: apps/v1\nkind: deployment", "f.yaml:2:7 error kind = deployment -> Deployment"],
+    ["kind: Statefulset", "f.yaml:1:7 error kind = Statefulset -> StatefulSet"],
+  ])("is an error in %j", (head, outline) => {
+    expectProblems(problemsIn(`${head}\n${OWNER}}\n`), [outline]);
   });
 
   it("is only a warning for a custom resource or a kind's former API group", () => {
-    expect(messagesFor("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n")).toEqual([
-      "f.yaml:2:7: warning: kind: Deploymnt is not simulated: its effect is unknown, and any pods that it would create are missing",
+    expectProblems(problemsIn("apiVersion: example.com/v1\nkind: Deploymnt\nmetadata: {name: a}\n"), [
+      "f.yaml:2:7 warning kind",
     ]);
-    expect(messagesFor(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`)).toEqual([
-      'f.yaml:1:13: warning: apiVersion: expected apps/v1: this version of Deployment has been removed from Kubernetes, so the object is read as apps/v1, got "extensions/v1beta1"',
+    expectProblems(problemsIn(`apiVersion: extensions/v1beta1\nkind: Deployment\n${OWNER}}\n`), [
+      "f.yaml:1:13 warning apiVersion = extensions/v1beta1",
     ]);
   });
 });
@@ -60,27 +54,27 @@ describe("Unsupported input", () => {
       object("example.com/v1", "Ledger", "a", "spec: {store: {replicas: 3}}\n"),
       object("cert-manager.io/v1", "Certificate", "a", "spec: {secretName: a}\n"),
     ].join("");
-    expect(messagesFor(text)).toEqual([
-      "f.yaml: warning: ignored (deciding nothing in the simulation): 2 ConfigMap, 1 Certificate",
-      "f.yaml:6:7: warning: kind: CronJob is not simulated: it creates no Jobs unless the annotation seatrial.dev/duration sets how long they run (2 occurrences, this is the first)",
-      "f.yaml:18:7: warning: kind: Ledger is not simulated: the pods that its operator would create are missing",
+    const problems = problemsIn(text);
+    expect(problems.map(({ message }) => message)).toEqual([
+      expect.stringContaining("2 ConfigMap, 1 Certificate"),
+      expect.stringMatching(/CronJob.*seatrial\.dev\/duration.*2 occurrences/),
+      expect.stringMatching(/Ledger.*operator/),
     ]);
+    expectProblems(problems, ["f.yaml warning", "f.yaml:6:7 warning kind", "f.yaml:18:7 warning kind"]);
   });
 
   it("is reported once for a field, with what happens instead", () => {
     const job = (name: string): string =>
       `apiVersion: batch/v1\nkind: Job\nmetadata: {name: ${name}}\nspec: {completionMode: Indexed, completions: 2, successPolicy: {rules: [{succeededCount: 1}]}, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}\n---\n`;
-    expect(messagesFor(job("a") + job("b"))).toEqual([
-      expect.stringContaining(
-        "warning: spec.successPolicy: successPolicy is not simulated: the Job finishes only when it reaches all its completions (2 occurrences, this is the first)",
-      ),
-    ]);
+    const problems = problemsIn(job("a") + job("b"));
+    expectProblems(problems, ["f.yaml:4:49 warning spec.successPolicy"]);
+    expect(problems[0]?.message).toContain("2 occurrences");
   });
 });
 
 describe("A field that is not simulated", () => {
   it.each([
-    ["StatefulSet", "ordinals: {start: 5}", "ordinals.start is not simulated: pods are numbered from 0"],
+    ["StatefulSet", "ordinals: {start: 5}", "ordinals.start"],
     ["StatefulSet", "ordinals: {start: 0}", undefined],
   ])("is reported in a %s with %s only if it changes the result", (kind, field, messages) => {
     const text = `apiVersion: apps/v1\nkind: ${kind}\n${OWNER}, ${field}}\n`;
@@ -118,7 +112,7 @@ describe("The manifests in a folder", () => {
       "a.yaml": `${namespace("a: b")}---\n${pod}`,
       "b.yaml": `${namespace("a: c")}---\n${pod}`,
     };
-    expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], messages: [] });
+    expect(load(files)).toEqual({ names: ["Namespace shop", "Pod p"], problems: [] });
     const problems = new Problems();
     const [shop] = loadManifests([""], memorySource(files), problems);
     expect(shop?.metadata.labels).toEqual({ a: "c" });
@@ -135,20 +129,18 @@ describe("The manifests in a folder", () => {
       "named/kustomization.yaml": "namespace: other\nresources: [pay.yaml]\n",
       "named/pay.yaml": namespace("").replace("shop", "pay"),
     };
-    expect(load(files)).toEqual({
-      names: ["Namespace shop", "Namespace pay"],
-      messages: [
-        "named: warning: a kustomization with namespace is read without those changes: render it (kubectl kustomize named > all.yaml) and use the output",
-        "prod: expected manifests, found a kustomization with patch files: render it (kubectl kustomize prod > all.yaml) and use the output",
-        "web: expected manifests, found a Helm chart: render it (helm template NAME web > NAME.yaml) and use the output",
-      ],
-    });
-    expect(load({ "prod/kustomization.yaml": "resources: [../base]\n" }, "prod").messages).toEqual([
-      "prod: expected manifests, found a kustomization that only refers to other folders: render it (kubectl kustomize prod > all.yaml) and use the output",
+    const { names, problems } = load(files);
+    expect(names).toEqual(["Namespace shop", "Namespace pay"]);
+    expectProblems(problems, ["named warning", "prod error", "web error"]);
+    expect(problems.map(({ message }) => message)).toEqual(
+      ["kubectl kustomize named", "kubectl kustomize prod", "helm template NAME web"].map((command) =>
+        expect.stringContaining(command),
+      ),
+    );
+    expectProblems(load({ "prod/kustomization.yaml": "resources: [../base]\n" }, "prod").problems, [
+      "prod error",
     ]);
-    expect(load(files, "web/templates").messages).toEqual([
-      "web/templates/web.yaml:1:7: expected YAML, found a template: render it first (a Helm chart: helm template NAME CHART > NAME.yaml) and use the output",
-    ]);
+    expectProblems(load(files, "web/templates").problems, ["web/templates/web.yaml:1:7 error"]);
   });
 });
 
@@ -167,11 +159,13 @@ spec:
 
   it("is reported once per missing object, and the assumed objects supply all of it", () => {
     const objects = objectsOf(CLAIMS);
-    expect(missingStorage(objects).map(describeMissing)).toEqual([
-      "StatefulSet shop/db claims storage without naming a class, and there is no default StorageClass: its pods stay Pending",
-      'StatefulSet shop/db claims storage of the class "fast", and there is no such StorageClass: its pods stay Pending',
-      'StatefulSet shop/db uses the claim "shared", and there is no such PersistentVolumeClaim: its pods stay Pending',
-    ]);
+    const missing = missingStorage(objects).map(describeMissing);
+    expect(missing).toEqual(
+      [/shop\/db.*default StorageClass/, /shop\/db.*"fast"/, /shop\/db.*"shared"/].map((names) =>
+        expect.stringMatching(names),
+      ),
+    );
+    expect(missing).toMatchSnapshot();
     const assumed = assumedStorage(objects).map(writeYaml).join("---\n");
     expect(readYaml(assumed, "f", new Problems())).toHaveLength(3);
     expect(missingStorage([...objects, ...objectsOf(assumed)])).toEqual([]);

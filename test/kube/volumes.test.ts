@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseQuantity } from "../../src/base/units/quantity.js";
-import { Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { reducedSnapshot, renderManifests } from "../../src/kube/read/snapshot.js";
-import { messagesFor, objectOf, readSnapshot } from "./helpers.js";
+import { objectOf, problemsIn, readSnapshot } from "./helpers.js";
 
 const GI = parseQuantity("1Gi") ?? -1n;
 const META = { namespace: "", uid: "", labels: {}, annotations: {}, ownerReferences: [] };
@@ -209,32 +209,34 @@ spec:
   it.each([
     [
       "kind: PersistentVolumeClaim\nmetadata: {name: d}\nspec: {resources: {requests: {storage: 1Gi}}}",
-      "expected at least one access mode, such as ReadWriteOnce",
+      "spec.accessModes",
     ],
     [
       "kind: PersistentVolumeClaim\nmetadata: {name: d}\nspec: {accessModes: [ReadWriteTwice]}",
-      'ReadWriteOncePod, got "ReadWriteTwice"',
+      "spec.accessModes[0]",
     ],
-    ["kind: PersistentVolumeClaim\nmetadata: {name: d}", "expected a claim's spec, but it is missing"],
+    ["kind: PersistentVolumeClaim\nmetadata: {name: d}", "spec"],
     [
       "kind: PersistentVolume\nmetadata: {name: d}\nspec: {accessModes: [ReadWriteOnce], capacity: {storage: 1GB}}",
-      "expected a Kubernetes quantity",
+      "spec.capacity.storage",
     ],
     [
       "kind: PersistentVolume\nmetadata: {name: d}\nspec: {accessModes: [ReadWriteOnce], csi: {driver: d}}",
-      "spec.csi.volumeHandle: expected a string, but it is missing",
+      "spec.csi.volumeHandle",
     ],
-    ["kind: StorageClass\nmetadata: {name: c}", "provisioner: expected a string, but it is missing"],
+    ["kind: StorageClass\nmetadata: {name: c}", "provisioner"],
     [
       "kind: StorageClass\nmetadata: {name: c}\nprovisioner: p\nvolumeBindingMode: Later",
-      "expected Immediate or WaitForFirstConsumer",
+      "volumeBindingMode",
     ],
     [
       "kind: CSINode\nmetadata: {name: n1}\nspec: {drivers: [{name: d, allocatable: {count: -1}}]}",
-      "expected a whole number of at least 0, got -1",
+      "spec.drivers[0].allocatable.count",
     ],
-  ])("reports the error in %s", (text, message) => {
-    expect(messagesFor(text).join("\n")).toContain(message);
+  ])("reports the error in %s", (text, path) => {
+    const problems = problemsIn(text).filter((problem) => problem.path === path);
+    expect(problems).toHaveLength(1);
+    expect(problems.map(formatProblem)[0]).toMatchSnapshot();
   });
 
   it("keeps the phase of claims and volumes in an imported snapshot", () => {

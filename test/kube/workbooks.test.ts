@@ -2,9 +2,10 @@ import { describe, expect, it } from "vitest";
 import { decodeText } from "../../src/base/units/text.js";
 import { readForecast } from "../../src/kube/read/forecast.js";
 import { readPrices } from "../../src/kube/read/prices.js";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { Problems } from "../../src/kube/read/problems.js";
 import { readUsage } from "../../src/kube/read/usage.js";
 import { readTasks } from "../../src/kube/traces/tasks.js";
+import { outlineOf } from "./helpers.js";
 
 describe("a workbook", () => {
   it.each([
@@ -12,13 +13,14 @@ describe("a workbook", () => {
     ["t.csv", "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"],
     ["t.xml", '<?xml version="1.0"?>\n<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'],
   ])("named %s gets the same advice from every reader", (file, bytes) => {
-    for (const read of [readForecast, readPrices, readUsage, readTasks]) {
+    const messages = [readForecast, readPrices, readUsage, readTasks].map((read) => {
       const problems = new Problems();
       read(decodeText(Buffer.from(bytes, "latin1")), file, problems);
-      expect(problems.list().map(formatProblem)).toEqual([
-        `${file}: expected CSV, found a workbook: save the sheet as CSV`,
-      ]);
-    }
+      expect(problems.list().map(outlineOf)).toEqual([`${file} error`]);
+      return problems.list()[0]?.message;
+    });
+    expect([...new Set(messages)]).toEqual([expect.stringContaining("workbook")]);
+    expect(messages[0]).toMatchSnapshot();
   });
 
   it("is not assumed because of a file's name", () => {

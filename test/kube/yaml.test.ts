@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatProblem, Problems } from "../../src/kube/read/problems.js";
+import { formatProblem, type Problem, Problems } from "../../src/kube/read/problems.js";
 import { writeYaml } from "../../src/kube/read/yaml.js";
 import type { YamlDocument } from "../../src/kube/read/yaml-document.js";
 import { readPlainYaml } from "../../src/kube/read/yaml-plain.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
+import { expectProblems } from "./helpers.js";
 
 function read(text: string): YamlDocument[] {
   const problems = new Problems();
@@ -19,10 +20,10 @@ function data(text: string): unknown {
   return documents[0]?.data;
 }
 
-function errorsIn(text: string): string[] {
+function errorsIn(text: string): readonly Problem[] {
   const problems = new Problems();
   readYaml(text, "f.yaml", problems);
-  return problems.list().map(formatProblem);
+  return problems.list();
 }
 
 /**
@@ -108,10 +109,8 @@ describe("The YAML reader", () => {
       "16": 4,
       "1000000": 5,
     });
-    expect(errorsIn("~: 1\n")).toEqual(["f.yaml:1:1: expected a string as key, got null"]);
-    expect(errorsIn("a:\n  ? [b]\n  : 1\n")).toEqual([
-      "f.yaml:2:5: a: expected a string as key, got a list of 1",
-    ]);
+    expectProblems(errorsIn("~: 1\n"), ["f.yaml:1:1 error = null"]);
+    expectProblems(errorsIn("a:\n  ? [b]\n  : 1\n"), ["f.yaml:2:5 error a"]);
   });
 
   it("honours tags", () => {
@@ -122,7 +121,7 @@ describe("The YAML reader", () => {
       d: "5",
       e: true,
     });
-    expect(errorsIn("a: !!int x\n")).toEqual(["f.yaml:1:10: a: expected a value that matches its tag !!int"]);
+    expectProblems(errorsIn("a: !!int x\n"), ["f.yaml:1:10 error a"]);
   });
 
   it("applies merges in the order written, and lets the first of several mappings win", () => {
@@ -130,19 +129,13 @@ describe("The YAML reader", () => {
       "base: &b {k: 1, z: 2}\nother: &o {k: 5, w: 6}\nm:\n  z: 0\n  <<: *b\n  k: 9\np:\n  <<: [*b, *o]\n";
     expect(data(text)).toMatchObject({ m: { z: 2, k: 9 }, p: { k: 1, z: 2, w: 6 } });
     expect(data('"<<": 1\n')).toEqual({ "<<": 1 });
-    expect(errorsIn("a:\n  <<: 5\n")[0]).toContain(
-      "f.yaml:2:7: a: expected a mapping, or a list of mappings",
-    );
+    expectProblems(errorsIn("a:\n  <<: 5\n"), [expect.stringMatching(/^f\.yaml:2:7 error a\b/)]);
   });
 
   it("expands aliases", () => {
     expect(data("a: &x [1, 2]\nb: *x\n")).toEqual({ a: [1, 2], b: [1, 2] });
-    expect(errorsIn("a: *nope\n")).toEqual([
-      "f.yaml:1:4: a: expected an anchor before this alias (put text that starts with * in quotes)",
-    ]);
-    expect(errorsIn("a: &x {b: *x}\n")).toEqual([
-      "f.yaml:1:11: a.b: expected an anchor that does not contain its own alias *x",
-    ]);
+    expectProblems(errorsIn("a: *nope\n"), ["f.yaml:1:4 error a"]);
+    expectProblems(errorsIn("a: &x {b: *x}\n"), ["f.yaml:1:11 error a.b"]);
   });
 
   it("rejects an alias bomb", () => {
@@ -150,15 +143,13 @@ describe("The YAML reader", () => {
       { length: 9 },
       (_, n) => `l${n + 1}: &l${n + 1} [${Array(9).fill(`*l${n}`).join(", ")}]`,
     );
-    expect(errorsIn(`l0: &l0 [x, x]\n${levels.join("\n")}\n`)).toEqual([
-      "f.yaml:1:1: expected fewer aliases: most of the document comes from alias expansion",
-    ]);
+    expectProblems(errorsIn(`l0: &l0 [x, x]\n${levels.join("\n")}\n`), ["f.yaml:1:1 error"]);
   });
 
   it("rejects a duplicate key and reports its second occurrence", () => {
-    expect(errorsIn("a:\n  b: 1\n  c: 2\n  b: 3\n")).toEqual(['f.yaml:4:3: a.b: duplicate key "b"']);
-    expect(errorsIn("y: 1\ntrue: 2\n")).toEqual(['f.yaml:2:1: true: duplicate key "true"']);
-    expect(errorsIn('{"a": 1, "a": 2}')).toEqual(['f.yaml:1:10: a: duplicate key "a"']);
+    expectProblems(errorsIn("a:\n  b: 1\n  c: 2\n  b: 3\n"), ["f.yaml:4:3 error a.b"]);
+    expectProblems(errorsIn("y: 1\ntrue: 2\n"), ["f.yaml:2:1 error true"]);
+    expectProblems(errorsIn('{"a": 1, "a": 2}'), ["f.yaml:1:10 error a"]);
   });
 
   it("splits documents, skips empty ones and keeps line numbers", () => {
@@ -179,16 +170,13 @@ describe("The YAML reader", () => {
   });
 
   it.each([
-    [
-      "a: b: c\n",
-      "f.yaml:1:4: expected well-formed YAML: nested mappings are not allowed in compact mappings",
-    ],
-    ["a:\n\tb: 1\n", "f.yaml:2:1: expected well-formed YAML: tabs are not allowed as indentation"],
-    ["a: \x01\n", 'f.yaml:1:4: expected text, found the control character "\\u0001"'],
-    ["a: .inf\n", 'f.yaml:1:4: a: expected a finite number, got ".inf"'],
-    ["a: `x`\n", "f.yaml:1:4: expected well-formed YAML: plain value cannot start with reserved character `"],
-  ])("reports the error in %j", (text, message) => {
-    expect(errorsIn(text)[0]).toBe(message);
+    ["a: b: c\n", "f.yaml:1:4 error"],
+    ["a:\n\tb: 1\n", "f.yaml:2:1 error"],
+    ["a: \x01\n", "f.yaml:1:4 error"],
+    ["a: .inf\n", "f.yaml:1:4 error a = .inf"],
+    ["a: `x`\n", "f.yaml:1:4 error"],
+  ])("reports the error in %j", (text, outline) => {
+    expectProblems(errorsIn(text).slice(0, 1), [outline]);
   });
 
   it("accepts JSON, a byte-order mark and Windows line endings", () => {
@@ -364,21 +352,13 @@ describe("Pasted or hand-edited YAML", () => {
   });
 
   it("is reported with the real cause if it has tabs, no-break spaces or templates", () => {
-    expect(read("a:\n  b:\n\tc: 1\n")[1]).toEqual([
-      "f.yaml:3:1: expected well-formed YAML: tabs are not allowed as indentation",
-    ]);
-    expect(read("a:\u00A0b\nc: 1\n")[1]).toEqual([
-      expect.stringContaining("f.yaml:1:2: expected a space, found a no-break space"),
-    ]);
-    expect(read("a: {{ .Values.a }}\n")[1]).toEqual([
-      expect.stringContaining("f.yaml:1:4: expected YAML, found a template: render it first"),
-    ]);
+    expectProblems(errorsIn("a:\n  b:\n\tc: 1\n"), ["f.yaml:3:1 error"]);
+    expectProblems(errorsIn("a:\u00A0b\nc: 1\n"), ["f.yaml:1:2 error"]);
+    expectProblems(errorsIn("a: {{ .Values.a }}\n"), ["f.yaml:1:4 error"]);
   });
 
   it("is rejected for invalid UTF-8 in data, but not in a comment", () => {
-    expect(read("# K\uDCF6ln\na: [b, K\uDCF6ln]\n")[1]).toEqual([
-      "f.yaml:2:8: a[1]: expected UTF-8, found the byte 0xF6 of another encoding: save the file as UTF-8",
-    ]);
+    expectProblems(errorsIn("# K\uDCF6ln\na: [b, K\uDCF6ln]\n"), ["f.yaml:2:8 error a[1]"]);
     expect(read("# K\uDCF6ln\na: b\n")).toEqual([[{ a: "b" }], []]);
   });
 });

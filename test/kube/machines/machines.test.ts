@@ -124,17 +124,14 @@ describe("a price file", () => {
   });
 
   it.each([
-    ["type,price\na,$1\nb,€1\n", "expected all prices in $, but this is in €"],
-    ["type,price (EUR)\na,$1\n", "expected all prices in EUR, but this is in $"],
+    ["type,price\na,$1\nb,€1\n", "€"],
+    ["type,price (EUR)\na,$1\n", "EUR"],
     ["type,price 3yr\na,70\n", 'expected a column "price"'],
-    [
-      "type,price (EUR/fortnight)\na,70\n",
-      'p.csv:1: expected a period: second, minute, hour, day, week, month or year, got "price (EUR/fortnight)"',
-    ],
-    ["type,price\na,70k/month\n", 'after the price, got "70k/month"'],
-    ["type,price,unit\na,70/day,month\n", 'agrees with the period "/day"'],
-    ["type,price,unit\na,70,month\nb,80,\n", "p.csv:3: price: expected a price with its period"],
-    ["type,monthly,spot\na,70,20\n", 'other prices have the header "monthly"'],
+    ["type,price (EUR/fortnight)\na,70\n", '"price (EUR/fortnight)"'],
+    ["type,price\na,70k/month\n", '"70k/month"'],
+    ["type,price,unit\na,70/day,month\n", '"/day"'],
+    ["type,price,unit\na,70,month\nb,80,\n", "p.csv:3: price: "],
+    ["type,monthly,spot\na,70,20\n", '"monthly"'],
     ...["per month (net)", "quarter", "montly", "p.m."].map((unit) => [
       `type,price,unit\na,70,${unit}`,
       unit,
@@ -142,16 +139,18 @@ describe("a price file", () => {
     ["type,price,unit\nm6i.large,2.3,Tag", 'says "Tag"'],
     ["type,price,unit\na,0.048,vCPU-hour", "a whole machine"],
     ["type,price,unit\na,0.1,GB-Mo", "a whole machine"],
-    ["type,price,spot per month\na,70,20", "other prices have the header"],
-    ["type,price,hours\nm6i.large,70.08,730", 'a header such as "price per month"'],
-    ["type,hourly_price,unit\na,70,month", 'agrees with the header "hourly_price"'],
+    ["type,price,spot per month\na,70,20", "spot per month"],
+    ["type,price,hours\nm6i.large,70.08,730", '"price per month"'],
+    ["type,hourly_price,unit\na,70,month", '"hourly_price"'],
     ['Monthly prices\ntype,price\na,"1,200"', "the title says"],
-    ["type;price;unit\na;1.460;month\n", "expected a number that is unambiguous"],
-    ["type,price,unit\na,$70,EUR/month\n", "expected all prices in $, but this is in EUR"],
-  ])("refuses %j", (text, message) => {
+    ["type;price;unit\na;1.460;month\n", "1.460"],
+    ["type,price,unit\na,$70,EUR/month\n", "EUR"],
+  ])("refuses %j", (text, term) => {
     const problems = new Problems();
     readPrices(text, "p.csv", problems);
-    expect(problems.list().map(formatProblem)).toEqual([expect.stringContaining(message)]);
+    expect(problems.list().map(formatProblem)).toEqual([expect.stringContaining(term)]);
+    expect(problems.hasErrors).toBe(true);
+    expect(problems.list().map(formatProblem)[0]).toMatchSnapshot();
   });
 
   it.each([

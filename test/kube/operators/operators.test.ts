@@ -7,7 +7,7 @@ import { Problems } from "../../../src/kube/read/problems.js";
 import { reducedManifest } from "../../../src/kube/read/reduce/reduce.js";
 import { readYaml } from "../../../src/kube/read/yaml-reader.js";
 import { isWorkload, podSpecOf, workloadSize } from "../../../src/kube/rules/workload-kinds.js";
-import { messagesFor } from "../helpers.js";
+import { expectProblems, messagesFor, problemsIn } from "../helpers.js";
 
 const resource = (type: string, spec: string, metadata = "name: x"): string => {
   const [apiVersion, kind] = type.split(" ");
@@ -18,6 +18,7 @@ const POD_OWNER = `selector: {matchLabels: {app: a}}, template: ${TEMPLATE}`;
 const CNPG = "postgresql.cnpg.io/v1 Cluster";
 const ROLLOUT = "argoproj.io/v1alpha1 Rollout";
 const ECK = "elasticsearch.k8s.elastic.co/v1 Elasticsearch";
+const IGNORED_ANNOTATION = expect.stringMatching(/^f\.yaml:3:\d+ warning metadata\.annotations/);
 const pool = (name: string, role: string): string =>
   resource(
     "kafka.strimzi.io/v1 KafkaNodePool",
@@ -135,7 +136,7 @@ describe("a custom resource", () => {
       "{instances: 3}",
       "name: x, annotations: {seatrial.dev/application: patroni}",
     );
-    expect(messagesFor(text)).toEqual([expect.stringMatching(/^f.yaml:3:.*has no effect on this Cluster/)]);
+    expectProblems(problemsIn(text), [IGNORED_ANNOTATION]);
   });
 
   it("passes its application annotation on if it has the user's own pod template", () => {
@@ -160,7 +161,7 @@ describe("a custom resource", () => {
       "name: x, annotations: {seatrial.dev/application: quorum}",
     );
     expect(read(text)[0]?.metadata.annotations["seatrial.dev/application"]).toContain('"group":"x-0"');
-    expect(messagesFor(text)).toEqual([expect.stringContaining("no effect on this LeaderWorkerSet")]);
+    expectProblems(problemsIn(text), [IGNORED_ANNOTATION]);
   });
 
   it("warns that the application annotation has no effect on Jobs", () => {
@@ -169,7 +170,7 @@ describe("a custom resource", () => {
       `{replicatedJobs: [{name: j, template: {spec: {template: ${TEMPLATE}}}}]}`,
       "name: x, annotations: {seatrial.dev/application: any}",
     );
-    expect(messagesFor(text)).toEqual([expect.stringContaining("has no effect on this JobSet")]);
+    expectProblems(problemsIn(text), [IGNORED_ANNOTATION]);
   });
 
   it("has its errors reported where the user wrote them", () => {
