@@ -1,5 +1,3 @@
-/** Two pods that are spread over nodes only. With this seed, the scenario's own runs have them in different centres. */
-
 import { describe, expect, it } from "vitest";
 import { runReport } from "../../src/app/experiments/scenario.js";
 import { assess } from "../../src/assessment/assess.js";
@@ -11,70 +9,19 @@ import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import { FailedTrial } from "../../src/challenges/errors.js";
 import { stepFamilies } from "../../src/challenges/step-families.js";
 import type { PolicyModel } from "../../src/cluster/model/model.js";
-import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.js";
 import type { PlacementFindings } from "../../src/outages/risks.js";
+import { omissionSentence } from "../../src/report/summary/omissions.js";
 import type { Scenario } from "../../src/scenario/schema/scenario.js";
-import { HOST, openedOf, resultOf, rto, specOf, spread } from "../challenges/support.js";
+import { openedOf, resultOf, rto, specOf } from "../challenges/support.js";
 import { partly } from "../hand-made.js";
-import { app } from "../outages/company.js";
-
-const WEB = "deployment/default/web";
-const LOSS = { name: "a", kind: "power", scope: { centre: "a" }, at: "3m" };
-const PODS = [...app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }), ...app("solo", 1)];
-const SOLO_IN_A = { placement: [{ of: "deployment/default/solo", nodes: ["a-w-0"] }] };
-
-function luckyWith(more: object) {
-  return specOf(
-    PODS,
-    { seed: "1", replications: 1, failures: [LOSS], objectives: [rto(WEB)], ...more },
-    SOLO_IN_A,
-    { a: 3, b: 2, c: 2 },
-  );
-}
-
-function atRiskOf({ report }: Awaited<ReturnType<typeof resultOf>>) {
-  const rows = recoveryCsvRows(present(report.recovery?.[0], "something failed"));
-  const cell = (row: (typeof rows)[number], column: "of" | "atRisk") => row[RECOVERY_COLUMNS.indexOf(column)];
-  return Object.fromEntries(rows.map((row) => [cell(row, "of"), cell(row, "atRisk")]));
-}
+import { atRiskOf, LOSS, luckyWith, PODS, WEB } from "./lucky-placement.js";
 
 describe("a run with the file's own failures", () => {
-  it("fails on a placement that a new cluster can get, although its own run meets the objective", async () => {
-    const { answer: own } = await resultOf(luckyWith({}), { challenge: false });
-    expect(own.objectives).toMatchObject([{ status: expect.not.stringMatching("fail") }]);
-    expect([own.verdict.challenged, own.placements]).toEqual([false, undefined]);
-    const { answer } = await resultOf(luckyWith({}));
-    expect(answer.verdict).toMatchObject({ status: "fail", challenged: true });
-    expect(answer.placements?.risks).toMatchObject([
-      { of: WEB, history: "new", count: 2, place: "centre a" },
-    ]);
-  });
-
-  it("has the risk of failures that share their runs", async () => {
-    const failures = [
-      { name: "blip", kind: "crash", scope: { scheduler: "managed" }, at: "4m", for: "5s" },
-      LOSS,
-    ];
-    const result = await resultOf(
-      luckyWith({ failures, objectives: [rto(WEB, { over: "mean", under: undefined })] }),
-    );
-    expect(result.answer.judgement.reasons).toContainEqual(
-      expect.objectContaining({ kind: "atRisk", of: WEB }),
-    );
-    expect(atRiskOf(result)).toMatchObject({ "service/default/web": true });
-  });
-
   it("searches no placement for an objective that one Service misses already", async () => {
     const result = await resultOf(luckyWith({ objectives: [rto("*")] }));
     expect(result.answer.verdict).toMatchObject({ status: "fail", challenged: true });
     expect(result.answer.placements).toMatchObject({ samples: 0, simulations: 0 });
     expect(atRiskOf(result)).toEqual({ "service/default/web": null, "service/default/solo": null });
-  });
-
-  it("still searches for the other objectives", async () => {
-    const result = await resultOf(luckyWith({ objectives: [rto("deployment/default/solo"), rto(WEB)] }));
-    expect(result.answer.placements?.risks.map(({ of }) => of)).toEqual([WEB]);
-    expect(atRiskOf(result)).toEqual({ "service/default/web": false, "service/default/solo": null });
   });
 
   it("is not challenged if a failure has random times, even if that never occurs", async () => {
@@ -89,35 +36,15 @@ describe("a run with the file's own failures", () => {
   it("is not challenged as a single replication", async () => {
     const details = await resultOf(luckyWith({}), { replication: 0 });
     const { answer } = details;
-    expect(runReport(details).verdict.detail).toContain("Not challenged");
+    const omission = omissionSentence({ kind: "oneReplication" });
+    expect(runReport(details).verdict.detail).toContain(omission);
     expect([answer.verdict.challenged, answer.placements]).toEqual([false, undefined]);
-    expect(answer.verdict.text).toContain("because this is a single replication");
+    expect(answer.verdict.text).toContain(omission);
+    expect(omission).toMatchSnapshot();
   });
 });
 
 describe("a runbook's step", () => {
-  const timings = [{ of: WEB, ready: "90s" }];
-  const BLIP = { kind: "crash", scope: { scheduler: "managed" }, at: "9m", for: "5s" };
-
-  it.each([
-    ["drains a centre", { drain: { centre: "a" } }, []],
-    ["drains a centre before an unrelated failure", { drain: { centre: "a" } }, [BLIP]],
-  ])("that %s is challenged like a failure", async (_, step, failures) => {
-    const objectives = [rto(WEB, { atMost: "1m", under: undefined })];
-    const more = {
-      seed: "1",
-      replications: 1,
-      objectives,
-      failures,
-      actors: [{ name: "ops", at: "3m", do: [step] }],
-    };
-    const spec = specOf(app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }), more, { timings });
-    expect((await resultOf(spec, { challenge: false })).answer.verdict.status).not.toBe("fail");
-    const { answer } = await resultOf(spec);
-    expect(answer.verdict.status).toBe("fail");
-    expect(answer.placements?.risks).toMatchObject([{ of: WEB, count: 2, place: "centre a" }]);
-  });
-
   it("that upgrades one node at a time takes a single node, and is left out without an objective for it", async () => {
     const actors = [
       { name: "ops", at: "3m", do: [{ upgrade: { nodes: { centre: "a" }, duration: "30s" } }] },

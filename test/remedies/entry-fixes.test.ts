@@ -66,7 +66,6 @@ it.each<[FixName, Company, string[]]>([
     },
     [],
   ],
-  ["rerouting", {}, ["routing with BGP and BFD"]],
   ["apiLoadBalancer", ONE_API_ADDRESS, ["apiServer.clients a-app-0 -> all"]],
 ])("%s for %j tries %j, each only once", async (fix, company, expected) => {
   expect((await asked(fix, company)).texts).toEqual(expected);
@@ -93,6 +92,16 @@ it.each<[FixName, Company, object]>([
   const [first] = (await asked(fix, company)).found;
   const edits = first?.files.edits.filter((edit) => edit.op === "set") ?? [];
   expect(Object.fromEntries(edits.map(({ path, value }) => [path.at(-1), value]))).toEqual(expected);
+});
+
+it("gives a network without routing BGP and BFD, only once", async () => {
+  const { found, texts } = await asked("rerouting", {});
+  expect(found[0]?.files.field(["topology", "routing"])).toMatchObject({
+    protocol: "bgp",
+    bfd: expect.anything(),
+  });
+  expect(texts).toHaveLength(1);
+  expect(texts).toMatchSnapshot();
 });
 
 it("knows that the checks of Google's network load balancer are fixed", async () => {
@@ -132,7 +141,7 @@ const externalDns = (...args: string[]) => ({
 const SLOW_DNS = { ...DNS, ttl: "5m" };
 
 it.each<[string, Company, number[]]>([
-  ["an alias of an AWS load balancer", exposed({}, SLOW_DNS, CLOUD), [60]],
+  ["an alias record on AWS", exposed({}, SLOW_DNS, CLOUD), [60]],
   ["Cloudflare's annotation", exposed({ [CLOUDFLARE]: "false" }, SLOW_DNS), [60]],
   ["Cloudflare's flag", { ...entries(SLOW_DNS), objects: [externalDns("--provider=cloudflare")] }, [60]],
   ["another provider", { ...entries(SLOW_DNS), objects: [externalDns("--provider=azure")] }, [60, 30, 10]],

@@ -32,8 +32,10 @@ it.each(
 });
 
 it("only says why it does not weaken the replication", async () => {
-  expect(await candidatesIn(workspace, scenario(spilo()), { fix: NEVER_TRIED, subject: DB })).toMatchObject({
-    candidates: [],
-    obstacles: [expect.stringContaining("would give up an RPO of 0")],
+  const { candidates, obstacles } = await candidatesIn(workspace, scenario(spilo()), {
+    fix: NEVER_TRIED,
+    subject: DB,
   });
+  expect([candidates, obstacles]).toEqual([[], [expect.stringContaining("RPO")]]);
+  expect(obstacles).toMatchSnapshot();
 });

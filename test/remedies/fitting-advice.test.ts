@@ -95,8 +95,11 @@ describe("a remedy", () => {
   it.each([DB, "etcd"])("asks for no placement of %s if two sites allow none", (of) => {
     const changes = (facts: CauseFacts) =>
       changesFor([losing(1, [cause("noQuorum", 0, 300, { facts })], of)], [], { quorumStores: [DB] }).at(-1);
-    expect(changes({})).toMatch(/^Place the .* so that a quorum survives/);
-    expect(changes({ lostOneOfTwoSites: true })).toMatch(/^Run the .* in at least three sites/);
+    const [placeable, withTwoSites] = [changes({}), changes({ lostOneOfTwoSites: true })];
+    expect(placeable).toContain("quorum");
+    expect(placeable).not.toContain("three sites");
+    expect(withTwoSites).toContain("three sites");
+    expect([placeable, withTwoSites]).toMatchSnapshot();
   });
 
   it("names the grace period only if requests failed until it had passed", () => {
@@ -109,7 +112,8 @@ describe("a remedy", () => {
       return changesFor([{ ...run, failures }])[0];
     };
     expect(remedy(51)).toContain("node-monitor-grace-period");
-    expect(remedy(18)).toBe("Retry failed requests on another pod.");
+    expect(remedy(18)).not.toContain("node-monitor-grace-period");
+    expect(remedy(18)).toMatchSnapshot();
   });
 
   it("offers a managed database only the standby that its provider has", () => {

@@ -22,9 +22,8 @@ async function firstOf(fix: FixName, title: string) {
 
 const matching = (patterns: readonly RegExp[]) => patterns.map((one) => expect.stringMatching(one));
 const NEW_CLASS = /^Before .* delete StorageClass data, .* refuses to update its/;
-const MORE_REPLICAS = /^Before .* numberOfReplicas to 2 on each existing volume of StorageClass data/;
-const NOT_WITH_ONE =
-  /^Do not switch on .*pod-deletion-policy while a volume of StorageClass data has one replica/;
+const MORE_REPLICAS = /^Before .* numberOfReplicas to 2 .* StorageClass data/;
+const NOT_WITH_ONE = /^Do not .*pod-deletion-policy .* StorageClass data/;
 
 it.each<[FixName, string, RegExp[]]>([
   [
@@ -42,7 +41,7 @@ it.each<[FixName, string, RegExp[]]>([
   ["longhornRelease", "one replica", [NOT_WITH_ONE]],
   ["longhornRelease", "the ConfigMap", []],
   ["longhornRelease", "the scenario", [/^Set Longhorn's node-down.* only in the scenario/]],
-  ["longhornFailover", "a new Setting", [/stop all pods of each ReadWriteMany volume/]],
+  ["longhornFailover", "a new Setting", [/ReadWriteMany/]],
   ["failsafe", "Spilo's configuration", [/"patronictl edit-config -s failsafe_mode=true"/]],
   ["failsafe", "Zalando's resource", []],
   [
@@ -63,11 +62,7 @@ it.each<[FixName, string, RegExp[]]>([
     [/^Before .* 3 replicas to each partition/, /^Do not raise min\.insync/, /reassign .* over the zones/],
   ],
   ["partitions", "a topic of a rule", [/^Set min\.insync\.replicas to 2 for the topic orders of shop\/db/]],
-  [
-    "etcdLayout",
-    "a majority in one centre",
-    [/snapshot/, /one at a time, until it has 1 in a, 1 in b and 1 in far/],
-  ],
+  ["etcdLayout", "a majority in one centre", [/snapshot/, /1 in a, 1 in b and 1 in far/]],
   [
     "entryPlaces",
     "a proxy behind a virtual IP",
@@ -76,9 +71,11 @@ it.each<[FixName, string, RegExp[]]>([
   ["crossZone", "an annotation", []],
   ["apiLoadBalancer", "one address", [/^Provide a load balancer/, /certificate of each/, /every kubeconfig/]],
   ["nodes", "a pool in one zone", [/grow pool web in zone b to 1 node/, /restart the pods/]],
-])("%s for %s has the steps %s", async (fix, title, patterns) => {
+])("%s for %s has its steps", async (fix, title, patterns) => {
   const { candidate } = await firstOf(fix, title);
-  expect(candidate.shown().flatMap(({ manualSteps = [] }) => manualSteps)).toEqual(matching(patterns));
+  const steps = candidate.shown().flatMap(({ manualSteps = [] }) => manualSteps);
+  expect(steps).toEqual(matching(patterns));
+  if (patterns.length > 0) expect(steps).toMatchSnapshot();
 });
 
 it("warns of a volume with one replica although an earlier change has given its class two", async () => {

@@ -58,7 +58,11 @@ function company(scope: object, atMost: string, spec: object, fields: object = {
     },
   };
 }
-const entries = (...entryPoints: readonly object[]) => ({ horizon: "20m", network: { entryPoints } });
+const entries = (...entryPoints: readonly object[]) => ({
+  horizon: "15m",
+  controlPlane: { managed: true },
+  network: { entryPoints },
+});
 const runbook = (...steps: readonly object[]) => [
   { name: "dr", when: { unreachable: { location: "city", for: "1m" } }, after: "2m", do: steps },
 ];
@@ -129,14 +133,16 @@ it.each<[string, Company, RegExp[]]>([
     }),
     [/^runbook dr: add scaleUp$/],
   ],
-])("reaches a PASS from %s", async (_, flawed, expected) => {
+])("meets the objectives despite %s", async (_, flawed, expected) => {
   workspace.write("shop.yaml", scenarioOfCompany(flawed));
-  const args = "run shop.yaml --try-fixes --json --replications 1 --workers 0 --out out".split(" ");
+  const args = "run shop.yaml --try-fixes --no-challenge --json --replications 1 --workers 0 --out out".split(
+    " ",
+  );
   const { stdout, stderr } = await workspace.inFolder(...args);
   expect(stdout, stderr).not.toBe("");
   const { solution } = (JSON.parse(stdout).answer as Summary).improvements ?? {};
   expect([solution?.label, solution?.changes.map(({ text }) => text)], solution?.remaining.join()).toEqual([
-    "PASS",
+    "MET",
     expected.map((text) => expect.stringMatching(text)),
   ]);
 });

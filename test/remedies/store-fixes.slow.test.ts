@@ -1,4 +1,4 @@
-/** `--try-fixes` takes stores with an ordinary mistake to a PASS. */
+/** `--try-fixes` finds the changes with which stores with an ordinary mistake survive the loss of each centre. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
 import {
@@ -12,12 +12,21 @@ import {
   redis,
   rpo,
   rto,
-  scenario,
+  scenario as scenarioOfStore,
   spilo,
   statefulSet,
   storageClass,
   strimzi,
 } from "./store-designs.js";
+
+const EACH_CENTRE_LOST = {
+  replications: 3,
+  warmUp: "2m",
+  horizon: "8m",
+  failures: [{ name: "lost", kind: "power", scope: { eachCentre: true }, at: "2m", separateRuns: true }],
+};
+const scenario: typeof scenarioOfStore = (objects, spec) =>
+  scenarioOfStore(objects, { ...EACH_CENTRE_LOST, ...spec });
 
 const data = [{ of: DB, writes: "50/s" }];
 const KAFKA = { service: "db-kafka-bootstrap", objectives: [rto("3m", "statefulset/shop/db-broker")] };
@@ -89,7 +98,7 @@ const DESIGNS: Readonly<Record<string, readonly [scenario: string, changes: read
     ["external db: dnsTtl 10m -> 5s"],
   ],
   "a Longhorn volume with one replica": [
-    scenario(longhorn("1"), { objectives: [rto("20m")] }),
+    scenario(longhorn("1"), { horizon: "25m", objectives: [rto("20m")] }),
     [
       "StorageClass data: numberOfReplicas 1 -> 2",
       "Longhorn: node-down-pod-deletion-policy: delete-both-statefulset-and-deployment-pod",
@@ -120,6 +129,9 @@ const DESIGNS: Readonly<Record<string, readonly [scenario: string, changes: read
   ],
 };
 
+/** These changes add pods, whose placement decides whether they suffice. Only they get a challenge. */
+const PLACING = ["one instance of CloudNativePG", "an operator with one pod"];
+
 let workspace: Workspace;
 beforeAll(() => {
   workspace = new Workspace();
@@ -129,17 +141,11 @@ afterAll(() => workspace.remove());
 it.each(Object.entries(DESIGNS))("fixes %s", async (name, [text, changes]) => {
   const folder = name.replace(/\W+/g, "-");
   const file = workspace.write(`${folder}.yaml`, text);
-  const { stdout, stderr } = await workspace.inProcess(
-    "run",
-    file,
-    "--each-failure",
-    "--try-fixes",
-    "--json",
-    "--out",
-    folder,
-  );
+  const isChallenged = PLACING.includes(name);
+  const flags = ["--try-fixes", "--json", ...(isChallenged ? [] : ["--no-challenge"])];
+  const { stdout, stderr } = await workspace.inProcess("run", file, ...flags, "--out", folder);
   expect(stdout, stderr).not.toBe("");
   const { solution } = JSON.parse(stdout).answer.improvements;
-  expect(solution?.label).toBe("PASS");
+  expect(solution?.label).toBe(isChallenged ? "PASS" : "MET");
   expect(solution.changes.map(({ text: change }: { text: string }) => change)).toEqual(changes);
 });

@@ -108,7 +108,7 @@ async function allUpdates(): Promise<Update[]> {
         const files = await openedIn(workspace, scenarioOf({ objects }));
         const { model } = (await files.compile()).compiled;
         const change = ofWorkload(remedy)({ files, model, subject: `${kind.toLowerCase()}/default/web` });
-        if (change === undefined || "obstacle" in change) expect.fail(`${name} does not apply to a ${kind}`);
+        if (change === undefined || "obstacle" in change) expect.fail(`expected ${name} to change a ${kind}`);
         all.push(...updatesOf(`${name} for a ${kind}`, files.with(change.edits), [change]));
       }
   } finally {

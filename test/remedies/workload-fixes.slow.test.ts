@@ -6,7 +6,9 @@ import { DESIGNS, scenarioOf } from "./workload-scenarios.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-const CHANGES: Record<keyof typeof DESIGNS, readonly string[]> = {
+type Name = keyof typeof DESIGNS;
+
+const CHANGES: Record<Name, readonly string[]> = {
   alwaysPulls: ["web: imagePullPolicy Always -> IfNotPresent"],
   webhookBlocksItself: ["pods.gate.example.com: a namespaceSelector that exempts gate"],
   singleReplica: ["web: replicas 1 -> 2, spread over zones (DoNotSchedule)"],
@@ -29,14 +31,32 @@ const CHANGES: Record<keyof typeof DESIGNS, readonly string[]> = {
   arbiterBesideAMember: ["web: replicas 2 -> 3", "arbiter: replicas 1 -> 0"],
 };
 
+/** Whether these changes suffice depends on the placement of the pods, so only they get a challenge. */
+const PLACING: readonly Name[] = [
+  "singleReplica",
+  "wrongSelector",
+  "poolInOneZone",
+  "smallSurvivor",
+  "onePodForEachNode",
+  "noHeadroom",
+];
+
 it.each(
-  Object.keys(DESIGNS) as (keyof typeof DESIGNS)[],
-)("finds the changes with which %s passes", async (name) => {
+  Object.keys(DESIGNS) as Name[],
+)("finds the changes with which %s meets its objectives", async (name) => {
   const file = workspace.write(`${name}.yaml`, scenarioOf(DESIGNS[name]));
+  const isChallenged = PLACING.includes(name);
   // The strategy Recreate speaks against the only change that helps.
-  const flags = ["--try-fixes", ...(name === "recreate" ? ["--unsafe-fixes"] : [])];
+  const flags = [
+    "--try-fixes",
+    ...(name === "recreate" ? ["--unsafe-fixes"] : []),
+    ...(isChallenged ? [] : ["--no-challenge"]),
+  ];
   const { stdout, stderr } = await workspace.inProcess("run", file, ...flags, "--json", "--out", name);
   expect(stdout, stderr).not.toBe("");
   const { solution } = (JSON.parse(stdout).answer as Summary).improvements ?? {};
-  expect([solution?.label, solution?.changes.map(({ text }) => text)]).toEqual(["PASS", CHANGES[name]]);
+  expect([solution?.label, solution?.changes.map(({ text }) => text)]).toEqual([
+    isChallenged ? "PASS" : "MET",
+    CHANGES[name],
+  ]);
 });

@@ -113,7 +113,7 @@ describe("an edit of a value with an anchor", () => {
   it.each([
     ["copies it for an alias that changes", [1], [...alias, `+${pool(3)}`]],
     ["copies it for an alias that stays", [0], [...anchor, ...alias, `+${pool(2)}`]],
-    ["keeps an alias that changes in the same way", [0, 1], anchor],
+    ["keeps an alias if both get the same value", [0, 1], anchor],
   ])("%s", async (_, zones, lines) => {
     const project = new Project({ "scenario.yaml": scenario(INLINE) });
     expect(

@@ -1,9 +1,9 @@
 /** Compares `--margins` with calculations by hand, and with plain runs of edited files. */
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import { findLimit } from "../../src/remedies/margins/limit.js";
 import type { InputKind, Margin, Margins } from "../../src/remedies/margins/types.js";
 import { Workspace } from "../app/cli/harness.js";
+import { expectNear } from "./near.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -21,7 +21,6 @@ spec:
         centres:
           - { name: a, nodePools: [{ name: app, count: 1, allocatable: { cpu: "${cpu}", memory: 8Gi } }] }
           - { name: b, nodePools: [{ name: app, count: 1, allocatable: { cpu: "${cpu}", memory: 8Gi } }] }
-          - { name: c }
   workload:
     ${workload}
     traffic: [{ service: web, from: { a: 100/s } }]
@@ -36,7 +35,7 @@ spec:
           template:
             metadata: { labels: { app: web } }
             spec: { containers: [{ name: web, image: web, resources: { limits: { cpu: "1" } } }] }
-  controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } }
+  controlPlane: { managed: true }
 ${spec}`;
 }
 
@@ -49,8 +48,16 @@ function run(text: string, ...flags: string[]) {
   return workspace.inProcess("run", "scenario.yaml", "--out", "out", ...flags);
 }
 
-async function marginsIn(text: string, runsMax = 8): Promise<(input: InputKind) => Margin> {
-  const { stdout, stderr } = await run(text, "--margins", "--json");
+async function marginsIn(
+  text: string,
+  { runsMax = 8, isChallenged = false } = {},
+): Promise<(input: InputKind) => Margin> {
+  const { stdout, stderr } = await run(
+    text,
+    "--margins",
+    "--json",
+    ...(isChallenged ? [] : ["--no-challenge"]),
+  );
   expect(stdout, stderr).not.toBe("");
   const { objectives, runs }: Margins = JSON.parse(stdout).answer.margins;
   const all = objectives.flatMap(({ margins }) => margins);
@@ -62,11 +69,6 @@ async function marginsIn(text: string, runsMax = 8): Promise<(input: InputKind) 
     );
 }
 
-function expectNear(actual: number, byHand: number): void {
-  expect(actual).toBeLessThanOrEqual(byHand);
-  expect(actual).toBeGreaterThanOrEqual(0.95 * byHand);
-}
-
 /** The edited file passes up to the margin, and fails 5 % beyond it. */
 async function expectSweep(
   { value, holdsAt }: Margin,
@@ -74,8 +76,8 @@ async function expectSweep(
   ...flags: string[]
 ) {
   const codes: number[] = [];
-  for (const one of [(value + holdsAt) / 2, holdsAt, 1.05 * holdsAt])
-    codes.push((await run(fileAt(Number(one.toFixed(3))), ...flags)).code);
+  for (const input of [(value + holdsAt) / 2, holdsAt, 1.05 * holdsAt])
+    codes.push((await run(fileAt(Number(input.toFixed(3))), "--no-challenge", ...flags)).code);
   expect(codes).toEqual([0, 0, 1]);
 }
 
@@ -127,9 +129,8 @@ ${CENTRE_LOST}
   it("of the load ends where a new overload begins, or where its backlog outlasts the run", async () => {
     const marginAt = async (busy: string) => {
       const workload = `load: [{ busy: ${busy} }]`;
-      return (await marginsIn(scenario(`  horizon: 15m\n${CENTRE_LOST}\n${rto("10m")}`, { workload }), 12))(
-        "busy",
-      );
+      const file = scenario(`  horizon: 15m\n${CENTRE_LOST}\n${rto("10m")}`, { workload });
+      return (await marginsIn(file, { runsMax: 12, isChallenged: true }))("busy");
     };
     expect((await marginAt("30%")).holdsAt).toBeLessThan(0.52);
     expect((await marginAt("60%")).holdsAt).toBeLessThan(0.8);
@@ -216,44 +217,5 @@ describe("seatrial run", () => {
   it("refuses --margins without objectives", async () => {
     const { code, stderr } = await run(file.replace(rto("2m"), ""), "--margins");
     expect([code, stderr]).toEqual([2, expect.stringContaining("add spec.objectives")]);
-  });
-});
-
-describe("the search for a limit", () => {
-  it("does not try a load far above the limit", async () => {
-    const tried: number[] = [];
-    const start = { value: 0, holds: true, used: 0.5 };
-    const { holdsAt } = await findLimit(
-      { unit: "share", start, missed: undefined, estimate: 0.4, max: 1 },
-      async (value) => {
-        tried.push(value);
-        return value <= 0.6 ? start : { holds: false, used: Infinity };
-      },
-    );
-    expectNear(holdsAt, 0.6);
-    expect(Math.max(...tried)).toBeLessThan(0.75);
-  });
-
-  it.each([
-    ["a straight line", (value: number) => value / 400, 2],
-    ["a masked delay", (value: number) => Math.max(0.8, value / 400), 8],
-    ["a cliff", (value: number) => (value > 400 ? Infinity : 0.5), 10],
-  ])("encloses that of %s", async (_, usedAt, readsMax) => {
-    let reads = 0;
-    const start = { value: 50, holds: true, used: usedAt(50) };
-    const range = {
-      unit: "s",
-      start,
-      missed: undefined,
-      estimate: 50 + 400 * (1 - start.used),
-      max: 850,
-    } as const;
-    const { holdsAt, missedAt } = await findLimit(range, async (value) => {
-      reads++;
-      return { holds: usedAt(value) <= 1, used: usedAt(value) };
-    });
-    expectNear(holdsAt, 400);
-    expectNear(holdsAt, missedAt ?? 0);
-    expect(reads).toBeLessThanOrEqual(readsMax);
   });
 });

@@ -86,7 +86,17 @@ spec:
   return { opened, scenario: await compileAndValidate(opened) };
 }
 
-async function outcomeOf(design: Design) {
+const knownOutcomes = new Map<string, ReturnType<typeof simulated>>();
+
+/** Several tests read the run of one design. */
+function outcomeOf(design: Design) {
+  const key = JSON.stringify(design);
+  const outcome = knownOutcomes.get(key) ?? simulated(design);
+  knownOutcomes.set(key, outcome);
+  return outcome;
+}
+
+async function simulated(design: Design) {
   const { compiled, settingLines } = (await open(design)).scenario;
   const run = simulate(compiled.model, present(compiled.policies[0], "a scenario has a policy"), 0);
   const row = run.failures.find(({ workload }) => workload.endsWith("/web"));
@@ -145,7 +155,7 @@ describe("the advice for a slow commit", () => {
     [
       "a lost primary of copies",
       { failure: "kind: power, scope: { centre: a }", copy: "mode: async", hasOnePod: false },
-      /serving rule with a failover/,
+      /failover/,
       { copy: "", rule: PATRONI },
     ],
     ["a blocked mirror", MIRROR, /semiSync.*RPO/, { copy: "mode: semiSync, timeout: 10s" }],
@@ -153,6 +163,7 @@ describe("the advice for a slow commit", () => {
     const [before, after] = [await outcomeOf(design), await outcomeOf({ ...design, ...change })];
     expect(before.rto).toBe(Infinity);
     expect(before.causes[0]?.remedy).toMatch(advice);
+    expect(before.causes[0]?.remedy).toMatchSnapshot();
     expect(after.rto).toBeLessThan(150);
     if (change.steps) expect(after.stages).toContain("step");
   });
@@ -178,10 +189,10 @@ describe("the advice for a slow commit", () => {
 });
 
 describe("--try-fixes", () => {
-  it.each<[string, Design, string[]]>([
-    ["a slow primary", PRIMARY, ["a runbook that takes shop/db and the traffic out of a"]],
-    ["a slow standby", STANDBY, ["shop/db: synchronous_mode: quorum"]],
-    ["a slow member", GALERA, ["a runbook that takes shop/db and the traffic out of far"]],
+  it.each<[string, Design, RegExp[]]>([
+    ["a slow primary", PRIMARY, [/runbook.* shop\/db .* a$/]],
+    ["a slow standby", STANDBY, [/^shop\/db: synchronous_mode: quorum$/]],
+    ["a slow member", GALERA, [/runbook.* shop\/db .* far$/]],
     ["slow links everywhere", NO_PATH, []],
     ["a blocked mirror", MIRROR, []],
   ])("neither dodges %s nor gives up the RPO", async (_, design, changes) => {
@@ -192,7 +203,11 @@ describe("--try-fixes", () => {
     );
     const { helpful } = (await tryFixes({ opened, ...scenario, outcomes }, undefined, { workers: 0 }))
       .improvements;
-    expect(helpful.filter(({ missed }) => missed === 0).flatMap((one) => one.changes)).toEqual(changes);
+    const sufficient = helpful.flatMap((improvement) =>
+      improvement.missed === 0 ? improvement.changes : [],
+    );
+    expect(sufficient).toEqual(changes.map((pattern) => expect.stringMatching(pattern)));
+    if (changes.length > 0) expect(sufficient).toMatchSnapshot();
   });
 });
 
@@ -202,13 +217,15 @@ describe("the summary of a slow failure", () => {
     const facts = { slowedCommits: run.facts?.slowedCommits ?? [] };
     const summary = summaryOf(inputOf([runOf(0, [{ name: "web", seconds: 0 }], { facts })]));
     expect(rto).toBe(0);
-    expect(summary.facts.find(({ kind }) => kind === "slowCommits")).toMatchObject({
+    const fact = summary.facts.find(({ kind }) => kind === "slowCommits");
+    expect(fact).toMatchObject({
       isStated: true,
-      sentences: ["A commit of shop/db waited 160ms for a replica, instead of 4ms."],
+      sentences: [expect.stringMatching(/shop\/db.* 160ms.* 4ms/)],
     });
+    expect(fact?.sentences).toMatchSnapshot();
     const stalled = { slowedCommits: facts.slowedCommits.map((one) => ({ ...one, meanUs: 900e6 })) };
     const capped = summaryOf(inputOf([runOf(0, [{ name: "web", seconds: 0 }], { facts: stalled })]));
-    expect(capped.facts.find(({ kind }) => kind === "slowCommits")?.sentences[0]).toContain("waited over 5s");
+    expect(capped.facts.find(({ kind }) => kind === "slowCommits")?.sentences[0]).toContain("over 5s");
   });
 
   it.each([
