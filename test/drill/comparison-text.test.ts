@@ -95,43 +95,34 @@ describe("the verdict of a drill", () => {
           totals: [total(API, 59, 60), { ...total(RECOVERY, 40, 60), ...fields }],
         }),
       )[0];
-    expect(firstOf({ isLowerBound: true, isCutShort: true })).toBe(
-      "The failure was undone after 30s, so the drill does not show whether shop/web meets its objective of 1m by itself.",
-    );
+    const cutShort = firstOf({ isLowerBound: true, isCutShort: true });
+    expect(cutShort).toMatch(/30s.*shop\/web.*1m/);
+    expect(cutShort).toMatchSnapshot();
     expect(
       verdictSentences(comparison({ skipsRunbook: true, totals: [total(RECOVERY, 40, 60)] }))[0],
     ).toMatch(/aborted before its runbook/);
     expect(firstOf({ coarseLine: 3 })).toMatch(/^shop\/web took about 40s to recover; without seconds/);
   });
 
-  it.each<[string, ComparedStage[]]>([
-    ["No stage was observed, so nothing could be compared.", []],
-    ["The model agrees with the 1 observed stage.", [took(DECISION, 20)]],
+  it.each<[string, string[], ComparedStage[]]>([
+    ["no stage", [], []],
+    ["a stage that agrees", ["1"], [took(DECISION, 20)]],
+    ["one unobserved stage", ["1", "1"], [took(DECISION, 20), unobserved(API)]],
+    ["two unobserved stages", ["1", "2"], [took(DECISION, 20), unobserved(API), unobserved(RECOVERY)]],
     [
-      "The model agrees with the 1 observed stage, but 1 more was not observed.",
-      [took(DECISION, 20), unobserved(API)],
-    ],
-    [
-      "The model agrees with the 1 observed stage, but 2 more were not observed.",
-      [took(DECISION, 20), unobserved(API), unobserved(RECOVERY)],
-    ],
-    [
-      "Largest difference: the time for decision was 45s instead of 20s.",
+      "several differences",
+      ["for decision", "45s", "20s"],
       [took(stage("writes", DB, 20), 90), took(stage("detection", "", 20), 90), took(DECISION, 45)],
     ],
-    [
-      "Largest difference: the time for decision, with the stages before it, was 5s instead of 20s.",
-      [took(DECISION, 5, { from: "repair" })],
-    ],
-    [
-      "Largest difference: the stage for decision ended, which it does in no run.",
-      [took(DECISION, 5, { result: "not expected" })],
-    ],
-    ["Largest difference: the stage for decision failed.", [open(Infinity)]],
-    ["Largest difference: the stage for decision had not ended.", [open(seconds(90))]],
-  ])("says: %s", (text, rows) => {
+    ["a stage after a gap", ["for decision", "5s", "20s"], [took(DECISION, 5, { from: "repair" })]],
+    ["an unexpected end", ["for decision"], [took(DECISION, 5, { result: "not expected" })]],
+    ["a failed stage", ["for decision"], [open(Infinity)]],
+    ["an open stage", ["for decision"], [open(seconds(90))]],
+  ])("sums up %s with %j", (_, values, rows) => {
     const missing = rows.filter(({ result }) => result === "not observed");
-    expect(verdictSentences(comparison({ rows, missing }))).toEqual([text]);
+    const sentences = verdictSentences(comparison({ rows, missing }));
+    expect(sentences.map((sentence) => sentence.match(/for \w+|\d+s?/g) ?? [])).toEqual([values]);
+    expect(sentences[0]).toMatchSnapshot();
   });
 
   it("names what was hit unexpectedly, and what was not measured", () => {
@@ -139,23 +130,22 @@ describe("the verdict of a drill", () => {
       result: "untested",
       reasons: [{ kind: "unmeasured", of: DB, metric: "rpo" }],
     } as const;
-    expect(
-      verdictSentences(
-        comparison({ judgement, unexpected: [WEB], calibrated: { ...simulated(50), unexpected: [WEB] } }),
-      ),
-    ).toEqual([
-      "The model differs once it uses the measured times: shop/web was hit.",
-      "Hit unexpectedly: shop/web.",
-      expect.stringContaining("shop/db"),
-    ]);
+    const sentences = verdictSentences(
+      comparison({ judgement, unexpected: [WEB], calibrated: { ...simulated(50), unexpected: [WEB] } }),
+    );
+    expect(sentences).toEqual(
+      ["shop/web", "shop/web", "shop/db"].map((name) => expect.stringContaining(name)),
+    );
+    expect(sentences).toMatchSnapshot();
   });
 
   it("says that the model misses an objective, unless the drill does too", () => {
     const miss = (fields: Partial<DrillComparison>) =>
       modelMissSentences(comparison({ calibrated: simulated(300), ...fields })).join();
     const calibrations = [input("ttl", 1, 2)];
-    expect(miss({})).toMatch(/^In the model: /);
-    expect(miss({ calibrations })).toMatch(/^Simulated with the measured times: /);
+    const misses = [miss({}), miss({ calibrations })];
+    expect(misses).toEqual(Array(2).fill(expect.stringContaining("5m")));
+    expect(misses).toMatchSnapshot();
     expect(miss({ calibrations, calibrated: simulated(300, PLANNED) })).toBe("");
     expect(miss({ judgement: { result: "missed", reasons: [] } })).toBe("");
   });
@@ -217,24 +207,18 @@ describe("the terminal", () => {
       took(DECISION, 5, { from: "repair" }),
       took(stage("start", WEB, 5), 45),
     ];
-    expect(body({ rows, missing, calibrations: [input("decision", 50, 35), input("start", 5, 45)] })).toEqual(
-      [
-        "STAGE|EXPECTED|MEASURED",
-        "for start|5s|45s|40s longer",
-        "for decision *|20s|5s|15s shorter",
-        "for step|–|–|no end",
-        "for detection|40s|40s",
-        "for recovery|50s|–|not observed",
-        "* Includes the stages before it that could not be compared.",
-        "Not observed: the time for recovery.",
-        "Calibrated, 2 inputs:",
-        "start: 5s -> 45s",
-        "decision: 50s -> 35s",
-        expect.stringMatching(/^Simulated again: /),
-        "The simulation then agrees with every observed stage.",
-        "Next",
-      ],
-    );
+    const calibrations = [input("decision", 50, 35), input("start", 5, 45)];
+    const lines = body({ rows, missing, calibrations });
+    expect(lines.slice(0, 6)).toEqual([
+      "STAGE|EXPECTED|MEASURED",
+      "for start|5s|45s|40s longer",
+      "for decision *|20s|5s|15s shorter",
+      "for step|–|–|no end",
+      "for detection|40s|40s",
+      "for recovery|50s|–|not observed",
+    ]);
+    expect(lines.filter((line) => line.includes("->"))).toEqual(["start: 5s -> 45s", "decision: 50s -> 35s"]);
+    expect(lines.slice(6)).toMatchSnapshot();
   });
 
   it("leaves out the sections that are empty", () => {
@@ -242,19 +226,14 @@ describe("the terminal", () => {
   });
 
   it("lists what a calibration leaves unexplained, and does not repeat the model's miss", () => {
-    expect(
-      body({
-        rows: [took(DECISION, 45)],
-        calibrations: [input("ttl", 1, 2)],
-        calibrated: { ...simulated(300), unexpected: [WEB] },
-      }).slice(2),
-    ).toEqual([
-      "Calibrated, 1 input:",
-      "ttl: 1s -> 2s",
-      "No observed input explains that",
-      "shop/web was hit",
-      "Next",
-    ]);
+    const lines = body({
+      rows: [took(DECISION, 45)],
+      calibrations: [input("ttl", 1, 2)],
+      calibrated: { ...simulated(300), unexpected: [WEB] },
+    }).slice(2);
+    expect(lines.join()).toMatch(/ttl: 1s -> 2s.*shop\/web/);
+    expect(lines.join()).not.toContain("5m");
+    expect(lines).toMatchSnapshot();
   });
 
   it("counts several unobserved Services", () => {

@@ -5,7 +5,6 @@ import { calibratedText } from "../../src/drill/calibrated-file.js";
 import { differences } from "../../src/drill/compare.js";
 import { evaluateDrill } from "../../src/drill/evaluate.js";
 import { instantText } from "../../src/drill/evidence/read.js";
-import { NO_NODE_NOTE } from "../../src/drill/evidence/replay.js";
 import { openRecords, type RecordOptions } from "../../src/drill/records.js";
 import type { DrillComparison } from "../../src/drill/types.js";
 import { compileAndValidate, openScenario } from "../../src/experiments/input/open-scenario.js";
@@ -104,16 +103,17 @@ function rowOf({ rows }: Pick<DrillComparison, "rows">, id: string) {
 describe("the records of a drill", () => {
   const sheet = { "begin/lost": clock(0) };
 
-  it.each<[RegExp, Drill]>([
-    [/expected "lost", for which drill.csv was written/, { sheet, failure: "other" }],
-    [/with its date and zone/, { began: "5m" }],
-    [/with its date and zone/, { began: "08:00", events: [] }],
-    [/the same moment as in row 1/, { sheet, began: clock(60) }],
-    [/expected changes after the beginning/, { began: clock(0), events: [[-1, "a-app-0", "NodeReady"]] }],
-    [/from another cluster/, { events: [[1, "mail-0", "Started"]] }],
-    [/after.yaml/, { after: "after.yaml" }],
-  ])("are refused with %s", (message, drill) => {
-    expect(() => recordsOf(drill)).toThrow(message);
+  it.each<[string, string, Drill]>([
+    ["another failure than the sheet's", '"lost"', { sheet, failure: "other" }],
+    ["a duration as the beginning", "--began", { began: "5m" }],
+    ["events and a beginning without a date", "--began", { began: "08:00", events: [] }],
+    ["another beginning than the sheet's", "row 1", { sheet, began: clock(60) }],
+    ["only earlier events", "events.json", { began: clock(0), events: [[-1, "a-app-0", "NodeReady"]] }],
+    ["the events of another cluster", "events.json", { events: [[1, "mail-0", "Started"]] }],
+    ["a missing file", "after.yaml", { after: "after.yaml" }],
+  ])("are refused with %s", (_, value, drill) => {
+    expect(() => recordsOf(drill)).toThrow(value);
+    expect(() => recordsOf(drill)).toThrowErrorMatchingSnapshot();
   });
 
   it.each([
@@ -190,7 +190,7 @@ describe("a sheet", () => {
   });
 
   it("is refused if it has an unknown stage", async () => {
-    await expect(evaluated({ sheet: { other: "1m" } })).rejects.toThrow("expected a stage of this drill");
+    await expect(evaluated({ sheet: { other: "1m" } })).rejects.toThrow(/drill.csv:2.*"other"/);
   });
 });
 
@@ -226,19 +226,20 @@ describe("the events of a cluster", () => {
     expect(result.beganUs).toBe(BEGAN_US - (detection?.expectedAtUs ?? 0));
     expect(rowOf(result, "nodesBack")?.result).toBe("given");
     expect(rowOf(result, "repair")).toBeUndefined();
-    expect(result.notes).toEqual([
-      expect.stringMatching(/^Without --began, the times count from an assumed \d+s before/),
-    ]);
+    expect(result.notes).toEqual([expect.stringContaining("--began")]);
+    expect(result.notes).toMatchSnapshot();
   });
 
-  it.each<[string[], Drill]>([
-    [[NO_NODE_NOTE], { began, events: [] }],
+  it.each<[string, RegExp[], Drill]>([
+    ["no node", [/node/], { began, events: [] }],
     [
-      ["drain of b-app-0. The scenario has no such failure", "count from the cluster's first sign"],
+      "a drain that the scenario lacks",
+      [/drain of b-app-0/, /--began/],
       { events: [[0, "b-app-0", "NodeNotSchedulable"]] },
     ],
     [
-      ['loss of b-app-0, but "lost" affects a-app-0', "separate loss or drain of c-app-0"],
+      "other nodes than the failure's",
+      [/b-app-0.*"lost".*a-app-0/, /c-app-0/],
       {
         began,
         failure: "lost",
@@ -249,10 +250,13 @@ describe("the events of a cluster", () => {
       },
     ],
     [
-      ["other names for its nodes", "14m 01s after the beginning"],
+      "an unknown node that is lost late",
+      [/names/, /14m 01s/],
       { began, events: [[841, "worker", "NodeNotReady"]] },
     ],
-  ])("get the notes %j", async (notes, drill) => {
-    expect((await evaluated(drill)).notes).toEqual(notes.map((text) => expect.stringContaining(text)));
+  ])("get notes if they show %s", async (_, values, drill) => {
+    const { notes } = await evaluated(drill);
+    expect(notes).toEqual(values.map((value) => expect.stringMatching(value)));
+    expect(notes).toMatchSnapshot();
   });
 });

@@ -70,8 +70,10 @@ describe("the manual stages", () => {
     const failures = [...REPAIRED, failureRow({ failure: "second", atUs: seconds(200) })];
     expect(outline({ failures }, SEQUENCE)).toEqual(["begin > repair: 300", "begin > failure/second: 100"]);
     expect(
-      [OUTAGE, DRAIN, SEQUENCE].map((one) => reduced([{ failures }], one).stages.get("repair")?.text),
-    ).toEqual(["until the failure is undone", "until the drain is undone", 'until "outage" is undone']);
+      [OUTAGE, DRAIN, SEQUENCE].map(
+        (exercise) => reduced([{ failures }], exercise).stages.get("repair")?.text,
+      ),
+    ).toMatchSnapshot();
   });
 
   it("follow the first execution of a runbook that began a step during the drill", () => {
@@ -182,12 +184,9 @@ describe("the stage of a Service", () => {
       runbook("other", 100, step(100, 101), step(101, 102)),
       runbook("dr", 100, step(100, 130), step(130, 130, promote), step(130, 140), step(140, 150, promote)),
     ];
-    expect(reduced([{ backends, runbooks, failures: [failureRow({ users })] }]).stages.get(id)).toMatchObject(
-      {
-        after: "step/dr#2",
-        detail: "19s until the application has failed over, then 1s until the proxies have the new endpoints",
-      },
-    );
+    const recovery = reduced([{ backends, runbooks, failures: [failureRow({ users })] }]).stages.get(id);
+    expect(recovery).toMatchObject({ after: "step/dr#2", detail: expect.stringMatching(/^19s .* 1s /) });
+    expect(recovery?.detail).toMatchSnapshot();
   });
 
   it("is its longest outage during planned work", () => {
@@ -309,12 +308,7 @@ describe("the stages of Kubernetes", () => {
     expect([...affected]).toEqual([WEB]);
     expect(Object.fromEntries(podCounts)).toEqual({ [WEB]: 1, [DB]: 1 });
     expect(stages.get(`eviction/${WEB}`)?.inAnyOrderUs).toEqual([seconds(340), seconds(350)]);
-    expect(Array.from(stages.values(), ({ text }) => text).slice(0, 4)).toEqual([
-      "to detect the loss of a node",
-      "to detect the loss of node 2",
-      "until a node is Ready again",
-      "to evict shop/web",
-    ]);
+    expect(Array.from(stages.values(), ({ text }) => text).slice(0, 4)).toMatchSnapshot();
   });
 
   it("count a drain's evictions until the uncordon, and elsewhere only preemptions", () => {

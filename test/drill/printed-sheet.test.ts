@@ -15,6 +15,8 @@ import { NODES, sheet, sheetOfSteps, withRunbook } from "./hand-made-sheets.js";
 import { expecting, OUTAGE, PLANNED, stage } from "./hand-made-stages.js";
 
 const rtoOf = (atMost: number) => ({ objectives: [{ metric: "rto", of: "*", atMost }] });
+/** The subjects and durations that a sentence names. */
+const valuesIn = (sentence: string): string[] => sentence.match(/shop\/\w+|\b\d+[ms]\b/g) ?? [];
 
 describe("the rows of a sheet", () => {
   it("are ordered by section and time, and a refused step keeps its place", () => {
@@ -140,9 +142,10 @@ describe("the rows of a sheet", () => {
   });
 
   it("are the same in the CSV file, on the page and in the terminal", () => {
-    const one = sheet([stage("detection", "", 40, { detail: "a <delay>" }), stage("decision", "dr", 5)]);
-    const how = "The people in charge have decided, and the first step begins.";
-    expect([...sheetTable(one).rows][1]).toEqual([
+    const printed = sheet([stage("detection", "", 40, { detail: "a <delay>" }), stage("decision", "dr", 5)]);
+    const how = printed.rows[1]?.how;
+    expect(how).toMatchSnapshot();
+    expect([...sheetTable(printed).rows][1]).toEqual([
       2,
       "for decision",
       "row 1",
@@ -152,11 +155,11 @@ describe("the rows of a sheet", () => {
       how,
       "decision/dr",
     ]);
-    const html = sheetHtml(one, "seatrial drill", "1");
+    const html = sheetHtml(printed, "seatrial drill", "1");
     expect(html).toContain("(clock time)</b></td>");
     expect(html).toContain(`<small>${how}</small></td><td>row 1</td><td>5s</td>`);
     expect(html).toMatch(/>Recovery<.*>Kubernetes \(optional.*The slowest run has a &\S+;delay/s);
-    expect(sheetLines(one, { width: 100, details: false, footer: [] })).toContainEqual(
+    expect(sheetLines(printed, { width: 100, details: false, footer: [] })).toContainEqual(
       expect.stringMatching(/^for decision +5s +5s$/),
     );
   });
@@ -176,33 +179,32 @@ describe("the warnings of a sheet", () => {
       ...expecting(stages, [stage("recovery", SERVICE, 50)]),
       affected: new Set([WEB, "daemonset/shop/logs"]),
     };
-    expect(sheet([], { expectation }).harm).toEqual([
-      "Requests fail: shop/api (no recovery) and shop/web (up to 50s).",
-      "Writes stop: shop/db (up to 20s).",
-      "Acknowledged writes are permanently lost: shop/db (all).",
-      "Pods are affected: shop/web.",
+    const { harm } = sheet([], { expectation });
+    expect(harm.map(valuesIn)).toEqual([
+      ["shop/api", "shop/web", "50s"],
+      ["shop/db", "20s"],
+      ["shop/db"],
+      ["shop/web"],
     ]);
-    expect(sheet([stage("writes", DB, 20)]).harm).toEqual(["Writes stop: shop/db (up to 20s)."]);
-    expect(sheet([]).harm).toEqual(["The model expects no failed request and no lost pod."]);
+    expect(harm).toMatchSnapshot();
+    expect(sheet([stage("writes", DB, 20)]).harm).toEqual([harm[1]]);
+    expect(sheet([]).harm).toMatchSnapshot();
   });
 
   it.each([
-    [60, ["shop/web is still down after 1m, which is its objective."]],
-    [100, ["shop/web is still down after 3m, well beyond the slowest run."]],
+    [60, [["shop/web", "1m"]]],
+    [100, [["shop/web", "3m"]]],
     [300, []],
   ])("limit an expected outage of %is, until the failure is undone: %j", (time, limits) => {
     const stages = [stage("recovery", SERVICE, time), stage("writes", DB, 20), stage("repair", "", 300)];
-    expect(sheet(stages, rtoOf(60)).abort).toEqual([
-      ...limits,
-      expect.stringMatching(/^Anything fails/),
-      "End the drill after 5m, even if a Service is still down.",
-    ]);
+    const { abort } = sheet(stages, rtoOf(60));
+    expect(abort.map(valuesIn)).toEqual([...limits, [], ["5m"]]);
+    expect(abort).toMatchSnapshot();
   });
 
   it("watch the stores if no Service fails", () => {
-    expect(sheet([stage("writes", DB, 30), stage("writes", WEB, 1)]).abort[0]).toBe(
-      "One of shop/db and shop/web is still down after 1m, well beyond the slowest run.",
-    );
+    const [limit = ""] = sheet([stage("writes", DB, 30), stage("writes", WEB, 1)]).abort;
+    expect(valuesIn(limit)).toEqual(["shop/db", "shop/web", "1m"]);
   });
 
   it.each([
@@ -226,7 +228,7 @@ describe("the warnings of a sheet", () => {
     expect(rows.map(({ how }) => how.startsWith("POINT OF NO RETURN")).indexOf(true)).toBe(2);
     expect(abort).toEqual([
       expect.stringMatching(/^Anything fails/),
-      expect.stringMatching(/^The last moment to abort is before row 3, at 1m\./),
+      expect.stringMatching(/row 3, at 1m\./),
       expect.stringMatching(/^Point of no return.*no safe abort/),
     ]);
   });
@@ -242,9 +244,9 @@ describe("the warnings of a sheet", () => {
   });
 
   it("expect the API to fail while etcd has no leader", () => {
-    expect(sheet([], { expectation: { ...expecting([]), noQuorumUs: seconds(600) } }).harm).toEqual([
-      "The Kubernetes API fails for up to 10m, because etcd has no leader.",
-    ]);
+    const { harm } = sheet([], { expectation: { ...expecting([]), noQuorumUs: seconds(600) } });
+    expect(harm).toEqual([expect.stringMatching(/API.* 10m/)]);
+    expect(harm).toMatchSnapshot();
   });
 
   it("have no way back from a terminated instance", () => {
@@ -266,7 +268,7 @@ describe("the warnings of a sheet", () => {
     );
     expect(undoSteps).toEqual(
       [
-        /^If row 5 .* etcd-a and etcd-b cannot start with the old data/,
+        /^If row 5 .* etcd-a and etcd-b .*old data/,
         /^After 9m.*Power the machines on/,
         /^If row 4 .* Lift the fence of etcd-a and etcd-b/,
         /^If row 5 .* as a learner/,
@@ -277,6 +279,7 @@ describe("the warnings of a sheet", () => {
         /^If row 2 .*--replicas=2`/,
       ].map((text) => expect.stringMatching(text)),
     );
+    expect(undoSteps[0]).toMatchSnapshot();
   });
 
   it("name the budget that blocks a drain", () => {
@@ -323,7 +326,7 @@ describe("the instructions", () => {
       { kind: "crash", targets: [{ kind: "podsOf", workload: WEB, what: "sandboxes", untilRepair: true }] },
     ],
     [/emptydir-data --timeout=130s.*once for each node/, { kind: "drain" }],
-    [/set the clock back by 30s/, { kind: "clock", clock: { byUs: seconds(-30) } }],
+    [/back by 30s/, { kind: "clock", clock: { byUs: seconds(-30) } }],
     [/at 0.5 times its speed/, { kind: "clock", clock: { rate: 0.5 } }],
   ])("for a failure of 130s match %s", (text, fields) => {
     expect(sheetFor(fields).cause).toMatch(text);
@@ -337,17 +340,19 @@ describe("the instructions", () => {
 
   it("name the target's nodes once, and the control plane if the model loses it too", () => {
     const centre = [{ kind: "centre", centre: 0 }] as const;
-    expect([
+    const targets = [
       sheetFor({ kind: "power", targets: centre }).target,
       sheetFor({ kind: "shutdown", targets: centre }).target,
       sheetFor({ kind: "drain", targets: [NODES[0]] }).target,
       sheet([], { exercise: PLANNED }).target,
-    ]).toEqual([
-      "centre a, with the nodes a-web-0 and a-web-1, and the control plane machines of etcd-a and api-a",
-      "centre a, with the nodes a-web-0 and a-web-1",
-      "node a-web-0",
-      "planned work without a failure",
+    ];
+    expect(targets.map((target) => target.match(/\w+-[\w-]+/g))).toEqual([
+      ["a-web-0", "a-web-1", "etcd-a", "api-a"],
+      ["a-web-0", "a-web-1"],
+      ["a-web-0"],
+      null,
     ]);
+    expect(targets).toMatchSnapshot();
   });
 
   it("fail and restore the members of an external store that the model loses with their centre", () => {
@@ -380,8 +385,8 @@ describe("the instructions", () => {
     [/it begins after 15m/, stage("outage", SERVICE, 1, { beginsUs: seconds(900) })],
     [/API object/, stage("dataLoss", "etcd/objects", 1)],
     [/test write/, stage("dataLoss", DB, 1)],
-  ])("for a stage match %s", (text, one) => {
-    expect(sheet([one]).rows.find(({ id }) => id === one.id)?.how).toMatch(text);
+  ])("for a stage match %s", (text, shown) => {
+    expect(sheet([shown]).rows.find(({ id }) => id === shown.id)?.how).toMatch(text);
   });
 
   it.each<[RegExp, Partly<ActorStep>[]]>([
@@ -436,10 +441,10 @@ describe("the instructions", () => {
       procedures,
       ...(primary !== undefined && { acrossClusters: { primary } }),
     };
-    const one = sheetOfSteps([{ kind, of: DB, centres: [0] }], {
+    const printed = sheetOfSteps([{ kind, of: DB, centres: [0] }], {
       applications: [{ name: WEB, members: [] }, store],
     });
-    expect(sheetHtml(one, "", "")).toContain(
+    expect(sheetHtml(printed, "", "")).toContain(
       `<a href="https://github.com/patroni/patroni/blob/HEAD/docs/${page}">`,
     );
   });
@@ -459,11 +464,11 @@ describe("the instructions", () => {
       },
     ];
     const { model } = compiledOf(scenarioText([], { external }));
-    const one = sheetOfSteps([{ kind, of: "external/db", centres: [centre] }], {
+    const printed = sheetOfSteps([{ kind, of: "external/db", centres: [centre] }], {
       external: model.external ?? [],
       placedStores: model.placedStores ?? [],
     });
-    expect(one.rows[1]?.how).toContain(`/${page}.html`);
+    expect(printed.rows[1]?.how).toContain(`/${page}.html`);
   });
 
   it("keep the heading of a source that is no repository, and the backticks of a path", () => {

@@ -72,31 +72,33 @@ describe("a filled-in sheet", () => {
   });
 
   it.each([
-    ["|10|5m|1m", /^drill.csv:3.*with its unit.*"10"/],
-    ["|14:10:00||", /needs that of the beginning/],
-    ["|5:30||", /needs that of the beginning/],
-    ["14:00:00|0:10:00||", /a duration or a clock time/],
-    ["23:55:00|0:05:00||", /with its date.*a duration or a clock time/],
-    ["0:10:00|0:20:00||", /a duration or a clock time/],
-    ["14:00:00|14:10:00|14:15:00|0:01:00", /^drill.csv:5.*a duration or a clock time/],
-    ["0s|0:10:00|0:15:00|", /^drill.csv:4.*a duration or the time since the beginning/],
-    ["|0:10:00|0:15:00|", /^drill.csv:4.*a duration or the time since the beginning/],
-    ["0:00|10:00||", /^drill.csv:3.*or minutes and seconds/],
-    ["0:00:00|10:00:00||", /^drill.csv:3.*or minutes and seconds/],
-    ["14:00:00|14:10:00|14:15:00|1:05", /^drill.csv:5.*(or minutes and seconds|after that of)/],
-    ["22:15:00|22h25m00s||", /^drill.csv:3.*a clock time with colons/],
-    ["22h15m00s|10m||", /^drill.csv:2.*the clock time at which the failure began/],
-    ["22:15:00|21:25:00Z||", /^drill.csv:3.*(time zone|after that of)/],
-    ["22:15:00|22:25:00Z||", /^drill.csv:3.*a time zone in both/],
-    ["22:15:00Z|23:25:00||", /^drill.csv:3.*a time zone in both/],
-    ["|||never down", /^drill.csv:5.*only "failed"/],
-    ["|||failed for 30s", /^drill.csv:5.*only "failed"/],
-    ["||failed over at 22:17:34|", /^drill.csv:4.*only "failed"/],
-    ["|99999h||", /^drill.csv:3.*at most 30 days/],
-    ["14:00|13:50||", /after that of the beginning/],
-    ["14:00|14:10|14:05|", /^drill.csv:4.*after that of the stage "to decide"/],
-  ])("refuses %s", (cells, error) => {
-    expect(filled(cells).errors).toEqual([expect.stringMatching(error)]);
+    ["|10|5m|1m", 3],
+    ["|14:10:00||", 3],
+    ["|5:30||", 3],
+    ["14:00:00|0:10:00||", 3],
+    ["23:55:00|0:05:00||", 3],
+    ["0:10:00|0:20:00||", 3],
+    ["14:00:00|14:10:00|14:15:00|0:01:00", 5],
+    ["0s|0:10:00|0:15:00|", 4],
+    ["|0:10:00|0:15:00|", 4],
+    ["0:00|10:00||", 3],
+    ["0:00:00|10:00:00||", 3],
+    ["14:00:00|14:10:00|14:15:00|1:05", 5],
+    ["22:15:00|22h25m00s||", 3],
+    ["22h15m00s|10m||", 2],
+    ["22:15:00|21:25:00Z||", 3],
+    ["22:15:00|22:25:00Z||", 3],
+    ["22:15:00Z|23:25:00||", 3],
+    ["|||never down", 5],
+    ["|||failed for 30s", 5],
+    ["||failed over at 22:17:34|", 4],
+    ["|99999h||", 3],
+    ["14:00|13:50||", 3],
+    ["14:00|14:10|14:05|", 4],
+  ])("refuses %s at line %i", (cells, line) => {
+    const { errors } = filled(cells);
+    expect(errors).toEqual([expect.stringContaining(`drill.csv:${line}:`)]);
+    expect(errors[0]).toMatchSnapshot();
   });
 
   it.each([
@@ -173,7 +175,8 @@ describe("a filled-in sheet", () => {
 
   it("refuses a repeated and an unknown stage", () => {
     const { errors } = filled("1m|2m|3m", ["decide", "decide", "other"]);
-    expect(errors.join()).toMatch(/each stage once.*a stage of this drill/);
+    expect(errors).toEqual([3, 4].map((line) => expect.stringContaining(`drill.csv:${line}:`)));
+    expect(errors).toMatchSnapshot();
   });
 
   it("compares a clock time after a gap together with the missing stage", () => {

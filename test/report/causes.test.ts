@@ -47,7 +47,8 @@ describe("rankCauses", () => {
         })),
       )[0]?.sentence;
     expect(sentenceOf("zone-a", "zone-a")).toContain("zone-a");
-    expect(sentenceOf("zone-a", "zone-b")).toBe("Users kept entering the cluster where it was down.");
+    expect(sentenceOf("zone-a", "zone-b")).not.toContain("zone-");
+    expect(sentenceOf("zone-a", "zone-b")).toMatchSnapshot();
   });
 
   it("counts the failed requests on each side of a partition", () => {
@@ -60,9 +61,9 @@ describe("rankCauses", () => {
 
   it("reports separate periods, and ignores a trickle of failures", () => {
     const causes = [row(0, 600, 1), row(60, 90, 500), row(540, 600, 500, { ongoing: true })];
-    expect(rankCauses([{ replication: 0, causes }])[0]?.when).toBe(
-      "in 2 periods between 1m and the end of the run (1m 30s in total)",
-    );
+    const when = rankCauses([{ replication: 0, causes }])[0]?.when;
+    expect(when).toMatch(/2 periods.* 1m .*1m 30s/);
+    expect(when).toMatchSnapshot();
   });
 
   it("groups Services, or ranks the causes of one", () => {

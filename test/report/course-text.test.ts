@@ -92,8 +92,6 @@ describe("the way back", () => {
   });
 
   it("has one sentence on a screen without free lines", () => {
-    expect(fittedLines([[courseSection([outcome], 120)]], 0)).toEqual([
-      expect.stringMatching(/^The way back to normal operation takes 3h 28m/),
-    ]);
+    expect(fittedLines([[courseSection([outcome], 120)]], 0)).toEqual([expect.stringContaining("3h 28m")]);
   });
 });

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { DesignBasis } from "../../src/capacity/designs/basis.js";
 import type { DesignPlan } from "../../src/capacity/designs/plan-designs.js";
 import type { DesignTrial } from "../../src/capacity/designs/trial.js";
+import { NO_FAILURE } from "../../src/capacity/designs/trial.js";
 import { assumptionsOf, designReasonSentence, notesOf } from "../../src/report/designs/caveats.js";
 import { improvedVerdict, improvementTexts, stricterOf } from "../../src/report/designs/improvement.js";
 import type { ScenarioSpec } from "../../src/scenario/schema/scenario.js";
@@ -80,24 +81,31 @@ function planWith({ basis, goal, trial, spec, ...fields }: Changes): DesignPlan 
   });
 }
 
-it.each<[string, Changes]>([
-  ["Only automatic recovery counts", { basis: { times: {}, hasEtcd: true } }],
-  ["has no restoreEtcd.", { basis: { hasEtcd: true } }],
-  ["has no promote.", { basis: { stores: [STORE] } }],
-  ["leave out the control plane", { basis: { controlPlanePrice: undefined } }],
-  ["The provider fails in every design", { basis: { model: modelWith({ providerOutage: {} }) } }],
-  ["No design copies or restores shop/db", { best: undefined, basis: { model: STATEFUL } }],
-  ["An objective without under", { best: undefined, spec: { objectives: [{}, { under: "anyNode" }] } }],
+it.each<[string, RegExp, Changes]>([
+  ["missing times", /automatic/, { basis: { times: {}, hasEtcd: true } }],
+  ["a missing time for etcd", /restoreEtcd/, { basis: { hasEtcd: true } }],
+  ["a missing time for a store", /promote/, { basis: { stores: [STORE] } }],
+  ["a control plane without a price", /control plane/, { basis: { controlPlanePrice: undefined } }],
+  ["an outage of the provider", /provider/, { basis: { model: modelWith({ providerOutage: {} }) } }],
+  ["a StatefulSet without a rule", /shop\/db/, { best: undefined, basis: { model: STATEFUL } }],
   [
-    "where it is. There is no replica or standby of shop/db outside metro",
+    "an objective for all failures",
+    /under/,
+    { best: undefined, spec: { objectives: [{}, { under: "anyNode" }] } },
+  ],
+  [
+    "a store in one site",
+    /shop\/db.* metro/,
     { basis: { times: ALL_TIMES, model: modelWith({ placedStores: [{ name: DB, centres: [0, 1] }] }) } },
   ],
   [
-    "≤ 2m, any site: a stretched cluster, for 365 a month",
+    "a relaxed objective",
+    /≤ 2m.* 365/,
     { conflict: [{ objective: 0, relaxed: { assessment: designAt(0.5), value: 119.5 } }] },
   ],
   [
-    "set primaryIn: [c]",
+    "a primary that could move",
+    /primaryIn: \[c\]/,
     {
       best: undefined,
       conflict: [{ objective: 0 }],
@@ -106,15 +114,14 @@ it.each<[string, Changes]>([
     },
   ],
   [
-    "today's 40 % of them, this design costs 365 (plan.layouts.capacity: 40%)",
+    "the price of less capacity",
+    /40 %.* 365 .*plan.layouts.capacity: 40%/,
     { otherCapacity: { fraction: 0.4, best: designAt(0.5) } },
   ],
+  ["a part of the load", /60 %.* 50 %/, { goal: { capacity: 0.5 }, trial: { carried: 0.6 } }],
   [
-    "hold 60 % of the load (today: 50 %). No design holds all",
-    { goal: { capacity: 0.5 }, trial: { carried: 0.6 } },
-  ],
-  [
-    "(required: 50 %). For all of it, this design costs 876",
+    "the price of full capacity",
+    /50 %.* 876/,
     {
       goal: { capacity: 0.5 },
       basis: { choices: { capacity: "50%" } },
@@ -123,11 +130,13 @@ it.each<[string, Changes]>([
     },
   ],
   [
-    "because 50 % of them cannot carry the load",
+    "a capacity that the load raises",
+    /50 %/,
     { goal: { capacity: 0.5 }, best: { ...designAt(1), nodes: { capacity: 1 } } },
   ],
   [
-    "lost, requests to shop/web fail until the repair; no objective",
+    "an outage that no objective covers",
+    /shop\/web/,
     {
       trial: {
         judged: {
@@ -139,17 +148,26 @@ it.each<[string, Changes]>([
       },
     },
   ],
-  ["lost, shop/db loses 5s of writes", { trial: LOST_WRITES }],
+  ["lost writes", /shop\/db.* 5s/, { trial: LOST_WRITES }],
   [
-    "lost, shop/web takes 2m to recover",
+    "a slow recovery",
+    /shop\/web.* 2m/,
     { trial: { outcome: { rows: [{ of: SERVICE, rto: { course: "recovers", value: 120 } }] } } },
   ],
   [
-    "which centre gets most replicas of shop/db",
-    { best: { ...designAt(1), design: { stores: [{ store: STORE, centres: ["a", "b"], replicas: 3 }] } } },
+    "three replicas in two centres",
+    /shop\/db/,
+    {
+      best: {
+        ...designAt(1, { failure: NO_FAILURE, replicaCentres: { [DB]: ["b", "a", "a"] } }),
+        design: { stores: [{ store: STORE, centres: ["a", "b"], replicas: 3 }] },
+      },
+    },
   ],
-])("a plan notes: %s", (text, changes) => {
-  expect(notesOf(planWith(changes))).toEqual([expect.stringContaining(text)]);
+])("a plan has a note on %s", (_, values, changes) => {
+  const notes = notesOf(planWith(changes));
+  expect(notes).toEqual([expect.stringMatching(values)]);
+  expect(notes[0]).toMatchSnapshot();
 });
 
 it("a plan words the reasons about its objectives and their gaps itself", () => {
@@ -184,9 +202,10 @@ it.each<[string, Changes]>([
   expect(notesOf(planWith(changes))).toEqual([]);
 });
 
-it.each<[string, Changes]>([
+it.each<[string, RegExp, Changes]>([
   [
-    "not tried: witness, because a managed",
+    "an omitted layout",
+    /witness/,
     {
       omitted: [
         { layout: "witness", cause: "managed" },
@@ -194,35 +213,30 @@ it.each<[string, Changes]>([
       ],
     },
   ],
-  ["the replicas of shop/db follow the nodes", { basis: { model: modelWith({ storage: [{ of: DB }] }) } }],
+  ["replicated storage", /shop\/db/, { basis: { model: modelWith({ storage: [{ of: DB }] }) } }],
   [
-    "c/app can have the nodes and prices",
+    "added nodes",
+    /c\/app/,
     {
       basis: { pools: [{ name: "c/app" }, { name: "c/gpu" }] },
       best: { nodes: { standing: {}, added: { "c/app": 1 } } },
     },
   ],
-  ['the times of runbook "dr"', { basis: { times: { runbook: "dr" } } }],
-  ["no nodes can be had", { basis: { times: { decide: "5m", fence: "1m" } } }],
-  ["only people promote", { basis: { stores: [STORE] } }],
-  [
-    "go where their manifests let them",
-    { basis: { stores: [{ ...STORE, isPlaced: false }], times: ALL_TIMES } },
-  ],
-  ["it takes 1m to fence", { basis: { times: { ...TIMES, fence: undefined } } }],
-  ["no design copies or restores", { basis: { model: STATEFUL } }],
-  [
-    "in spec.data stay where they are",
-    { basis: { model: STATEFUL }, spec: { data: [{ of: DB, copies: [] }] } },
-  ],
-  ["only the pools of plan.pools", { spec: { plan: { pools: {} } } }],
-  ["the node autoscaler adds no nodes", { spec: { clusters: [{ autoscaling: { nodes: {} } }] } }],
-])("a plan assumes: %s", (text, changes) => {
+  ["a runbook", /"dr"/, { basis: { times: { runbook: "dr" } } }],
+  ["no time to add nodes", /nodes/, { basis: { times: { decide: "5m", fence: "1m" } } }],
+  ["a store without automatic promotion", /promote/, { basis: { stores: [STORE] } }],
+  ["an unplaced store", /shop\/db/, { basis: { stores: [{ ...STORE, isPlaced: false }], times: ALL_TIMES } }],
+  ["no time to fence", /1m/, { basis: { times: { ...TIMES, fence: undefined } } }],
+  ["a StatefulSet without a rule", /copies/, { basis: { model: STATEFUL } }],
+  ["declared copies", /spec.data/, { basis: { model: STATEFUL }, spec: { data: [{ of: DB, copies: [] }] } }],
+  ["selected pools", /plan.pools/, { spec: { plan: { pools: {} } } }],
+  ["a node autoscaler", /autoscaler/, { spec: { clusters: [{ autoscaling: { nodes: {} } }] } }],
+])("a plan has an assumption about %s", (_, values, changes) => {
   const usual = assumptionsOf(planWith({}));
   expect(usual).toHaveLength(4);
-  expect(assumptionsOf(planWith(changes)).filter((one) => !usual.includes(one))).toEqual([
-    expect.stringContaining(text),
-  ]);
+  const added = assumptionsOf(planWith(changes)).filter((text) => !usual.includes(text));
+  expect(added).toEqual([expect.stringMatching(values)]);
+  expect(added[0]).toMatchSnapshot();
 });
 
 const TRIED = { base: designAt(1), changes: [{ summary: "TTL 5s" }] };

@@ -180,6 +180,7 @@ describe("a ranking by the worst case", () => {
     spec.network.betweenCentres.oneWay: [1ms, 2ms, 300ms]
 `.replace("replications: 3", "replications: 1"),
     );
-    expect(report.verdict.detail).toContain("short has the better mean under 2 of the 3 circumstances.");
+    expect(report.verdict.detail).toMatch(/short .* 2 of the 3 /);
+    expect(report.verdict.detail).toMatchSnapshot();
   });
 });

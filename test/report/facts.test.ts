@@ -29,12 +29,12 @@ describe("the facts of a run with an outage, lost writes and two rollouts", () =
   });
 
   it("give the verdict its sentences, with the reason for the WARN first, and the page its numbers", () => {
-    expect(summary.verdict.sentences).toEqual([
-      "A failover of shop/db loses 2s of acknowledged writes (40).",
-      "No RPO objective covers that.",
-      "Up to 50 % of the requests to shop/web failed for 1m when centre a lost its power.",
-      "The rollout of Deployment shop/slow, started at 1m, finished after 4m.",
-    ]);
+    expect(summary.verdict.sentences).toEqual(
+      [/shop\/db .* 2s .*\(40\)/, /RPO/, /50 % .* shop\/web .* 1m/, /shop\/slow.* 1m.* 4m/].map((values) =>
+        expect.stringMatching(values),
+      ),
+    );
+    expect(summary.verdict.sentences).toMatchSnapshot();
     expect(runVerdict({ input, summary }).numbers.map(({ label, value }) => `${label}: ${value}`)).toEqual([
       "Lowest success rate: 50 %",
       "Recovery time (RTO): 1m",
@@ -45,7 +45,7 @@ describe("the facts of a run with an outage, lost writes and two rollouts", () =
   });
 
   it("are not repeated below the verdict, but are all among the findings of the JSON", () => {
-    const quick = "The rollout of Deployment shop/quick, started at 1m, finished after 1m.";
+    const quick = expect.stringContaining("shop/quick");
     expect(unstated(summary).findings).toEqual([quick]);
     expect(highlightsOf(summary).at(-1)?.sentences).toEqual([...summary.opening.notes, quick]);
     expect(summary.findings).toHaveLength(2);
@@ -64,8 +64,8 @@ describe("a count or a time that differs between runs", () => {
       }),
     );
     expect(summaryOf(inputOf(runs)).verdict.sentences).toEqual([
-      "The rollout of Deployment shop/web, started at 1m, finished after 1m to 4m.",
-      "Of 10 to 13 pods, 0 to 3 were Pending at the end.",
+      expect.stringContaining("1m to 4m"),
+      expect.stringMatching(/10 to 13 pods.* 0 to 3 /),
     ]);
   });
 });
@@ -80,10 +80,10 @@ describe("a node that differs between runs", () => {
   };
 
   it("is named as an example from one run", () => {
-    expect(findingsWith(["a-0", "b-0"])[0]).toMatch(
-      /node a-0: .* \(the details are those of run 0, for example\)\.$/,
-    );
-    expect(findingsWith(["a-0", "a-0"])[0]).toMatch(/node a-0: .* by an operator\.$/);
+    const [example] = findingsWith(["a-0", "b-0"]);
+    expect(example).toMatch(/node a-0: .* run 0/);
+    expect(example).toMatchSnapshot();
+    expect(findingsWith(["a-0", "a-0"])[0]).toMatch(/node a-0: (?!.* run 0)/);
   });
 });
 

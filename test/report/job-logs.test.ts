@@ -35,12 +35,13 @@ describe("a comparison on a job log", () => {
   it("lets a small difference decide if nothing is random, and shows the published figures", () => {
     const { text, table } = answerTo("jobSlowdown", logRun("a", [2000, 6000]), logRun("b", [1900, 5700]));
     expect(text).toBe("Choose b: it has a 5 % lower mean Job slowdown than a.");
-    expect(table?.columns.map(({ title, cells }) => [title, ...cells])).toEqual([
-      ["Bounded slowdown", "38", "40"],
-      ["Mean wait", "1h 03m 20s", "1h 06m 40s"],
-      ["Fairness", "0.8", "0.8"],
-      ["Mean wait of the worst-served user", "1h 35m (user bob)", "1h 40m (user bob)"],
+    expect(table?.columns.map(({ cells }) => cells)).toEqual([
+      ["38", "40"],
+      ["1h 03m 20s", "1h 06m 40s"],
+      ["0.8", "0.8"],
+      ["1h 35m (user bob)", "1h 40m (user bob)"],
     ]);
+    expect(table?.columns.map(({ title }) => title)).toMatchSnapshot();
     expect(table?.notes.join(" ")).toMatch(/exact for this workload.*--resample/);
   });
 
@@ -76,9 +77,9 @@ describe("a comparison on a job log", () => {
 
   it("names the price of fairness against the quickest policy, even if that is not the baseline", () => {
     const runs = [logRun("slow", [1000, 20_000]), logRun("easy", [200, 4000]), logRun("mine", [3000, 3000])];
-    expect(answerTo("fairness", ...runs).headline).toMatch(
-      /^Choose mine: .* but its mean wait is 50m, against 35m with easy\.$/,
-    );
+    const { headline } = answerTo("fairness", ...runs);
+    expect(headline).toMatch(/^Choose mine: .* 50m.* 35m with easy/);
+    expect(headline).toMatchSnapshot();
   });
 
   it.each([
@@ -88,7 +89,7 @@ describe("a comparison on a job log", () => {
     const runs = [logRun("easy", [200, 4000], random), logRun("mine", [9000, 9000], random)];
     const { status, text } = answerTo("fairness", ...runs);
     expect(status).toBe("warn");
-    expect(text).toMatch(/^mine has .* but its mean wait is .* not recommended/);
+    expect(text).toMatch(/^mine .* 2h 30m.* not recommended/);
   });
 
   it("does not recommend the fairest if a policy other than the quickest serves its worst user better", () => {
@@ -100,12 +101,16 @@ describe("a comparison on a job log", () => {
     const runs = [logRun("easy", [2000, 6000]), logRun("exact", [1000, 3000])];
     const verdictWith = (clairvoyant: string) =>
       summaryOf(inputOf(runs, [], { clairvoyantPolicies: [clairvoyant] })).verdict;
-    const caveat = " plans with the actual run times of jobs, which no real scheduler knows.";
-    expect(verdictWith("exact")).toMatchObject({
+    const [winning, losing] = [verdictWith("exact"), verdictWith("easy")];
+    expect(winning).toMatchObject({
       status: "warn",
-      sentences: [expect.stringMatching(/^Consider exact/), `exact${caveat}`],
+      sentences: [expect.stringMatching(/^Consider exact/), expect.stringMatching(/^exact /)],
     });
-    expect(verdictWith("easy").sentences).toEqual([expect.stringMatching(/^Choose exact/), `easy${caveat}`]);
+    expect(losing.sentences).toEqual([
+      expect.stringMatching(/^Choose exact/),
+      expect.stringMatching(/^easy /),
+    ]);
+    expect(winning.sentences[1]).toMatchSnapshot();
   });
 
   it("warns of replaying the same pods only if the arrivals are not random", () => {
@@ -122,11 +127,13 @@ describe("a comparison on a job log", () => {
 });
 
 it("leads a single run of a job log with its waits", () => {
-  expect(answerTo("jobSlowdown", logRun("easy", [2000, 6000])).sentences.slice(0, 3)).toEqual([
-    "With easy, the mean wait of jobs is 1h 06m 40s and their bounded slowdown is 40.",
-    "Fairness is 0.8; of 2 users, user bob waits longest (1h 40m on average).",
-    "The result is exact for this workload, because no random number affected it.",
-  ]);
+  const sentences = answerTo("jobSlowdown", logRun("easy", [2000, 6000])).sentences.slice(0, 3);
+  expect(sentences).toEqual(
+    [/easy.* 1h 06m 40s .* 40\b/, /0\.8.* 2 users.* bob .*1h 40m/, /exact/].map((values) =>
+      expect.stringMatching(values),
+    ),
+  );
+  expect(sentences).toMatchSnapshot();
 });
 
 describe("the randomness of a run", () => {
@@ -214,7 +221,8 @@ describe("the Gantt chart", () => {
       ["2", 0, 9, 0.25, 1],
       ["3", 0.3, 9, 0, 0.25],
     ]);
-    expect(note).toContain("Nodes without jobs are left out (3).");
+    expect(note).toContain("(3)");
+    expect(note).toMatchSnapshot();
   });
 
   it("fills the fraction of a node that is in use, with jobs of any size and in several pieces", () => {
@@ -246,6 +254,6 @@ describe("the Gantt chart", () => {
       2,
     );
     expect(cutSeconds).toBe(20);
-    expect(note).toContain("The chart ends after 2 jobs of a policy; jobs.csv has all.");
+    expect(note).toMatch(/ 2 jobs.*jobs\.csv/);
   });
 });

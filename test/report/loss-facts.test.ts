@@ -25,27 +25,54 @@ describe("lost writes", () => {
   const standby = { standbyStores: [{ of: DB, centres: ["far"], sync: "placed" }] } as const;
   const twoEtcds = row("twoWriters", 100, "etcd");
 
-  it.each<[RegExp, ConditionRow[], Partial<ScenarioResults>]>([
-    [/^Replicate synchronously/, [], standby],
-    [/^Raise replication.replicas.*first\.$/, [], sync()],
-    [/^Raise replication.replicas.*Use mode sync/, [], sync({ mode: "semiSync" })],
-    [/^Use mode sync/, [], sync({ mode: "semiSync", waitsForAll: true })],
-    [/^Do not relax/, [], sync({ waitsForAll: true })],
-    [/^Keep a copy in one more zone/, [], sync({ isFixed: true })],
-    [/^Lower `standby.lag`/, [], { ...sync(), ...standby }],
-    [/^Raise replication.replicas/, [row("dataLost")], { ...sync(), ...standby }],
-    [/so that a quorum survives/, [], { quorumStores: [DB] }],
-    [/^Make every client wait/, [], { quorumStores: [DB], storesWithAsyncClients: [DB] }],
-    [/^It has no synchronous replication/, [], { quorumStores: [DB], asyncOnlyStores: [DB] }],
-    [/smartShutdownTimeout/, [{ ...row("twoWriters"), facts: { isSmartShutdown: true } }], {}],
-    [/^Fence the old members/, [row("twoWriters"), row("intervention")], {}],
-    [/^Fence the old members/, [row("twoWriters"), twoEtcds], {}],
-    [/^Fence the former primary cluster/, [row("twoWriters")], standby],
-    [/^Raise replication.replicas/, [row("twoWriters")], sync()],
-    [/by synchronous replication or a setting/, [row("twoWriters"), row("intervention", 101)], {}],
-    [/by a setting/, [row("twoWriters")], { asyncOnlyStores: [DB] }],
-  ])("get the remedy %s (%#)", (remedy, conditions, more) => {
-    expect(causeOf({ conditions }, more)?.remedy).toMatch(remedy);
+  it.each<[string, RegExp, ConditionRow[], Partial<ScenarioResults>]>([
+    ["an asynchronous standby", /synchronously/, [], standby],
+    ["a synchronous store", /replication.replicas(?!.*mode sync)/, [], sync()],
+    ["a semi-synchronous store", /replication.replicas.*mode sync/, [], sync({ mode: "semiSync" })],
+    [
+      "a semi-synchronous store that waits for all",
+      /^(?!.*replication.replicas).*mode sync/,
+      [],
+      sync({ mode: "semiSync", waitsForAll: true }),
+    ],
+    ["a synchronous store that waits for all", /relax/, [], sync({ waitsForAll: true })],
+    ["fixed replication", /zone/, [], sync({ isFixed: true })],
+    ["a synchronous store with a standby", /standby.lag/, [], { ...sync(), ...standby }],
+    [
+      "a loss before the standby is used",
+      /replication.replicas/,
+      [row("dataLost")],
+      { ...sync(), ...standby },
+    ],
+    ["a quorum", /quorum/, [], { quorumStores: [DB] }],
+    ["clients that do not wait", /client/, [], { quorumStores: [DB], storesWithAsyncClients: [DB] }],
+    [
+      "a store that is only asynchronous",
+      /no synchronous/,
+      [],
+      { quorumStores: [DB], asyncOnlyStores: [DB] },
+    ],
+    [
+      "a smart shutdown",
+      /smartShutdownTimeout/,
+      [{ ...row("twoWriters"), facts: { isSmartShutdown: true } }],
+      {},
+    ],
+    ["two writers after a manual action", /^Fence .*members/, [row("twoWriters"), row("intervention")], {}],
+    ["two writers and two etcd clusters", /^Fence .*members/, [row("twoWriters"), twoEtcds], {}],
+    ["two writers and a standby", /^Fence .*cluster/, [row("twoWriters")], standby],
+    ["two writers of a synchronous store", /replication.replicas/, [row("twoWriters")], sync()],
+    [
+      "two writers before a manual action",
+      /synchronous.*setting/,
+      [row("twoWriters"), row("intervention", 101)],
+      {},
+    ],
+    ["two writers of an asynchronous store", /by a setting/, [row("twoWriters")], { asyncOnlyStores: [DB] }],
+  ])("get a remedy for %s", (_, term, conditions, more) => {
+    const remedy = causeOf({ conditions }, more)?.remedy;
+    expect(remedy).toMatch(term);
+    expect(remedy).toMatchSnapshot();
   });
 
   it("of etcd need a fence only if its own old members had a quorum", () => {
@@ -83,11 +110,9 @@ describe("a bound of 4m that ran out", () => {
   }
 
   it("is explained by what was in the way in the slowest run", () => {
-    expect(sentencesOf([outage(0, 250, "noReadyPod"), outage(1, 300, "overload")])).toEqual([
-      expect.stringMatching(
-        /^When the 4m for shop\/db to recover ran out, requests were failing because .*, so the remaining pods were overloaded\.$/,
-      ),
-    ]);
+    const sentences = sentencesOf([outage(0, 250, "noReadyPod"), outage(1, 300, "overload")]);
+    expect(sentences).toEqual([expect.stringMatching(/4m .*shop\/db.* overloaded/)]);
+    expect(sentences).toMatchSnapshot();
     expect(sentencesOf([outage(0, 250, "noReadyPod")])).toEqual([expect.not.stringContaining("overloaded")]);
   });
 

@@ -97,75 +97,82 @@ describe("the table of objectives", () => {
 });
 
 describe("the margins", () => {
-  it.each<[string, string, string, Partly<Margin>]>([
-    ["shop/db lags by at most 5s", "now 2s", "missed at 6s under zone-a", {}],
+  it.each<[string, RegExp, string, string, Partly<Margin>]>([
+    ["a lag", /^shop\/db .* 5s$/, "now 2s", "missed at 6s under zone-a", {}],
     [
-      "shop/db lags by at most 2s (no miss found) *",
+      "an assumed lag without a miss",
+      / 2s \(.*\) \*$/,
       "now 2s",
       "",
       { holdsAt: 2, missedAt: null, isAssumed: true },
     ],
     [
-      "users move within the same time as now",
+      "an entry point without slack",
+      /^\D+$/,
       "now 2s",
       "missed at 6s under zone-a",
       { input: "entryDetection", of: "cluster", holdsAt: 2 },
     ],
     [
-      "shop/db detects a loss within 5s (no miss found)",
+      "a detection without a miss",
+      /^shop\/db .* 5s \(.*\)$/,
       "",
       "",
       { input: "entryDetection", value: 0, missedAt: null },
     ],
     [
-      "traffic is at most 0 % higher",
+      "the traffic",
+      / 0 %/,
       "",
       "missed at 23.4 % under zone-a",
       { input: "traffic", unit: "factor", value: 1, holdsAt: 1, missedAt: 1.2341 },
     ],
     [
-      "pods are at most 60 % busy (no miss found)",
+      "busy pods",
+      / 60 %/,
       "now 30 %",
       "",
       { input: "busy", unit: "share", value: 0.3, holdsAt: 0.6, missedAt: null },
     ],
     [
-      "the provider works, for new nodes",
+      "new nodes that are needed",
+      /provider/,
       "",
       "missed otherwise under zone-a",
       { input: "newNodes", unit: "flag", value: 0 },
     ],
     [
-      "(it needs no new nodes)",
+      "new nodes that are not needed",
+      /^\(.*\)$/,
       "",
       "",
       { input: "newNodes", unit: "flag", value: 0, missedAt: null, isAssumed: true },
     ],
-  ])("say that an objective holds while %s", (condition, now, missed, margin) => {
-    expect(marginRows(summaryWith([margin]))).toMatchObject([
-      { notes: [], margins: [{ condition, now, missed, isAssumed: condition.endsWith("*") }] },
+  ])("have a condition for %s", (_, values, now, missed, margin) => {
+    const rows = marginRows(summaryWith([margin]));
+    const condition = rows[0]?.margins[0]?.condition ?? "";
+    expect(rows).toMatchObject([
+      { notes: [], margins: [{ now, missed, isAssumed: condition.endsWith("*") }] },
     ]);
+    expect(condition).toMatch(values);
+    expect(condition).toMatchSnapshot();
   });
 
   it("are not shown for a missed objective, and say if there are none", () => {
     expect(
       marginSection(marginRows(summaryWith([{}], { objectives: [{ ...MET, status: "fail" }] })), 80, false),
     ).toEqual([]);
-    expect(marginRows(summaryWith([]))[0]?.notes).toEqual(["(no varied input takes part)"]);
+    expect(marginRows(summaryWith([]))[0]?.notes).toMatchSnapshot();
   });
 
   const rows = marginRows(summaryWith([{}, { missedAt: null, isAssumed: true }]));
 
   it("explain only the marks that are on the screen", () => {
-    expect(linesOf(marginSection(rows, 80, true), 0)).toEqual([
-      "OBJECTIVE            REACHED  HOLDS WHILE",
-      "RTO of the web shop  50s      shop/db lags by at most 5s",
-      "                              shop/db lags by at most 5s (no miss found) *",
-      "One input changes at a time. * Now a default or a guess.",
-    ]);
-    expect(linesOf(marginSection(rows, 80, false), 0).slice(2)).toEqual([
-      "One input changes at a time. 1 more: --details.",
-    ]);
+    const all = linesOf(marginSection(rows, 80, true), 0);
+    const brief = linesOf(marginSection(rows, 80, false), 0);
+    expect(all.map((line) => line.includes("*"))).toEqual([false, false, true, true]);
+    expect(brief.slice(2)).toEqual([expect.stringMatching(/^[^*]* 1 more: --details/)]);
+    expect(all).toMatchSnapshot();
   });
 
   it("wrap on a narrow screen, and keep four objectives on a full one", () => {
@@ -177,7 +184,7 @@ describe("the margins", () => {
       .fill(marginRows(summaryWith([])))
       .flat();
     expect(linesOf(marginSection(five, 80, false), 0).slice(5)).toEqual([
-      "One input changes at a time. More: --details.",
+      expect.stringContaining("--details"),
     ]);
   });
 });

@@ -113,19 +113,11 @@ describe("an outage from 1m to 4m", () => {
   });
 
   it.each([
-    [[6, 6, 6, 6, 6, 6], [4, 4, 4, 4, 4, 9], ""],
-    [[6, 6, 8, 9, 9, 20], [4, 4, 4, 4, 4, 4], "Meanwhile, shop/cart was scaled up from 6 to 9 replicas."],
-    [
-      [6, 6, 6, 6, 6, 6],
-      [4, 4, 5, 5, 5, 5],
-      "Meanwhile, shop/cart kept its 6 replicas, and the node autoscaler requested its first node after about 2m.",
-    ],
-    [
-      [6, 6, 1, 1, 6, 6],
-      [4, 4, 4, 3, 4, 4],
-      "Meanwhile, shop/cart was scaled down from 6 to 1 replica, and the node autoscaler removed 1 of 4 nodes.",
-    ],
-  ])("says what the autoscalers did until the recovery, with %j replicas and %j nodes", (replicas, nodes, expected) => {
+    [[6, 6, 6, 6, 6, 6], [4, 4, 4, 4, 4, 9], /^$/],
+    [[6, 6, 8, 9, 9, 20], [4, 4, 4, 4, 4, 4], /6 to 9 replicas\.$/],
+    [[6, 6, 6, 6, 6, 6], [4, 4, 5, 5, 5, 5], / 6 replicas.* 2m/],
+    [[6, 6, 1, 1, 6, 6], [4, 4, 4, 3, 4, 4], /6 to 1 replica.* 1 of 4 nodes/],
+  ])("says what the autoscalers did until the recovery, with %j replicas and %j nodes", (replicas, nodes, figures) => {
     const columns = ["replicas/statefulset/shop/cart", "nodes/a/web"];
     const series = {
       intervalUs: MINUTE,
@@ -133,7 +125,9 @@ describe("an outage from 1m to 4m", () => {
       rows: replicas.map((count, index) => [count, nodes[index] ?? 0]),
     };
     const conditions = nodeChanges("nodesRemoved", 3 * MINUTE);
-    expect(scalingSentence({ ...run, series, conditions }, row)).toBe(expected);
+    const sentence = scalingSentence({ ...run, series, conditions }, row);
+    expect(sentence).toMatch(figures);
+    expect(sentence).toMatchSnapshot();
   });
 
   it("says so if the autoscalers added neither a replica nor a Ready node before the recovery", () => {
@@ -145,9 +139,9 @@ describe("an outage from 1m to 4m", () => {
         { ...row, atUs: 2 * MINUTE },
       );
     };
-    expect(sentenceWith([4, 4, 2, 2, 2, 2, 3])).toBe(
-      "Autoscaling added no capacity before the recovery: shop/cart kept the 6 replicas to which it had grown from 3 before the failure, and the node autoscaler requested its first node after about 2m.",
-    );
+    const withoutCapacity = sentenceWith([4, 4, 2, 2, 2, 2, 3]);
+    expect(withoutCapacity).toMatch(/no capacity.* 6 replicas.* 3 .* 2m/);
+    expect(withoutCapacity).toMatchSnapshot();
     expect(sentenceWith([4, 4, 2, 2, 3, 3, 3])).toMatch(/^Meanwhile, /);
   });
 

@@ -12,7 +12,7 @@ it("names an unchanged placeholder in the verdict of a page", () => {
   const answer = { verdict, question: "" };
   const assumption = { text: "25m to decide", file: "scenario.yaml", line: 57 };
   expect(verdictOf(answer, [], [assumption]).detail).toBe("It is faster.");
-  expect(verdictOf(answer, [], [{ ...assumption, isPlaceholder: true }]).detail).toBe(
-    "It is faster. This rests on an unchanged placeholder: 25m to decide.",
-  );
+  const { detail } = verdictOf(answer, [], [{ ...assumption, isPlaceholder: true }]);
+  expect(detail).toMatch(/^It is faster\. .*25m to decide/);
+  expect(detail).toMatchSnapshot();
 });

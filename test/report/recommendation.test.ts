@@ -24,8 +24,9 @@ describe("a comparison", () => {
     expect([verdict.status, choice?.recommended]).toEqual(["warn", []]);
     expect(opening.sentences).toEqual([
       expect.stringMatching(/^Consider packed/),
-      "That held in each of 2 runs; add replications to confirm it.",
+      expect.stringContaining("2 runs"),
     ]);
+    expect(opening.sentences[1]).toMatchSnapshot();
   });
 
   it("recommends only the policy that its verdict names, and not one that is merely not behind", () => {
@@ -43,14 +44,12 @@ describe("a comparison", () => {
     const policyTable = { ...present(summary.policyTable, "policies are compared"), failure: "north-lost" };
     const table = rankingTable(summary.rankings, { ...summary, policyTable, runs: 6 });
     expect(table?.columns[0]?.title).toBe("Node cost per run");
-    expect(table?.notes).toEqual([
-      "Means of 3 runs (the 6 replications are divided among the failures).",
-      "The cost is price × node-hours, in the currency of the prices.",
-      "± is the 95 % confidence interval.",
-      expect.stringMatching(
-        /^About \d+ runs of each failure might separate .*, if the difference is real\.$/,
+    expect(table?.notes).toEqual(
+      [/3 runs.* 6 replications/, /node-hours/, /95 %/, /\d+ runs of each failure/].map((values) =>
+        expect.stringMatching(values),
       ),
-    ]);
+    );
+    expect(table?.notes).toMatchSnapshot();
   });
 
   it("estimates no runs to separate its choice from a policy to avoid", () => {
@@ -117,7 +116,9 @@ describe("the price of a policy in a failure", () => {
     const runs = runsOf({ slow: [378, 9], default: [60, 8], packed: [378, 5] }, "nodesUsed");
     const declaredMetrics = [{ metric: "nodesUsed", of: "cluster" }];
     const { verdict } = summaryOf(inputOf(runs, [], { declaredMetrics }));
-    expect(verdict.headline).toContain(`than slow (a mean that includes the failure), but ${price}`);
+    expect(verdict.headline).toContain("than slow");
+    expect(verdict.headline).toContain(price);
+    expect(verdict.headline).toMatchSnapshot();
   });
 
   it("is named if no policy meets every objective", () => {

@@ -25,17 +25,16 @@ function risk(fields: Partly<ReportedRisk> = {}): ReportedRisk {
   });
 }
 
-it.each<[Partly<ReportedRisk>, string]>([
-  [{ kind: "members", size: 3 }, "2 of 3 members of shop/db can be in zone a"],
-  [{ count: 3, size: 3, place: "node n" }, "all 3 pods of shop/db can be on node n"],
-  [{ kind: "primary", count: 1, size: 1 }, "the primary of shop/db can be in zone a"],
-  [
-    { kind: "unplaced" },
-    "both running pods of shop/db can be in zone a, while no other node could take them",
-  ],
-  [{ kind: "unplaced", of: "cluster" }, "2 pods of zone a can find no other node"],
-])("describes a risk with %j", (fields, text) => {
-  expect(riskClause(risk(fields))).toBe(`in a new cluster, ${text}`);
+it.each<[Partly<ReportedRisk>, RegExp]>([
+  [{ kind: "members", size: 3 }, /2 of 3 members .*shop\/db.* zone a/],
+  [{ count: 3, size: 3, place: "node n" }, /all 3 pods .*shop\/db.* node n/],
+  [{ kind: "primary", count: 1, size: 1 }, /primary .*shop\/db.* zone a/],
+  [{ kind: "unplaced" }, /both .*shop\/db.* zone a/],
+  [{ kind: "unplaced", of: "cluster" }, /2 pods .*zone a/],
+])("describes a risk with %j", (fields, values) => {
+  const clause = riskClause(risk(fields));
+  expect(clause).toMatch(values);
+  expect(clause).toMatchSnapshot();
 });
 
 it.each([
@@ -61,12 +60,12 @@ it.each([
   [
     "no fix",
     [risk({ fix: null }), risk({ of: WEB, kind: "pending", fix: null })],
-    [/the risk of shop\/db\.$/, /Give the pods a higher priority/],
+    [/the risk of shop\/db\.$/, /priority/],
   ],
 ])("groups risks with %s", (_, risks, texts) => {
-  expect(riskGroups(risks, true).map(({ sentence, fix }) => `${sentence} ${fix}`)).toEqual(
-    texts.map((text) => expect.stringMatching(text)),
-  );
+  const groups = riskGroups(risks, true).map(({ sentence, fix }) => `${sentence} ${fix}`);
+  expect(groups).toEqual(texts.map((text) => expect.stringMatching(text)));
+  expect(groups).toMatchSnapshot();
 });
 
 const MISS = { of: DB, failure: "outage", objective: { metric: "rpo" } };

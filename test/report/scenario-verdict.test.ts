@@ -96,21 +96,20 @@ describe("a PASS", () => {
 });
 
 describe("a FAIL", () => {
-  it.each<[string, Failures]>([
-    ["outcome", [MISSED]],
-    ["outcome", [MET, MET]],
-    ["Both failures miss an objective.", [MISSED, MISSED]],
-    ["All 3 failures miss a requirement.", [MISSED, MISSED, { ...MISSED, missed: [REQUIREMENTS] }]],
-    ["The other failure meets its objectives.", [MISSED, MET]],
-    ["The other 2 failures meet their objectives.", [MISSED, MET, MET]],
-    ["1 of 3 failures misses an objective.", [MISSED, MET, { ...MISSED, isUndecided: true }]],
-    ["2 of 3 failures miss an objective.", [MISSED, MISSED, MET]],
-    ["The runs are too short to decide 1 of 2 failures.", [MET, { ...MISSED, isUndecided: true }]],
-  ])("follows the missed objective with '%s' (%#)", (text, failures) => {
-    expect(verdict("missed", [], [PASSED, FAILED], { recovery: { failures } }).opening.sentences).toEqual([
-      "rto fail",
-      text,
-    ]);
+  it.each<[string, string, Failures]>([
+    ["one failure", "outcome", [MISSED]],
+    ["only met ones", "outcome", [MET, MET]],
+    ["two missed ones", "Both", [MISSED, MISSED]],
+    ["a missed requirement", "All 3", [MISSED, MISSED, { ...MISSED, missed: [REQUIREMENTS] }]],
+    ["one met", "other failure", [MISSED, MET]],
+    ["two met", "other 2", [MISSED, MET, MET]],
+    ["one missed and one undecided", "1 of 3", [MISSED, MET, { ...MISSED, isUndecided: true }]],
+    ["two missed and one met", "2 of 3", [MISSED, MISSED, MET]],
+    ["one met and one undecided", "1 of 2", [MET, { ...MISSED, isUndecided: true }]],
+  ])("follows the missed objective with the count of the failures: %s", (_, count, failures) => {
+    const { sentences } = verdict("missed", [], [PASSED, FAILED], { recovery: { failures } }).opening;
+    expect(sentences).toEqual(["rto fail", expect.stringContaining(count)]);
+    expect(sentences[1]).toMatchSnapshot();
   });
 
   it("opens with a missed requirement, unless the Service was down before the failure", () => {

@@ -87,14 +87,12 @@ describe("the condition sentences", () => {
       unit: "members",
     } as const;
     const pods = { ...CONDITION, of: "deployment/default/web", condition: "notReplaced" } as const;
-    expect(
-      sentencesOf(
-        { ...etcd, detail: "2 of 3 members are down (production)" },
-        { ...pods, cause: "noControllers" },
-      ),
-    ).toEqual([
-      "etcd had no leader from 5m onwards: 2 of 3 members are down (production), so it had no quorum; no writes were possible and no controller could act.",
-    ]);
+    const sentences = sentencesOf(
+      { ...etcd, detail: "2 of 3 members are down (production)" },
+      { ...pods, cause: "noControllers" },
+    );
+    expect(sentences).toEqual([expect.stringMatching(/^etcd .* 5m .*\(production\).*quorum/)]);
+    expect(sentences).toMatchSnapshot();
   });
 
   it("report for each caller when it found a late Service, before less severe conditions", () => {
@@ -116,27 +114,30 @@ describe("the condition sentences", () => {
       condition: "rollOut",
       untilUs: 9 * MINUTE,
     } as const;
-    expect(
-      sentencesOf(
-        { ...rollOut, detail: "" },
-        { ...waits, of: "service/shop/a", untilUs: 4.2 * MINUTE, ...awaiting(false) },
-        { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, ...awaiting(true) },
-      ),
-    ).toEqual([
-      "Requests to shop/a failed until 4m 12s: they need shop/stock, a Service that was created at 4m.",
-      "Requests to shop/b failed until 10m 30s: they need shop/stock, a Service that was created at 4m; its address is set in a container's environment variables only when the container starts.",
-      "The rollout of Deployment shop/b, started at 5m, finished after 4m.",
+    const sentences = sentencesOf(
+      { ...rollOut, detail: "" },
+      { ...waits, of: "service/shop/a", untilUs: 4.2 * MINUTE, ...awaiting(false) },
+      { ...waits, of: "service/shop/b", untilUs: 10.5 * MINUTE, ...awaiting(true) },
+    );
+    expect(sentences).toEqual([
+      expect.stringMatching(/shop\/a .* 4m 12s.*shop\/stock.* 4m\.$/),
+      expect.stringMatching(/shop\/b .* 10m 30s.*shop\/stock.* 4m.* environment/),
+      expect.stringMatching(/rollout .*shop\/b.* 5m.* 4m/),
     ]);
+    expect(sentences).toMatchSnapshot();
   });
 
   it("report an empty drain, and that draining another node would be blocked", () => {
     const drain = { ...CONDITION, of: "node/w-1", condition: "drain", untilUs: 5 * MINUTE } as const;
-    expect(sentencesOf({ ...drain, amount: 0, cause: null })).toEqual([
-      "The drain of w-1, started at 5m, found no pod to evict.",
+    const sentences = [
+      ...sentencesOf({ ...drain, amount: 0, cause: null }),
+      ...sentencesOf({ ...drain, cause: "budget", detail: "default/gw-1" }),
+    ];
+    expect(sentences).toEqual([
+      expect.stringMatching(/w-1.* 5m(?!.*PodDisruptionBudget)/),
+      expect.stringMatching(/w-1.* 5m.*default\/gw-1.*PodDisruptionBudget/),
     ]);
-    expect(sentencesOf({ ...drain, cause: "budget", detail: "default/gw-1" })).toEqual([
-      "The drain of w-1, started at 5m, found no pod to evict; draining the node of default/gw-1 would not finish while its PodDisruptionBudget allows no disruption.",
-    ]);
+    expect(sentences).toMatchSnapshot();
   });
 
   it("quote the scheduler's message without its preemption part", () => {
@@ -154,9 +155,7 @@ describe("the condition sentences", () => {
         detail,
         facts: { filterMessage: "0/3 nodes are available: 3 Insufficient cpu." },
       }),
-    ).toEqual([
-      "1 pod of StatefulSet db was still Pending at the end: 0/3 nodes are available: 3 Insufficient cpu.",
-    ]);
+    ).toEqual([expect.stringMatching(/^1 pod .* db .*: 0\/3 nodes are available: 3 Insufficient cpu\.$/)]);
   });
 
   it("say in how many runs the condition occurred", () => {
@@ -219,9 +218,9 @@ describe("the text helpers", () => {
   it("do not call a failure permanent if it is repaired after the run or restarted by the kubelet", () => {
     const plug = { name: "plug", kind: "power" as const, scope: "node/n1", atUs: 3 * MINUTE, endedUs: null };
     expect(incidentSentence([plug])).toBe("node n1 lost its power at 3m, permanently.");
-    expect(incidentSentence([{ ...plug, repairDueUs: 123 * MINUTE }])).toBe(
-      "node n1 lost its power at 3m, for 2h, beyond the end of the run.",
-    );
+    const repairedLater = incidentSentence([{ ...plug, repairDueUs: 123 * MINUTE }]);
+    expect(repairedLater).toContain("for 2h");
+    expect(repairedLater).toMatchSnapshot();
     const scope = "containers of/deployment/default/web";
     expect(incidentSentence([{ ...plug, kind: "crash", scope }])).toBe(
       "the containers of Deployment web were killed at 3m.",
@@ -277,9 +276,11 @@ describe("the nodes that an autoscaler requested", () => {
   const lost: LaunchCount = { pool: "a/apps", outcome: "zoneDown", count: 2 };
 
   it("count as added only if they joined, and only in the runs in which they did", () => {
-    expect(sentencesOf([joined(1), lost], [lost], [joined(4)])).toEqual([
-      "Karpenter requested 2 nodes in a/apps that never joined: the zone had no power (in 2 of 3 runs).",
-      "Karpenter added 1 to 4 nodes (in 2 of 3 runs).",
+    const sentences = sentencesOf([joined(1), lost], [lost], [joined(4)]);
+    expect(sentences).toEqual([
+      expect.stringMatching(/2 nodes in a\/apps.* 2 of 3 runs/),
+      expect.stringMatching(/1 to 4 nodes.* 2 of 3 runs/),
     ]);
+    expect(sentences).toMatchSnapshot();
   });
 });

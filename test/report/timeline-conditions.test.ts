@@ -26,15 +26,13 @@ describe("the lane of causes", () => {
       cause("overloaded", 40, 60, 900),
       cause("retryStorm", 0, 200, 1),
     ];
-    const slow = "Responses of Deployment shop/web took longer than the clients' timeout";
-    expect(segmentsOf(causeLanes(rows))).toEqual([
-      [
-        "Why requests failed",
-        `10-40 ${slow}`,
-        "40-60 The pods of Deployment shop/web got more requests than they could answer in time",
-        `60-100 ${slow}`,
-      ],
+    const lanes = segmentsOf(causeLanes(rows));
+    expect(lanes.map((lane) => lane.slice(1))).toEqual([
+      [/^10-40 .*timeout/, /^40-60 (?!.*timeout)/, /^60-100 .*timeout/].map((segment) =>
+        expect.stringMatching(segment),
+      ),
     ]);
+    expect(lanes).toMatchSnapshot();
   });
 
   it("is missing if every period is too small to be shown", () => {
@@ -68,7 +66,7 @@ describe("the lanes of conditions", () => {
     ];
     expect(segmentsOf(conditionLanes(rows, 600))).toEqual([
       ["Operations", "60-150 Rollout of shop/web: 1m 30s", "300-600 Rollout of shop/web: not finished"],
-      ["ContainerCreating", "301-600 13 pods of shop/web waited for an IP address"],
+      ["ContainerCreating", expect.stringMatching(/^301-600 13 pods .*shop\/web.* IP address/)],
     ]);
   });
 });

@@ -193,8 +193,9 @@ describe("the lanes of a run", () => {
           [650, 675, "endpoint removal 25s"],
         ],
       ],
-      ["Replicas of shop/web", [[600, 3600, "1 of 3 lost pods not replaced by the end of the run"]]],
+      ["Replicas of shop/web", [[600, 3600, expect.stringContaining("1 of 3")]]],
     ]);
+    expect(lanes[1]?.segments[0]?.text).toMatchSnapshot();
   });
 
   it("shows a workload that never recovered until the end, and ties each lane to its Service", () => {

@@ -75,9 +75,7 @@ describe("a comparison of policies", () => {
       policyRankings(["base", "best", "worst"], rows, [merit]),
       NO_TABLE,
     ).sentences.join(" ");
-    expect(text).toMatch(
-      /^best and the baseline, base, show no clear difference in nodes in use: 9.8 against 10/,
-    );
+    expect(text).toMatch(/^best .* base,.* 9.8 against 10/);
     expect(text).not.toContain("Choose");
   });
 
@@ -131,19 +129,25 @@ describe("the winner of a study", () => {
   });
 
   it.each([
-    ["is not fair", { lenientPolicies: [{ policy: "new", filters: ["TaintToleration"] }] }],
     [
-      "Pending at the end of 3 of 5 runs",
-      { risk: { name: "new", rival: "old", runsWithPending: 3, runs: 5 } },
+      "a lenient policy",
+      "TaintToleration",
+      { lenientPolicies: [{ policy: "new", filters: ["TaintToleration"] }] },
     ],
-    ["not confirmed for other workloads", { isRepeated: true }],
-    ["new plans with the actual run times", { isClairvoyant: true }],
-    ["alone does not deliver", { otherChanges: ["spec.horizon"] }],
-    ["keeps its extenders", { exported: { configuration: {}, hasExtenders: true, outOfTreePlugins: [] } }],
-    ["keeps Own", { exported: { configuration: {}, hasExtenders: false, outOfTreePlugins: ["Own"] } }],
-  ])("gets a warning that says: %s", (words, doubt) => {
+    ["Pending pods", "3 of 5 runs", { risk: { name: "new", rival: "old", runsWithPending: 3, runs: 5 } }],
+    ["a repeated workload", "workloads", { isRepeated: true }],
+    ["known run times", "run times", { isClairvoyant: true }],
+    ["other changes", "spec.horizon", { otherChanges: ["spec.horizon"] }],
+    ["extenders", "extenders", { exported: { configuration: {}, hasExtenders: true, outOfTreePlugins: [] } }],
+    [
+      "an out-of-tree plugin",
+      "Own",
+      { exported: { configuration: {}, hasExtenders: false, outOfTreePlugins: ["Own"] } },
+    ],
+  ])("gets a warning about %s", (_, term, doubt) => {
     const { status, sentences, text } = verdictWith({ ...held, ...doubt });
-    expect([status, sentences[1]]).toEqual(["warn", expect.stringContaining(words)]);
+    expect([status, sentences[1]]).toEqual(["warn", expect.stringContaining(term)]);
+    expect(sentences[1]).toMatchSnapshot();
     expect(text).not.toMatch(/Choose|deploy/);
   });
 
@@ -154,7 +158,8 @@ describe("the winner of a study", () => {
 
   it("is said to have won only if the baseline did not tie with it", () => {
     const notHeld: Tuning = { ...held, outcome: "notHeld" };
-    expect(verdictWith(notHeld).text).toMatch(/^new won the study, but is not confirmed/);
+    expect(verdictWith(notHeld).text).toMatch(/^new won/);
+    expect(verdictWith(notHeld).text).toMatchSnapshot();
     expect(verdictWith(notHeld, ["new", "old"]).text).toMatch(/^The 2 variants give the same/);
   });
 

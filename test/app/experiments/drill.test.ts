@@ -27,10 +27,12 @@ it.each([
   ["b", 1],
   ["a+b", 0],
   ["centre c lost", 0],
-])("the sheet for '%s' has %i warnings that other failures are left out", async (failure, count) => {
+])("the sheet for '%s' has %i warnings about omitted failures", async (failure, count) => {
   const warnings: string[] = [];
   await writeSheet(file, optionsFor("sheets", failure, warnings));
-  expect(warnings.filter((line) => line.includes("other failures are left out"))).toHaveLength(count);
+  const omissions = warnings.filter((line) => line.includes("--failure"));
+  expect(omissions).toHaveLength(count);
+  if (count > 0) expect(omissions).toMatchSnapshot();
   expect(workspace.read("sheets/drill.csv")).toContain(`begin/${failure}`);
 });
 
@@ -38,7 +40,9 @@ it("replaces neither a filled-in sheet nor the scenario that it reads", async ()
   const options = optionsFor("held", "a");
   await writeSheet(file, options);
   const measured = join(workspace.folder, workspace.write("held/drill.csv", "id,measured\ndetection,20m\n"));
-  await expect(writeSheet(file, options)).rejects.toThrow("has been filled in or edited");
+  const refusal = await writeSheet(file, options).then(() => "", String);
+  expect(refusal).toContain(measured);
+  expect(refusal.replaceAll(workspace.folder, "")).toMatchSnapshot();
 
   await compareDrill(file, { ...options, measured });
   expect(workspace.read("held/stages.csv")).toMatch(/^detection,.*,longer,/m);

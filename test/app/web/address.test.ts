@@ -64,13 +64,14 @@ describe("the address of the web page", () => {
     const { errors } = parseAddress(
       "#scenaro=x&t=soon&change=nodes:a:-1:5&change=constructor:1&select=%E0&zoom=9-3",
     );
-    expect(errors).toEqual([
-      expect.stringMatching(/^address: expected one of scenario, .* got "scenaro"$/),
-      'address: select: expected text, got "%E0"',
-      'address: change: expected a change that was made on this page, got "nodes:a:-1:5"',
-      'address: change: expected a change that was made on this page, got "constructor:1"',
-      'address: t: expected a number of seconds, got "soon"',
-      'address: zoom: expected a range of seconds such as 590-700, got "9-3"',
+    expect(errors.map((error) => /"(.*)"$/.exec(error)?.[1])).toEqual([
+      "scenaro",
+      "%E0",
+      "nodes:a:-1:5",
+      "constructor:1",
+      "soon",
+      "9-3",
     ]);
+    expect(errors).toMatchSnapshot();
   });
 });

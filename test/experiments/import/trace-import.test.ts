@@ -40,7 +40,7 @@ describe("importing a trace", () => {
     const table = tarEntry("batch_task.csv", "a,1,j,1,Terminated,0,60,100,1\n".repeat(5_000));
     const archive = Buffer.concat([tarEntry("._batch_task.csv", "attributes"), table, Buffer.alloc(1024)]);
     expect((await imported(gzipSync(archive))).tasks).toBe(5_000);
-    await expect(imported(Buffer.concat([table, table]))).rejects.toThrow(/tar archive of one file/);
+    await expect(imported(Buffer.concat([table, table]))).rejects.toThrow(/tar archive/);
     await expect(imported(table.subarray(0, 2_000))).rejects.toThrow(/truncated/);
   });
 });

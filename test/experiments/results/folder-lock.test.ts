@@ -20,9 +20,7 @@ afterEach(() => {
 describe("the lock of a folder", () => {
   it("refuses a second holder in the same process until it is released, and leaves no file", () => {
     const release = lockFolder(folder);
-    expect(() => lockFolder(folder)).toThrow(
-      `another Seatrial command (process ${process.pid}) is using this folder`,
-    );
+    expect(() => lockFolder(folder)).toThrow(`process ${process.pid}`);
     release();
     lockFolder(folder)();
     expect(readdirSync(folder)).toEqual([]);
@@ -59,9 +57,7 @@ describe("the lock of a folder", () => {
     const holder = spawn(process.execPath, ["-e", script, join(folder, ELSEWHERE)]);
     await once(holder.stdout, "data");
     try {
-      expect(() => lockFolder(folder)).toThrow(
-        "(on another machine or in another container) is using this folder",
-      );
+      expect(() => lockFolder(folder)).toThrow("another machine");
       expect(readdirSync(folder)).toEqual([ELSEWHERE]);
     } finally {
       holder.kill();

@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { withoutCheckResults } from "../../../src/app/experiments/check-folder.js";
+import { BadInput } from "../../../src/experiments/input/bad-input.js";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { checkClaim, withResultsFolder } from "../../../src/experiments/results/results-folder.js";
 import { checkSingleResult, writeSingleResult } from "../../../src/experiments/results/single-result.js";
@@ -28,12 +29,28 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const pathOf = (name: string): string => join(folder, name);
 const read = (name: string): string => readFileSync(pathOf(name), "utf8");
+const withoutFolder = (text: string): string => text.replaceAll(folder, "out");
 const claim =
   (file: string, inputs: readonly string[] = []) =>
   () =>
     checkClaim(folder, { files: [file], inputs });
 const remove = (file: string, inputs: readonly string[] = []): void =>
   withResultsFolder(folder, { files: [], inputs }, (results) => results.removeEarlier(file));
+
+/** Returns the error of an action that must be refused, without the temporary path. */
+function refusalOf(action: () => void): string {
+  try {
+    action();
+  } catch (error) {
+    if (error instanceof BadInput) return withoutFolder(error.message);
+    throw error;
+  }
+  throw new Error("the action was not refused");
+}
+
+function expectRefused(file: string): void {
+  expect(refusalOf(claim(file))).toContain(`out/${file}: `);
+}
 
 /** Returns the messages about what was set aside. */
 function writeResults(files: Readonly<Record<string, string>>, inputs: readonly string[] = []): string[] {
@@ -93,17 +110,15 @@ describe("a results folder", () => {
     const lines: string[] = [];
     const onSetAside = (line: string) => lines.push(line);
     withResultsFolder(folder, { files: [], onSetAside }, (results) => results.removeEarlier("orders.csv"));
-    expect([read("orders.csv"), lines]).toEqual([
-      "edited",
-      [expect.stringContaining("not part of the new results")],
-    ]);
+    expect([read("orders.csv"), lines]).toEqual(["edited", [expect.stringContaining("orders.csv")]]);
+    expect(lines.map(withoutFolder)).toMatchSnapshot();
   });
 
   it("does not take a link in the place of a result for an edit", () => {
     writeResults({ "a.csv": "1", "b.csv": "1" });
     rmSync(pathOf("a.csv"));
     symlinkSync("b.csv", pathOf("a.csv"));
-    expect(claim("a.csv")).toThrow(/not from an earlier result/);
+    expectRefused("a.csv");
   });
 
   it("hides what it has set aside from the next check", () => {
@@ -117,9 +132,10 @@ describe("a results folder", () => {
     symlinkSync("nowhere", pathOf("a.csv"));
     mkdirSync(pathOf("b.csv"));
     writeAsUser("fixes", "mine");
-    expect(() => checkClaim(folder, { files: ["a.csv", "b.csv", "fixes/a", "fixes/b", "c.csv"] })).toThrow(
-      /^.*a\.csv: .*\n.*b\.csv: .*\n.*fixes: the results need a folder of this name.*$/,
-    );
+    const files = ["a.csv", "b.csv", "fixes/a", "fixes/b", "c.csv"];
+    const refusal = refusalOf(() => checkClaim(folder, { files }));
+    expect(refusal.match(/^\S+(?=:)/gm)).toEqual(["out/a.csv", "out/b.csv", "out/fixes"]);
+    expect(refusal).toMatchSnapshot();
     expect(readdirSync(folder).sort()).toEqual(["a.csv", "b.csv", "fixes"]);
   });
 
@@ -127,7 +143,7 @@ describe("a results folder", () => {
     withResultsFolder(folder, { files: ["a.csv", "b.csv"] }, (results) => {
       writeAsUser("b.csv", "mine");
       const texts = ["a.csv", "b.csv"].map((path) => ({ path, text: "1" }));
-      expect(() => results.writeTexts(texts)).toThrow(/b\.csv: .* not from an earlier result/);
+      expect(refusalOf(() => results.writeTexts(texts))).toContain("out/b.csv: ");
     });
     expect(readdirSync(folder)).toEqual(["b.csv"]);
   });
@@ -148,14 +164,13 @@ describe("a folder without a record", () => {
     for (const file of ["pods.csv", "nodes.csv"]) writeAsUser(file, TABLE);
     writeResults({ "manifest.json": "{}" });
     expect(claim("pods.csv")).not.toThrow();
-    expect(claim("nodes.csv")).toThrow(/not from an earlier result/);
+    expectRefused("nodes.csv");
   });
 
   it("does not take the manifest of another program for its own", () => {
     writeAsUser("manifest.json", { name: "web app", files: ["pods.csv"] });
     writeAsUser("pods.csv", "mine");
-    for (const file of ["manifest.json", "pods.csv"])
-      expect(claim(file)).toThrow(/not from an earlier result/);
+    for (const file of ["manifest.json", "pods.csv"]) expectRefused(file);
   });
 
   it("does not take a user's files for results because an index was copied beside them", () => {
@@ -173,7 +188,7 @@ describe("a folder without a record", () => {
     writeAsUser("plan.json", { seatrial: "0.3.0" });
     const files = [...ofCheck, ...ofRun, "snapshot/manifests/deployments.yaml", "counter-example-1.yaml"];
     for (const file of files) writeAsUser(file, "name,count\nmine,1\n");
-    for (const file of files) expect(claim(file), file).toThrow(/not from an earlier result/);
+    for (const file of files) expectRefused(file);
   });
 
   it("does not take an imported snapshot beside plan.json for the plan's", () => {
@@ -181,7 +196,7 @@ describe("a folder without a record", () => {
     writeAsUser("snapshot/manifests/nodes.yaml", `# ${REDUCED_NOTICE}`);
     expect(claim("snapshot/manifests/nodes.yaml")).not.toThrow();
     writeAsUser("snapshot/scenario.yaml", "# Question: what happens?");
-    expect(claim("snapshot/manifests/nodes.yaml")).toThrow(/not from an earlier result/);
+    expectRefused("snapshot/manifests/nodes.yaml");
   });
 
   it.each(["", "Budget\n"])("has the plan.csv that an older plan left, below the title %j", (title) => {
@@ -207,7 +222,7 @@ describe("a folder without a record", () => {
     writeAsUser("plan.csv", "month,load\n");
     writeAsUser("report.html", "<title>Budget</title>");
     expect(claim("plan.json")).not.toThrow();
-    for (const file of ["plan.csv", "report.html"]) expect(claim(file)).toThrow(/not from an earlier result/);
+    for (const file of ["plan.csv", "report.html"]) expectRefused(file);
   });
 
   it("keeps the results that it replaces or removes, also after a spreadsheet saved them", () => {
@@ -226,7 +241,7 @@ describe("a folder without a record", () => {
     writeResults({ "manifest.json": "{}" });
     writeAsUser("pods.csv", TABLE);
     writeAsUser("manifest.json", { seatrial: "0.4.0", files: ["pods.csv"] });
-    expect(claim("pods.csv")).toThrow(/not from an earlier result/);
+    expectRefused("pods.csv");
     writeAsUser("manifest.json", { seatrial: "0.2.0", files: ["pods.csv"] });
     expect(claim("pods.csv")).not.toThrow();
   });
@@ -248,6 +263,6 @@ describe("a result that is one file", () => {
   });
 
   it("cannot be a folder", () => {
-    expect(() => checkSingleResult(folder, OLDER)).toThrow("--out: expected a file, got the folder");
+    expect(refusalOf(() => checkSingleResult(folder, OLDER))).toMatchSnapshot();
   });
 });

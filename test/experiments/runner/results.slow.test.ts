@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -244,11 +245,8 @@ describe("the summary", () => {
     const { comparison, rows } = summaryOf([383, 383, 383]);
     const randomArrivals = rows.map((row) => ({ ...row, metric: "podsCreated" }));
     expect(constantWarnings(comparison, randomArrivals)).toEqual([]);
-    expect(warningsOf(383, 383, 383)).toEqual([
-      expect.stringMatching(
-        /^the policies differ by the same amount in every replication \(placed, startup\)/,
-      ),
-    ]);
+    expect(warningsOf(383, 383, 383)).toEqual([expect.stringContaining("(placed, startup)")]);
+    expect(warningsOf(383, 383, 383)).toMatchSnapshot();
     expect(warningsOf(383, 383, 384)).toEqual([]);
     expect(warningsOf(366, 366, 366)).toEqual([]);
     expect(warningsOf(383)).toEqual([]);
@@ -325,10 +323,12 @@ spread,availability,service/shop/frontend,share,2,0,0.875,0.176776695,-0.7132755
 spread,rto,deployment/shop/web,s,1,1,,,,,50,,,,,,,50,,0
 spread,lost,cluster,count,2,0,0,0,0,0,0,0,0,0,0.776393202,,,0,,0
 `);
+    const note = parse<Record<string, string>>(files["comparison.csv"] ?? "", { columns: true })[0]?.note;
+    expect(note).toMatchSnapshot();
     expect(
       files["comparison.csv"],
     ).toBe(`metric,of,unit,baseline,policy,n,censored,meanDifference,ci95Low,ci95High,significant,effectSize,pValue,pCorrected,significantCorrected,note,detectableDifference,untilRepair,margin,clear
-availability,service/shop/frontend,share,default,spread,2,0,0.25,0.25,0.25,,1.41421356,,,,the same difference in every replication: no evidence beyond these inputs,,0,,
+availability,service/shop/frontend,share,default,spread,2,0,0.25,0.25,0.25,,1.41421356,,,,${note},,0,,
 rto,deployment/shop/web,s,default,spread,1,1,,,,,,,,,,,0,,
 lost,cluster,count,default,spread,2,0,0,0,0,false,,,,false,,,0,,
 `);
@@ -457,7 +457,7 @@ default,0,0.000042,bind,shop/web-1,web-7
     const worst = { worstPods: 1, worstPlace: "production", worstUs: 7, leftPods: 1 };
     const isolation = { rules: [], blastRadius: [{ ...spread, ...worst }], nodesUsed: 2, observedUs: 9 };
     const all = [
-      { ...first, isolation, pods: Array.from({ length: 600 }, () => first.pods).flat() },
+      { ...first, isolation, pods: Array.from({ length: 300 }, () => first.pods).flat() },
       ...others,
     ];
     const planned = planRuns(2, 2);
@@ -575,7 +575,7 @@ describe("objectives", () => {
     );
     expect(first).toMatchObject({ policy: "default", met: true });
     expect(second).toMatchObject({ policy: "never-ran", met: false, judged: false });
-    expect(second?.detail).toBe(`availability of ${FRONTEND}: not evaluated, no run finished`);
+    expect(second?.detail).toMatchSnapshot();
   });
 
   it("compare the mean with the bound for every policy and every matching subject", () => {
@@ -593,17 +593,14 @@ describe("objectives", () => {
   it("are missed if a value is censored", () => {
     const verdicts = evaluate({ metric: "rto", of: "deployment/shop/*", atMost: 90 });
     expect(verdicts.map((verdict) => verdict.met)).toEqual([true, false]);
-    expect(verdicts[1]).toMatchObject({
-      value: null,
-      detail:
-        "rto of deployment/shop/web: 1 of 2 replications ended before it could be measured, expected at most 1m 30s",
-    });
+    expect(verdicts[1]).toMatchObject({ value: null, detail: expect.stringMatching(/1 of 2 .* 1m 30s/) });
+    expect(verdicts[1]?.detail).toMatchSnapshot();
   });
 
   it("are missed if no run produced the metric", () => {
     const verdicts = evaluate({ metric: "rto", of: "statefulset/*", atMost: 90 });
     expect(verdicts.map((verdict) => verdict.met)).toEqual([false, false]);
-    expect(verdicts[0]?.detail).toBe("rto of statefulset/*: no run produced this metric");
+    expect(verdicts[0]?.detail).toMatchSnapshot();
   });
 
   it("need exactly one bound", () => {

@@ -151,6 +151,7 @@ describe("a study", () => {
     const choice = studyChoice(plan, summary, ({ variant }) => verdicts[variant] ?? []);
     return {
       summary,
+      choice,
       text: studyAnswer(plan, studyRankings(plan, summary), choice, judgeVerdicts(verdicts.flat())).verdict
         .text,
     };
@@ -160,7 +161,8 @@ describe("a study", () => {
     expect(studyOf(0).text).toMatch(/^small has the lowest node cost/);
     expect(studyOf(3).text).toMatch(/^Choose medium: .* small has 10, but leaves more pods Pending\.$/);
     expect(studyOf(0, 15).text).toMatch(/^Choose medium: .* small has 10, but misses an objective\.$/);
-    expect(studyOf(0, 50).text).toMatch(/^No variant meets every objective; large comes nearest\./);
+    expect(studyOf(0, 50).choice).toMatchObject({ passes: false, chosen: ["large"] });
+    expect(studyOf(0, 50).text).toMatchSnapshot();
   });
 
   it("reports the sign-flip test's own p-value if all six pairs agree", () => {

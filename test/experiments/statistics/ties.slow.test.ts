@@ -9,9 +9,9 @@ import { rankingSentences, tieSentences } from "../../../src/report/summary/rank
 
 /** A negative value is censored. */
 function contestOf(values: Readonly<Record<string, readonly number[]>>): Contest {
-  const candidates = Object.entries(values).map(([name, own]) => ({
+  const candidates = Object.entries(values).map(([name, waits]) => ({
     name,
-    runs: own.map((value, replication) => ({ replication, value: Math.abs(value), censored: value < 0 })),
+    runs: waits.map((value, replication) => ({ replication, value: Math.abs(value), censored: value < 0 })),
   }));
   return { metric: scenarioMetric("jobWaitMean"), of: "cluster", candidates };
 }
@@ -36,19 +36,19 @@ describe("the runs that would settle a tie", () => {
 
   it("grow with the number of comparisons, and are named with the other policy", () => {
     const ranking = rankingOf({ a: BASE, b: shifted(0.5), c: shifted(30) });
-    expect(tieSentences(ranking)).toEqual([
-      "About 41 runs might separate b from a, if the difference is real.",
-    ]);
+    expect(ranking.rows[1]).toMatchObject({ name: "b", tie: { replications: 41 } });
+    expect(tieSentences(ranking)).toMatchSnapshot();
   });
 
   it("are not estimated for equal runs, or for a difference that is negligible or next to none", () => {
-    expect(tieSentences(rankingOf({ a: BASE, b: BASE, c: BASE }))).toEqual([
-      "b and c have the same mean Job waiting time as a in every run.",
-    ]);
-    expect(tieSentences(rankingOf({ a: BASE, b: [20, 20.001, 20.003] }))).toEqual(["b is within 1 % of a."]);
-    expect(tieSentences(rankingOf({ a: BASE, b: shifted(0.01) }))).toEqual([
-      "b is too close to a to estimate the runs needed.",
-    ]);
+    const rankings = [
+      { a: BASE, b: BASE, c: BASE },
+      { a: BASE, b: [20, 20.001, 20.003] },
+      { a: BASE, b: shifted(0.01) },
+    ].map(rankingOf);
+    const sentences = rankings.flatMap((ranking) => tieSentences(ranking));
+    expect(sentences.map((sentence) => sentence.match(/\d+( %)?/g))).toEqual([null, ["1 %"], null]);
+    expect(sentences).toMatchSnapshot();
   });
 });
 
@@ -57,16 +57,18 @@ describe("a ranking with censored values", () => {
     const ranking = rankingOf({ a: shifted(30), starving: [-5, 6, -7], c: BASE });
     expect(ranking.rows.map(({ name }) => name)).toEqual(["c", "a", "starving"]);
     expect(ranking.rows[2]).toMatchObject({ mean: null, meanAtLeast: 6, censored: 2 });
-    expect(rankingSentences([ranking], "policies")).toEqual([
-      "c has the shortest mean Job waiting time: 20s, 60 % less than a (50s).",
-      "With starving, the queue did not empty in 2 of 3 runs, so starving may be better or worse.",
+    const sentences = rankingSentences([ranking], "policies");
+    expect(sentences).toEqual([
+      expect.stringMatching(/^c .*20s, 60 %.*50s/),
+      expect.stringMatching(/starving.* 2 of 3/),
     ]);
+    expect(sentences).toMatchSnapshot();
   });
 
   it("names no winner if every policy has one", () => {
-    expect(rankingSentences([rankingOf({ a: [-9, -9], b: [-5, -6] })], "policies")[0]).toBe(
-      "The policies cannot be ranked, because only lower bounds of the mean Job waiting time are known.",
-    );
+    const ranking = rankingOf({ a: [-9, -9], b: [-5, -6] });
+    expect(ranking.rows.map(({ mean }) => mean)).toEqual([null, null]);
+    expect(rankingSentences([ranking], "policies")[0]).toMatchSnapshot();
   });
 });
 

@@ -65,7 +65,8 @@ describe("the verdict on a repository", () => {
   it("starts with the values of production that no source uses", () => {
     const values = { ...omittedPath("chart/values-prod.yaml", "unused"), isOfProduction: true } as const;
     const { headline } = checkVerdict(reviewed({ main: result([], { unchecked: [values] }) }));
-    expect(headline).toMatch(/^Production may not have been checked: no source uses chart\/values-prod.yaml/);
+    expect(headline).toContain("chart/values-prod.yaml");
+    expect(headline).toMatchSnapshot();
   });
 
   it("names an unchecked production before the environments with unclear names", () => {
