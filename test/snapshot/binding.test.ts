@@ -11,6 +11,7 @@ const TAINTED = "1 node(s) had untolerated taint {dedicated: gpu}";
 
 describe("parsing a FailedScheduling message", () => {
   it("separates the Filter reasons from the preemption part", () => {
+    // Verbatim from kube-scheduler.
     const message = `0/5 nodes are available: ${TAINTED}, 4 Insufficient cpu. preemption: 0/5 nodes are available: 5 Preemption is not helpful for scheduling.`;
     expect(parseReasons(message).filters).toEqual([
       { nodes: 1, code: "taint", reason: TAINTED.slice(2), taint: { key: "dedicated", value: "gpu" } },
@@ -19,12 +20,14 @@ describe("parsing a FailedScheduling message", () => {
   });
 
   it("applies a reason without a count to every node", () => {
+    // Verbatim from kube-scheduler.
     const message = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
     expect(parseReasons(message).filters[0]?.nodes).toBe(3);
   });
 });
 
 describe("the blocking constraint", () => {
+  // Verbatim from kube-scheduler.
   it.each([
     [`${TAINTED}, 4 Insufficient cpu`, "resource", true],
     ["3 Insufficient nvidia.com/gpu", "resource", true],
@@ -45,6 +48,7 @@ describe("the blocking constraint", () => {
   });
 
   it("is not cpu if a spread constraint would reject the full nodes anyway", () => {
+    // Verbatim from kube-scheduler.
     const message = (afterPreemption: string) =>
       `0/60 nodes are available: 22 ${TAINTED.slice(2)}, 2 Insufficient cpu, 36 node(s) didn't match pod topology spread constraints. preemption: 0/60 nodes are available: 22 Preemption is not helpful for scheduling, ${afterPreemption}.`;
     const kindOf = (afterPreemption: string) =>

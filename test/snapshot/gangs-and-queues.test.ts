@@ -146,12 +146,12 @@ describe("Kueue in a snapshot", () => {
       [job("owner", { queue: "blue" })],
     );
     expect(nodes).toEqual([]);
+    // Verbatim from Kueue.
     expect(queued[0]?.message).toBe(
       "couldn't assign flavors to pod set main: insufficient unused quota for cpu in flavor any, 4 more needed",
     );
-    expect(queued[0]?.causes).toContain(
-      "Its cpu is lent to red, and its preemption.reclaimWithinCohort is Never",
-    );
+    expect(queued[0]?.causes).toContainEqual(expect.stringMatching(/\bred\b.*reclaimWithinCohort.*Never/));
+    expect(queued[0]?.causes).toMatchSnapshot();
   });
 
   it("removes the pods of a preempted Job", () => {

@@ -145,18 +145,20 @@ describe("warnings", () => {
     ["unknown field", configuration({ fairsharing: {} })],
     ["lacks batch/job", configuration({ integrations: { frameworks: ["pod"] } })],
     [
-      "blockAdmission is on by default",
+      "blockAdmission",
       configuration({ apiVersion: "config.kueue.x-k8s.io/v1beta1", waitForPodsReady: { enable: true } }),
     ],
     ["draining is not modelled", queue("blue", 4, { stopPolicy: "HoldAndDrain" })[0] ?? {}],
     ["preempted one by one", podGroup({ disruptionMode: "PodGroup" })],
-    ["priority is not modelled", podGroup({ priority: 5 })],
-    ["preemptionPolicy is not modelled", podGroup({ preemptionPolicy: "Never" })],
-    ["minResources is not modelled", podGroup({ minResources: { cpu: 8 } }, "scheduling.x-k8s.io/v1alpha1")],
-    ["minResources is not modelled", podGroup({ minResources: { cpu: 8 } }, "scheduling.volcano.sh/v1beta1")],
-    ["priorityClassName is not", podGroup({ priorityClassName: "high" }, "scheduling.volcano.sh/v1beta1")],
-  ])("mention %s", (text, item) => {
-    expect(warningsOf(...RED, item)).toContain(text);
+    ["priority", podGroup({ priority: 5 })],
+    ["preemptionPolicy", podGroup({ preemptionPolicy: "Never" })],
+    ["minResources", podGroup({ minResources: { cpu: 8 } }, "scheduling.x-k8s.io/v1alpha1")],
+    ["minResources", podGroup({ minResources: { cpu: 8 } }, "scheduling.volcano.sh/v1beta1")],
+    ["priorityClassName", podGroup({ priorityClassName: "high" }, "scheduling.volcano.sh/v1beta1")],
+  ])("mention %s (case %#)", (text, item) => {
+    const warnings = warningsOf(...RED, item);
+    expect(warnings).toContain(text);
+    expect(warnings).toMatchSnapshot();
   });
 
   it("name a Deployment in a namespace that has a default queue", () => {

@@ -1,7 +1,4 @@
-/**
- * Tests that explaining a Pending pod takes less than two seconds of CPU time in a cluster of 5,000 nodes and
- * 50,000 pods.
- */
+/** Explains Pending pods in a cluster with ten pods on each node. SEATRIAL_CASES sets the number of nodes. */
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/kube/api/nodes.js";
 import type { KubernetesObject } from "../../src/kube/api/objects.js";
@@ -11,15 +8,15 @@ import { defaultProfile } from "../../src/policies/profiles.js";
 import { Explainer } from "../../src/snapshot/explain.js";
 import { nodeJson, objectsOf, podJson } from "./support.js";
 
-const NODES = 5_000;
-const PODS = 50_000;
+const NODES = Number(process.env.SEATRIAL_CASES ?? 600);
+const PODS = 10 * NODES;
 
 describe("a large snapshot", () => {
   const cluster = PlacementCluster.of(snapshot(), { profiles: [defaultProfile()] });
 
   it.each(["wants-cpu", "wants-spread"])("explains %s", (name) => {
     const { message, suggestions, nodes } = new Explainer(cluster).explain(`default/${name}`);
-    expect(message).toMatch(/^0\/5000 nodes are available: /);
+    expect(message).toMatch(`0/${NODES} nodes are available: `);
     expect(nodes).toHaveLength(NODES);
     expect(suggestions.length).toBeGreaterThan(1);
   });

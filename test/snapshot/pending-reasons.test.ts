@@ -28,6 +28,7 @@ const policy = present(policies[0], "a scenario has a policy");
 
 it("a run reports why pods are Pending as data that agrees with the messages", () => {
   const { pods } = simulate(model, policy, 0, { pendingReasons: true });
+  // Verbatim from kube-scheduler.
   expect(pods[0]?.reasons).toEqual({
     filters: [{ nodes: 2, code: "resource", reason: "Insufficient cpu", resource: "cpu" }],
     preemption: [{ nodes: 2, code: "other", reason: "Preemption is not helpful for scheduling" }],

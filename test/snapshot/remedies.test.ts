@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { describeChanges } from "../../src/snapshot/change-text.js";
+import type { Change } from "../../src/snapshot/changes.js";
 import { Explainer, type Explanation } from "../../src/snapshot/explain.js";
 import { clusterOf, type Json, nodeJson, objectsOf, podJson } from "./support.js";
 
@@ -44,16 +45,26 @@ function explained(items: readonly Json[]): Explanation {
   return first;
 }
 
-/**
- * Returns the suggestions as text. If a suggestion would schedule only some of the Pending pods, a count such
- * as "(3 of 4)" is appended.
- */
-function remedies({ suggestions }: Explanation): string[] {
-  return suggestions.map(({ changes, places }) => {
-    const partly =
-      places === undefined || places.pods === places.of ? "" : ` (${places.pods} of ${places.of})`;
-    return `${describeChanges(changes)}${partly}`;
-  });
+/** Expects a suggestion that has exactly these changes, records its wording, and returns it. */
+function expectSuggestion({ suggestions }: Explanation, ...expected: Partial<Change>[]) {
+  const wanted = expected.map((change) => expect.objectContaining(change));
+  const suggestion = suggestions.find(
+    ({ changes }) =>
+      changes.length === wanted.length && changes.every((change, at) => wanted[at].asymmetricMatch(change)),
+  );
+  expect(suggestion?.changes).toEqual(wanted);
+  expect(describeChanges(suggestion?.changes ?? [])).toMatchSnapshot();
+  return suggestion;
+}
+
+function changesOf({ suggestions }: Explanation): Change[] {
+  return suggestions.flatMap(({ changes }) => changes);
+}
+
+/** Expects one cause with these names and figures, and records its wording. */
+function expectCause({ causes }: Explanation, facts: RegExp): void {
+  expect(causes).toEqual([expect.stringMatching(facts)]);
+  expect(causes[0]).toMatchSnapshot();
 }
 
 describe("a spread constraint that counts a domain which cannot take pods", () => {
@@ -66,16 +77,17 @@ describe("a spread constraint that counts a domain which cannot take pods", () =
       ...replicas([...workers, undefined, undefined, undefined, undefined], spread(HOSTNAME)),
     ]);
     expect(found.verdict.kind).toBe("untilRuleChanges");
-    expect(found.causes).toEqual([
-      `cp-1 counts as a domain of ${HOSTNAME} with 0 matching pods but cannot take a new one (node cp-1 has the taint ${CONTROL_PLANE.key}), so no other domain may have more than 1`,
-    ]);
-    const texts = remedies(found);
-    expect(texts[0]).toBe(`set nodeTaintsPolicy: Honor in the spread constraint over ${HOSTNAME}`);
+    expectCause(found, /^cp-1 .*hostname.* 0 .*control-plane.* 1$/);
+    const honor = expectSuggestion(found, { kind: "honorNodeTaints", topologyKey: HOSTNAME });
+    expect(found.suggestions[0]).toBe(honor);
+    expect(honor?.places).toMatchObject({ pods: 4, of: 4 });
     // The tainted node has no pods, so maxSkew 2 allows two pods on each of the three workers. That schedules
     // three of the four Pending pods.
-    expect(texts).toContain(`set maxSkew: 2 in the spread constraint over ${HOSTNAME} (3 of 4)`);
-    expect(texts).toContain("add 4 nodes like w-1");
-    expect(texts.join()).not.toContain("remove pod");
+    const skew = expectSuggestion(found, { kind: "setMaxSkew", topologyKey: HOSTNAME, maxSkew: 2 });
+    expect(skew?.places).toMatchObject({ pods: 3, of: 4 });
+    const added = expectSuggestion(found, ...Array(4).fill({ kind: "addNode", like: "w-1" }));
+    expect(added?.places).toMatchObject({ pods: 4, of: 4 });
+    expect(changesOf(found).map(({ kind }) => kind)).not.toContain("removePod");
   });
 
   it("never gets a suggestion to tolerate a failed node", () => {
@@ -86,10 +98,12 @@ describe("a spread constraint that counts a domain which cannot take pods", () =
       ...replicas(["a", "b", undefined], spread(ZONE)),
     ]);
     expect(found.suggestions.flatMap(({ nodes }) => nodes)).toContain("a");
-    const texts = remedies(found).join("\n");
-    expect(texts).toContain("nodeTaintsPolicy: Honor");
-    expect(texts).toContain("repair node c");
-    expect(texts).not.toContain("a toleration for node.kubernetes.io");
+    const changes = changesOf(found);
+    expect(changes).toContainEqual(expect.objectContaining({ kind: "honorNodeTaints" }));
+    expect(found.suggestions.map((suggestion) => describeChanges(suggestion.changes)).join()).toContain(
+      "repair node c",
+    );
+    expect(changes.map(({ kind }) => kind)).not.toContain("addToleration");
   });
 });
 
@@ -100,10 +114,8 @@ describe("a spread constraint over missing domains", () => {
       nodeJson("a-2", { zone: "a" }),
       ...replicas(["a-1", undefined], spread(ZONE, { minDomains: 2 })),
     ]);
-    expect(found.causes).toEqual([
-      `minDomains requires 2 domains of ${ZONE}, but there is 1 (a); add a node in another domain`,
-    ]);
-    expect(remedies(found)).toContain(`add a node like a-1 in another domain (${ZONE}=another)`);
+    expectCause(found, /^minDomains .* 2 .*zone.* 1 \(a\)/);
+    expectSuggestion(found, { kind: "addNode", like: "a-1", labels: { [ZONE]: "another" } });
   });
 
   it("suggests the label if no node has it", () => {
@@ -112,10 +124,8 @@ describe("a spread constraint over missing domains", () => {
       nodeJson("n-2"),
       ...replicas([undefined, undefined], spread(ZONE)),
     ]);
-    expect(found.causes).toEqual([
-      `no node has the label ${ZONE}, which is the topologyKey of a spread constraint`,
-    ]);
-    expect(remedies(found)).toContain(`add the label ${ZONE} to every node that lacks it`);
+    expectCause(found, /topology\.kubernetes\.io\/zone.*topologyKey/);
+    expectSuggestion(found, { kind: "labelNodes", key: ZONE });
   });
 });
 
@@ -133,12 +143,13 @@ describe("a lack of free capacity", () => {
     ]);
     // The pod "train" needs all 4 GPUs of a node. Moving "one" to g-3 frees enough of g-1 for "pair", and
     // moving "pair" there empties g-2.
-    expect(remedies(found)).toContain(
-      "move pod default/one from node g-1 to g-3, and move pod default/pair from node g-2 to g-1",
+    expectSuggestion(
+      found,
+      { kind: "movePod", pod: "default/one", from: "g-1", to: "g-3" },
+      { kind: "movePod", pod: "default/pair", from: "g-2", to: "g-1" },
     );
-    expect(found.causes).toEqual([
-      "4 example.com/gpu free on these 3 nodes, but at most 2 on any one node; the pod requests 4",
-    ]);
+    // The 3 nodes have 4 free GPUs together and at most 2 each, and the pod requests 4.
+    expectCause(found, /^4 example\.com\/gpu .* 3 .* 2 .* 4$/);
   });
 
   it("is resolved by a higher priority for a DaemonSet pod, which can run on only one node", () => {

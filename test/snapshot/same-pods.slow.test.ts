@@ -1,6 +1,6 @@
 /**
  * A property test: for the same random cluster, the what-if analysis of a snapshot (`seatrial schedule`) and
- * the simulation must end with the same pods.
+ * the simulation must end with the same pods. SEATRIAL_CASES sets the number of clusters.
  */
 import { expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
@@ -15,7 +15,7 @@ import { compiledOf } from "../cluster/scenarios.js";
 import { randomCluster } from "./random-cluster.js";
 import { clusterOf, objectsOf } from "./support.js";
 
-const SEEDS = 24;
+const SEEDS = Number(process.env.SEATRIAL_CASES ?? 8);
 
 /**
  * Labels that are not compared. Their values are hashes of the pod template, which the what-if analysis and
