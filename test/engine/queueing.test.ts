@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Simulation } from "../../src/engine/simulation.js";
 import { quantile, type Variate } from "../../src/engine/variates.js";
+import { gateOrNightly } from "../base/sample-size.js";
 
 const SECOND = 1_000_000;
 
@@ -120,12 +121,17 @@ describe("queues with known analytic results", () => {
   // λ/(cμ). The mean wait is C / (cμ − λ), where C is the Erlang C probability of waiting. By Little's law,
   // the mean number of customers in the system is λ × (mean wait + 1/μ).
   it.each([
-    [1, 0.5],
-    [1, 0.8],
     [2, 0.75],
-    [5, 0.8],
-    [20, 0.8],
-  ])("M/M/%i at utilisation %d matches the Erlang C formula", (servers, rho) => {
+    ...gateOrNightly(
+      [],
+      [
+        [1, 0.5],
+        [1, 0.8],
+        [5, 0.8],
+        [20, 0.8],
+      ],
+    ),
+  ] as [number, number][])("M/M/%i at utilisation %d matches the Erlang C formula", (servers, rho) => {
     const serviceRate = 10;
     const arrivalsPerSecond = rho * servers * serviceRate;
     const queue: Queue = {
@@ -156,13 +162,13 @@ describe("queues with known analytic results", () => {
     );
   });
 
-  it("M/G/1 matches the Pollaczek–Khinchine formula for Erlang, constant and log-normal service times", () => {
+  it("M/G/1 matches the Pollaczek–Khinchine formula", () => {
     const services: readonly (readonly [Variate, number])[] = [
       [{ kind: "gamma", shape: 3, scale: SECOND / 30 }, 1 / 3],
       [{ kind: "constant", value: SECOND / 10 }, 0],
       [{ kind: "logNormal", mu: Math.log(SECOND / 10) - 0.125, sigma: 0.5 }, Math.expm1(0.25)],
     ];
-    for (const [service, squaredVariation] of services) {
+    for (const [service, squaredVariation] of services.slice(0, gateOrNightly(1, 3))) {
       const queue: Queue = { arrivalsPerSecond: 7, service, servers: 1 };
       const runs = Array.from({ length: 10 }, (_, i) =>
         simulate(queue, 33_000, 3_000, `mg1/${service.kind}/${i}`),

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { CounterBasedStream, RandomStreams } from "../../src/engine/random.js";
 import { inverseLowerGamma } from "../../src/engine/special-functions.js";
+import { gateOrNightly } from "../base/sample-size.js";
 
 const SAMPLES = 20_000;
+const ADDRESSES = gateOrNightly(1, 10);
 
 // The expected first values of one stream. They come from the seedrandom library's `alea("pinned/x")`.
 const PINNED_STREAM = [0.725020861485973, 0.6137211546301842, 794];
@@ -74,7 +76,7 @@ describe("random streams", () => {
   });
 
   it("are uniform, and uncorrelated both serially and between similar addresses", () => {
-    for (let i = 0; i < 10; i++) {
+    for (let i = 0; i < ADDRESSES; i++) {
       const stream = streams.stream(`arrival/web-${i}`);
       const neighbour = streams.stream(`arrival/web-${i + 1}`);
       const numbers = take(() => stream.uniform());
@@ -125,7 +127,7 @@ describe("counter-based streams", () => {
   });
 
   it("are uniform along both counters, beyond 32 bits, and across addresses", () => {
-    for (let i = 0; i < 10; i++) {
+    for (let i = 0; i < ADDRESSES; i++) {
       const numbers = streams.counted(`heartbeat/node-${i}`);
       expectUniform(take(indexed((n) => numbers.uniform(n))), `first counter of ${i}`);
       expectUniform(take(indexed((n) => numbers.uniform(i, n))), `second counter of ${i}`);
@@ -139,7 +141,7 @@ describe("counter-based streams", () => {
   });
 
   it("are uncorrelated between successive counters, swapped counters and addresses", () => {
-    for (let i = 0; i < 10; i++) {
+    for (let i = 0; i < ADDRESSES; i++) {
       const numbers = streams.counted(`heartbeat/node-${i}`);
       const other = streams.counted(`heartbeat/node-${i + 1}`);
       const a = take(indexed((n) => numbers.uniform(n)));

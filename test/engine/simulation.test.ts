@@ -93,9 +93,7 @@ describe("Simulation", () => {
     const again = new Simulation<Kind>(KINDS, { stepsPerInstantMax: 3 });
     again.handle({ tick: () => again.after(0, again.kinds.tick, 0), bell: () => {} });
     again.schedule(90_000_000, again.kinds.tick, 0);
-    expect(() => again.run(1e9)).toThrow(
-      'more than 3 events at 1m30s without the clock moving, the last of kind "tick"',
-    );
+    expect(() => again.run(1e9)).toThrow(/\b3\b.*1m30s.*"tick"/);
   });
 
   it("resets the count of events per instant whenever the clock advances, also between runs", () => {

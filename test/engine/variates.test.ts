@@ -17,6 +17,7 @@ import {
   type Variate,
   variance,
 } from "../../src/engine/variates.js";
+import { gateOrNightly } from "../base/sample-size.js";
 
 /** Each row holds a distribution, its exact mean and its exact variance. */
 const TABLE: readonly (readonly [Variate, number, number])[] = [
@@ -75,7 +76,7 @@ describe("variates", () => {
   });
 
   it.each(named)("%s gives samples with that mean and variance", (name, variate, m, v) => {
-    const n = 40_000;
+    const n = gateOrNightly(5_000, 40_000);
     const stream = new RandomStreams("moments").stream(name);
     const samples = Array.from({ length: n }, () => quantile(variate, stream.uniform()));
     const sampleMean = samples.reduce((sum, x) => sum + x, 0) / n;

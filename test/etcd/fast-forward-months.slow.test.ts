@@ -1,15 +1,16 @@
 /**
- * Simulates months of hourly leader crashes with idle fast-forward, which skips the heartbeats of an idle
- * Raft group. bench/idle.ts runs a whole year.
+ * Simulates hourly leader crashes with idle fast-forward, which skips the heartbeats of an idle Raft group. The gate
+ * runs a month, the nightly run three months, and bench/idle.ts a whole year.
  */
 import { expect, it } from "vitest";
 import { HOUR, MINUTE, type Micros, SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { BareGroup } from "../../tools/bare-raft/group.js";
 import type { BareFault, BareGroupModel, BareOutcome } from "../../tools/bare-raft/model.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { paths } from "./bare-run.js";
 
-const THREE_MONTHS = 91 * 24 * HOUR;
+const DAYS = gateOrNightly(30, 91);
 
 /**
  * Returns a model of five Raft members, 0.5 to 15 ms apart. Once every `periodUs`, the leader crashes and
@@ -56,15 +57,16 @@ function runCrashes(periods: number, periodUs: Micros, skips: boolean) {
   return { group, changes, elections, outcomes };
 }
 
-it("an hour of crashes gives the same results with and without idle fast-forward", () => {
-  const [full, fast] = [runCrashes(6, 10 * MINUTE, false), runCrashes(6, 10 * MINUTE, true)];
+it("a crash every ten minutes gives the same results with and without idle fast-forward", () => {
+  const periods = gateOrNightly(2, 6);
+  const [full, fast] = [runCrashes(periods, 10 * MINUTE, false), runCrashes(periods, 10 * MINUTE, true)];
   expect(fast.changes).toEqual(full.changes);
-  expect(fast.elections).toHaveLength(6);
+  expect(fast.elections).toHaveLength(periods);
   expect(fast.group.steps).toBeLessThan(full.group.steps / 100);
 });
 
-it("three months take under a thousandth of the events, and each crash causes one to two seconds without a leader", () => {
-  const hours = THREE_MONTHS / HOUR;
+it("a month or more takes under a thousandth of the events, and each crash causes one to two seconds without a leader", () => {
+  const hours = 24 * DAYS;
   const { group, elections, outcomes } = runCrashes(hours, HOUR, true);
   // There is one election at the start and one after each crash.
   expect(elections).toHaveLength(hours);

@@ -10,6 +10,7 @@ import { SequentialWriter } from "../../src/etcd/clients/workloads.js";
 import { MEASURED_COSTS } from "../../src/etcd/defaults.js";
 import { ETCD_MODEL_DEFAULTS, type EtcdModel } from "../../src/etcd/model.js";
 import { EtcdSimulation } from "../../src/etcd/simulation.js";
+import { gateOrNightly } from "../base/sample-size.js";
 
 const END = 150 * SECOND;
 
@@ -133,7 +134,7 @@ function scheduleFault(world: EtcdSimulation, random: RandomStream, count: numbe
 
 it("idle fast-forward changes no leader, term, applied entry, response or state in random runs", () => {
   let rounds = 0;
-  const runs = 12;
+  const runs = gateOrNightly(4, 12);
   const lossless = { runs: 0, rounds: 0 };
   for (let seed = 1; seed <= runs; seed++) {
     const [full, fast] = [randomRun(seed, false), randomRun(seed, true)];
@@ -151,6 +152,6 @@ it("idle fast-forward changes no leader, term, applied entry, response or state 
   expect(rounds).toBeGreaterThan(0.25 * runs * roundsPerRun);
   // Fast-forward cannot skip a lost heartbeat or its consequences. Runs without packet loss must therefore
   // skip a larger fraction of their heartbeat rounds.
-  expect(lossless.runs).toBeGreaterThan(2);
+  expect(lossless.runs).toBeGreaterThan(runs / 6);
   expect(lossless.rounds).toBeGreaterThan(0.4 * lossless.runs * roundsPerRun);
 });

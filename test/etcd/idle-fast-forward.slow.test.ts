@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
 import type { Variate } from "../../src/base/units/variate.js";
 import type { BareClient, BareFault, BareGroupModel } from "../../tools/bare-raft/model.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { type BareRun, paths, runBareGroup } from "./bare-run.js";
 
 const TICK = 100 * MILLISECOND;
@@ -110,6 +111,9 @@ function expectSame(fast: BareRun, full: BareRun): void {
     if (fast.lines[i] !== full.lines[i]) expect(`${i}: ${fast.lines[i]}`).toBe(`${i}: ${full.lines[i]}`);
 }
 
+/** The seeds of a loop also vary a time, so the gate takes every third instead of the first few. */
+const STRIDE = gateOrNightly(3, 1);
+
 const seeds = fc.nat(1_000_000);
 
 describe("idle fast-forward", () => {
@@ -129,7 +133,7 @@ describe("idle fast-forward", () => {
           fraction += fast.group.roundsSkipped / (END / TICK);
         },
       ),
-      { seed: 44, numRuns: 150 },
+      { seed: 44, numRuns: gateOrNightly(40, 150) },
     );
     // Comparing the two runs proves nothing unless fast-forward really skipped heartbeat rounds.
     expect(skipping).toBeGreaterThan(0.8 * cases);
@@ -149,7 +153,7 @@ describe("idle fast-forward", () => {
           expect(fast.group.roundsSkipped).toBe(0);
         },
       ),
-      { seed: 44, numRuns: 30 },
+      { seed: 44, numRuns: gateOrNightly(8, 30) },
     );
   });
 
@@ -183,7 +187,7 @@ describe("idle fast-forward", () => {
   });
 
   it("does not start before a restarted process has ticked", () => {
-    for (let seed = 1; seed <= 40; seed++) {
+    for (let seed = 1; seed <= 40; seed += STRIDE) {
       const backUs = 9 * SECOND + 7_321 * seed;
       const plan: BareFault[] = [{ type: "crash", atUs: 8 * SECOND, member: 3, downUs: backUs - 8 * SECOND }];
       const model = { ...five, paths: paths(5, { kind: "constant", value: 400 }), plan };
@@ -195,7 +199,7 @@ describe("idle fast-forward", () => {
 
   it("preserves the campaigns of a follower that missed a few heartbeats", () => {
     let campaigns = 0;
-    for (let seed = 1; seed <= 60; seed++) {
+    for (let seed = 1; seed <= 60; seed += STRIDE) {
       const plan = Array.from({ length: 12 }, (_, i): BareFault => {
         const [from, to] = [(seed + i) % 3, (seed + i + 1 + (i % 2)) % 3];
         return {
@@ -211,11 +215,11 @@ describe("idle fast-forward", () => {
       expectSame(fast, full);
       campaigns += full.lines.filter((line) => /^\d+ m\d (pre-)?candidate/.test(line)).length - 1;
     }
-    expect(campaigns).toBeGreaterThan(30);
+    expect(campaigns).toBeGreaterThan(30 / STRIDE);
   });
 
   it("does not prevent a leader from stepping down after it loses its quorum", () => {
-    for (let seed = 1; seed <= 20; seed++) {
+    for (let seed = 1; seed <= 20; seed += STRIDE) {
       const dying = [0, 1, 2, 3, 4].filter((member) => member !== seed % 5).slice(0, 3);
       const plan = dying.map(
         (member): BareFault => ({ type: "crash", atUs: 9 * SECOND, member, downUs: END }),

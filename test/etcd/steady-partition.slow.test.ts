@@ -1,6 +1,9 @@
 /** Compares the recovery after long partitions with and without idle fast-forward. */
+
+import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, SECOND } from "../../src/base/units/time.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { FAILURES, type Outcome, runFailure, type Setup } from "./partitioned-group.js";
 
 function runBoth(setup: Omit<Setup, "skips">): { fast: Outcome; reference: Outcome } {
@@ -25,7 +28,7 @@ describe("with constant delays, idle fast-forward changes neither Raft's state n
   });
 
   it("if pre-votes have filled the send buffers, so that members use their pipelines", () => {
-    for (let seed = 0; seed < 4; seed++)
+    for (let seed = 0; seed < gateOrNightly(1, 4); seed++)
       expectSame({ failure: FAILURES["no side has a quorum"], forUs: (900 + seed / 2) * SECOND, seed });
   });
 
@@ -42,7 +45,7 @@ describe("with constant delays, idle fast-forward changes neither Raft's state n
 });
 
 describe("with random delays, the recovery times agree within the tolerance of the performance page", () => {
-  const SEEDS = 10;
+  const SEEDS = gateOrNightly([0, 2, 5], range(10));
   const oneWayUs = { kind: "uniform", min: 5 * MILLISECOND, max: 20 * MILLISECOND } as const;
 
   it.each([
@@ -51,14 +54,14 @@ describe("with random delays, the recovery times agree within the tolerance of t
     "a majority is down",
   ] as const)("if %s", (name) => {
     let sumUs = 0;
-    for (let seed = 0; seed < SEEDS; seed++) {
-      // From 70 s to about 17 minutes, when TCP has given up every connection.
+    for (const seed of SEEDS) {
+      // From 70 s at seed 0 to about 17 minutes at seed 9, when TCP has given up every connection.
       const forUs = Math.round(70 * SECOND * 1.35 ** seed);
       const { fast, reference } = runBoth({ failure: FAILURES[name], forUs, seed, oneWayUs });
       const differenceUs = fast.recoveryUs - reference.recoveryUs;
       expect(Math.abs(differenceUs), `seed ${seed}`).toBeLessThan(2 * SECOND);
       sumUs += differenceUs;
     }
-    expect(Math.abs(sumUs / SEEDS)).toBeLessThan(100 * MILLISECOND);
+    expect(Math.abs(sumUs / SEEDS.length)).toBeLessThan(100 * MILLISECOND);
   });
 });

@@ -14,6 +14,8 @@ import {
 } from "../../src/raft/configuration.js";
 import type { Configuration, MemberChange } from "../../src/raft/state.js";
 
+const REFUSED = "refused";
+
 /** Parses changes. For example, "+2 ~3 -1 =4" adds voter 2, adds learner 3, removes 1 and updates 4. */
 function changes(text: string): MemberChange[] {
   const types = { "+": "add-voter", "~": "add-learner", "-": "remove", "=": "update" } as const;
@@ -25,16 +27,23 @@ function changes(text: string): MemberChange[] {
 
 /**
  * Applies the steps in order, and returns the resulting configuration or the rejection of each. A step is
- * "simple", "joint" or "auto joint" followed by member changes, or "leave". A rejected step changes nothing.
+ * "simple", "joint" or "auto joint" followed by member changes, or "leave". A rejected step changes nothing,
+ * and its reason is compared with the recorded wording.
  */
 function run(start: Configuration, steps: readonly string[]): string[] {
   let current = start;
-  return steps.map((step) => {
+  const refusals: string[] = [];
+  const results = steps.map((step) => {
     const result = stepOf(current, step);
-    if (result.configuration === undefined) return `refused: ${result.refusal}`;
+    if (result.configuration === undefined) {
+      refusals.push(`${step}: ${result.refusal}`);
+      return REFUSED;
+    }
     current = result.configuration;
     return describeConfiguration(current);
   });
+  if (refusals.length > 0) expect(refusals).toMatchSnapshot();
+  return results;
 }
 
 function stepOf(current: Configuration, step: string): ChangeResult {
@@ -54,7 +63,7 @@ describe("sequences of changes from an empty configuration", () => {
       [
         ["simple +1", "1"],
         ["auto joint +2 +3", "1 2 3 with 1 (auto-leave)"],
-        ["joint", "refused: the configuration is already joint"],
+        ["joint", REFUSED],
         ["leave", "1 2 3"],
       ],
     ],
@@ -77,17 +86,17 @@ describe("sequences of changes from an empty configuration", () => {
     [
       "invalid changes are rejected and have no effect",
       [
-        ["leave", "refused: the configuration is not joint"],
-        ["joint", "refused: a configuration without voters cannot be made joint"],
-        ["joint +1", "refused: a configuration without voters cannot be made joint"],
+        ["leave", REFUSED],
+        ["joint", REFUSED],
+        ["joint +1", REFUSED],
         ["simple +1", "1"],
-        ["leave", "refused: the configuration is not joint"],
+        ["leave", REFUSED],
         ["joint", "1 with 1"],
-        ["joint", "refused: the configuration is already joint"],
+        ["joint", REFUSED],
         ["leave", "1"],
         ["joint -1 +2 +3 ~4", "2 3 with 1; learners 4"],
-        ["joint +12", "refused: the configuration is already joint"],
-        ["simple ~15", "refused: a joint configuration must be left first"],
+        ["joint +12", REFUSED],
+        ["simple ~15", REFUSED],
         ["leave", "2 3; learners 4"],
         ["simple ~9", "2 3; learners 4 9"],
       ],
@@ -122,16 +131,16 @@ describe("sequences of changes from an empty configuration", () => {
     [
       "a simple change may affect at most one voter and must leave at least one",
       [
-        ["simple ~1", "refused: no voter would be left"],
+        ["simple ~1", REFUSED],
         ["simple +1", "1"],
         ["simple +2 ~3", "1 2; learners 3"],
-        ["simple -1 +5", "refused: more than one voter changes, which requires a joint configuration"],
-        ["simple -1 -2", "refused: no voter would be left"],
-        ["simple +3 +4", "refused: more than one voter changes, which requires a joint configuration"],
-        ["simple ~1 +5", "refused: more than one voter changes, which requires a joint configuration"],
-        ["simple ~1 ~2", "refused: no voter would be left"],
+        ["simple -1 +5", REFUSED],
+        ["simple -1 -2", REFUSED],
+        ["simple +3 +4", REFUSED],
+        ["simple ~1 +5", REFUSED],
+        ["simple ~1 ~2", REFUSED],
         ["simple ~2 ~3 ~4 ~5", "1; learners 2 3 4 5"],
-        ["simple -1", "refused: no voter would be left"],
+        ["simple -1", REFUSED],
         ["simple -2 -3 -4 -5", "1"],
       ],
     ],
@@ -168,7 +177,7 @@ describe("a change in the log", () => {
 
   it("with transition auto and no changes leaves a joint configuration", () => {
     const leave = { transition: "auto", changes: [] } as const;
-    expect(changeConfiguration(three, leave).refusal).toBe("the configuration is not joint");
+    expect(changeConfiguration(three, leave).refusal).toBe(leaveJoint(three).refusal ?? expect.fail());
     const joint = enterJoint(three, changes("-3"), false).configuration ?? expect.fail();
     expect(changeConfiguration(joint, leave).configuration).toEqual(simpleConfiguration([1, 2]));
   });

@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
 import { RaftViolation } from "../../src/raft/checkers.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import type { FuzzCounts } from "./fuzzer.js";
 import { fuzzRaft } from "./fuzzer.js";
 
-const RUNS = 300;
+const RUNS = gateOrNightly(51, 300);
 const STEPS = 3000;
 
 /** Runs the fuzzer once and adds the seed to any error. */
@@ -33,25 +34,20 @@ it("the same seed gives the same run", () => {
   expect(seeded(7)).toEqual(seeded(7));
 });
 
-/**
- * Runs the fuzzer with an injected bug for seeds 1 to `runs`, and returns the distinct violations that it
- * finds.
- */
-function violations(runs: number, bug: Omit<Parameters<typeof fuzzRaft>[0], "seed" | "steps">): string[] {
-  const found = new Set<string>();
-  for (let seed = 1; seed <= runs; seed++) {
+/** Returns whether the fuzzer finds a violation of the property with the injected bug, within 40 seeds. */
+function detects(property: string, bug: Omit<Parameters<typeof fuzzRaft>[0], "seed" | "steps">): boolean {
+  for (let seed = 1; seed <= 40; seed++) {
     try {
       fuzzRaft({ seed, steps: STEPS, ...bug });
     } catch (error) {
-      if (error instanceof RaftViolation) found.add(error.property);
-      else found.add((error as Error).message);
+      if (error instanceof RaftViolation && error.property === property) return true;
     }
   }
-  return [...found];
+  return false;
 }
 
 it("a host that sends before its fsync completes is detected", () => {
-  expect(violations(40, { ignoresSendAfter: true })).toContain("Committed Is Durable");
+  expect(detects("Committed Is Durable", { ignoresSendAfter: true })).toBe(true);
 });
 
 it("a disk that loses the vote is detected", () => {
@@ -61,5 +57,5 @@ it("a disk that loses the vote is detected", () => {
       votedFor: 0,
     }),
   };
-  expect(violations(40, forgetful)).toContain("One Vote per Term");
+  expect(detects("One Vote per Term", forgetful)).toBe(true);
 });

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import type { RaftNode } from "../../src/raft/node.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { Group } from "./group.js";
 
 interface Case {
@@ -113,6 +114,7 @@ const describeAll = (group: Group) => group.nodes.map((node: RaftNode) => node.d
 
 describe("an idle group", () => {
   it("has the same state after skipped and simulated ticks, and behaves the same afterwards", () => {
+    const numRuns = gateOrNightly(150, 600);
     let idleCases = 0;
     fc.assert(
       fc.property(cases, (one) => {
@@ -136,9 +138,9 @@ describe("an idle group", () => {
         fastRounds.simulate(fast, 2 * one.electionTicks);
         expect(describeAll(fast)).toBe(describeAll(slow));
       }),
-      { seed: 4, numRuns: 600 },
+      { seed: 4, numRuns },
     );
-    expect(idleCases).toBeGreaterThan(300);
+    expect(idleCases).toBeGreaterThan(numRuns / 2);
   });
 
   const five: Case = {

@@ -95,8 +95,9 @@ class TranscriptRunner {
     this.#indent = "";
     const sent = this.#group?.network.filter((message) => !before.has(message)) ?? [];
     const texts = sent.map(messageText);
-    for (const text of new Set(texts)) {
-      const times = texts.filter((one) => one === text).length;
+    const distinct = new Set(texts);
+    for (const text of distinct) {
+      const times = texts.filter((other) => other === text).length;
       this.#lines.push(`in flight: ${text}${times > 1 ? ` (${times} times)` : ""}`);
     }
     return this.#lines.length > 0 ? this.#lines : ["nothing happens"];

@@ -43,18 +43,20 @@ describe("a kind of failure", () => {
   });
 
   it.each<[FailureKindName, FailureTarget["kind"][], string]>([
-    ["power", ["node"], "X lost its power"],
-    ["power", ["node", "node"], "X lost their power"],
-    ["slow", ["etcdMember"], "the disk of X was slow"],
-    ["slow", ["etcdMember", "etcdMember"], "the disks of X were slow"],
-    ["slow", ["etcdMember", "link"], "X were slow or lost packets"],
-    ["certificate", ["apiServer"], "the serving certificate of X expired"],
-    ["certificate", ["etcdMember", "etcdMember"], "the peer certificates of X expired"],
-    ["certificate", ["scheduler", "controllerManager"], "the client certificates of X expired"],
-    ["certificate", ["rack"], "the client certificates of the kubelets of X expired"],
-    ["certificate", ["rack", "apiServer"], "the certificates of X expired"],
-  ])("%s of %j is summarised as: %s", (kind, kinds, text) => {
-    expect(FAILURE_KINDS[kind].summary({ text: "X", isPlural: kinds.length > 1, kinds })).toBe(text);
+    ["power", ["node"], "its"],
+    ["power", ["node", "node"], "their"],
+    ["slow", ["etcdMember"], "disk "],
+    ["slow", ["etcdMember", "etcdMember"], "disks"],
+    ["slow", ["etcdMember", "link"], "packets"],
+    ["certificate", ["apiServer"], "serving"],
+    ["certificate", ["etcdMember", "etcdMember"], "peer"],
+    ["certificate", ["scheduler", "controllerManager"], "client"],
+    ["certificate", ["rack"], "kubelets"],
+    ["certificate", ["rack", "apiServer"], "the certificates"],
+  ])("%s of %j has a summary with %j", (kind, kinds, term) => {
+    const summary = FAILURE_KINDS[kind].summary({ text: "X", isPlural: kinds.length > 1, kinds });
+    expect(summary).toContain(term);
+    expect(summary).toMatchSnapshot();
   });
 
   it.each([

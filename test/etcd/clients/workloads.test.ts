@@ -213,6 +213,7 @@ describe("outcome classes", () => {
     ["Unavailable", "etcdserver: request timed out", "unknown"],
     ["Unavailable", "etcdserver: leader changed", "unknown"],
     ["Unavailable", "etcdserver: server stopped", "unknown"],
+    // Verbatim from etcd.
     ["Unavailable", "etcdserver: rpc not supported for learner", "failed"],
     ["DeadlineExceeded", "context deadline exceeded", "unknown"],
     ["Unknown", "raft proposal dropped", "failed"],

@@ -174,6 +174,7 @@ describe("writes without a working leader", () => {
     for (let m = 0; m < 3; m++) if (m !== leader) cluster.group.kill(m);
     const write = cluster.send(leader, { type: "put", key: "a", value: "v" });
     cluster.run(TIMEOUT_US + 10 * MS);
+    // Verbatim from etcd.
     expect(outcomeOf(write)).toBe(
       "Unavailable: etcdserver: request timed out, possibly due to connection lost",
     );
@@ -193,6 +194,7 @@ describe("writes without a working leader", () => {
     cluster.until("there is a leader", () => cluster.group.leader() !== undefined);
     const winner = cluster.leader;
     cluster.run(TIMEOUT_US + 10 * MS);
+    // Verbatim from etcd.
     for (const [member, write] of writes)
       expect(outcomeOf(write)).toBe(
         `Unavailable: etcdserver: request timed out${member === winner ? ", possibly due to previous leader failure" : ""}`,
@@ -253,6 +255,7 @@ describe("leadership transfer", () => {
     expect(outcomeOf(forwarded)).toBe("none");
     expect(cluster.put(leader, "c").outcome.type).toBe("put");
     cluster.run(TIMEOUT_US);
+    // Verbatim from etcd.
     expect(outcomeOf(move)).toBe("Unavailable: etcdserver: request timed out, leader transfer took too long");
     expect(outcomeOf(forwarded)).toMatch(/request timed out/);
   });
@@ -273,6 +276,7 @@ describe("the API of a learner", () => {
   it("serves status and serializable reads, and rejects everything else", () => {
     const cluster = new TestGroup(modelOf(3, {}, [{ isLearner: true }])).untilReady();
     cluster.put(0, "k");
+    // Verbatim from etcd.
     const refused = "Unavailable: etcdserver: rpc not supported for learner";
     expect(cluster.request(3, { type: "status" }).outcome).toMatchObject({ type: "status", isLearner: true });
     expect(cluster.request(3, { type: "range", key: "k", serializable: true }).outcome).toMatchObject({

@@ -236,6 +236,7 @@ describe("membership", () => {
     const leader = cluster.leader;
     const added = cluster.request(leader, { type: "memberAdd", member: 3, isLearner: true }).outcome;
     expect(added).toMatchObject({ members: [{}, {}, {}, { member: 3, isLearner: true, isStarted: false }] });
+    // Verbatim from etcd.
     expect(cluster.request(leader, { type: "memberPromote", member: 3 }).outcome).toMatchObject({
       message: "etcdserver: can only promote a learner member which is in sync with leader",
     });
@@ -261,6 +262,7 @@ describe("membership", () => {
       const { outcome } = cluster.request(leader, request);
       return outcome.type === "error" ? outcome.message : outcome.type;
     };
+    // Verbatim from etcd.
     expect(message({ type: "memberAdd", member: 4, isLearner: true })).toBe(
       "etcdserver: too many learner members in cluster",
     );
@@ -287,6 +289,7 @@ describe("membership", () => {
     // three are a quorum of five.
     expect(add(4)).toBe("members");
     const { outcome } = cluster.request(leader, { type: "memberRemove", member: cluster.follower() });
+    // Verbatim from etcd.
     expect(outcome).toMatchObject({
       message: "etcdserver: re-configuration failed due to not enough started members",
     });

@@ -4,8 +4,10 @@
  */
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { append, heartbeat, PeersRig } from "./rig.js";
 
+const RUNS = gateOrNightly(12, 60);
 const MEMBERS = 3;
 const PAIRS = [
   [0, 1],
@@ -92,7 +94,7 @@ class RandomRun {
 }
 
 describe("peer transports under random failures", () => {
-  const runs = Array.from({ length: 60 }, (_, seed) => new RandomRun(seed));
+  const runs = Array.from({ length: RUNS }, (_, seed) => new RandomRun(seed));
 
   it("end with working streams between all members after the failures end and keep-alive has run", () => {
     for (const [seed, { rig }] of runs.entries())
@@ -125,7 +127,7 @@ describe("peer transports under random failures", () => {
     const sum: Record<string, number> = {};
     for (const { counts } of runs)
       for (const [name, count] of Object.entries(counts)) sum[name] = (sum[name] ?? 0) + count;
-    for (const [name, count] of Object.entries(sum)) expect(count, name).toBeGreaterThan(20);
+    for (const [name, count] of Object.entries(sum)) expect(count, name).toBeGreaterThan(RUNS / 3);
     const again = new RandomRun(5);
     expect(again.rig.processes.map(({ messages }) => messages)).toEqual(
       runs[5]?.rig.processes.map(({ messages }) => messages),

@@ -7,13 +7,21 @@ const conditionsOf = (events: string) => runStudy(`${CONSTANT_STUDY}  events: [$
 
 describe("a period without a leader", () => {
   it.each([
-    ["kind: power, scope: { members: [a-0, b-0] }", "quorumLost", "2 of 3 members are down (a, b)"],
-    ["kind: isolate, scope: { eachMember: true }", "cutOff", "2 of 3 members have to reach each other"],
+    ["kind: power, scope: { members: [a-0, b-0] }", "quorumLost", /2 of 3.*a, b/],
+    ["kind: isolate, scope: { eachMember: true }", "cutOff", /2 of 3/],
   ])("after { %s } has the cause %s", (event, cause, detail) => {
     const rows = conditionsOf(`{ name: fault, ${event}, at: 15s }`);
     expect(rows).toMatchObject([
-      { of: "etcd", condition: "noLeader", cause, detail, fromUs: 15 * SECOND, untilUs: null },
+      {
+        of: "etcd",
+        condition: "noLeader",
+        cause,
+        detail: expect.stringMatching(detail),
+        fromUs: 15 * SECOND,
+        untilUs: null,
+      },
     ]);
+    expect(rows?.[0]?.detail).toMatchSnapshot();
     expect(rows?.[0]?.facts?.failures?.[0]).toMatch(/^fault/);
   });
 

@@ -5,6 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { EtcdReplication } from "../../../src/etcd/standalone/results.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { runStudy } from "./support.js";
 
 const MEMBERS = ["a-0", "a-1", "b-0", "b-1", "c-0", "c-1"];
@@ -78,7 +79,7 @@ function study(seed: number, events: number): string {
 
 describe("random studies", () => {
   it.each(
-    Array.from({ length: 12 }, (_, seed) => seed),
+    Array.from({ length: gateOrNightly(4, 12) }, (_, seed) => seed),
   )("seed %i runs to the end and gives finite metrics", (seed) => {
     const text = study(seed, 7);
     let run: EtcdReplication;

@@ -152,9 +152,9 @@ describe("reads", () => {
 describe("a forced recovery", () => {
   const LOSS = `  clients: [{ name: w, centre: a, every: 4ms }]
   events:
-    - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 5s }
-    - { name: copy, kind: backup, scope: { member: c-0 }, at: 18s }
-    - { name: partition, kind: isolate, scope: { member: c-0 }, at: 20s }
+    - { name: lead, kind: moveLeader, scope: { member: a-0 }, at: 3s }
+    - { name: copy, kind: backup, scope: { member: c-0 }, at: 4s }
+    - { name: partition, kind: isolate, scope: { member: c-0 }, at: 6s }
     - { name: power, kind: powerOff, scope: { members: [a-0, b-0] }, after: { event: partition } }
     - { name: again, kind: forceNewCluster, scope: { member: c-0 }, after: { event: partition, delay: 3s } }
   network:
@@ -162,7 +162,9 @@ describe("a forced recovery", () => {
     withinCentre: 100us
     links: [{ between: [a, b], oneWay: 1ms }, { between: [a, c], oneWay: 20ms }, { between: [b, c], oneWay: 20ms }]
 `;
-  const still = CONSTANT_STUDY.replace(/ {2}network:\n(?: {4}.*\n)*/, "");
+  const still = CONSTANT_STUDY.replace(/ {2}network:\n(?: {4}.*\n)*/, "")
+    .replace("warmUp: 10s", "warmUp: 3s")
+    .replace("horizon: 40s", "horizon: 13s");
 
   it("loses the acknowledged writes that were in flight, about five for a 20 ms link at 250 writes per second", () => {
     const run = runStudy(`${still}${LOSS}`);
@@ -187,18 +189,20 @@ describe("a forced recovery", () => {
   });
 
   it("also loses the writes to an old majority that returns without reaching it", () => {
-    const text = `${still}${LOSS}`.replace("[a-0, b-0] },", "[a-0, b-0] }, for: 8s,");
+    const text = `${still}${LOSS}`
+      .replace("[a-0, b-0] },", "[a-0, b-0] }, for: 8s,")
+      .replace("horizon: 13s", "horizon: 22s");
     const run = runStudy(text);
-    expect(run.conditions).toContainEqual(expect.objectContaining({ condition: "twoWriters", fromUs: 28e6 }));
+    expect(run.conditions).toContainEqual(expect.objectContaining({ condition: "twoWriters", fromUs: 14e6 }));
     expect(metric(run, "lostWrites", "clients")).toBeGreaterThan(300);
-    const healed = runStudy(text.replace("at: 20s", "at: 20s, for: 6s"));
+    const healed = runStudy(text.replace("at: 6s", "at: 6s, for: 6s"));
     expect(metric(healed, "lostWrites", "clients")).toBeLessThanOrEqual(6);
   });
 
   it("loses nothing if the links stay up, because data in flight still arrives", () => {
     const text = `${still}${LOSS}`.replace(
-      "kind: isolate, scope: { member: c-0 }, at: 20s",
-      "kind: backup, scope: { member: c-0 }, at: 20s",
+      "kind: isolate, scope: { member: c-0 }, at: 6s",
+      "kind: backup, scope: { member: c-0 }, at: 6s",
     );
     expect(metric(runStudy(text), "lostWrites", "clients")).toBe(0);
   });

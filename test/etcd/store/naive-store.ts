@@ -23,11 +23,13 @@ interface Change {
 }
 
 export const COMPACTED: ResponseBody = {
+  // Verbatim from etcd.
   type: "error",
   code: "OutOfRange",
   message: "etcdserver: mvcc: required revision has been compacted",
 };
 export const FUTURE: ResponseBody = {
+  // Verbatim from etcd.
   type: "error",
   code: "OutOfRange",
   message: "etcdserver: mvcc: required revision is a future revision",

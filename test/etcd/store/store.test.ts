@@ -309,6 +309,7 @@ describe("a transaction", () => {
 });
 
 describe("request validation", () => {
+  // Verbatim from etcd.
   const EMPTY = "etcdserver: key is not provided";
   const DUPLICATE = "etcdserver: duplicate key given in txn request";
   const txn = (...success: [string, string, string?][]): Request => ({
@@ -353,6 +354,7 @@ describe("request validation", () => {
     ["a key at the end of a deleted range may be put", txn(["delete", "a", "c"], ["put", "c"]), undefined],
     ["deletes may overlap", txn(["delete", "a", "c"], ["delete", "b"]), undefined],
     ["128 operations are allowed", txn(...manyPuts.slice(1)), undefined],
+    // Verbatim from etcd.
     ["129 operations are refused", txn(...manyPuts), "etcdserver: too many operations in txn request"],
   ];
   it.each(cases)("%s", (_, request, message) => {

@@ -5,8 +5,10 @@
 import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import type { Socket, SocketOwner } from "../../../src/etcd/tcp/types.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { Rig } from "./rig.js";
 
+const RUNS = gateOrNightly(30, 150);
 const HOSTS = 3;
 const HEALED_MS = 60_000;
 
@@ -157,7 +159,7 @@ class RandomRun {
 }
 
 describe("connections under random failures", () => {
-  const runs = Array.from({ length: 150 }, (_, seed) => {
+  const runs = Array.from({ length: RUNS }, (_, seed) => {
     const run = new RandomRun(seed);
     run.run();
     return run;
@@ -180,7 +182,7 @@ describe("connections under random failures", () => {
         expect(socket.unacknowledgedBytes, `seed ${seed}`).toBe(0);
         expect(socket.isStalled, `seed ${seed}`).toBe(false);
       }
-    expect(checked).toBeGreaterThan(100);
+    expect(checked).toBeGreaterThan((2 * RUNS) / 3);
   });
 
   it("leave no half-open connection at the end", () => {
@@ -193,11 +195,11 @@ describe("connections under random failures", () => {
     for (const { counts } of runs)
       for (const [name, count] of Object.entries(counts)) sum[name] = (sum[name] ?? 0) + count;
     for (const name of ["cut", "heal", "exit", "power", "path", "closed", "reset", "item"])
-      expect(sum[name], name).toBeGreaterThan(50);
+      expect(sum[name], name).toBeGreaterThan(RUNS / 3);
   });
 
   it("are reproducible", () => {
-    for (const seed of [1, 3, 77]) {
+    for (const seed of [1, 3, RUNS - 1]) {
       const again = new RandomRun(seed);
       again.run();
       expect(again.log).toEqual(runs[seed]?.log);

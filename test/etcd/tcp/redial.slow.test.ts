@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { type RandomStream, RandomStreams } from "../../../src/engine/random.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { PeersRig } from "../peers/rig.js";
 
 const END_MS = 6000;
@@ -57,7 +58,7 @@ function scheduleFaults(rig: PeersRig, random: RandomStream): string[] {
 describe("skipped dials", () => {
   it("connect streams at the same times as simulated dials, with fewer events", () => {
     let [skippingSteps, fullSteps] = [0, 0];
-    for (let seed = 1; seed <= 60; seed++) {
+    for (let seed = 1; seed <= gateOrNightly(15, 60); seed++) {
       const [a, b] = [randomRun(seed, false), randomRun(seed, true)];
       for (let i = 0; i < b.lines.length; i++)
         if (a.lines[i] !== b.lines[i])
