@@ -1,18 +1,10 @@
-/**
- * Tests how `seatrial validate` checks IP address ranges. A range is either rejected with its line number and
- * exit code 2, accepted with a warning, or accepted silently.
- */
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+/** Tests how a scenario's IP address ranges are checked. Each is refused with its line number, gets a warning, or is accepted. */
+import { describe, expect, it } from "vitest";
+import { formatProblem } from "../../../src/kube/read/problems.js";
+import { loadScenario } from "../../../src/scenario/compile/compile.js";
+import { PLACEMENT } from "./harness.js";
 
-let workspace: Workspace;
-
-beforeAll(() => {
-  workspace = new Workspace();
-  workspace.write("pods.yaml", deployment(3));
-});
-
-afterAll(() => workspace.remove());
+const SCENARIO = PLACEMENT.replace("manifests: [pods.yaml]", "objects: []");
 
 /**
  * The line number of the first address field in the test scenario. It follows the first seven lines of
@@ -24,20 +16,20 @@ const FIRST_LINE = 10;
  * Validates a scenario in which each entry of `addresses` is one line under `spec.network.addresses`. In the
  * result, `lines` holds the indexes of the entries that got an error or a warning.
  */
-async function validateAddresses(addresses: readonly string[]) {
-  const text = addresses.map((one) => `      ${one}\n`).join("");
-  const scenario = PLACEMENT.replace("  horizon: 1m\n", `  network:\n    addresses:\n${text}  horizon: 1m\n`);
-  const { code, stdout, stderr } = await workspace.inProcess(
-    "validate",
-    workspace.write("scenario.yaml", scenario),
-  );
-  const messages = `${stdout}${stderr}`.split("\n").filter((line) => line.includes("spec.network.addresses"));
+function validateAddresses(addresses: readonly string[]) {
+  const text = addresses.map((entry) => `      ${entry}\n`).join("");
+  const scenario = SCENARIO.replace("  horizon: 1m\n", `  network:\n    addresses:\n${text}  horizon: 1m\n`);
+  const { problems } = loadScenario("scenario.yaml", { readFile: () => scenario, list: () => undefined });
+  const messages = problems
+    .list()
+    .map(formatProblem)
+    .filter((line) => line.includes("spec.network.addresses"));
   const isWarning = (line: string): boolean => line.includes(": warning: ");
   const lines = new Set(messages.map((line) => Number(/scenario\.yaml:(\d+):/.exec(line)?.[1]) - FIRST_LINE));
   const verdict = messages.length === 0 ? "accept" : messages.every(isWarning) ? "warn" : "refuse";
-  // Every message points to one of the fields, and the exit code matches the verdict.
+  // Every message points to one of the fields, and nothing else is an error.
   expect([...lines].every((line) => line >= 0 && line < addresses.length)).toBe(true);
-  expect(code).toBe(verdict === "refuse" ? 2 : 0);
+  expect(problems.hasErrors).toBe(verdict === "refuse");
   return { verdict, lines: [...lines], messages: messages.join("\n") };
 }
 
@@ -68,9 +60,9 @@ describe("validation of one address range", () => {
     ["ff00::/64", "multicast", "refuse", "refuse", "refuse"],
     ["::1/128", "loopback", "refuse", "refuse", "refuse"],
     ["::/128", "unspecified", "refuse", "refuse", "refuse"],
-  ])("%s (%s): pods %s, Services %s, nodes %s", async (range, name, ...expected) => {
+  ])("%s (%s): pods %s, Services %s, nodes %s", (range, name, ...expected) => {
     for (const [place, use] of ["pods", "services", "nodes"].entries()) {
-      const { verdict, messages } = await validateAddresses([`${use}: ${range}`]);
+      const { verdict, messages } = validateAddresses([`${use}: ${range}`]);
       expect(`${use}: ${verdict}`).toBe(`${use}: ${expected[place]}`);
       if (verdict !== "accept") expect(messages).toContain(name);
     }
@@ -104,8 +96,8 @@ describe("validation of two address ranges", () => {
     ["accept", "pods: 10.244.0.0/16", "services: 10.245.0.0/16"],
     ["accept", "pods: 10.244.0.0/16", peer("10.245.0.0/16")],
     ["accept", "pods: 10.244.0.0/16", "services: 10.96.0.0/12"],
-  ])("%s: %s, %s", async (expected, first, second) => {
-    const { verdict, lines, messages } = await validateAddresses([first, second]);
+  ])("%s: %s, %s", (expected, first, second) => {
+    const { verdict, lines, messages } = validateAddresses([first, second]);
     expect(verdict).toBe(expected);
     if (expected === "accept") return;
     expect(lines).toEqual([1]);

@@ -15,7 +15,9 @@ kind: Scenario
 metadata: { name: aliases }
 spec:
   replications: 1
-  horizon: 8m
+  warmUp: 30s
+  horizon: 2m
+  controlPlane: { managed: true }
   topology:
     regions:
       - name: eu
@@ -24,7 +26,7 @@ spec:
           - { name: b, nodePools: *pools }
           - { name: c, nodePools: *pools }
   workload: { manifests: [web.yaml] }
-  failures: [{ kind: power, scope: { zone: a }, at: 3m }]
+  failures: [{ kind: power, scope: { zone: a }, at: 40s }]
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
 `,
 );
@@ -33,7 +35,7 @@ const run = (line: string) => workspace.inProcess(...line.split(" "));
 
 describe("a scenario that uses zones", () => {
   it("is summarised with the word zone, while the CSV files still say centre", async () => {
-    const { stdout } = await run("run scenario.yaml --workers 0 --out zones");
+    const { stdout } = await run("run scenario.yaml --no-challenge --out zones");
     expect(stdout).toMatch(/\bzone a lost/i);
     expect(stdout).not.toMatch(/centre/i);
     expect(workspace.read("zones/report.html")).toMatch(/\bzone a lost/i);
@@ -45,12 +47,12 @@ describe("an alias", () => {
   it.each([
     ["views scenario.yaml a-web-0", "views", "believe"],
     ["help views", "views", "believe"],
-    ["run scenario.yaml --workers 0 --out out --json --reference-scan", "--reference-scan", "--literal-scan"],
     [
-      "worst scenario.yaml --workers 0 --out worst.yaml --tries 1 --max-failures 1",
-      "--max-failures",
-      "--most",
+      "run scenario.yaml --no-challenge --out out --json --reference-scan",
+      "--reference-scan",
+      "--literal-scan",
     ],
+    ["worst scenario.yaml --out worst.yaml --tries 1 --max-failures 1", "--max-failures", "--most"],
     [
       "schedule --snapshot scenario.yaml --without-centre a --without-centre b",
       "--without-centre",

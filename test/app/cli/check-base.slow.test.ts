@@ -74,29 +74,32 @@ describe.skipIf(process.platform === "win32")("check --base", () => {
   });
 
   it.each([
-    ["has no commit", () => {}, "the base has no such path"],
+    ["has no commit", () => {}, "repo/k8s"],
     [
       "is invalid",
       () => [write("k8s/cart.yaml", "kind: Service\napiVersion: ["), commit(repo)],
       ": repo/k8s/cart.yaml:2",
     ],
-  ])("counts all findings as new if the base %s, and names no temporary path", async (_, prepare, warning) => {
+  ])("counts all findings as new if the base %s, and names no temporary path", async (_, prepare, path) => {
     prepare();
     write("k8s/cart.yaml", weakApplication("cart"));
     const { code, stderr } = await check("repo/k8s", "--base=HEAD");
     expect([code, states()]).toEqual([1, { cart: "new" }]);
-    expect(stderr).toContain(warning);
+    expect(stderr).toContain(path);
+    expect(stderr.replace(/\b[\da-f]{8}\b/g, "COMMIT")).toMatchSnapshot();
     expect(stderr + workspace.read("results/check/findings.json")).not.toContain("seatrial-base-");
   });
 
   it.each([
-    [["repo", "--base=--output=x"], 'expected a branch, tag or commit, got "--output=x"'],
-    [["repo", "--base=mian"], 'of this clone, got "mian"'],
-    [["repo", "-", "--base=main"], "got - (standard input)"],
-    [["repo", "other", "--base=main"], 'expected paths in one Git repository, got "other"'],
-    [["repo", "--base=main", "--baseline=old.json"], "cannot be used with"],
-  ])("refuses %j", async (args, message) => {
-    expect(await check(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+    [["repo", "--base=--output=x"], '"--output=x"'],
+    [["repo", "--base=mian"], '"mian"'],
+    [["repo", "-", "--base=main"], "standard input"],
+    [["repo", "other", "--base=main"], '"other"'],
+    [["repo", "--base=main", "--baseline=old.json"], "--baseline <file>"],
+  ])("refuses %j", async (args, value) => {
+    const { code, stderr } = await check(...args);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(value)]);
+    expect(stderr).toMatchSnapshot();
   });
 
   it("says what to fetch in a shallow or partial clone, and fetches nothing itself", async () => {

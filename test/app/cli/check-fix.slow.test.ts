@@ -15,6 +15,9 @@ const pathOf = (file: string): string => join(workspace.folder, file);
 const check = (...args: string[]) =>
   workspace.inFolder("check", "k8s", "--workers", "0", "--out", "out", ...args);
 
+const paragraphWith = (term: string, text: string) =>
+  text.split("\n\n").find((paragraph) => paragraph.includes(term));
+
 beforeEach(() => {
   workspace = new Workspace();
   workspace.write("k8s/web.yaml", SERVER);
@@ -27,9 +30,8 @@ describe("seatrial check --fix", () => {
     const first = await check("--fix");
     expect([first.code, workspace.read("k8s/invoicer.yaml")]).toEqual([1, SINGLETON]);
     expect(workspace.read("k8s/web.yaml")).toContain("replicas: 2");
-    expect(first.stdout).toMatch(
-      /Left out \d unsafe change[\s\S]*\(unsafe\)\n {2}Confirm Can two pods of default\/invoicer run/,
-    );
+    expect(first.stdout).toMatch(/\(unsafe\)\n {2}Confirm .*default\/invoicer/);
+    expect(paragraphWith("--unsafe-fixes", first.stdout)).toMatchSnapshot("without --unsafe-fixes");
     const { findings } = JSON.parse(workspace.read("out/findings.json")) as CheckReview;
     expect(findings[0]?.fix).toMatchObject({
       applicability: "unsafe",
@@ -44,7 +46,7 @@ describe("seatrial check --fix", () => {
 
     const second = await check("--fix", "--unsafe-fixes");
     expect(second.code).toBe(0);
-    expect(second.stdout).toMatch(/Check before you deploy the changes:\n {2}Can two pods/);
+    expect(paragraphWith("?", second.stdout)).toMatchSnapshot("with --unsafe-fixes");
     expect(workspace.read("k8s/invoicer.yaml")).toMatch(/replicas: 2[\s\S]*RollingUpdate/);
   });
 
@@ -82,7 +84,7 @@ describe("seatrial check --fix", () => {
     mkdirSync(pathOf("out/.seatrial-partial-summary.md"), { recursive: true });
     const { code, stdout, stderr } = await check("--fix");
     expect([code, workspace.read("k8s/web.yaml")]).toEqual([2, SERVER]);
-    expect(stderr).toContain("--fix: no file was edited");
+    expect(/^--fix: .*/m.exec(stderr)?.[0]).toMatchSnapshot();
     expect(stdout).toMatch(/^FAIL/);
   });
 });

@@ -64,16 +64,15 @@ it("notices when the repository outgrows its settings", async () => {
   expect(await check("--base", "HEAD", "--config", file)).toMatchObject({ code: 0 });
 
   workspace.write("envs/prod/app.yaml", app("web", 1, "store"));
-  expect(await check()).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining("any finding may be about it"),
-  });
+  const moved = await check();
+  expect(moved).toMatchObject({ code: 1, stderr: expect.stringMatching(/seatrial\.yaml:\d+/) });
+  expect(moved.stderr).toMatchSnapshot();
   expect(await workspace.inFolder("check", "envs/prod", "--no-fixes")).toMatchObject({ code: 1 });
 
   workspace.write("envs/oslo/app.yaml", app("web"));
   const refused = {
     code: 2,
-    stderr: expect.stringContaining("envs/oslo/app.yaml: expected it under spec.sources"),
+    stderr: expect.stringMatching(/envs\/oslo\/app\.yaml: .*spec\.sources/),
   };
   expect(await check("--base", "HEAD")).toMatchObject(refused);
   expect(await check("--strict")).toMatchObject(refused);

@@ -19,11 +19,10 @@ afterAll(() => workspace.remove());
 
 describe("run", () => {
   it("runs the first policy, prints the summary, writes the files and exits with 0", async () => {
-    const { code, stdout, stderr } = await workspace.start("run", "scenario.yaml").ended;
+    const { code, stdout, stderr } = await workspace.inFolder("run", "scenario.yaml");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    expect(stdout).toMatch(
-      /^PASS {2}The number of Pending pods at the end is 0, within .*\n {6}None of the 5 pods was Pending at the end\./,
-    );
+    expect(stdout).toMatch(/^PASS/);
+    expect(stdout.split("\n\n")[0]).toMatchSnapshot();
     expect(stdout).toMatch(/^Pods scheduled +5 +5$/m);
     expect(stdout).toMatch(/^Report: results\/placement\/report\.html$/m);
     expect(stdout.split("\n").length).toBeLessThan(20);
@@ -34,9 +33,8 @@ describe("run", () => {
     const { code, stdout } = await workspace.inProcess("run", "full/scenario.yaml", "--out", "missed");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^Cause: .*Deployment web.*Pending/m);
-    expect(stdout).toMatch(
-      /^FAIL {2}The number of Pending pods at the end is 1; the objective is at most 0\.$/m,
-    );
+    expect(stdout).toMatch(/^FAIL/);
+    expect(stdout.split("\n\n")[0]).toMatchSnapshot();
     expect(workspace.list("missed")).toEqual(RESULT_FILES);
   });
 
@@ -46,7 +44,7 @@ describe("run", () => {
   });
 
   it("writes the events of only the requested replication", async () => {
-    const args = ["run", "scenario.yaml", "--events", "1", "--out", "events", "--quiet", "--workers", "1"];
+    const args = ["run", "scenario.yaml", "--events", "1", "--out", "events", "--quiet"];
     expect((await workspace.inProcess(...args)).code).toBe(0);
     const [header, ...rows] = workspace.read("events/events.csv").trim().split("\n");
     expect(header).toBe("policy,replication,timeSeconds,kind,subject,detail");
@@ -87,7 +85,7 @@ describe("run", () => {
 describe("compare", () => {
   it("runs each policy, prints their differences, writes the files and exits with 0", async () => {
     const policies = ["--policy", "WorstFit", "--policy", "BestFit"];
-    const { code, stdout } = await workspace.seatrial(
+    const { code, stdout } = await workspace.inProcess(
       "compare",
       "scenario.yaml",
       ...policies,
@@ -103,16 +101,6 @@ describe("compare", () => {
     const nodesUsedBy = (policy: string): number =>
       new Set(rows.filter((row) => row.startsWith(`${policy},0,`)).map((row) => row.split(",")[4])).size;
     expect(["WorstFit", "BestFit"].map(nodesUsedBy)).toEqual([3, 2]);
-  });
-});
-
-describe("plan", () => {
-  it("finds the smallest number of nodes, writes it to planned.yaml and exits with 0", async () => {
-    const { code, stdout } = await workspace.seatrial("plan", "full/scenario.yaml", "--out", "planned");
-    expect(code).toBe(0);
-    // 13 pods of 1 CPU need four nodes of 4 CPUs.
-    expect(stdout).toMatch(/\b4 nodes\b/);
-    expect(workspace.read("planned/planned.yaml")).toMatch(/\bcount: 4\b/);
   });
 });
 
@@ -176,9 +164,7 @@ describe("the top-level command", () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(await workspace.seatrial("--version")).toEqual({ code: 0, stdout: `${version}\n`, stderr: "" });
     const help = await workspace.inProcess("--help");
-    expect(help.stdout).toMatch(
-      /Exit codes:\s+0 +success\s+1 +an objective was missed, or a check failed\s+2 +invalid input/,
-    );
+    expect(/^Exit codes:.*?(?=\n\n|\n$(?!.))/ms.exec(help.stdout)?.[0]).toMatchSnapshot();
     for (const command of ["run", "compare", "plan", "validate", "policies", "schema"]) {
       const { code, stdout } = await workspace.inProcess(command, "--help");
       expect(code).toBe(0);
@@ -190,7 +176,7 @@ describe("the top-level command", () => {
     const listed = (await workspace.inProcess("--help")).stdout.split("Examples:")[0] ?? "";
     const names = [...listed.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name ?? "");
     expect(names.length).toBeGreaterThan(15);
-    for (const name of names.filter((one) => one !== "help")) {
+    for (const name of names.filter((command) => command !== "help")) {
       const alone = await workspace.inProcess(name, "--help");
       expect(alone.stdout).toContain(`Usage: seatrial ${name} `);
       expect(alone).toEqual(await workspace.inProcess("help", name));

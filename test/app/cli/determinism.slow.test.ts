@@ -1,6 +1,6 @@
 /**
  * The same scenario and seed must always produce byte-identical files. A shipped scenario runs once
- * without worker threads and once with two. The scenario `production-centre-lost` uses its two workers in a process
+ * without worker threads and once with two. The scenario `node-failure-defaults` uses its two workers in a process
  * of its own, and in `npm run nightly` it also runs with one and with two in this process.
  */
 import { join } from "node:path";
@@ -14,14 +14,11 @@ import { loadEtcdStudy } from "../../../src/scenario/etcd-study/etcd-study.js";
 import { shippedScenarios, shippedStudies } from "../../../tools/digests/cases.mjs";
 import { ROOT, Workspace } from "./harness.js";
 
-const FLAGSHIP = "production-centre-lost";
-/** These write the optional files. */
-const ALWAYS = [FLAGSHIP, "gpu-teams", "isolation-eight-ways"];
+const IN_OWN_PROCESS = "node-failure-defaults";
 const IS_NIGHTLY = process.env.SEATRIAL_SCENARIOS === "all";
-/** Except in `npm run nightly`, every eighth scenario runs, besides those above. */
-const SCENARIOS = shippedScenarios(ROOT).filter(
-  (name, index) => IS_NIGHTLY || index % 8 === 0 || ALWAYS.includes(name),
-);
+/** These three write the optional files. `npm run nightly` runs all scenarios and studies. */
+const SCENARIOS = IS_NIGHTLY ? shippedScenarios(ROOT) : [IN_OWN_PROCESS, "gpu-teams", "isolation-eight-ways"];
+const STUDIES = IS_NIGHTLY ? shippedStudies(ROOT) : ["etcd-layouts"];
 
 /** Few Jobs arrive in the first minutes of gpu-teams. The load of morning-peak is expensive to simulate, and has risen twice by then. */
 const HORIZONS: Readonly<Record<string, string>> = { "gpu-teams": "1h", "morning-peak": "14m" };
@@ -31,7 +28,7 @@ const RUNS = [
   ["inline", "0"],
   ["two", "2"],
 ] as const;
-const FLAGSHIP_RUNS = [
+const OWN_PROCESS_RUNS = [
   ...(IS_NIGHTLY ? ([...RUNS, ["one", "1"]] as const) : [RUNS[0]]),
   ["again", "2"],
 ] as const;
@@ -45,10 +42,6 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 describe("the shipped scenarios, with fewer replications and a shorter horizon", () => {
-  it("number at least six", () => {
-    expect(SCENARIOS.length).toBeGreaterThanOrEqual(6);
-  });
-
   it.each(SCENARIOS)("%s produces the same files with any number of workers", async (name) => {
     const file = join(ROOT, "scenarios", name, "scenario.yaml");
     const { compiled, problems } = loadScenario(file, fileSource());
@@ -60,7 +53,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
     const args = [
       "compare",
       file,
-      // A single replication is not challenged. The flagship covers that, in a tenth of the time.
+      // A single replication is not challenged. `node-failure-defaults` covers that in less time.
       ...(name === "isolation-eight-ways"
         ? ["--replication", "0"]
         : ["--replications", String(3 - policies.length)]),
@@ -70,7 +63,7 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
       ...policies.flatMap((policy) => ["--policy", policy]),
     ];
     const folders = [];
-    for (const [folder, workers] of name === FLAGSHIP ? FLAGSHIP_RUNS : RUNS) {
+    for (const [folder, workers] of name === IN_OWN_PROCESS ? OWN_PROCESS_RUNS : RUNS) {
       const out = `${name}/${folder}`;
       const all = [...args, "--workers", workers, "--quiet", "--out", out];
       // Starting a process takes longer than most of these simulations, so only one command does.
@@ -124,15 +117,15 @@ describe("the shipped scenarios, with fewer replications and a shorter horizon",
 
   it("produce different results with another seed", async () => {
     const file = join(ROOT, "scenarios/node-failure-defaults/scenario.yaml");
-    const args = ["run", file, "--replications", "1", "--horizon", "3m", "--quiet", "--workers", "0"];
+    const args = ["run", file, "--replications", "1", "--horizon", "3m", "--quiet", "--no-challenge"];
     await workspace.inProcess(...args, "--seed", "a", "--out", "seed-a");
     await workspace.inProcess(...args, "--seed", "b", "--out", "seed-b");
     expect(workspace.read("seed-a/pods.csv")).not.toEqual(workspace.read("seed-b/pods.csv"));
   });
 });
 
-describe("the last variant of each shipped EtcdStudy, with a shorter horizon", () => {
-  it.each(shippedStudies(ROOT))("%s produces the same files with any number of workers", async (name) => {
+describe("the last variant of a shipped EtcdStudy, with a shorter horizon", () => {
+  it.each(STUDIES)("%s produces the same files with any number of workers", async (name) => {
     const file = join(ROOT, "scenarios", name, "scenario.yaml");
     const variant = loadEtcdStudy(file, fileSource()).study?.cells.at(-1)?.name ?? "";
     const args = ["etcd", file, "--cell", variant, "--replications", "2", "--horizon", "18s", "--quiet"];

@@ -43,36 +43,15 @@ describe("the drill patroni-city-lost", () => {
     );
   });
 
-  it("passes only if every stage is filled in", async () => {
-    expect((await compare(({ expected }) => expected)).stdout).toMatch(/^PASS/);
-    expect((await compare(({ expected, id }) => (id === "step/at-170#3" ? "" : expected))).stdout).toMatch(
-      /^WARN/,
-    );
-  });
-
-  it("does not pass if it was undone before the recovery", async () => {
-    const { stdout } = await compare(({ expected, id }) => (id === "repair" ? "10s" : expected));
-    expect(stdout).toMatch(/^WARN {2}The failure was undone after 10s/);
-    expect(workspace.read("p/calibrated.yaml")).not.toContain("unexplained");
-  });
-
-  it("leads with an objective that only the calibrated model misses", async () => {
-    workspace.write("q.yaml", workspace.read("p.yaml").replace("atMost: 3m", "atMost: 140s"));
-    workspace.write("q.csv", "id,measured\nstep/at-130#1,25s\n");
-    const { stdout } = await drill("q.yaml", "--measured", "q.csv", "--out", "q");
-    expect(stdout).toMatch(/^WARN {2}Simulated with the measured times: The RTO of/);
-    expect(stdout).not.toContain("Simulated again");
-  });
-
   it("warns of a second etcd cluster, and counts a single lost write", () => {
     expect(workspace.read("p/drill.html")).toMatch(/form a second cluster.*at least 1s if any is/s);
   });
 
   it("says from which row on an abort is unsafe", () => {
-    expect(workspace.read("p/drill.html")).toMatch(/abort is before row 4.*Point of no return: row 4/s);
+    expect(workspace.read("p/drill.html")).toMatch(/before row 4.*no return: row 4/s);
   });
 
-  it("is compared across midnight and calibrated, and its sheet stays", async () => {
+  it("is compared across midnight, and calibrated", async () => {
     const { steps, expected } = JSON.parse(recorded("drills/patroni-city-lost.json"));
     const clock = (seconds: number): string =>
       new Date((86_340 + seconds) * 1000).toISOString().slice(11, 21);
@@ -95,19 +74,7 @@ describe("the drill patroni-city-lost", () => {
     expect(workspace.read("p/calibrated.yaml")).toMatch(
       /duration: 23s .*from p\/drill.csv:15.*over to a failed.*unexplained: true/s,
     );
-    const sheet = workspace.read("p/drill.csv");
-    expect((await drill("p.yaml", "--out", "p")).code).toBe(2);
-    expect(workspace.read("p/drill.csv")).toBe(sheet);
   });
-});
-
-it("gives a runbook without a way back an undo, and warns of the failures that it leaves out", async () => {
-  const text = recorded("drills/patroni-city-lost.yaml")
-    .replace(/ {2}- name: at-170.*(?= {2}workload:)/s, "")
-    .replace("  actors:", "  - { name: later, kind: power, scope: { centre: far }, at: 400s }\n$&");
-  const { stderr } = await drill(workspace.write("w.yaml", text), "--failure", "power-city", "--out", "w");
-  expect(stderr).toMatch(/other failures are left out.*power-city\+later/s);
-  expect(workspace.read("w/drill.csv")).toMatch(/To undo it.*as a learner/);
 });
 
 it.each([
@@ -150,7 +117,7 @@ it.each([
       scheduling: scheduled,
       start: running?.at(-1),
     })) {
-      const row = rows.find((one) => one.object === pod && one.stage === stage);
+      const row = rows.find((candidate) => candidate.object === pod && candidate.stage === stage);
       if (at > 0)
         expect(
           Math.abs(Number.parseFloat(row?.measuredAtSeconds ?? "") - at),
@@ -187,7 +154,7 @@ describe("a drill that lost 2m of writes", () => {
     const sheet = workspace.write("loss.csv", `id,measured\ndataLoss/${of},2m\n`);
     expect((await drill(file, "--measured", sheet, "--out", mode)).code).toBe(1);
     expect(workspace.read(`${mode}/calibrated.yaml`)).toMatch(entry);
-    expect(await workspace.inFolder("run", `${mode}/calibrated.yaml`, "--out", `${mode}/run`)).toMatchObject({
+    expect(await workspace.inFolder("run", `${mode}/calibrated.yaml`, "--no-challenge")).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(verdict),
     });

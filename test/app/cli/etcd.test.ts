@@ -39,7 +39,7 @@ describe("seatrial etcd", () => {
     );
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     const lines = stdout.split("\n");
-    expect(lines[0]).toMatch(/^With only 2 runs, the 2 variants show no clear difference in write outage/);
+    expect(stdout.split("\n\n")[0]).toMatchSnapshot();
     expect(lines).toContain("Question: What does a crash of the leader cost, by timers?");
     expect(lines).toContain('crash: 2 variants, 2 replications, 20s after 5s of warm-up, seed "cli"');
     expect(stdout).toMatch(/^ +first write after\n +crash +elections +write outage$/m);
@@ -136,14 +136,15 @@ describe("seatrial etcd", () => {
   });
 
   it.each([
-    [["study.yaml", "--cell", "electionTimeout=2"], 'did you mean "electionTimeout=2s"?'],
-    [["study.yaml", "--horizon", "5s"], "--horizon: expected more than the warm-up of 5s, got 5s"],
-    [["study.yaml", "--replication", "1", "--replications", "2"], "cannot be used with"],
-    [["none.yaml"], "none.yaml: expected an EtcdStudy file, but it does not exist or cannot be read"],
-  ])("rejects %j", async (args, message) => {
-    const { code, stdout, stderr } = await workspace.inProcess("etcd", ...args, "--workers", "0");
+    [["study.yaml", "--cell", "electionTimeout=2"], '"electionTimeout=2s"'],
+    [["study.yaml", "--horizon", "5s"], "--horizon: "],
+    [["study.yaml", "--replication", "1", "--replications", "2"], "--replications"],
+    [["none.yaml"], "none.yaml: "],
+  ])("rejects %j", async (args, value) => {
+    const { code, stdout, stderr } = await workspace.inFolder("etcd", ...args);
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
-    expect(stderr).toContain(message);
+    expect(stderr).toContain(value);
+    expect(stderr).toMatchSnapshot();
   });
 });
 
@@ -171,10 +172,11 @@ describe("the other commands", () => {
       "wrong.yaml",
       STUDY.replace("[500ms, 2s]", "[400ms, 2s]").replace("centre: a", "centre: d"),
     );
-    const wrong = await workspace.inProcess("validate", "wrong.yaml");
+    const wrong = await workspace.inFolder("validate", "wrong.yaml");
     expect(wrong.code).toBe(2);
-    expect(wrong.stderr).toContain("spec.clients[0].centre: expected a centre (a, b, c)");
-    expect(wrong.stderr).toContain("spec.sweep[0].values[0]: expected electionTimeout to be at least 5");
+    expect(wrong.stderr).toMatch(/:12:\d+: spec\.clients\[0\]\.centre: /);
+    expect(wrong.stderr).toMatch(/:14:\d+: spec\.sweep\[0\]\.values\[0\]: /);
+    expect(wrong.stderr).toMatchSnapshot();
     expect(wrong.stderr).toContain("2 errors");
   });
 });

@@ -1,4 +1,4 @@
-/** End-to-end tests of `seatrial explain`. */
+/** Tests the flags, the JSON and the errors of `seatrial explain`. Its screens are in test/answers/explain. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -37,33 +37,14 @@ describe("seatrial explain", () => {
     return (JSON.parse(stdout) as { explanations: Explanation[] }).explanations;
   };
 
-  it("explains every Pending pod by default, and warns only about ignored objects", async () => {
-    const { code, stdout, stderr } = await workspace.inFolder("explain", "--snapshot", "cluster.yaml");
-    expect(code).toBe(0);
-    expect(stdout.match(/^shop\/.*$/gm)).toEqual([
-      "shop/web-6b7f9-xxxxx: pending until another pod leaves",
-      "shop/train-0: pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change",
-      "shop/cache-0: pending indefinitely: removing other pods would not help; the nodes, the pod or an object that it references must change",
-      "shop/small: fits now, best on one of dr-1, prod-1, prod-2, remote-1 (total 429)",
-    ]);
-    expect(stderr).toBe("ignored because they do not affect scheduling: 1 ConfigMap\n");
-    expect(stdout).toContain("  needs 200m more cpu on any of 4 nodes\n");
-    expect(stdout).toContain("add a toleration for dedicated=gpu:NoSchedule (then fits on gpu-1)\n");
-  });
-
-  it("explains a scenario at a given time, and rejects --at beyond the run or for a snapshot", async () => {
-    workspace.write("pods.yaml", deployment(15));
+  it("rejects --at beyond the run, or for a snapshot", async () => {
+    workspace.write("pods.yaml", deployment(1));
     workspace.write("scenario.yaml", PLACEMENT);
-    const at = (snapshot: string, time: string) =>
-      workspace.inProcess("explain", "--quiet", "--snapshot", snapshot, "--at", time);
-    const { code, stdout } = await at("scenario.yaml", "30s");
-    expect(code).toBe(0);
-    expect(stdout).toMatch(/^default\/web-\S+, default\/web-\S+, default\/web-\S+: pending until/);
-    expect(await at("scenario.yaml", "2m")).toMatchObject({
-      code: 2,
-      stderr: "--at: expected a time within the run, which ends at 1m, got 2m\n",
-    });
-    expect(await at("cluster.yaml", "2m")).toMatchObject({ code: 2, stdout: "" });
+    const at = (snapshot: string) => workspace.inFolder("explain", "--snapshot", snapshot, "--at", "2m");
+    const late = await at("scenario.yaml");
+    expect(late).toMatchObject({ code: 2, stderr: expect.stringMatching(/^--at: .*1m.*2m/) });
+    expect(late.stderr).toMatchSnapshot();
+    expect(await at("cluster.yaml")).toMatchObject({ code: 2, stdout: "" });
   });
 
   it("prints everything as JSON", async () => {
@@ -129,31 +110,6 @@ describe("seatrial explain", () => {
     expect((await ended).stdout).toContain("shop/small: fits now");
   });
 
-  it("reads a folder, and reports when no pod is Pending", async () => {
-    workspace.write(
-      "folder/nodes.yaml",
-      "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\nstatus: { allocatable: { cpu: 1, pods: 9 } }\n",
-    );
-    workspace.write("folder/more/gates.json", JSON.stringify(GATED));
-    const { stdout } = await workspace.inProcess("explain", "--snapshot", "folder");
-    expect(stdout).toContain("default/gated: waits for its scheduling gates (example.com/quota)\n");
-    expect(stdout).toContain("waiting for scheduling gates: [example.com/quota]");
-    expect(stdout).toContain("remove the scheduling gate (example.com/quota) (then fits on n1)");
-    const one = await workspace.inProcess("explain", "--snapshot", "folder/nodes.yaml");
-    expect(one.stdout).toBe("No pod is Pending.\nScheduled as in Kubernetes 1.34.\n");
-  });
-
-  it("groups pods with identical requirements", async () => {
-    const identical = [1, 2, 3].map((number) => ({ ...GATED, metadata: { name: `same-${number}` } }));
-    workspace.write(
-      "identical/pods.json",
-      JSON.stringify({ apiVersion: "v1", kind: "PodList", items: identical }),
-    );
-    workspace.write("identical/nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
-    const { stdout } = await workspace.inProcess("explain", "--snapshot", "identical");
-    expect(stdout).toContain("default/same-1, default/same-2, default/same-3: waits");
-  });
-
   describe("reports scheduling features that are not modelled", () => {
     const claims = {
       ...GATED,
@@ -162,15 +118,15 @@ describe("seatrial explain", () => {
     const config =
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nextenders: [{ urlPrefix: http://x }]\nprofiles:\n  - plugins: { multiPoint: { enabled: [{ name: CapacityScheduling }] } }\n";
     const expected = [
-      /devices\.json:1:\d+: (warning: )?spec\.resourceClaims: the input has no DeviceClass/,
-      /class\.yaml:2:7: (warning: )?kind: DeviceTaintRule \(dynamic resource allocation\) affects/,
-      /config\.yaml:3:1: (warning: )?extenders: extenders are not simulated/,
-      /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling is neither a Kubernetes plugin nor a registered policy/,
+      /devices\.json:1:\d+: (warning: )?spec\.resourceClaims: .*DeviceClass/,
+      /class\.yaml:2:7: (warning: )?kind: DeviceTaintRule/,
+      /config\.yaml:3:1: (warning: )?extenders: /,
+      /config\.yaml:5:\d+: (warning: )?profiles\[0\].*CapacityScheduling/,
     ];
     const args = [
       "explain",
       "--snapshot",
-      "folder/nodes.yaml",
+      "node.yaml",
       "devices.json",
       "class.yaml",
       "--config",
@@ -178,6 +134,7 @@ describe("seatrial explain", () => {
     ];
 
     beforeAll(() => {
+      workspace.write("node.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\n");
       workspace.write("devices.json", JSON.stringify(claims));
       workspace.write(
         "class.yaml",
@@ -187,10 +144,11 @@ describe("seatrial explain", () => {
     });
 
     it("as warnings", async () => {
-      const { code, stderr } = await workspace.inProcess(...args);
+      const { code, stderr } = await workspace.inFolder(...args);
       expect(code).toBe(0);
       for (const line of expected) expect(stderr).toMatch(line);
       expect(stderr.match(/warning: /g)).toHaveLength(4);
+      expect(stderr).toMatchSnapshot();
     });
 
     it("as errors with --strict", async () => {
@@ -202,43 +160,31 @@ describe("seatrial explain", () => {
   });
 
   it.each([
-    ["no snapshot", [], /required option '--snapshot <path\.\.\.>' not specified/],
-    [
-      "a file that does not exist",
-      ["--snapshot", "no.yaml"],
-      /no\.yaml: expected a file or folder, but it does not exist/,
-    ],
-    ["no node", ["--snapshot", "pod.yaml"], /expected Node objects/],
-    ["broken YAML", ["--snapshot", "broken.yaml"], /broken\.yaml:4:1: expected well-formed YAML/],
-    [
-      "a broken object",
-      ["--snapshot", "wrong.yaml"],
-      /wrong\.yaml:5:\d+: status\.allocatable\.cpu: expected a Kubernetes quantity/,
-    ],
+    ["no snapshot", [], /--snapshot/],
+    ["a missing file", ["--snapshot", "no.yaml"], /no\.yaml: /],
+    ["no node", ["--snapshot", "pod.yaml"], /\bNode\b/],
+    ["broken YAML", ["--snapshot", "broken.yaml"], /broken\.yaml:4:1: /],
+    ["a broken object", ["--snapshot", "wrong.yaml"], /wrong\.yaml:5:\d+: status\.allocatable\.cpu: /],
     [
       "an object given twice",
       ["--snapshot", "cluster.yaml", "copy.yaml"],
-      /copy\.yaml:\d+:\d+: .*expected each object once, .* has a different definition at .*cluster\.yaml:\d+/,
+      /copy\.yaml:\d+:\d+: .*cluster\.yaml:\d+/,
     ],
     [
       "an unknown pod",
       ["--snapshot", "cluster.yaml", "--pod", "shop/smal"],
-      /--pod: expected a pod of the snapshot as namespace\/name, got "shop\/smal"; did you mean "shop\/small"\?/,
+      /--pod: .*"shop\/smal".*"shop\/small"/,
     ],
-    [
-      "an unknown node",
-      ["--snapshot", "cluster.yaml", "--node", "prod1"],
-      /--node: expected a node of the snapshot, got "prod1"; did you mean "prod-1"\?/,
-    ],
+    ["an unknown node", ["--snapshot", "cluster.yaml", "--node", "prod1"], /--node: .*"prod1".*"prod-1"/],
     [
       "an error in the configuration",
       ["--snapshot", "cluster.yaml", "--config", "typo.yaml"],
-      /typo\.yaml:3:1: profile: unknown field; did you mean "profiles"\?/,
+      /typo\.yaml:3:1: profile: .*"profiles"/,
     ],
     [
       "a priority class that does not exist",
       ["--snapshot", "cluster.yaml", "class-less.yaml"],
-      /default\/urgent: spec\.priorityClassName: expected the name of a PriorityClass, got "importand"; did you mean "important"\?/,
+      /default\/urgent: spec\.priorityClassName: .*"importand".*"important"/,
     ],
   ])("exits with 2 and reports the error: %s", async (_what, args, expected) => {
     workspace.write("pod.yaml", JSON.stringify(GATED));
@@ -247,7 +193,7 @@ describe("seatrial explain", () => {
       "wrong.yaml",
       "apiVersion: v1\nkind: Node\nmetadata: { name: n1 }\nstatus:\n  allocatable: { cpu: 4 cores }\n",
     );
-    workspace.write("copy.yaml", CLUSTER.replaceAll("cpu:", "example.com/cpu:"));
+    workspace.write("copy.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: prod-1 }\n");
     workspace.write(
       "typo.yaml",
       "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofile: []\n",
@@ -256,8 +202,9 @@ describe("seatrial explain", () => {
       "class-less.yaml",
       "apiVersion: v1\nkind: Pod\nmetadata: { name: urgent }\nspec: { priorityClassName: importand, containers: [{ name: c, image: i }] }\n",
     );
-    const { code, stdout, stderr } = await workspace.inProcess("explain", ...args);
+    const { code, stdout, stderr } = await workspace.inFolder("explain", ...args);
     expect(stderr).toMatch(expected);
+    expect(stderr).toMatchSnapshot();
     expect([code, stdout]).toEqual([2, ""]);
   });
 });

@@ -8,23 +8,15 @@ import { policyFileIfThrownIn } from "../../../src/experiments/runner/experiment
 import { partly } from "../../hand-made.js";
 
 it.each([
-  [
-    "a program's invalid answer",
-    new PolicyRunError("a.py", [], "bad"),
-    "a.py",
-    "error in the policy file a.py",
-  ],
-  [
-    "a loop with a policy file",
-    new LivelockError("loop"),
-    "a.py",
-    "the policy file a.py is the likely cause",
-  ],
-  ["a loop without one", new LivelockError("loop"), undefined, "internal error"],
-  ["any other error", new Error("bug"), "a.py", "internal error"],
-])("names the source of %s", (_, { stack: error = "" }, file, expected) => {
+  ["a program's invalid answer", new PolicyRunError("a.py", [], "bad"), "a.py", "a.py"],
+  ["a loop with a policy file", new LivelockError("loop"), "a.py", "a.py"],
+  ["a loop without one", new LivelockError("loop"), undefined, "internal"],
+  ["any other error", new Error("bug"), "a.py", "internal"],
+])("names the source of %s", (_, { stack: error = "" }, file, source) => {
   const lines: string[] = [];
   const terminal = partly<Terminal>({ err: (line) => void lines.push(line) });
   reportFailures([{ replication: 0, error, ...policyFileIfThrownIn(file, error) }], terminal);
-  expect(lines[0]?.slice(0, expected.length)).toBe(expected);
+  const [introduction] = lines[0]?.split(": ") ?? [];
+  expect(introduction).toContain(source);
+  expect(introduction).toMatchSnapshot();
 });

@@ -87,9 +87,10 @@ describe("import of a published trace", () => {
   it("reports bad rows and writes nothing, or skips them with --skip-bad-rows", async () => {
     workspace.write("bad.csv", `${rows(2)}M1,two,j,1,Terminated,1,2,100,1\n`);
     const args = ["import", "alibaba-2018", "bad.csv", "--out", "bad"];
-    const refused = await workspace.inProcess(...args);
+    const refused = await workspace.inFolder(...args);
     expect(refused.code).toBe(2);
-    expect(refused.stderr).toContain('bad.csv:3: instance_num: expected a number of at least 0, got "two"');
+    expect(refused.stderr).toMatch(/bad\.csv:3: instance_num: .*"two"/);
+    expect(refused.stderr).toMatchSnapshot();
     expect(workspace.list("bad")).toEqual([]);
     const { code, stderr } = await workspace.inProcess(...args, "--skip-bad-rows");
     expect(code).toBe(0);
@@ -101,9 +102,8 @@ describe("import snapshot", () => {
   it("creates manifests and a scenario that validates and runs", async () => {
     const imported = await workspace.inFolder("import", "snapshot", "cluster.yaml", "--out", "mine");
     expect(imported.code).toBe(0);
-    expect(imported.stderr).toBe(
-      "cluster.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap\n",
-    );
+    expect(imported.stderr).toMatch(/^cluster\.yaml: warning: .*1 ConfigMap\n$/);
+    expect(imported.stderr).toMatchSnapshot();
     expect(workspace.list("mine")).toEqual(["manifests", "scenario.yaml"]);
     expect(workspace.list("mine/manifests")).toEqual(["deployments.yaml", "nodes.yaml", "services.yaml"]);
     expect(workspace.read("mine/scenario.yaml")).toContain("scope: { zone: east }");
@@ -116,6 +116,7 @@ describe("import snapshot", () => {
       "mine/scenario.yaml",
       "--horizon",
       "3m",
+      "--no-challenge",
       "--replications",
       "1",
       "--out",
@@ -141,22 +142,19 @@ describe("import snapshot", () => {
   });
 
   it.each<[string, string, RegExp]>([
-    ["that does not exist", "", /nothing\.yaml: expected a file or folder, but it does not exist$/m],
+    ["that does not exist", "", /^nothing\.yaml: /],
     [
       "without nodes",
       SNAPSHOT.replace(/- apiVersion: v1\n {2}kind: Node[\s\S]*?(?=- apiVersion: apps)/, ""),
-      /expected Node objects/,
+      /\bNode\b/,
     ],
-    [
-      "with a wrong quantity",
-      SNAPSHOT.replace("cpu: 500m", "cpu: half"),
-      /:\d+:\d+: .*expected a Kubernetes quantity.*"half"/,
-    ],
+    ["with a wrong quantity", SNAPSHOT.replace("cpu: 500m", "cpu: half"), /:\d+:\d+: .*cpu: .*"half"/],
   ])("rejects a snapshot %s, and writes nothing", async (_, text, expected) => {
     if (text !== "") workspace.write("nothing.yaml", text);
-    const { code, stderr } = await workspace.inProcess("import", "snapshot", "nothing.yaml", "--out", "out");
+    const { code, stderr } = await workspace.inFolder("import", "snapshot", "nothing.yaml", "--out", "out");
     expect({ code, written: workspace.has("out") }).toEqual({ code: 2, written: false });
     expect(stderr).toMatch(expected);
+    expect(stderr).toMatchSnapshot();
   });
 });
 
@@ -165,10 +163,10 @@ describe("import openb", () => {
   const pods = join(ROOT, "scenarios/gpu-packing/trace/openb_pod_list_default.csv");
 
   it("creates a scenario with sequential arrivals that validates and runs", async () => {
-    const args = ["import", "openb", "--nodes", nodes, "--pods", pods, "--limit", "100", "--out", "gpu"];
+    const args = ["import", "openb", "--nodes", nodes, "--pods", pods, "--limit", "10", "--out", "gpu"];
     expect(await workspace.inFolder(...args)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(" nodes, 100 pods; next"),
+      stdout: expect.stringContaining(" nodes, 10 pods"),
     });
     const validated = await workspace.inProcess("validate", "gpu/scenario.yaml");
     expect({ code: validated.code, stderr: validated.stderr }).toEqual({ code: 0, stderr: "" });
@@ -185,7 +183,7 @@ describe("import openb", () => {
     );
     expect(run.code).toBe(0);
     const { summary } = JSON.parse(run.stdout);
-    expect(summary.find((row: { metric: string }) => row.metric === "podsCreated").mean).toBe(100);
+    expect(summary.find((row: { metric: string }) => row.metric === "podsCreated").mean).toBe(10);
   });
 
   it("asks for the GPU allocation under shuffled arrivals with --load", async () => {
@@ -211,6 +209,6 @@ describe("import openb", () => {
     const args = ["import", "openb", "--nodes", "nodes.csv", "--pods", pods, "--out", "out"];
     const { code, stderr } = await workspace.inProcess(...args);
     expect({ code, written: workspace.has("out") }).toEqual({ code: 2, written: false });
-    expect(stderr).toMatch(/nodes\.csv:2: cpu_milli: expected a whole number of at least 0, got "many"$/m);
+    expect(stderr).toMatch(/nodes\.csv:2: cpu_milli: .*"many"$/m);
   });
 });

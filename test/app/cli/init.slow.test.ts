@@ -3,7 +3,7 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { deployment, Workspace } from "./harness.js";
+import { deployment, SERVICE, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 beforeAll(() => {
@@ -16,9 +16,6 @@ function study(path: string): ScenarioModel {
   if (found === undefined) throw new Error(JSON.stringify(problems.list()));
   return found;
 }
-
-const SERVICE =
-  "kind: Service\napiVersion: v1\nmetadata: { name: web }\nspec: { selector: { app: web }, ports: [{ port: 80 }] }\n";
 
 describe("seatrial init", () => {
   it("creates a scenario from existing manifests that validates, runs and meets its objectives", async () => {
@@ -69,6 +66,8 @@ spec:
     const run = await workspace.inFolder(
       "run",
       "shop/scenario.yaml",
+      "--replications=3",
+      "--no-challenge",
       "--json",
       "--quiet",
       "--out",
@@ -81,9 +80,10 @@ spec:
 
   it("never overwrites a file", async () => {
     workspace.write("mine/scenario.yaml", "mine\n");
-    const { code, stderr } = await workspace.inProcess("init", "shop", "--out", "mine");
+    const { code, stderr } = await workspace.inFolder("init", "shop", "--out", "mine");
     expect(code).toBe(2);
-    expect(stderr).toMatch(/scenario\.yaml: already exists; use --out DIR to write to another folder/);
+    expect(stderr).toContain("mine/scenario.yaml: ");
+    expect(stderr).toMatchSnapshot();
     expect(workspace.read("mine/scenario.yaml")).toBe("mine\n");
   });
 
@@ -127,17 +127,30 @@ spec:
     expect(await init("a,b")).toMatchObject({ code: 2 });
     expect(workspace.list("sites")).toEqual(["t.csv"]);
     expect(await init("city=a,b,c")).toMatchObject({ code: 0 });
-    const short = ["--horizon", "8m", "--out"];
-    const run = await workspace.inProcess("run", "sites/scenario.yaml", ...short, "sites/run");
-    expect(run.stdout).toMatch(/^PASS .*\nThis rests on 13 unchanged placeholders/s);
-    const both = await workspace.inProcess(
-      "compare",
+    const short = ["--horizon", "8m", "--no-challenge", "--out"];
+    const run = await workspace.inProcess(
+      "run",
       "sites/scenario.yaml",
-      "sites/etcd-2-1-0.yaml",
+      "--replications=1",
       ...short,
-      "sites/both",
+      "sites/run",
     );
-    expect(both.stdout).toContain("This rests on 13 unchanged placeholders");
+    expect(run.stdout).toMatch(/^MET .*\b13 unchanged placeholders/s);
+    // One failure is enough for a comparison of the layouts.
+    const layouts = ["scenario", "etcd-2-1-0"].map((name) =>
+      workspace.write(
+        `sites/short-${name}.yaml`,
+        `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: ${name} }
+spec:
+  extends: ${name}.yaml
+  failures: [{ $patch: replace }, { name: lost, kind: power, scope: { centre: c }, at: 5m }]
+`,
+      ),
+    );
+    const both = await workspace.inProcess("compare", ...layouts, ...short, "sites/both");
+    expect(both.stdout).toContain("13 unchanged placeholders");
   });
 
   it("creates a sample shop if there are no manifests", async () => {

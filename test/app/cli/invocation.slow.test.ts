@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { withExamplesFor } from "../../../src/app/cli/help.js";
 import { invocationOf } from "../../../src/app/cli/invocation.js";
 import { commandLine, withProgram } from "../../../src/base/command-line.js";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { deployment, MAIN, PLACEMENT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
 const root = realpathSync(workspace.folder);
@@ -32,7 +32,7 @@ describe("the words that start Seatrial", () => {
   link("dangling/seatrial", join(root, "deleted"));
   workspace.write("folder/seatrial/README.md", "");
   const found = (folders: readonly string[], env = {}, folder?: string): string => {
-    const PATH = folders.map((one) => join(root, one)).join(delimiter);
+    const PATH = folders.map((name) => join(root, name)).join(delimiter);
     return invocationOf({ script, node: "/opt/node" }, { PATH, ...env }, folder);
   };
 
@@ -71,27 +71,27 @@ describe("the words that start Seatrial", () => {
   });
 });
 
-it("prints commands that work without seatrial on the PATH, and keeps them out of the files", () => {
+it("prints commands that work without seatrial on the PATH, and keeps them out of the files", async () => {
   workspace.write("scenario.yaml", PLACEMENT);
   workspace.write("pods.yaml", deployment(2));
   const shell = (line: string): string =>
     execFileSync("/bin/sh", ["-c", line], { cwd: root, env: { PATH: "" }, encoding: "utf8" });
-  const start = `'${process.execPath}' '${join(ROOT, "dist/cli/main.js")}'`;
-  const init = /create a scenario for it with (.*)/.exec(
-    shell(`${start} run pods.yaml --workers 0 2>&1 || :`),
-  );
+  const start = `'${process.execPath}' '${MAIN}'`;
+  const init = /(\S+ \S+main\.js'? init .*)/.exec(shell(`${start} run pods.yaml --workers 0 2>&1 || :`));
   const next = /next: (.*)/.exec(shell(`${init?.[1]} --out new`));
   expect(shell(`${next?.[1]} --help`)).toContain("main.js run study.yaml");
-  const [first, second] = ["1/2", "2/2"].map(
-    (shard) =>
-      /combine them: (.*)/.exec(
-        shell(`${start} run scenario.yaml --workers 0 --shard ${shard} --out 'my shards'`),
-      )?.[1],
-  );
-  expect(first).toBe(second);
-  shell(`${first} --out merged`);
+  const shard = shell(`${start} run scenario.yaml --workers 0 --shard 1/2 --out 'my shards'`);
+  await workspace.inFolder("run", "scenario.yaml", "--shard", "2/2", "--out", "my shards");
+  shell(`${/combine them: (.*)/.exec(shard)?.[1]} --out merged`);
   expect(JSON.parse(workspace.read("merged/manifest.json")).inputs.command).toBe(
     "seatrial run scenario.yaml --policy default",
   );
   for (const text of Object.values(workspace.texts("merged"))) expect(text).not.toContain("main.js");
+});
+
+it.skipIf(process.platform === "win32")("does not take a pipe for an empty file", () => {
+  const manifest = "{ apiVersion: v1, kind: Namespace, metadata: { name: a } }";
+  const script = 'echo "$2" | "$0" "$1" validate /dev/stdin';
+  const output = execFileSync("sh", ["-c", script, process.execPath, MAIN, manifest], { encoding: "utf8" });
+  expect(output).toContain("valid (1 object)");
 });

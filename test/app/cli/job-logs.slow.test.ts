@@ -132,7 +132,7 @@ it("validates the scenario of a folder without loading its policy files", async 
   edit("scenario.yaml", (text) => text.replace("- Fcfs", "- { name: Mine, file: mine.ts }"));
   const { code, stdout, stderr } = await workspace.inFolder("validate", "log");
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-  expect(stdout).toMatch(/valid \(scenario log: .*policy files were not loaded/s);
+  expect(stdout).toMatchSnapshot();
   expect((await workspace.inFolder("validate", "log/scenario.yaml")).stderr).toContain("it was loaded");
 });
 

@@ -5,6 +5,7 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { VERSION } from "../../../src/base/version.js";
 import { type ApiServer, hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
 
@@ -18,13 +19,19 @@ spec:
   vary: { "spec.topology.sites[here].centres[one].nodePools[web].count": [1, 3] }
   primary: { metric: podsPendingAtEnd }
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
-  replications: 3
+  replications: 2
 `;
 /** About 400 kB that compress poorly, so that one ConfigMap would be too large for `kubectl apply`. */
 const PADDING = Array.from(
   { length: 4500 },
   (_, line) => `# ${createHash("sha512").update(String(line)).digest("base64")} é\n`,
 ).join("");
+
+/** Stands in for `node main.js COMMAND … --out FOLDER`. */
+const MOCK_NODE = `[ "$2" = --version ] && exec echo ${VERSION}
+echo "$2" >>commands
+for folder; do :; done
+mkdir -p "$folder"`;
 
 const workspace = new Workspace();
 const pathOf = (path: string): string => join(workspace.folder, path);
@@ -34,12 +41,12 @@ beforeAll(async () => {
   workspace.write("base/scenario.yaml", PLACEMENT);
   workspace.write("base/pods.yaml", deployment(6) + PADDING);
   workspace.write(STUDY_FILE, STUDY);
-  installCommand("bin", `exec '${process.execPath}' '${join(ROOT, "dist/cli/main.js")}' "$@"`);
+  installCommand("bin/seatrial", `exec '${process.execPath}' '${join(ROOT, "dist/cli/main.js")}' "$@"`);
   expect((await workspace.inFolder("run", STUDY_FILE, "--workers=0", "--out=whole")).code).toBe(1);
   const job = await workspace.inFolder(
     "job",
     STUDY_FILE,
-    "--parts=3",
+    "--parts=2",
     "--cpus=1",
     "--image=example/seatrial",
   );
@@ -50,18 +57,18 @@ afterAll(() => workspace.remove());
 
 describe("the tasks of a job", () => {
   it("run and merge the shards in Kubernetes pods, and can be restarted", async () => {
-    const pods = await Promise.all([0, 1, 2].map((index) => runPod(index, "bin")));
+    const pods = await Promise.all([0, 1].map((index) => runPod(index, "bin")));
     expect(
       pods.map(({ code }) => code),
       pods[0]?.output,
-    ).toEqual([0, 0, 0]);
+    ).toEqual([0, 0]);
     expectMerged("volume/sizes");
     expect((await runPod(1, "bin")).code).toBe(0);
     expectMerged("volume/sizes");
   });
 
   it("fail for good in an image with another version", async () => {
-    installCommand("old-bin", "echo 0.0.1");
+    installCommand("old-bin/seatrial", "echo 0.0.1");
     expect(await runPod(0, "old-bin")).toMatchObject({
       code: 2,
       output: expect.stringContaining("needs Seatrial"),
@@ -73,24 +80,30 @@ describe("the tasks of a job", () => {
     workspace.write("blocked/sizes", "");
     expect(await runPod(0, "bin", "blocked")).toMatchObject({
       code: 2,
-      output: expect.stringContaining("cannot write to the claim sizes-results"),
+      output: expect.stringContaining("sizes-results"),
     });
   });
 
   it("run the shards of a Slurm script and merge them after the last one, also after the results were deleted", async () => {
-    const { stdout } = await workspace.seatrial("job", STUDY_FILE, "--parts=2", "--cpus=1", "--on=slurm");
+    const { stdout } = await workspace.inFolder("job", STUDY_FILE, "--parts=2", "--cpus=1", "--on=slurm");
     expect(stdout).toContain("#SBATCH --array=1-2\n");
-    const runInOrder = async (first: string, last: string) => {
-      expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: first })).code).toBe(0);
-      expect(workspace.has("results/sizes/manifest.json")).toBe(false);
-      expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: last })).code).toBe(0);
-      expectMerged("results/sizes");
-    };
-    await runInOrder("2", "1");
+    const runTask = async (task: string, env = {}) =>
+      expect((await shell(stdout, { SLURM_ARRAY_TASK_ID: task, ...env })).code).toBe(0);
+    await runTask("2");
+    expect(workspace.has("results/sizes/manifest.json")).toBe(false);
+    await runTask("1");
+    expectMerged("results/sizes");
+
     // `rm -r results/sizes/*` leaves the hidden files.
     for (const name of workspace.list("results/sizes").filter((name) => !name.startsWith(".")))
       rmSync(pathOf(`results/sizes/${name}`), { recursive: true });
-    await runInOrder("1", "2");
+    // Only the script decides which task merges, so a mock that records the commands is enough.
+    installCommand("mock/node", MOCK_NODE);
+    const mocked = { PATH: `${pathOf("mock")}:${process.env.PATH}` };
+    await runTask("1", mocked);
+    expect(workspace.read("commands")).toBe("run\n");
+    await runTask("2", mocked);
+    expect(workspace.read("commands")).toBe("run\nrun\nmerge\n");
   });
 });
 
@@ -158,7 +171,7 @@ describe.skipIf(!hasApiServer)("a real API server that enforces the restricted P
     const active = await server.kubectl([
       "wait",
       "job/sizes",
-      "--for=jsonpath={.status.active}=3",
+      "--for=jsonpath={.status.active}=2",
       "--timeout=50s",
     ]);
     expect(active).toMatchObject({ code: 0 });
@@ -237,8 +250,8 @@ function shell(script: string, env: Record<string, string>): Promise<{ code: unk
   });
 }
 
-function installCommand(folder: string, line: string): void {
-  chmodSync(pathOf(workspace.write(`${folder}/seatrial`, `#!/bin/sh\n${line}\n`)), 0o755);
+function installCommand(path: string, script: string): void {
+  chmodSync(pathOf(workspace.write(path, `#!/bin/sh\n${script}\n`)), 0o755);
 }
 
 function expectMerged(folder: string): void {

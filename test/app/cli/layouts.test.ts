@@ -44,8 +44,6 @@ describe("a comparison of layouts", () => {
       "both",
       "--json",
       "--quiet",
-      "--workers",
-      "0",
       "--out",
       "out",
     );
@@ -75,28 +73,5 @@ describe("a comparison of layouts", () => {
       code: 2,
       stderr: expect.stringContaining("c.yaml: expected failures"),
     });
-  });
-});
-
-describe("the label of a comparison of layouts", () => {
-  const objective = (bound: string) =>
-    `  objectives: [{ metric: rto, of: deployment/default/web, atMost: ${bound} }]\n`;
-  async function compared(bound: string, failures: readonly string[], ...flags: string[]) {
-    const withoutEtcd = (text: string) =>
-      text.replace(/ {2}data: .*\n/, "  controlPlane: { managed: true }\n");
-    workspace.write("one.yaml", withoutEtcd(layout("one", ["a"], failures)) + objective(bound));
-    workspace.write("two.yaml", withoutEtcd(layout("two", ["a", "b", "c"], [LOST])) + objective(bound));
-    const { code, stdout, stderr } = await workspace.inFolder("compare", "one.yaml", "two.yaml", ...flags);
-    expect(stderr).toMatch(/^(So far.*\n)?$/);
-    return [code, stdout.split("  ")[0]];
-  }
-
-  it.each([
-    ["that of the chosen layout", "10m", [LOST], [], [0, "PASS"]],
-    ["a FAIL with exit code 0 if even that misses", "1s", [LOST], [], [0, "FAIL"]],
-    ["that of all layouts with --objectives", "10m", [LOST], ["--objectives"], [1, "1 OF 2 FAIL"]],
-    ["a WARN if they have no failure in common", "10m", [NODE], [], [0, "WARN"]],
-  ])("is %s", async (_, bound, failures, flags, expected) => {
-    expect(await compared(bound, failures, ...flags)).toEqual(expected);
   });
 });

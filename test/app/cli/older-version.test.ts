@@ -8,6 +8,7 @@ import { Workspace } from "./harness.js";
 const workspace = new Workspace();
 const run = (...args: string[]) => workspace.inProcess("run", "study.yaml", "--workers", "0", ...args);
 const merge = () => workspace.inProcess("merge", "shards", "--out", "merged");
+const portable = (text: string) => text.replaceAll(`${workspace.folder}/`, "").replaceAll(VERSION, "VERSION");
 
 beforeAll(() => cpSync(new URL("stored-by-0.1.0", import.meta.url), workspace.folder, { recursive: true }));
 afterAll(() => workspace.remove());
@@ -28,9 +29,8 @@ describe("results of release 0.1.0", () => {
     expect(workspace.read(table)).toContain(",777,");
     const { code, stderr } = await run("--out", "killed", "--resume");
     expect(code).toBe(0);
-    expect(stderr).toContain(
-      `are from Seatrial 0.1.0; version ${VERSION} may give different results, so all runs are repeated`,
-    );
+    expect(stderr).toContain("0.1.0");
+    expect(portable(stderr)).toMatchSnapshot();
     await run("--out", "fresh");
     expect(workspace.texts("killed")).toEqual(workspace.texts("fresh"));
   });
@@ -39,9 +39,9 @@ describe("results of release 0.1.0", () => {
     cpSync(new URL("stored-by-0.1.0/killed", import.meta.url), `${workspace.folder}/forgotten`, {
       recursive: true,
     });
-    expect((await run("--out", "forgotten")).stderr).toContain(
-      "repeat its command in Seatrial 0.1.0 with --resume",
-    );
+    const { stderr } = await run("--out", "forgotten");
+    expect(stderr).toMatch(/0\.1\.0.*--resume/);
+    expect(portable(stderr)).toMatchSnapshot();
     expect(workspace.list("forgotten/set-aside-1/unfinished")).toEqual([
       "cells.csv",
       "replications.csv",
@@ -52,7 +52,8 @@ describe("results of release 0.1.0", () => {
   it("are merged under their own version, with a warning", async () => {
     const { code, stderr } = await merge();
     expect(code).toBe(0);
-    expect(stderr).toContain("warning: these runs were simulated by Seatrial 0.1.0");
+    expect(stderr).toMatch(/warning: .*0\.1\.0/);
+    expect(portable(stderr)).toMatchSnapshot();
     expect(JSON.parse(workspace.read("merged/manifest.json"))).toMatchObject({
       seatrial: "0.1.0",
       complete: true,
@@ -61,10 +62,10 @@ describe("results of release 0.1.0", () => {
 
   it("are never merged with runs of this version", async () => {
     const repeated = await run("--shard", "2/2", "--out", "shards/shard-2-of-2", "--resume");
-    expect(repeated.stderr).toContain("all runs are repeated");
+    expect(repeated.stderr).toContain("0.1.0");
     expect(await merge()).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining(`the version of Seatrial, ${VERSION} and 0.1.0`),
+      stderr: expect.stringContaining(`${VERSION} and 0.1.0`),
     });
   });
 });

@@ -18,11 +18,8 @@ const loss = (centre: string, more = {}) => ({
   ...more,
 });
 
-function write(more: object, objects = APART, workload = {}): string {
-  return workspace.write(
-    "shop.yaml",
-    textOf(specOf(objects, { replications: 2, ...more }, workload, { a: 2, b: 7 })),
-  );
+function write(more: object, objects = APART, workload = {}, nodes = { a: 1, b: 1 }): string {
+  return workspace.write("shop.yaml", textOf(specOf(objects, { replications: 2, ...more }, workload, nodes)));
 }
 
 async function run(...args: string[]) {
@@ -37,39 +34,46 @@ function figuresOf({ answer }: { answer: Summary }, name: string) {
 
 describe("run --failure", () => {
   it("gives each kind of name the figures of the whole run, and leaves its results alone", async () => {
-    write({ failures: ["a", "b"].map((name) => loss(name, { separateRuns: true })) });
-    const own = await run();
+    const failures = ["a", "b"].map((name) => loss(name, { separateRuns: true }));
+    write({ failures }, APART, {}, { a: 2, b: 7 });
+    const declared = await run("--no-challenge");
     const standard = await run("--each-failure", "--no-challenge");
     const names = standard.answer.recovery?.failures.map(({ failure }) => failure) ?? [];
     const merged = names.find((name) => /\(\d\)/.test(name)) ?? "no machines were merged";
     const before = workspace.read("results/shop/recovery.csv");
     for (const [whole, name] of [
-      [own, "b"],
+      [declared, "b"],
       [standard, "centre b lost"],
       [standard, merged],
     ] as const) {
-      const one = await run("--failure", name, "--no-challenge");
+      const alone = await run("--failure", name, "--no-challenge");
       expect(figuresOf(whole, name), name).not.toContain(undefined);
-      expect(figuresOf(one, name), name).toEqual(figuresOf(whole, name));
-      expect(one.answer.recovery?.failures).toHaveLength(1);
-      expect(one.folder).toMatch(/^results\/shop\/failure-/);
-      expect(workspace.read(`${one.folder}/manifest.json`)).toContain("--failure");
+      expect(figuresOf(alone, name), name).toEqual(figuresOf(whole, name));
+      expect(alone.answer.recovery?.failures).toHaveLength(1);
+      expect(alone.folder).toMatch(/^results\/shop\/failure-/);
+      expect(workspace.read(`${alone.folder}/manifest.json`)).toContain("--failure");
     }
     expect(workspace.read("results/shop/recovery.csv")).toBe(before);
   });
 
   it("is no PASS, and no WARN for what only the other failures would test", async () => {
-    write({
-      objectives: [rto(WEB, { under: ["anyCentre", "anyNode"] }), rto(WEB, { under: ["anyLink"] })],
-      requirements: { recoverFrom: ["anyNode"] },
-      workload: {
-        objects: app("web", 4, { pod: spread("web", ZONE, "DoNotSchedule") }),
-        defaultTraffic: { rate: "10/s" },
+    write(
+      {
+        objectives: [rto(WEB, { under: ["anyCentre", "anyNode"] }), rto(WEB, { under: ["anyLink"] })],
+        requirements: { recoverFrom: ["anyNode"] },
+        workload: {
+          objects: app("web", 4, { pod: spread("web", ZONE, "DoNotSchedule") }),
+          defaultTraffic: { rate: "10/s" },
+        },
       },
-    });
+      APART,
+      {},
+      { a: 2, b: 2 },
+    );
     const { answer, code } = await run("--failure", "node a-w-0 lost");
     expect([answer.verdict.label, answer.judgement.reasons, code]).toEqual(["MET", [], 0]);
-    expect(answer.verdict.text).toContain("Only node a-w-0 lost was run, and not the other failures.");
+    const sentences = answer.verdict.text.split(/(?<=\.) /);
+    expect(sentences.filter((sentence) => sentence.includes("node a-w-0 lost")).at(-1)).toMatchSnapshot();
     expect(answer.objectives).toHaveLength(1);
   });
 
@@ -99,6 +103,7 @@ describe("run --failure", () => {
       },
       app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") }),
       { placement: [{ of: WEB, nodes: ["a-w-0", "b-w-0"] }] },
+      { a: 2, b: 2 },
     );
     const { stdout } = await run("--failure", "a");
     const [command = ""] = /run \S+risks\S+ --failure a$/m.exec(stdout) ?? [];
@@ -106,7 +111,7 @@ describe("run --failure", () => {
   });
 
   it("refuses an unknown name as drill does", async () => {
-    write({});
+    write({}, APART, {}, { a: 2, b: 7 });
     const { code, stderr } = await workspace.inFolder("run", "shop.yaml", "--failure", "centre b los");
     expect(code).toBe(2);
     expect(stderr).toMatch(/did you mean "centre b lost"\?\n {2}In --each-failure: .*node.* lost \(\d\)/);

@@ -46,11 +46,14 @@ describe.skipIf(process.platform === "win32")("--open", () => {
   it("prints the address and keeps the exit code if there is no opener or no browser", async () => {
     const missing = await run("out", "--open");
     expect(missing.code).toBe(0);
-    expect(missing.stderr).toMatch(/open is not on the PATH\).*\nfile:\/\/.*\/out\/report\.html\n$/);
+    expect(missing.stderr).toMatch(/open\b.*PATH.*\nfile:\/\/.*\/out\/report\.html\n$/);
     mockOpener(3);
     const failed = await run("out", "--open");
     expect(failed.code).toBe(0);
-    expect(failed.stderr).toMatch(/Could not start a browser \(.*open exited with code 3\)/);
+    expect(failed.stderr).toMatch(/open\b.*code 3/);
+    // The opener is xdg-open on Linux, and open on macOS.
+    const firstLines = [missing, failed].map(({ stderr }) => stderr.split("\n")[0]?.replace("xdg-", ""));
+    expect(firstLines).toMatchSnapshot();
   });
 
   it("is rejected for a shard, and opens the report of the merged shards", async () => {
