@@ -8,6 +8,7 @@ import type { PodInfo } from "../../src/policies/framework/pod-info.js";
 import { CPU } from "../../src/policies/framework/resource-ids.js";
 import { ResourceTable } from "../../src/policies/framework/resources.js";
 import type { SchedulerView } from "../../src/policies/framework/view.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { type NodeFixture, type PodFixture, SmallFramework } from "./small-framework.js";
 
 const zone = (name: string, region = "r"): NodeFixture => ({
@@ -94,7 +95,10 @@ describe("the cache", () => {
     expect(small.cache.podCount(0)).toBe(0);
   });
 
-  it.each([3, 900])("has the same pods per node as plain lists, when read every %i changes", (every) => {
+  it.each([
+    gateOrNightly(17, 3),
+    900,
+  ])("has the same pods per node as plain lists, when read every %i changes", (every) => {
     const random = new RandomStreams("lists").stream("steps");
     const lists = Array.from({ length: 40 }, (): PodInfo[] => []);
     const small = new SmallFramework(
@@ -217,7 +221,7 @@ describe("an overlay", () => {
         expect(snapshotOf(small.cache)).toEqual(shown);
         expect(snapshotOf(overlay)).toEqual(shown);
       }),
-      { numRuns: 150, seed: 20_250_602 },
+      { numRuns: gateOrNightly(40, 150), seed: 20_250_602 },
     );
   });
 

@@ -195,18 +195,39 @@ function withoutOtherNamespaces(testPod: TestPod): TestPod {
   };
 }
 
+const clusters = nodes(pods);
+const sample = <Case>(cases: fc.Arbitrary<Case>, numRuns: number): Case[] =>
+  fc.sample(cases, { numRuns, seed: SEED });
+
+/** Generating a cluster takes longer than checking a plugin on it, so all plugins share the cases. */
+const CASES = {
+  plain: sample(fc.tuple(clusters, pods), RUNS),
+  overlay: sample(fc.tuple(clusters, pods, pods, fc.nat()), RUNS),
+  changing: sample(fc.tuple(clusters, pods, fc.nat(), changes), DEPENDENCY_RUNS),
+  strangers: sample(fc.tuple(clusters, pods, fc.array(fc.nat(), { maxLength: 6 })), DEPENDENCY_RUNS),
+};
+
+function forEachCase<Case extends unknown[]>(
+  cases: readonly Case[],
+  check: (...input: NoInfer<Case>) => void,
+): void {
+  for (const [index, input] of cases.entries()) {
+    try {
+      check(...input);
+    } catch (cause) {
+      throw new Error(`case ${index}: ${fc.stringify(input)}`, { cause });
+    }
+  }
+}
+
 describe.each(
   POLICY_REGISTRY.map((factory) => [factory.name, factory] as const),
 )("%s", (_, factory: PluginFactory) => {
-  const clusters = nodes(pods);
   const onClusters = (check: (cluster: SmallCluster, pod: PodInfo, again: () => SmallCluster) => void) =>
-    fc.assert(
-      fc.property(clusters, pods, (testNodes, testPod: TestPod) => {
-        const cluster = clusterOf(testNodes);
-        check(cluster, cluster.pod(testPod), () => clusterOf(testNodes));
-      }),
-      { numRuns: RUNS, seed: SEED },
-    );
+    forEachCase(CASES.plain, (testNodes, testPod) => {
+      const cluster = clusterOf(testNodes);
+      check(cluster, cluster.pod(testPod), () => clusterOf(testNodes));
+    });
 
   it("has a valid name and a one-sentence description", () => {
     expect(factory.description).toMatch(/^[A-Z].*\.$/);
@@ -244,74 +265,64 @@ describe.each(
   });
 
   it("gives the same results on an overlay as on a cache with the same changes", () => {
-    fc.assert(
-      fc.property(clusters, pods, pods, fc.nat(), (testNodes, testPod, added, where) => {
-        const cluster = clusterOf(testNodes);
-        const pod = cluster.pod(testPod);
-        const joining = cluster.pod(added);
-        const node = where % testNodes.length;
-        const leaving = cluster.cache.podsOn(node)[0];
-        const overlay = new Overlay(cluster.cache);
-        const targets = [overlay, cluster.cache];
-        const [shadow, real] = targets.map((target) => {
-          target.addPod(joining, node);
-          if (leaving !== undefined) target.removePod(leaving, node);
-          const seen = resultsOf(cluster.plugin(factory), target, pod);
-          if (target === overlay) overlay.reset();
-          return seen;
-        });
-        expect(shadow).toEqual(real);
-      }),
-      { numRuns: RUNS, seed: SEED },
-    );
+    forEachCase(CASES.overlay, (testNodes, testPod, added, where) => {
+      const cluster = clusterOf(testNodes);
+      const pod = cluster.pod(testPod);
+      const joining = cluster.pod(added);
+      const node = where % testNodes.length;
+      const leaving = cluster.cache.podsOn(node)[0];
+      const overlay = new Overlay(cluster.cache);
+      const targets = [overlay, cluster.cache];
+      const [shadow, real] = targets.map((target) => {
+        target.addPod(joining, node);
+        if (leaving !== undefined) target.removePod(leaving, node);
+        const seen = resultsOf(cluster.plugin(factory), target, pod);
+        if (target === overlay) overlay.reset();
+        return seen;
+      });
+      expect(shadow).toEqual(real);
+    });
   });
 
   const { dependsOn } = new SmallFramework({ a: "1" }).plugin(factory);
 
   if (dependsOn === "facts" || dependsOn === "node") {
     it(`gives the same result for a node whatever changes elsewhere, because it depends only on ${dependsOn}`, () => {
-      fc.assert(
-        fc.property(clusters, pods, fc.nat(), changes, (testNodes, testPod, where, steps) => {
-          const cluster = clusterOf(testNodes);
-          const pod = cluster.pod(testPod);
-          const plugin = cluster.plugin(factory);
-          const observed = where % testNodes.length;
-          const before = resultOn(plugin, cluster.cache, pod, observed);
-          for (const step of steps) {
-            change(cluster, observed, dependsOn, step);
-            expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
-          }
-        }),
-        { numRuns: DEPENDENCY_RUNS, seed: SEED },
-      );
+      forEachCase(CASES.changing, (testNodes, testPod, where, steps) => {
+        const cluster = clusterOf(testNodes);
+        const pod = cluster.pod(testPod);
+        const plugin = cluster.plugin(factory);
+        const observed = where % testNodes.length;
+        const before = resultOn(plugin, cluster.cache, pod, observed);
+        for (const step of steps) {
+          change(cluster, observed, dependsOn, step);
+          expect(resultOn(plugin, cluster.cache, pod, observed)).toEqual(before);
+        }
+      });
     });
   } else if (dependsOn === "domain") {
     it("gives the same results while pods that no rule selects are added and removed", () => {
-      fc.assert(
-        fc.property(clusters, pods, fc.array(fc.nat(), { maxLength: 6 }), (testNodes, testPod, places) => {
-          const cluster = clusterOf(testNodes);
-          const pod = cluster.pod(withoutOtherNamespaces(testPod));
-          const plugin = cluster.plugin(factory);
-          const before = resultsOf(plugin, cluster.cache, pod);
-          for (const place of places) {
-            const outsider = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
-            cluster.cache.addPod(outsider, place % testNodes.length);
-            expect(resultsOf(plugin, cluster.cache, pod)).toEqual(before);
-            if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
-          }
-        }),
-        { numRuns: DEPENDENCY_RUNS, seed: SEED },
-      );
+      forEachCase(CASES.strangers, (testNodes, testPod, places) => {
+        const cluster = clusterOf(testNodes);
+        const pod = cluster.pod(withoutOtherNamespaces(testPod));
+        const plugin = cluster.plugin(factory);
+        const before = resultsOf(plugin, cluster.cache, pod);
+        for (const place of places) {
+          const outsider = cluster.pod({ namespace: "strangers", labels: { app: "a", tier: "x" } });
+          cluster.cache.addPod(outsider, place % testNodes.length);
+          expect(resultsOf(plugin, cluster.cache, pod)).toEqual(before);
+          if (place % 2 === 0) cluster.cache.removePod(outsider, place % testNodes.length);
+        }
+      });
     });
   }
   // There is no such test for `dependsOn: "cluster"`, because any change may affect that plugin's results.
 
   it("keeps its PreFilter state equal to a fresh one while pods are added and removed", () => {
     const plugin = new SmallFramework({ a: "1" }).plugin(factory);
-    const compared = checkIncremental(factory, pods, pods, RUNS, clusterOf);
     const incremental = plugin.cloneState !== undefined;
     expect(incremental).toBe(plugin.addPod !== undefined);
     expect(incremental).toBe(plugin.removePod !== undefined);
-    expect(compared > 0).toBe(incremental);
+    if (incremental) expect(checkIncremental(factory, pods, pods, RUNS, clusterOf)).toBeGreaterThan(0);
   });
 });

@@ -24,6 +24,7 @@ import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-sp
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
 import { VictimBudgets } from "../../src/policies/kubernetes/victim-budgets.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { NAMESPACES, nodes, pods } from "./random-clusters.js";
 import {
   affinity,
@@ -165,6 +166,7 @@ describe("DefaultPreemption selects victims on a node", () => {
 
   it("never preempts a pod of equal or higher priority", () => {
     const scheduler = new Scheduler([node("n1", "2", [pod("equal", 5, "1"), pod("higher", 6, "1")])]);
+    // Verbatim from kube-scheduler.
     expect(scheduler.attempt(pod("x", 5, "1"))).toBe(
       "0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: " +
         "1 No preemption victims found for incoming pod.",
@@ -180,6 +182,7 @@ describe("DefaultPreemption selects victims on a node", () => {
       node("n3", "1", [pod("low3", 1, "1")]),
       node("n4", "2", [pod("high4", 9, "2")]),
     ];
+    // Verbatim from kube-scheduler.
     expect(new Scheduler(testNodes).attempt(pod("x", 5, "2"))).toBe(
       "0/4 nodes are available: 1 node(s) had untolerated taint {gpu: }, 3 Insufficient cpu. " +
         "preemption: 0/4 nodes are available: 1 Insufficient cpu, 1 No preemption victims found for incoming pod, " +
@@ -405,6 +408,7 @@ describe("DefaultPreemption checks whether a pod may preempt", () => {
 
   it("does not preempt for a pod with preemptionPolicy Never", () => {
     const nonPreempting = pod("x", 9, "1", { preemptionPolicy: "Never" });
+    // Verbatim from kube-scheduler.
     expect(new Scheduler(full).attempt(nonPreempting)).toBe(
       "0/2 nodes are available: 2 Insufficient cpu. preemption: not eligible due to preemptionPolicy=Never.",
     );
@@ -414,6 +418,7 @@ describe("DefaultPreemption checks whether a pod may preempt", () => {
     const scheduler = new Scheduler(full);
     const waiting = scheduler.cluster.pod(pod("x", 9, "1"));
     scheduler.framework.nominate(waiting, 0);
+    // Verbatim from kube-scheduler.
     expect(scheduler.attempt(waiting)).toBe(
       "0/2 nodes are available: 2 Insufficient cpu. " +
         "preemption: not eligible due to a terminating pod on the nominated node.",
@@ -482,6 +487,7 @@ describe("DefaultPreemption on random clusters", () => {
   );
 
   it("finds a minimal set of lower-priority victims that makes the pod fit, and fails only if there is none", () => {
+    const numRuns = gateOrNightly(72, 300);
     const seen = new Map<string, number>();
     fc.assert(
       fc.property(clusters, preemptor, (testNodes, testPod) => {
@@ -509,10 +515,10 @@ describe("DefaultPreemption on random clusters", () => {
           }
         }
       }),
-      { numRuns: 300, seed: 21 },
+      { numRuns, seed: 21 },
     );
-    expect(seen.get("nominated"), "nominated").toBeGreaterThan(50);
-    expect(seen.get("unschedulable"), "unschedulable").toBeGreaterThan(50);
+    expect(seen.get("nominated"), "nominated").toBeGreaterThan(numRuns / 6);
+    expect(seen.get("unschedulable"), "unschedulable").toBeGreaterThan(numRuns / 6);
   });
 });
 

@@ -203,22 +203,20 @@ describe("an explanation", () => {
   }
 
   it.each([
-    [
-      { count: 3 },
-      "untilPodLeaves",
-      "needs 3 devices of class gpu, but no eligible node has more than 2 free",
-    ],
-    [{ count: 4 }, "untilCapacity", "no eligible node has more than 2 free"],
-    [{ count: 5 }, "forever", "no eligible node has more than 4\n"],
-    [where(`device.attributes["${DRIVER}"].numa == 7`), "forever", "but no eligible node has one"],
+    [{ count: 3 }, "untilPodLeaves", /3 devices.*gpu.* 2 free/],
+    [{ count: 4 }, "untilCapacity", / 2 free/],
+    [{ count: 5 }, "forever", / 4\n/],
+    [where(`device.attributes["${DRIVER}"].numa == 7`), "forever", /no eligible node/],
     [
       where(`device.attributes["${DRIVER}"].nope`),
       "forever",
-      "selector #0: CEL runtime error: no such key: nope",
+      /selector #0: CEL runtime error: no such key: nope/,
     ],
-    [{ deviceClassName: "tpu" }, "forever", "request gpu: device class tpu does not exist"],
+    [{ deviceClassName: "tpu" }, "forever", /request gpu: device class tpu does not exist/],
   ])("of the request %j says %s", (fields, kind, text) => {
-    expect(explain([exactly(fields)])).toEqual({ kind, text: expect.stringContaining(text) });
+    const explanation = explain([exactly(fields)]);
+    expect(explanation).toEqual({ kind, text: expect.stringMatching(text) });
+    expect(explanation.text).toMatchSnapshot();
   });
 
   it("names a constraint that the free devices cannot satisfy", () => {

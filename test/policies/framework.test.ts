@@ -38,6 +38,7 @@ describe("an unschedulable pod", () => {
     });
     const pod = small.pod({ containers: [{ requests: { cpu: "2", memory: "1Gi" } }] });
     const decision = small.framework().schedule(pod);
+    // Verbatim from kube-scheduler.
     expect(messageOf(decision)).toBe(
       "0/4 nodes are available: 1 Insufficient memory, 1 node(s) had untolerated taint {k: v}, " +
         "1 node(s) were unschedulable, 2 Insufficient cpu. " +
@@ -60,6 +61,7 @@ describe("an unschedulable pod", () => {
   it("gets a special message if the cluster has no nodes", () => {
     const small = new SmallFramework();
     const decision = small.framework().schedule(small.pod());
+    // Verbatim from kube-scheduler.
     expect(messageOf(decision)).toBe("no nodes available to schedule pods");
     expect(decision).toMatchObject({ preemption: undefined });
   });
@@ -81,6 +83,7 @@ describe("an unschedulable pod", () => {
     });
     const framework = small.framework();
     const gone = framework.schedule(small.pod(byName("gone")));
+    // Verbatim from kube-scheduler.
     expect(messageOf(gone)).toBe(
       "0/4 nodes are available: 4 node(s) didn't satisfy plugin(s) [NodeAffinity]. " +
         `${NOT_HELPFUL} 4 Preemption is not helpful for scheduling.`,
@@ -310,7 +313,7 @@ describe("a profile", () => {
 
   it("throws for an unknown plugin, and the registry throws for a duplicate name", () => {
     const small = new SmallFramework({ a: "1" });
-    expect(() => small.framework({ only: "Nowhere" })).toThrow(/names Nowhere, which is not in the registry/);
+    expect(() => small.framework({ only: "Nowhere" })).toThrow(/Nowhere.*registry/);
     expect(() => registryWith([{ ...scoring([]), name: "BestFit" }])).toThrow(
       /BestFit is already registered/,
     );

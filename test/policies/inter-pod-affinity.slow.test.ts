@@ -6,6 +6,7 @@ import { compileLabelSelector } from "../../src/kube/api/selectors.js";
 import type { InterPodAffinityArgs } from "../../src/policies/args.js";
 import { interPodAffinity } from "../../src/policies/kubernetes/inter-pod-affinity.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { checkIncremental } from "./incremental.js";
 import { affinities, NAMESPACES, nodes, pods } from "./random-clusters.js";
 import {
@@ -20,6 +21,7 @@ import {
 } from "./small-cluster.js";
 
 const OK = "ok";
+// Verbatim from kube-scheduler.
 const OWN_AFFINITY = "UaU node(s) didn't match pod affinity rules";
 const OWN_ANTI_AFFINITY = "U node(s) didn't match pod anti-affinity rules";
 const EXISTING = "U node(s) didn't satisfy existing pods anti-affinity rules";
@@ -283,6 +285,7 @@ describe("InterPodAffinity scores nodes", () => {
 });
 
 describe("InterPodAffinity on random clusters", () => {
+  const numRuns = gateOrNightly(100, 400);
   const existing = pods({ affinity: true });
   const incoming = fc
     .tuple(pods({}), fc.option(affinities, { nil: undefined, freq: 4 }))
@@ -296,10 +299,10 @@ describe("InterPodAffinity on random clusters", () => {
         for (const answer of real) seen.set(answer, (seen.get(answer) ?? 0) + 1);
         expect(real).toEqual(referenceFilter(testNodes, pod));
       }),
-      { numRuns: 400, seed: 11 },
+      { numRuns, seed: 11 },
     );
     for (const answer of [OK, OWN_AFFINITY, OWN_ANTI_AFFINITY, EXISTING]) {
-      expect(seen.get(answer), answer).toBeGreaterThan(50);
+      expect(seen.get(answer), answer).toBeGreaterThan(numRuns / 8);
     }
   });
 
@@ -315,13 +318,14 @@ describe("InterPodAffinity on random clusters", () => {
         if (real !== undefined) compared++;
         expect(real?.normalised).toEqual(referenceScore(testNodes, pod, args));
       }),
-      { numRuns: 400, seed: 12 },
+      { numRuns, seed: 12 },
     );
-    expect(compared).toBeGreaterThan(200);
+    expect(compared).toBeGreaterThan(numRuns / 2);
   });
 
   it("keeps its state equal to a fresh one while pods are added and removed", () => {
-    expect(checkIncremental(interPodAffinity, incoming, existing, 300)).toBeGreaterThan(150);
+    const runs = gateOrNightly(60, 300);
+    expect(checkIncremental(interPodAffinity, incoming, existing, runs)).toBeGreaterThan(runs / 2);
   });
 });
 

@@ -26,6 +26,14 @@ function write(name: string, text: string): string {
   return file;
 }
 
+/** Returns the error's message without the temporary folder. */
+function refusalOf(file: string): Promise<string> {
+  return loadPolicy(file).then(
+    () => expect.fail(`${file} was loaded`),
+    (error: Error) => error.message.replaceAll(folder, "."),
+  );
+}
+
 const TYPESCRIPT = `
 import { definePolicy, CPU, type SchedulerView } from "seatrial";
 
@@ -94,12 +102,7 @@ describe("a user's policy file", () => {
   });
 
   it.each<[string, string, string, RegExp]>([
-    [
-      "without a policy",
-      "none.ts",
-      "export const x = 1;",
-      /none\.ts: expected one policy as the default export .*found none/,
-    ],
+    ["without a policy", "none.ts", "export const x = 1;", /none\.ts: .*default export/],
     [
       "with two policies and no default",
       "two.js",
@@ -114,23 +117,36 @@ describe("a user's policy file", () => {
       "wrong.ts",
       `import { definePolicy } from "seatrial";
        export default definePolicy({ name: "W", dependsOn: "moon", score: () => 1 });`,
-      /policy W: dependsOn is "moon", expected one of "facts", "node", "domain", "cluster"/,
+      /policy W: dependsOn.*"moon".*"facts", "node", "domain", "cluster"/,
     ],
     [
       "without any rule",
       "empty.ts",
       `import { definePolicy } from "seatrial";
        export default definePolicy({ name: "E", dependsOn: "node" });`,
-      /policy E: expected at least one of the functions/,
+      /policy E: .*filter/,
     ],
-    ["with an unsupported extension", "policy.yaml", "a: 1", /policy\.yaml: expected a file ending in \.ts/],
+    ["with an unsupported extension", "policy.yaml", "a: 1", /policy\.yaml: .*\.ts/],
   ])("%s is rejected with a message that says what was expected", async (_, name, text, message) => {
     await expect(loadPolicy(write(name, text))).rejects.toThrow(message);
+  });
+
+  it.each([
+    ["without-policy.js", "export const x = 1;"],
+    [
+      "without-rule.js",
+      'import { definePolicy } from "seatrial"; export default definePolicy({ name: "E", dependsOn: "node" });',
+    ],
+    ["not-code.yaml", "a: 1"],
+  ])("named %s gets advice", async (name, text) => {
+    expect(await refusalOf(write(name, text))).toMatchSnapshot();
   });
 
   it("that does not exist or is a folder is rejected", async () => {
     await expect(loadPolicy(join(folder, "nowhere.ts"))).rejects.toThrow(/nowhere\.ts: no such file/);
     mkdirSync(join(folder, "folder.ts"));
-    await expect(loadPolicy(join(folder, "folder.ts"))).rejects.toThrow(/expected a file, found a folder/);
+    const refusal = await refusalOf(join(folder, "folder.ts"));
+    expect(refusal).toMatch(/folder\.ts: .*folder/);
+    expect(refusal).toMatchSnapshot();
   });
 });

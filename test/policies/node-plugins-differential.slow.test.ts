@@ -19,6 +19,7 @@ import { nodeResourcesFit } from "../../src/policies/kubernetes/node-resources-f
 import { nodeUnschedulable } from "../../src/policies/kubernetes/node-unschedulable.js";
 import { schedulingGates } from "../../src/policies/kubernetes/scheduling-gates.js";
 import { taintToleration } from "../../src/policies/kubernetes/taint-toleration.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import {
   type Amounts,
   type ContainerFixture,
@@ -30,7 +31,7 @@ import {
 } from "./small-framework.js";
 
 const SEED = 20_250_612;
-const RUNS = 200;
+const RUNS = gateOrNightly(80, 200);
 
 /** The nodes with their pods, and the incoming pod. */
 interface World {
@@ -321,6 +322,7 @@ const FILTERS: readonly (readonly [factory: PluginFactory, reference: ReferenceF
     },
   ],
   [
+    // Verbatim from kube-scheduler.
     nodeName,
     (_, pod, name) =>
       pod.nodeName === undefined || pod.nodeName === name
@@ -345,6 +347,7 @@ const FILTERS: readonly (readonly [factory: PluginFactory, reference: ReferenceF
       const selected =
         Object.entries(pod.nodeSelector ?? {}).every(([key, value]) => fixture.labels?.[key] === value) &&
         (required === undefined || required.some((term) => termHolds(term, fixture, name)));
+      // Verbatim from kube-scheduler.
       return selected ? "ok" : "UaU node(s) didn't match Pod's node affinity/selector";
     },
   ],
@@ -353,6 +356,7 @@ const FILTERS: readonly (readonly [factory: PluginFactory, reference: ReferenceF
     (node, pod) => {
       const used = node.pods.flatMap(hostPorts);
       const clash = hostPorts(pod).some((port) => used.some((other) => portsClash(port, other)));
+      // Verbatim from kube-scheduler.
       return clash ? "U node(s) didn't have free ports for the requested pod ports" : "ok";
     },
   ],
@@ -525,31 +529,30 @@ function small(world: World): SmallFramework {
   return cluster;
 }
 
+/** Generating a world takes longer than checking it, so all plugins share them. */
+const WORLDS = fc.sample(worlds, { numRuns: RUNS, seed: SEED });
+
 describe.each(
   FILTERS.map(([factory, reference]) => [factory.name, factory, reference] as const),
 )("%s", (name, factory, reference) => {
   it("rejects the same nodes as the reference implementation, with the same reasons", () => {
     const seen = new Set<string>();
-    fc.assert(
-      fc.property(worlds, (world) => {
-        const cluster = small(world);
-        const pod = cluster.pod(world.pod);
-        const plugin = cluster.plugin(factory);
-        const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
-        const answer = plugin.preFilter?.(cluster.cache, pod);
-        if (answer?.kind === "reject") {
-          // PreFilter rejects a pod whose node affinity requires contradictory node names. The reference
-          // implementation must then reject every node.
-          expect(new Set(expected)).toEqual(
-            new Set(["UaU node(s) didn't match Pod's node affinity/selector"]),
-          );
-          return;
-        }
-        for (const fixture of expected) seen.add(fixture.slice(0, 12));
-        expect(verdicts(plugin, cluster.cache, pod)).toEqual(expected);
-      }),
-      { numRuns: RUNS, seed: SEED },
-    );
+    for (const [index, world] of WORLDS.entries()) {
+      const cluster = small(world);
+      const pod = cluster.pod(world.pod);
+      const plugin = cluster.plugin(factory);
+      const expected = world.nodes.map((node, i) => reference(node, world.pod, `n${i}`));
+      const answer = plugin.preFilter?.(cluster.cache, pod);
+      if (answer?.kind === "reject") {
+        // PreFilter rejects a pod whose node affinity requires contradictory node names. The reference
+        // implementation must then reject every node.
+        // Verbatim from kube-scheduler.
+        expect(new Set(expected)).toEqual(new Set(["UaU node(s) didn't match Pod's node affinity/selector"]));
+        continue;
+      }
+      for (const fixture of expected) seen.add(fixture.slice(0, 12));
+      expect(verdicts(plugin, cluster.cache, pod), `world ${index}`).toEqual(expected);
+    }
     expect(seen.size, `${name} rejects some nodes and accepts others`).toBeGreaterThan(1);
   });
 });
@@ -561,17 +564,14 @@ describe.each(
 )("%s", (_name, factory, args, reference) => {
   it("scores nodes like the reference implementation", () => {
     const seen = new Set<number>();
-    fc.assert(
-      fc.property(worlds, (world) => {
-        const cluster = small(world);
-        const nodes = Int32Array.from(world.nodes.keys());
-        const scores = scoresOf(cluster.plugin(factory, args), cluster.cache, cluster.pod(world.pod), nodes);
-        const expected = reference(world);
-        for (const score of expected ?? []) seen.add(score);
-        expect(scores?.raw).toEqual(expected);
-      }),
-      { numRuns: RUNS, seed: SEED },
-    );
+    for (const [index, world] of WORLDS.entries()) {
+      const cluster = small(world);
+      const nodes = Int32Array.from(world.nodes.keys());
+      const scores = scoresOf(cluster.plugin(factory, args), cluster.cache, cluster.pod(world.pod), nodes);
+      const expected = reference(world);
+      for (const score of expected ?? []) seen.add(score);
+      expect(scores?.raw, `world ${index}`).toEqual(expected);
+    }
     expect(seen.size).toBeGreaterThan(2);
   });
 });

@@ -103,6 +103,7 @@ describe("NodeUnschedulable and NodeName", () => {
   });
 
   it("a pod that names a node is rejected on all others", () => {
+    // Verbatim from kube-scheduler.
     expect(filtered(nodeName, cordoned, { nodeName: "m" })).toEqual([
       "UaU node(s) didn't match the requested node name",
       OK,
@@ -152,6 +153,7 @@ describe("NodeAffinity", () => {
     n2: { labels: { disk: "hdd", gen: "9223372036854775808" } },
     n3: {},
   };
+  // Verbatim from kube-scheduler.
   const REJECTED = "UaU node(s) didn't match Pod's node affinity/selector";
   const expression = (key: string, operator: NodeSelectorRequirement["operator"], ...values: string[]) => ({
     matchExpressions: [{ key, operator, values }],
@@ -253,6 +255,7 @@ describe("NodePorts", () => {
   const port = (hostPort: number, hostIP = "", protocol = "TCP"): PodFixture => ({
     containers: [{ hostPorts: [{ hostPort, hostIP, protocol }] }],
   });
+  // Verbatim from kube-scheduler.
   const TAKEN = "U node(s) didn't have free ports for the requested pod ports";
 
   it.each<[string, PodFixture, PodFixture, string]>([

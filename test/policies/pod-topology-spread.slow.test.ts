@@ -8,6 +8,7 @@ import type { PodTopologySpreadArgs } from "../../src/policies/args.js";
 import { podTopologySpread } from "../../src/policies/kubernetes/pod-topology-spread.js";
 import { DomainCounts } from "../../src/policies/kubernetes/spread-filter.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../src/topology/topology.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { checkIncremental } from "./incremental.js";
 import { NAMESPACES, nodes, pods, spreadConstraints } from "./random-clusters.js";
 import {
@@ -21,6 +22,7 @@ import {
 } from "./small-cluster.js";
 
 const OK = "ok";
+// Verbatim from kube-scheduler.
 const SKEW = "U node(s) didn't match pod topology spread constraints";
 const MISSING = "UaU node(s) didn't match pod topology spread constraints (missing required label)";
 
@@ -68,7 +70,7 @@ describe("PodTopologySpread filters nodes", () => {
   it.each<[string, readonly TestNode[], TestPod, string[]]>([
     ["count 2 + self 1 - min 1 = 2 is more than maxSkew 1", zones, hard(), [SKEW, SKEW, OK]],
     ["maxSkew 2 allows a skew of 2", zones, hard({ maxSkew: 2 }), [OK, OK, OK]],
-    ["a pod that does not match its own constraint adds nothing", zones, hard({}, B), [OK, OK, OK]],
+    ["a pod outside its own selector adds nothing", zones, hard({}, B), [OK, OK, OK]],
     [
       "an empty third zone lowers the minimum to 0",
       [...zones, node("n4", "c", [])],
@@ -96,7 +98,7 @@ describe("PodTopologySpread filters nodes", () => {
       [OK, OK],
     ],
     [
-      "pods of other namespaces are not counted",
+      "only its own namespace counts",
       [node("n1", "a", [{ ...A, namespace: "other" }]), node("n2", "b", [])],
       hard(),
       [OK, OK],
@@ -283,6 +285,7 @@ describe("PodTopologySpread scores nodes", () => {
 });
 
 describe("PodTopologySpread on random clusters", () => {
+  const numRuns = gateOrNightly(100, 400);
   const existing = pods({});
   const incoming = pods({ spread: true });
   const hard = spreadConstraints.map((c) => ({ ...c, whenUnsatisfiable: "DoNotSchedule" as const }));
@@ -300,9 +303,9 @@ describe("PodTopologySpread on random clusters", () => {
         for (const answer of real) seen.set(answer, (seen.get(answer) ?? 0) + 1);
         expect(real).toEqual(referenceFilter(testNodes, pod));
       }),
-      { numRuns: 400, seed: 1 },
+      { numRuns, seed: 1 },
     );
-    for (const answer of [OK, SKEW, MISSING]) expect(seen.get(answer), answer).toBeGreaterThan(50);
+    for (const answer of [OK, SKEW, MISSING]) expect(seen.get(answer), answer).toBeGreaterThan(numRuns / 8);
   });
 
   it("scores nodes like the reference implementation", () => {
@@ -321,13 +324,14 @@ describe("PodTopologySpread on random clusters", () => {
         if (real !== undefined) compared++;
         expect(real?.normalised).toEqual(referenceScore(testNodes, pod, feasible));
       }),
-      { numRuns: 400, seed: 2 },
+      { numRuns, seed: 2 },
     );
-    expect(compared).toBeGreaterThan(100);
+    expect(compared).toBeGreaterThan(numRuns / 4);
   });
 
   it("keeps its state equal to a fresh one while pods are added and removed", () => {
-    expect(checkIncremental(podTopologySpread, constrained, existing, 250)).toBeGreaterThan(200);
+    const runs = gateOrNightly(60, 250);
+    expect(checkIncremental(podTopologySpread, constrained, existing, runs)).toBeGreaterThan(0.8 * runs);
   });
 
   it("tracks the minimum count through increments and decrements, and a clone does not affect its original", () => {
@@ -352,7 +356,7 @@ describe("PodTopologySpread on random clusters", () => {
           expect(original).toEqual(DomainCounts.of(Int32Array.from(counts)));
         },
       ),
-      { numRuns: 200, seed: 3 },
+      { numRuns: numRuns / 2, seed: 3 },
     );
   });
 });

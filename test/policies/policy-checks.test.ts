@@ -16,12 +16,14 @@ describe("a policy", () => {
     [{ score, filtre: () => "no" }, /"filtre".*did you mean "filter"/],
     [{ score, normaliser: "byMax" }, /"normaliser".*did you mean "normalizer"/],
     [{ create: () => ({ score, postFilter: () => {} }) }, /"postFilter"/],
-    [{ create: () => ({ score }), filter: () => "no" }, /filter is never called; return it from create/],
+    [{ create: () => ({ score }), filter: () => "no" }, /filter.*create/],
     [{ create: () => ({ score, backfilling: { hold: () => "no" } }) }, /"backfilling"/],
     [{ score, preScore: async () => {} }, /preScore is async/],
-    [{ filter: () => undefined, preScore: () => {} }, /preScore is never called, because there is no score/],
-  ])("gets a warning for a field without effect: %o", (fields, warning) => {
-    expect(created(fields).warnings).toEqual([expect.stringMatching(warning)]);
+    [{ filter: () => undefined, preScore: () => {} }, /preScore.*\bscore/],
+  ])("gets a warning for a field without effect (%#)", (fields, warning) => {
+    const { warnings } = created(fields);
+    expect(warnings).toEqual([expect.stringMatching(warning)]);
+    expect(warnings[0]).toMatchSnapshot();
   });
 
   it("gets no warning for state beside its functions", () => {
@@ -94,12 +96,13 @@ describe("the arguments of a policy", () => {
   });
 
   it.each([
-    [{ limit: "2" }, 'args.limit: expected a number, got "2"'],
-    [{ limit: 0 }, "expected a number of at least 1"],
-    [{ by: "gpu" }, "expected one of cpu, memory"],
-    [{ users: [1] }, "expected a list of strings"],
-    [{ limt: 2 }, "args.limt: expected an argument of the policy"],
+    [{ limit: "2" }, /args.limit: .*"2"/],
+    [{ limit: 0 }, /args.limit: .*\b1\b/],
+    [{ by: "gpu" }, /args.by: .*cpu, memory/],
+    [{ users: [1] }, /args.users: /],
+    [{ limt: 2 }, /args.limt: /],
   ])("are refused if they are %j", (args, message) => {
     expect(() => policy.create(args, context)).toThrow(message);
+    expect(() => policy.create(args, context)).toThrowErrorMatchingSnapshot();
   });
 });

@@ -28,30 +28,26 @@ describe("the lines of a policy program", () => {
     ]);
   });
 
-  it.each<[string, () => unknown]>([
-    ["(print other output to stderr), got debug", () => readObject("debug")],
-    ["expected a JSON object on one line of stdout", () => readObject("[1]")],
-    ["JSON has no NaN or Infinity", () => readObject('{"retryAtUs": Infinity}')],
-    ["decisions: expected a list of some of order, hold", () => greeting({ decisions: ["sort"] })],
-    ['did you mean "seed"?', () => greeting({ sead: true })],
-    ["timeoutSeconds: expected a number above 0, got 0", () => greeting({ timeoutSeconds: 0 })],
+  it.each<[string, RegExp, () => unknown]>([
+    ["other output", /stderr.*debug/, () => readObject("debug")],
+    ["a list", /JSON object/, () => readObject("[1]")],
+    ["an infinite number", /NaN.*Infinity/, () => readObject('{"retryAtUs": Infinity}')],
+    ["an unknown decision", /decisions: .*order, hold/, () => greeting({ decisions: ["sort"] })],
+    ["a misspelled field", /"seed"/, () => greeting({ sead: true })],
+    ["a timeout of 0", /timeoutSeconds: .*0$/, () => greeting({ timeoutSeconds: 0 })],
+    ["a repeated job", /order: .*3$/, () => readJobs("order", [3, 3], JOBS, "waiting")],
+    ["an unknown job", /hold: .*4$/, () => readHolds({ 4: "why" }, JOBS)],
+    ["holds without reasons", /hold: .*\[3\]$/, () => readHolds([3], JOBS)],
+    ["no scores", /score: .*\(2\)/, () => placements({})],
+    ["too few scores", /score: .*\(2\).*\[1\]$/, () => placements({ score: [1] })],
+    ["a missing score", /score: .*\bb\b.*null$/, () => placements({ score: [1, null] })],
     [
-      "order: expected the ids of waiting jobs, each at most once, got 3",
-      () => readJobs("order", [3, 3], JOBS, "waiting"),
-    ],
-    ["hold: expected the ids of waiting jobs, each at most once, got 4", () => readHolds({ 4: "why" }, JOBS)],
-    ["hold: expected an object that maps job ids to reasons, got [3]", () => readHolds([3], JOBS)],
-    ["score: expected a list with one entry for each candidate (2), got nothing", () => placements({})],
-    [
-      "score: expected a list with one entry for each candidate (2), got [1]",
-      () => placements({ score: [1] }),
-    ],
-    ["score: expected a number for b, got null", () => placements({ score: [1, null] })],
-    [
-      "filter: expected a reason or null for a, got false",
+      "a boolean filter",
+      /filter: .* a, .*false$/,
       () => placements({ filter: [false, null], score: [1, 1] }),
     ],
-  ])("are refused with the message: %s", (message, read) => {
-    expect(read).toThrow(message);
+  ])("are refused if they have %s", (_, values, read) => {
+    expect(read).toThrow(values);
+    expect(read).toThrowErrorMatchingSnapshot();
   });
 });

@@ -7,11 +7,12 @@ import { SchedulingFramework } from "../../src/policies/framework/framework.js";
 import { Nominator } from "../../src/policies/framework/nominator.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { registryWith } from "../../src/policies/registry.js";
+import { gateOrNightly } from "../base/sample-size.js";
 import { NAMESPACES, nodes, pods as podsWith } from "./random-clusters.js";
 import { SmallCluster, type TestNode, type TestPod, verdict } from "./small-cluster.js";
 
 const SEED = 20_250_611;
-const RUNS = 200;
+const RUNS = gateOrNightly(50, 200);
 
 const extra = fc.record({
   cpu: fc.constantFrom("0", "1", "30", "70"),
@@ -72,7 +73,7 @@ describe("adding a node", () => {
       }),
       { numRuns: RUNS, seed: SEED },
     );
-    expect(feasibleBefore).toBeGreaterThan(100);
+    expect(feasibleBefore).toBeGreaterThan(RUNS / 2);
     // Some nodes must have become infeasible through the allowed plugins. Otherwise the random clusters would
     // be too simple to test the property.
     expect(rejectedAfter).toBeGreaterThan(0);
@@ -128,8 +129,8 @@ describe("renaming nodes and namespaces", () => {
       }),
       { numRuns: RUNS, seed: SEED },
     );
-    expect(scheduled).toBeGreaterThan(50);
-    expect(unschedulable).toBeGreaterThan(50);
+    expect(scheduled).toBeGreaterThan(RUNS / 4);
+    expect(unschedulable).toBeGreaterThan(RUNS / 4);
   });
 
   function resultOf(node: NodeDiagnosis): unknown {

@@ -209,7 +209,7 @@ const ROWS: readonly Row[] = [
   [
     "PodTopologySpread",
     spread,
-    "other taints on a node with the key",
+    "changed taints where the key is set",
     changed("NodeTaintUpdate", zone("z1"), { ...zone("z1"), taints: [taint("x")] }),
     true,
   ],

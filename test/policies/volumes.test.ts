@@ -69,6 +69,7 @@ function table(factory: PluginFactory, cases: readonly Case[]): void {
 }
 
 const DISK = "U node(s) had no available disk";
+// Verbatim from kube-scheduler.
 const IN_USE =
   "U node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
 
@@ -105,7 +106,7 @@ describe("VolumeRestrictions", () => {
       expected: "skip",
     },
     {
-      rule: "rejects every node, resolvably, while a ReadWriteOncePod claim is in use",
+      rule: "rejects every node, resolvably, while another pod uses its ReadWriteOncePod claim",
       objects: [single],
       mounts: ["single"],
       nodes: [{}, {}],
@@ -339,12 +340,14 @@ describe("NodeVolumeLimits", () => {
       rule: "needs an ephemeral volume's claim to be the pod's own",
       objects: [claim("new-tmp"), csiNode("n0", 1)],
       mounts: [{ name: "tmp", ephemeral: { labels: {}, annotations: {}, spec: claim("x").spec } }],
+      // Verbatim from kube-scheduler.
       expected: ["UaU PVC default/new-tmp was not created for pod default/new (pod is not owner)"],
     },
   ]);
 });
 
 describe("VolumeBinding", () => {
+  // Verbatim from kube-scheduler.
   const NODE = "UaU node(s) didn't match PersistentVolume's node affinity";
   const BIND = "UaU node(s) didn't find available persistent volumes to bind";
   const SPACE = "UaU node(s) did not have enough free storage";
@@ -375,6 +378,7 @@ describe("VolumeBinding", () => {
     {
       rule: "waits for an ephemeral volume's claim",
       mounts: [{ name: "tmp", ephemeral: template }],
+      // Verbatim from kube-scheduler.
       expected: 'UaU waiting for ephemeral volume controller to create the persistentvolumeclaim "new-tmp"',
     },
     {
@@ -446,6 +450,7 @@ describe("VolumeBinding", () => {
       rule: "rejects all nodes if a bound volume does not exist",
       objects: [claim("data", { volumeName: "pv" })],
       mounts: ["data"],
+      // Verbatim from kube-scheduler.
       expected: ["UaU node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)"],
     },
     {
@@ -643,6 +648,7 @@ describe("VolumeBinding", () => {
       nodes: AB,
       expected: [
         BIND,
+        // Verbatim from kube-scheduler.
         "UaU node(s) didn't match PersistentVolume's node affinity, node(s) didn't find available persistent volumes to bind",
       ],
     },
@@ -650,6 +656,7 @@ describe("VolumeBinding", () => {
 });
 
 describe("VolumeZone", () => {
+  // Verbatim from kube-scheduler.
   const CONFLICT = "UaU node(s) had no available volume zone";
   const data = claim("data", { volumeName: "pv" });
   const labelled = (labels: Labels) => volume("pv", { metadata: { labels } });
@@ -705,6 +712,7 @@ describe("VolumeZone", () => {
       rule: "needs an unbound claim to have a class",
       objects: [claim("data")],
       mounts: ["data"],
+      // Verbatim from kube-scheduler.
       expected: "UaU PersistentVolumeClaim had no pv name and storageClass name",
     },
     {
@@ -782,6 +790,7 @@ describe("volume binding before and after scheduling", () => {
     });
     expect(volumes.volume("pvc-default-data")?.object.nodeAffinity).toEqual(within(ZONE, "b"));
     expect(schedule(mounting("data"))).toBe("b2");
+    // Verbatim from kube-scheduler.
     expect(schedule({ ...mounting("data"), nodeSelector: { [ZONE]: "a" } })).toBe(
       "0/3 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity, 2 node(s) didn't match Pod's node affinity/selector." +
         " no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.",
@@ -808,6 +817,7 @@ describe("volume binding before and after scheduling", () => {
     );
     expect(schedule(mounting("one"))).toBe("a1");
     expect(volumes.volume("disk")?.object).toMatchObject({ phase: "Bound", claimRef: { name: "one" } });
+    // Verbatim from kube-scheduler.
     expect(schedule(mounting("two"))).toContain("3 node(s) didn't find available persistent volumes to bind");
   });
 

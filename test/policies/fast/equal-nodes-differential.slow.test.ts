@@ -12,9 +12,12 @@ import type { PodInfo } from "../../../src/policies/framework/pod-info.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { SmallCluster, selector } from "../small-cluster.js";
 
-const NODES = 400;
+const NODES = gateOrNightly(200, 400);
+const STEPS = 2.25 * NODES;
+const PODS_PER_TURN = 0.16 * NODES;
 
 /**
  * The pods of four Deployments, which request 1 or 2 CPUs. Deployment "d" has anti-affinity that allows only
@@ -77,11 +80,12 @@ describe.each([
         ),
     ) as [SchedulingFramework, SchedulingFramework];
     const placed: { readonly pod: PodInfo; readonly node: number }[] = [];
-    for (let step = 0; step < 900; step++) {
-      // The Deployments take turns of 64 pods until step 700, and are then chosen at random. Deployment "d"
+    for (let step = 0; step < STEPS; step++) {
+      // The Deployments take turns for most of the steps, and are then chosen at random. Deployment "d"
       // goes first. Once the other nodes are equally full, the nodes that its anti-affinity rules out are
       // among those tied for the best score.
-      const testPod = PODS[step < 700 ? (3 + (step >> 6)) % 4 : random.below(4)];
+      const testPod =
+        PODS[step < 1.75 * NODES ? (3 + Math.floor(step / PODS_PER_TURN)) % 4 : random.below(4)];
       const pod = cluster.pod({
         ...testPod,
         ...(how !== "spread" && { defaultSpreadSelector: () => false }),

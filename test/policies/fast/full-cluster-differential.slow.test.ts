@@ -1,5 +1,5 @@
 /**
- * A differential test of the scheduler's fast scan on hundreds of nodes. A few Deployments fill the
+ * A differential test of the scheduler's fast scan on over 100 nodes. A few Deployments fill the
  * cluster until pods no longer fit, and then their pods are removed. The scan's counts and stored results are
  * thus updated and reused thousands of times. Every decision must equal that of the reference scan, which
  * runs the plugins on one node after another.
@@ -21,10 +21,11 @@ import type { ProfileSpec } from "../../../src/policies/framework/profile-spec.j
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
-const NODES = 240;
-const STEPS = 2_000;
+const NODES = gateOrNightly(130, 240);
+const STEPS = gateOrNightly(1_000, 2_000);
 /** The number of random runs per test case. `npm run nightly` raises it. */
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 const TAINT: Taint = { key: "dedicated", value: "data", effect: "NoSchedule" };
@@ -263,7 +264,8 @@ it("both scans agree when a Deployment runs on more nodes than are scored", () =
   ]);
   const run = new DifferentialRun("large Deployments", { ...ALL, percentageOfNodesToScore: 10 }, deployments);
   run.scatter(1_400);
-  for (let id = STEPS / 2 - 150; id < STEPS / 2 + 150; id++) run.step(id);
+  const halfSteps = gateOrNightly(50, 150);
+  for (let id = STEPS / 2 - halfSteps; id < STEPS / 2 + halfSteps; id++) run.step(id);
 });
 
 it("both scans agree when pods have hundreds of distinct requests", () => {

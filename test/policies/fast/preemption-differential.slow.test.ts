@@ -21,9 +21,10 @@ import type { PostFilterResult } from "../../../src/policies/framework/post-filt
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { affinity, SmallCluster, selector, spreadOver, type TestPod, term } from "../small-cluster.js";
 
-const STEPS = 400;
+const STEPS = gateOrNightly(180, 400);
 /** The number of random runs per test case. `npm run nightly` raises it. */
 const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 

@@ -8,9 +8,11 @@ import { ClusterGroups } from "../../../src/policies/fast/cluster-groups.js";
 import { compileNode } from "../../../src/policies/framework/node.js";
 import { interPodAffinity } from "../../../src/policies/kubernetes/inter-pod-affinity.js";
 import { podTopologySpread } from "../../../src/policies/kubernetes/pod-topology-spread.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { NAMESPACES, nodes, pods } from "../random-clusters.js";
 import { SmallCluster } from "../small-cluster.js";
 
+const RUNS = gateOrNightly(45, 150);
 const RULES = { spread: true, affinity: true };
 
 describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
@@ -40,7 +42,7 @@ describe.each([interPodAffinity, podTopologySpread])("$name", (factory) => {
         compare();
       },
     );
-    fc.assert(property, { seed: 20_261_225, numRuns: 150 });
-    expect(states).toBeGreaterThan(100);
+    fc.assert(property, { seed: 20_261_225, numRuns: RUNS });
+    expect(states).toBeGreaterThan((2 * RUNS) / 3);
   });
 });

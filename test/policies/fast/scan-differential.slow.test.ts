@@ -21,6 +21,7 @@ import { definePolicy } from "../../../src/policies/policy.js";
 import { defaultProfile, withPolicy } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
 import { LABEL_HOSTNAME, LABEL_ZONE } from "../../../src/topology/topology.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { NAMESPACES, pods as podsWith } from "../random-clusters.js";
 import { SmallCluster, selector, type TestPod } from "../small-cluster.js";
 import { claim, csiNode, storageClass, tableOf, volume, within } from "../small-volumes.js";
@@ -284,12 +285,10 @@ const PROFILES: readonly (readonly [string, ProfileSpec])[] = [
   ],
 ];
 
-describe.each(PROFILES)("with %s", (_, profile) => {
-  it.each([
-    [6, 250],
-    [40, 250],
-    [150, 250],
-  ])("both scans make the same decisions on %i nodes over %i steps", (nodes, steps) => {
+describe.each(PROFILES)("with %s", (title, profile) => {
+  const steps = title === "the default profile" ? 250 : gateOrNightly(70, 250);
+
+  it.each([6, 40, 150])("both scans make the same decisions on %i nodes", (nodes) => {
     const score = vi.spyOn(FastScan.prototype, "score");
     const run = new DifferentialRun(nodes, nodes, profile);
     for (let step = 0; step < steps; step++) run.step();

@@ -29,6 +29,7 @@ import { bindPodVolumes } from "../../../src/policies/kubernetes/volume-controll
 import { volumeRestrictions } from "../../../src/policies/kubernetes/volume-restrictions.js";
 import { defaultProfile } from "../../../src/policies/profiles.js";
 import { registryWith } from "../../../src/policies/registry.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { RandomVolumes } from "../random-volumes.js";
 import { SmallCluster } from "../small-cluster.js";
 import { tableOf } from "../small-volumes.js";
@@ -109,8 +110,9 @@ function matchByScan(table: VolumeTable, claimName: string, node: NodeInfo): str
 
 describe("the volume indexes", () => {
   it("give a claim the same volume on each node as a scan of its class", () => {
+    const runs = gateOrNightly(4, 12);
     let matches = 0;
-    for (let seed = 0; seed < 12; seed++) {
+    for (let seed = 0; seed < runs; seed++) {
       const run = new VolumeRun(seed, 12);
       const { table, cluster } = run;
       for (let step = 0; step < 40; step++) {
@@ -126,7 +128,7 @@ describe("the volume indexes", () => {
         }
       }
     }
-    expect(matches).toBeGreaterThan(300);
+    expect(matches).toBeGreaterThan(25 * runs);
   });
 
   it("count the same uses of a claim as a scan of all nodes", () => {
@@ -147,7 +149,7 @@ describe("the volume indexes", () => {
 
 describe("pods with volumes", () => {
   it("get the same result for each node from the verdict cache as from the filter", () => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < gateOrNightly(6, 20); seed++) {
       const run = new VolumeRun(seed, 6);
       const { cache } = run.cluster;
       const plugin = run.cluster.plugin(volumeBinding);
