@@ -1,4 +1,3 @@
-import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, it } from "vitest";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
@@ -11,49 +10,13 @@ import { scenarioSchema } from "../../src/scenario/schema/scenario.js";
 import { FORMER_KEYS, FORMER_VALUES } from "../../src/scenario/spellings.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
 import { etcdStudyReference, scenarioReference } from "../../tools/docs/field-reference.js";
+import { expectProblems } from "./problems.js";
+import { CENTERS, RELEASED, STANDARD, ZONES } from "./spelled-scenarios.js";
 import { memory } from "./support.js";
-
-const RELEASED = `apiVersion: seatrial.dev/v1alpha1
-kind: Scenario
-metadata: { name: spellings }
-spec:
-  horizon: 10m
-  topology:
-    sites:
-      - name: metro
-        centres:
-          - name: north
-            nodePools:
-              - { name: web, count: 2, allocatable: { cpu: 4 }, labels: { zone: a, region: b, doors: c } }
-          - name: south
-    latency: { withinCentre: 1ms, sameSite: 2ms }
-  controlPlane:
-    etcd: { tickPhase: drawn }
-    apiServer: { clients: ownCentre }
-  network:
-    doors:
-      - { name: shop, kind: balancer, in: [north] }
-  failures:
-    - { kind: power, scope: { centre: north }, at: 2m }
-    - { kind: crash, scope: { door: shop-north-0 }, at: 3m }
-  plan: { survive: [anyCentre, anySite], mayWait: ["batch/*"] }
-`;
-
-const STANDARD = RELEASED.replace("    doors:", "    entryPoints:")
-  .replace("door:", "entryPoint:")
-  .replace("balancer", "loadBalancer")
-  .replace("drawn", "random")
-  .replace("mayWait", "allowPending");
-const ZONES = STANDARD.replaceAll("centre", "zone")
-  .replaceAll("Centre", "Zone")
-  .replaceAll("site", "region")
-  .replaceAll("Site", "Region");
-const CENTERS = STANDARD.replaceAll("entre", "enter");
 
 const load = (text: string) => loadScenario("s.yaml", memory({ "s.yaml": text }));
 const errors = (text: string) => load(text).problems.list().map(formatProblem);
 const dataOf = (text: string) => readYaml(text, "s.yaml", new Problems())[0]?.data;
-const validate = new Ajv2020({ strictTypes: false, code: { optimize: false } }).compile(scenarioJsonSchema());
 
 describe("the spellings of a scenario", () => {
   it.each([
@@ -61,12 +24,11 @@ describe("the spellings of a scenario", () => {
     ["standard", STANDARD, undefined],
     ["zone and region", ZONES, { centre: "zone", site: "region" }],
     ["center", CENTERS, { centre: "center", site: "site" }],
-  ])("compile to the same model with %s names, and satisfy the JSON Schema", (_, text, expectedTerms) => {
+  ])("compile to the same model with %s names", (_, text, expectedTerms) => {
     expect(errors(text)).toEqual([]);
     const { terms, ...model } = load(text).compiled?.model ?? {};
     expect(model).toEqual(load(RELEASED).compiled?.model);
     expect(terms).toEqual(expectedTerms);
-    expect(validate(dataOf(text))).toBe(true);
   });
 
   it("leave the user's own keys alone", () => {
@@ -82,23 +44,21 @@ describe("the spellings of a scenario", () => {
     [
       "  failures:",
       "    doors: []\n  failures:",
-      "s.yaml:21:5: spec.network.doors: expected only one of entryPoints and doors",
+      { at: "s.yaml:21:5", path: "spec.network.doors", mentions: ["entryPoints", "doors"] },
     ],
     [
       "{ zone: north }",
       "{ zone: north, center: south }",
-      "s.yaml:22:52: spec.failures[0].scope.center: expected only one of zone and center",
+      { at: "s.yaml:22:52", path: "spec.failures[0].scope.center", mentions: ["zone", "center"] },
     ],
   ])("cause an error if one field is given in two spellings", (from, to, error) => {
     const text = ZONES.replace(from, to);
-    expect(errors(text)).toEqual([`${error}: they are the same field`]);
-    expect(validate(dataOf(text))).toBe(false);
+    expectProblems(load(text).problems, [error]);
   });
 
   it("do not make a required field optional", () => {
     const text = ZONES.replace("    latency:", "      - name: empty\n    latency:");
-    expect(errors(text)).toEqual([expect.stringContaining("but it is missing")]);
-    expect(validate(dataOf(text))).toBe(false);
+    expect(load(text).problems.list()).toMatchObject([{ severity: "error", line: 14 }]);
   });
 
   it.each([

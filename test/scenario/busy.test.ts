@@ -4,6 +4,7 @@ import { compile, loadScenario, withExplicitLoad } from "../../src/scenario/comp
 import { withDerivedScenario } from "../../src/scenario/scenario.js";
 import { busyScenario, USERS, workloadOf } from "../cluster/load/busy-scenarios.js";
 import { compiledOf } from "../cluster/scenarios.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 
 const WEB = "deployment/default/web";
 const sourceOf = (text: string) => ({ readFile: () => text, list: () => undefined });
@@ -56,23 +57,30 @@ it("keeps the cost of a request in a derived scenario, and in its file", () => {
   expect(costOf(JSON.stringify(withExplicitLoad(derived, from)))?.cpuUs).toBe(24_000);
 });
 
-it.each([
-  ["keeps the pods 25 % busy", { load: [{ of: WEB, busy: "60%", cpu: "10ms" }] }],
-  ["would run 8", { objects: [...workloadOf("web", 4), hpa] }],
+it.each<[string, object, ExpectedProblem]>([
   [
-    "at most 100 % busy",
-    { load: [{ busy: "120%" }], objects: workloadOf("web", 4, { resources: { limits: { cpu: "1" } } }) },
+    "a cost that contradicts busy",
+    { load: [{ of: WEB, busy: "60%", cpu: "10ms" }] },
+    { mentions: ["25 %"], severity: "warning" },
   ],
-  ["no effect without CPU requests", { objects: workloadOf("web", 4, { resources: {} }) }],
-  ["no traffic and no call", { traffic: [] }],
-  ["expected `of`", { load: [{ cpu: "1ms" }] }],
-  ["expected a percentage", { load: [{ busy: 60 }] }],
-])("reports: %s", (text, workload) => {
-  const { problems } = loadScenario("scenario.yaml", sourceOf(busyScenario(workload)));
-  expect(
-    problems
-      .list()
-      .map(({ message }) => message)
-      .join(),
-  ).toContain(text);
+  [
+    "an autoscaler that would run more pods",
+    { objects: [...workloadOf("web", 4), hpa] },
+    { mentions: ["8"], severity: "warning" },
+  ],
+  [
+    "a usage above the limit",
+    { load: [{ busy: "120%" }], objects: workloadOf("web", 4, { resources: { limits: { cpu: "1" } } }) },
+    { mentions: ["100 %"], severity: "warning" },
+  ],
+  [
+    "pods that request no CPU",
+    { objects: workloadOf("web", 4, { resources: {} }) },
+    { mentions: ["CPU requests"], severity: "warning" },
+  ],
+  ["pods that get no requests", { traffic: [] }, { mentions: ["traffic"], severity: "warning" }],
+  ["a cost without a workload", { load: [{ cpu: "1ms" }] }, { mentions: ["`of`"] }],
+  ["a bare number", { load: [{ busy: 60 }] }, { path: "spec.workload.load[0].busy", value: 60 }],
+])("reports %s", (_, workload, expected) => {
+  expectProblems(loadScenario("scenario.yaml", sourceOf(busyScenario(workload))).problems, [expected]);
 });

@@ -30,82 +30,62 @@ const group = (fields: object = {}) => ({
 
 describe("the errors of a scenario with several clusters", () => {
   it.each<[string, object, string, string]>([
-    [
-      "a repeated name",
-      standby({ name: "main" }),
-      "spec.clusters[1].name: expected each cluster to have a unique name",
-      '"name": "main",',
-    ],
+    ["a repeated name", standby({ name: "main" }), "spec.clusters[1].name: ", '"name": "main",'],
     [
       "the name of another cluster's centre",
       standby({ name: "a" }),
-      "spec.clusters[1].name: expected a name that no centre has",
+      "spec.clusters[1].name: ",
       '"name": "a",',
     ],
     [
       "a number of replicas that reduces nothing",
       standby({ replicas: 20 }),
-      "spec.clusters[1].replicas: this has no effect",
+      "spec.clusters[1].replicas: ",
       '"replicas": 20',
     ],
-    [
-      "an unknown centre",
-      standby({ centres: ["fra"] }),
-      "spec.clusters[1].centres[0]: expected a centre or a site",
-      '"fra"',
-    ],
-    [
-      "a centre in two clusters",
-      standby({ centres: ["far", "b"] }),
-      "spec.clusters[1].centres[1]: expected each centre in one cluster, but b is already in main",
-      '"b"',
-    ],
-    [
-      "a centre in no cluster",
-      { clusters: [MAIN] },
-      "spec.clusters: expected every centre in a cluster, but none has far",
-      '"clusters": [',
-    ],
+    ["an unknown centre", standby({ centres: ["fra"] }), "spec.clusters[1].centres[0]: ", '"fra"'],
+    ["a centre in two clusters", standby({ centres: ["far", "b"] }), "spec.clusters[1].centres[1]: ", '"b"'],
+    ["a centre in no cluster", { clusters: [MAIN] }, "spec.clusters: ", '"clusters": ['],
     [
       "a cluster without nodes",
       { topology: { sites: [CITY, { name: "remote", centres: [{ name: "far" }] }] } },
-      "spec.clusters[1].centres: expected a centre with a node pool",
+      "spec.clusters[1].centres: ",
       '"centres": [',
     ],
     [
       "replicas of an unknown workload",
       standby({ replicas: { "deployment/default/wbe": 1 } }),
-      "expected a workload with replicas",
+      "spec.clusters[1].replicas",
       '"deployment/default/wbe": 1',
     ],
     [
       "etcd in another cluster's centre",
       standby({ controlPlane: { etcd: { members: { a: 1 } } } }),
-      "a belongs to cluster main",
+      "cluster main",
       '"controlPlane": {',
     ],
     [
       "a node group in another cluster's centre",
       standby({ autoscaling: group({ zones: ["far", "b"] }) }),
-      "zones[1]: expected one of the cluster's own centres",
+      "zones[1]: ",
       '"b"',
     ],
     [
       "a cluster's own override of an unknown workload",
       standby({ workload: { overrides: [{ of: "deployment/default/wbe", replicas: 1 }] } }),
-      "spec.clusters[1].workload.overrides[0].of: expected an object",
+      "spec.clusters[1].workload.overrides[0].of: ",
       '"of": "deployment/default/wbe",',
     ],
     [
       "a Service that only one cluster creates later",
       standby({ workload: { rollouts: [{ at: "2m", service: "web", change: "create" }] } }),
-      "spec.clusters[1].workload.rollouts[0]: expected this under spec.workload.rollouts",
+      "spec.clusters[1].workload.rollouts[0]: ",
       "{",
     ],
     [
       "a cluster's own setting without an effect",
       standby({ autoscaling: { horizontal: { syncPeriod: "5s" } } }),
-      "spec.clusters[1].autoscaling.horizontal: this has no effect without `workload.load`",
+      "spec.clusters[1].autoscaling.horizontal: ",
       '"horizontal": {',
     ],
     [
@@ -116,77 +96,74 @@ describe("the errors of a scenario with several clusters", () => {
           { ...STANDBY, workload: { objects: [nodeIn("far", "worker")] } },
         ],
       },
-      "spec.clusters: expected unique node names",
+      "spec.clusters: ",
       '"clusters": [',
     ],
     [
       "the loss of an unknown cluster",
       failure({ scope: { cluster: "rd" } }),
-      "spec.failures[0].scope.cluster: expected a cluster",
+      "spec.failures[0].scope.cluster: ",
       '"cluster": "rd"',
     ],
     [
       "a failure of pods in an unknown cluster",
       failure({ scope: { nodeOf: "deployment/default/web" }, cluster: "rd" }),
-      "spec.failures[0].cluster: expected a cluster",
+      "spec.failures[0].cluster: ",
       '"cluster": "rd"',
     ],
     [
       "a cluster beside a scope that has a place",
       failure({ scope: { centre: "a" }, cluster: "dr" }),
-      "spec.failures[0].cluster: expected cluster only with the scopes nodeOf",
+      "spec.failures[0].cluster: ",
       '"cluster": "dr"',
     ],
-    [
-      "a step without a cluster",
-      actor({ do: [CORDON] }),
-      "spec.actors[0].do[0]: expected cluster on this step or on its actor",
-      "{",
-    ],
+    ["a step without a cluster", actor({ do: [CORDON] }), "spec.actors[0].do[0]: ", "{"],
     [
       "a step in an unknown cluster",
       actor({ do: [{ ...CORDON, cluster: "rd" }] }),
-      "spec.actors[0].do[0].cluster: expected a cluster",
+      "spec.actors[0].do[0].cluster: ",
       '"cluster": "rd"',
     ],
     [
       "an actor in an unknown cluster",
       actor({ do: [CORDON], cluster: "rd" }),
-      "spec.actors[0].cluster: expected a cluster",
+      "spec.actors[0].cluster: ",
       '"cluster": "rd"',
     ],
     [
       "a step on a node of another cluster",
       actor({ do: [CORDON], cluster: "main" }),
-      "spec.actors[0].do[0].cordon.node: expected a node",
+      "spec.actors[0].do[0].cordon.node: ",
       '"node": "far-app-0"',
     ],
     [
       "a cluster on a step that needs none",
       actor({ do: [{ wait: "1m", cluster: "dr" }] }),
-      "spec.actors[0].do[0].cluster: expected no cluster",
+      "spec.actors[0].do[0].cluster: ",
       '"cluster": "dr"',
     ],
     [
       "the scale-up of an unknown cluster",
       actor({ do: [{ scaleUp: "rd" }] }),
-      "spec.actors[0].do[0].scaleUp: expected a cluster",
+      "spec.actors[0].do[0].scaleUp: ",
       '"scaleUp": "rd"',
     ],
     [
       "the scale-up of a cluster at its full size",
       actor({ do: [{ scaleUp: "dr" }] }),
-      "expected a cluster whose replicas reduces a workload",
+      "spec.actors[0].do[0].scaleUp: ",
       '"scaleUp": "dr"',
     ],
     [
       "an objective under an unknown cluster",
       { objectives: [{ metric: "availability", atLeast: 0.9, under: { cluster: "rd" } }] },
-      "spec.objectives[0].under.cluster: expected a cluster",
+      "spec.objectives[0].under.cluster: ",
       '"cluster": "rd"',
     ],
-  ])("reports %s", (_, spec, message, line) => {
-    expect(problemsOf(spec)).toEqual({ problems: [expect.stringContaining(message)], lines: [line] });
+  ])("reports %s", (_, spec, field, line) => {
+    const { problems, lines } = problemsOf(spec);
+    expect({ problems, lines }).toEqual({ problems: [expect.stringContaining(field)], lines: [line] });
+    expect(problems[0]).toMatchSnapshot();
   });
 });
 

@@ -6,6 +6,7 @@ import { formatProblem } from "../../src/kube/read/problems.js";
 import { defaultProfile, withPolicy, withUserPolicy } from "../../src/policies/profiles.js";
 import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
 import { LABEL_RACK, LABEL_REGION, LABEL_ZONE } from "../../src/topology/topology.js";
+import { expectProblems } from "./problems.js";
 import { edited, memory, messages, WEB_MANIFEST } from "./support.js";
 
 function study(
@@ -558,8 +559,13 @@ profiles:
       "      schedulerName: gang\n      containers:",
     );
     const compiled = edited(...UNCHANGED, { "web.yaml": manifest });
-    expect(messages(compiled)).toEqual([
-      'scenario.yaml:5:1: warning: spec.policies[0]: Deployment default/web has the schedulerName "gang", but policy default has no such profile, so its pods stay Pending',
+    expectProblems(compiled.problems, [
+      {
+        at: "scenario.yaml:5:1",
+        path: "spec.policies[0]",
+        mentions: ["default/web", "gang"],
+        severity: "warning",
+      },
     ]);
     expect(compiled.compiled).toBeDefined();
   });
@@ -593,9 +599,7 @@ describe("a Helm release in which only some objects name their namespace", () =>
       "default",
       "shop",
     ]);
-    expect(messages(compiled)).toContainEqual(
-      expect.stringMatching(/^web.yaml:.*using default, as the scenario does/),
-    );
+    expectProblems(compiled.problems, [{ at: "web.yaml", mentions: ["default"], severity: "warning" }]);
   });
 
   it("stays in default if the scenario names a Job, and nothing else lacks a namespace", () => {
@@ -607,9 +611,10 @@ describe("a Helm release in which only some objects name their namespace", () =>
       { "web.yaml": WEB_MANIFEST, "job.yaml": `# Source: shop/templates/job.yaml\n${job}\n---\n${other}\n` },
     );
     expect(compiled.problems.hasErrors).toBe(false);
-    expect(messages(compiled)).toContainEqual(
-      expect.stringMatching(/^job.yaml:.*using default, as the scenario does/),
-    );
+    expectProblems(compiled.problems, [
+      { at: "job.yaml", mentions: ["default"], severity: "warning" },
+      { mentions: ["default/setup"], severity: "warning" },
+    ]);
   });
 
   it("is in the release's namespace otherwise, also in the errors", () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { compiledOf } from "../cluster/scenarios.js";
+import { expectRefusal } from "./problems.js";
 
 const POLICY = `apiVersion: descheduler/v1alpha2
 kind: DeschedulerPolicy
@@ -65,12 +66,12 @@ describe("a DeschedulerPolicy", () => {
   });
 
   it.each([
-    ["cpu: 20", "cpu: 70", /policy\.yaml:11.*expected at most the target threshold, 60/],
-    ["cpu: 60", "cpu: 160", /policy\.yaml:12.*expected a percentage/],
-    ["{ balance:", "{ deschedule:", /policy\.yaml:13.*expected a deschedule plugin/],
-    ["[LowNodeUtilization]", "[RemoveDuplicates]", /policy\.yaml:13.*listed in pluginConfig/],
-    ["!spot", "spot>", /policy\.yaml:3.*expected a label selector/],
-  ])("reports the line if %s becomes %s", (from, to, message) => {
-    expect(() => deschedulerOf("{}", "policy.yaml", POLICY.replace(from, to))).toThrow(message);
+    ["cpu: 20", "cpu: 70", /policy\.yaml:11:.*\b60\b/],
+    ["cpu: 60", "cpu: 160", /policy\.yaml:12:/],
+    ["{ balance:", "{ deschedule:", /policy\.yaml:13:/],
+    ["[LowNodeUtilization]", "[RemoveDuplicates]", /policy\.yaml:13:/],
+    ["!spot", "spot>", /policy\.yaml:3:/],
+  ])("reports the line if %s becomes %s", (from, to, position) => {
+    expectRefusal(() => deschedulerOf("{}", "policy.yaml", POLICY.replace(from, to)), position);
   });
 });

@@ -9,6 +9,7 @@ import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { parsePath } from "../../src/scenario/settings.js";
 import { shippedStudies } from "../../tools/digests/cases.mjs";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { memory } from "./support.js";
 
 const SMALL = `apiVersion: seatrial.dev/v1alpha1
@@ -29,9 +30,7 @@ function load(text: string) {
   return loadEtcdStudy("study.yaml", memory({ "study.yaml": text }));
 }
 
-function problemsOf(text: string): string[] {
-  return load(text).problems.list().map(formatProblem);
-}
+const problemsOf = (text: string) => load(text).problems;
 
 function variantsOf(text: string): readonly EtcdVariant[] {
   const { study, problems } = load(text);
@@ -154,19 +153,24 @@ describe("the sweep", () => {
 
   it("reports an invalid value once at its position, and suggests a correction for a misspelled path", () => {
     const text = withSpec(SWEEP).replace("[500ms, 2s]", "[500ms, 200ms, 60s, soon]");
-    expect(problemsOf(text)).toEqual([
-      'study.yaml:14:53: spec.sweep[0].values[1]: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd requires, got "200ms"',
-      'study.yaml:14:60: spec.sweep[0].values[2]: expected electionTimeout to be at most 50s, as etcd requires, got "60s"',
-      'study.yaml:14:65: spec.sweep[0].values[3]: expected a duration such as "15s", "5m", "1h30m", "250ms" or "2d", above 0, got "soon"',
+    expectProblems(problemsOf(text), [
+      { at: "study.yaml:14:53", path: "spec.sweep[0].values[1]", value: "200ms", mentions: ["100ms"] },
+      { at: "study.yaml:14:60", path: "spec.sweep[0].values[2]", value: "60s", mentions: ["50s"] },
+      { at: "study.yaml:14:65", path: "spec.sweep[0].values[3]", value: "soon" },
     ]);
-    expect(problemsOf(withSpec(SWEEP).replace("etcd.electionTimeout", "etcd.electionTimout"))).toEqual([
-      'study.yaml:14:15: spec.sweep[0].path: expected the path of a field below spec, got "etcd.electionTimout"; did you mean "etcd.electionTimeout"?',
+    expectProblems(problemsOf(withSpec(SWEEP).replace("etcd.electionTimeout", "etcd.electionTimout")), [
+      {
+        at: "study.yaml:14:15",
+        path: "spec.sweep[0].path",
+        value: "etcd.electionTimout",
+        suggestion: "etcd.electionTimeout",
+      },
     ]);
   });
 
   it("reports a list index that is out of range", () => {
-    expect(problemsOf(withSpec(SWEEP).replace("links[0]", "links[4]"))).toEqual([
-      'study.yaml:18:91: spec.sweep[1].variants[1].set["network.links[4].oneWay"]: expected a path that exists in the file',
+    expectProblems(problemsOf(withSpec(SWEEP).replace("links[0]", "links[4]")), [
+      { at: "study.yaml:18:91", path: 'spec.sweep[1].variants[1].set["network.links[4].oneWay"]' },
     ]);
   });
 
@@ -175,11 +179,11 @@ describe("the sweep", () => {
     - { name: metric, path: etcd.preVote, values: [true, true] }
     - { name: metric, path: etcd.checkQuorum, values: [false] }
 `);
-    expect(problemsOf(twice).map((line) => line.replace(/\(.*\)/, "(…)"))).toEqual([
-      'study.yaml:14:7: spec.sweep[0]: expected a name that is not a column of the results (…), got "metric"',
-      'study.yaml:14:58: spec.sweep[0].values[1]: expected each value once, got "true"',
-      'study.yaml:15:7: spec.sweep[1]: expected each axis to have a unique name, got "metric"',
-      'study.yaml:15:7: spec.sweep[1]: expected a name that is not a column of the results (…), got "metric"',
+    expectProblems(problemsOf(twice), [
+      { at: "study.yaml:14:7", path: "spec.sweep[0]", value: "metric" },
+      { at: "study.yaml:14:58", path: "spec.sweep[0].values[1]", value: "true" },
+      { at: "study.yaml:15:7", path: "spec.sweep[1]", value: "metric" },
+      { at: "study.yaml:15:7", path: "spec.sweep[1]", value: "metric" },
     ]);
   });
 });
@@ -203,87 +207,111 @@ spec:
     - { name: writer, centre: elsewhere, asks: neerest, pause: 1s }
     - { name: reader, op: serializableRead, reads: writr }
 `;
-    expect(problemsOf(text)).toEqual([
-      'study.yaml:6:11: spec.warmUp: expected warmUp to be below the horizon of 1m, got "2m"',
-      'study.yaml:9:31: spec.network.links[0].between[1]: expected a centre or member (here, there, a, a), got "tere"; did you mean "here"?',
-      "study.yaml:9:91: spec.network.links[0].jitter: expected no jitter, because oneWay is already a distribution",
-      'study.yaml:10:3: spec.members: expected each member to have a unique name, got "a"',
-      'study.yaml:11:26: spec.members[0].centre: expected a centre (here, there), got "her"; did you mean "here"?',
-      'study.yaml:13:30: spec.etcd.heartbeatInterval: expected electionTimeout to be at least 5 × heartbeatInterval (300ms), as etcd requires, got "1s"',
-      'study.yaml:15:31: spec.clients[0].centre: expected a centre (here, there), got "elsewhere"',
-      'study.yaml:15:48: spec.clients[0].asks: expected a member or nearest (nearest, a, a), got "neerest"; did you mean "nearest"?',
-      'study.yaml:15:64: spec.clients[0].pause: expected less than metrics.outageGap (500ms): a longer pause would count as an outage, got "1s"',
-      'study.yaml:16:52: spec.clients[1].reads: expected a writer (writer), got "writr"; did you mean "writer"?',
+    expectProblems(problemsOf(text), [
+      { at: "study.yaml:6:11", path: "spec.warmUp", value: "2m", mentions: ["1m"] },
+      {
+        at: "study.yaml:9:31",
+        path: "spec.network.links[0].between[1]",
+        value: "tere",
+        mentions: ["here, there, a, a"],
+        suggestion: "here",
+      },
+      { at: "study.yaml:9:91", path: "spec.network.links[0].jitter" },
+      { at: "study.yaml:10:3", path: "spec.members", value: "a" },
+      {
+        at: "study.yaml:11:26",
+        path: "spec.members[0].centre",
+        value: "her",
+        mentions: ["here, there"],
+        suggestion: "here",
+      },
+      { at: "study.yaml:13:30", path: "spec.etcd.heartbeatInterval", value: "1s", mentions: ["300ms"] },
+      {
+        at: "study.yaml:15:31",
+        path: "spec.clients[0].centre",
+        value: "elsewhere",
+        mentions: ["here, there"],
+      },
+      {
+        at: "study.yaml:15:48",
+        path: "spec.clients[0].asks",
+        value: "neerest",
+        mentions: ["nearest, a, a"],
+        suggestion: "nearest",
+      },
+      { at: "study.yaml:15:64", path: "spec.clients[0].pause", value: "1s", mentions: ["500ms"] },
+      {
+        at: "study.yaml:16:52",
+        path: "spec.clients[1].reads",
+        value: "writr",
+        mentions: ["writer"],
+        suggestion: "writer",
+      },
     ]);
   });
 
   const EVENT = "{ name: crash, kind: kill, scope: { leader: true }, at: 20s, for: 5s }";
 
-  it.each([
-    [
-      "{ kind: kill, scope: { leader: true } }",
-      "events[0]: expected exactly one of at, every, timeToFailure and after",
-    ],
+  it.each<[string, ExpectedProblem]>([
+    ["{ kind: kill, scope: { leader: true } }", { path: "spec.events[0]", mentions: ["timeToFailure"] }],
     [
       "{ kind: kill, scope: { member: here-9 }, at: 20s }",
-      'scope.member: expected a member (here-0, here-1, there-0), got "here-9"; did you mean "here-0"?',
+      {
+        path: "spec.events[0].scope.member",
+        value: "here-9",
+        mentions: ["here-0, here-1, there-0"],
+        suggestion: "here-0",
+      },
     ],
     [
       "{ kind: cut, scope: { leader: true }, at: 20s }",
-      'scope: expected a scope that linkDown can have: one of between, link, got "leader"',
+      { path: "spec.events[0].scope", value: "leader", mentions: ["between, link"] },
     ],
-    [
-      "{ kind: cut, scope: { between: [here, here] }, at: 20s }",
-      "scope.between: expected two different ends",
-    ],
+    ["{ kind: cut, scope: { between: [here, here] }, at: 20s }", { path: "spec.events[0].scope.between" }],
     [
       "{ kind: promote, scope: { member: here-0 }, at: 20s, for: 1s }",
-      "for: expected `for` only with a kind that can be undone: one of crash, power, isolate, linkDown, slow",
+      { path: "spec.events[0].for", mentions: ["crash, power, isolate, linkDown, slow"] },
     ],
-    [
-      "{ kind: kill, scope: { leader: true }, at: 20s, loss: 1% }",
-      "loss: expected loss only with kind: slow on a link",
-    ],
+    ["{ kind: kill, scope: { leader: true }, at: 20s, loss: 1% }", { path: "spec.events[0].loss" }],
     [
       "{ kind: degrade, scope: { between: [here, there] }, at: 20s }",
-      "events[0]: expected latency, oneWay or loss with kind: slow on a link",
+      { path: "spec.events[0]", mentions: ["latency", "oneWay", "loss"] },
     ],
     [
       "{ kind: slowDisk, scope: { leader: true }, at: 20s }",
-      "events[0]: expected latency or fsync with kind: slow on members",
+      { path: "spec.events[0]", mentions: ["latency", "fsync"] },
     ],
     [
       "{ kind: restore, scope: { member: here-0 }, at: 20s, from: x }",
-      'from: expected the name of an earlier backup event in the list, but there is none, got "x"',
+      { path: "spec.events[0].from", value: "x" },
     ],
     [
       "{ kind: start, scope: { member: here-0 }, after: { event: crsh } }",
-      'after.event: expected the name of an earlier event in the list, but there is none, got "crsh"',
+      { path: "spec.events[0].after.event", value: "crsh" },
+    ],
+    ["{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }", { path: "spec.events[0].count" }],
+    [
+      "{ kind: kill, scope: { leader: true }, at: 5s }",
+      { path: "spec.events[0].at", mentions: ["warm-up"], severity: "warning" },
     ],
     [
-      "{ kind: kill, scope: { leader: true }, at: 20s, count: 2 }",
-      "count: expected count only together with every",
+      "{ kind: kill, scope: { leader: true }, at: 1h }",
+      { path: "spec.events[0].at", mentions: ["horizon"], severity: "warning" },
     ],
-    ["{ kind: kill, scope: { leader: true }, at: 5s }", "at: warning: occurs within the warm-up"],
-    ["{ kind: kill, scope: { leader: true }, at: 1h }", "at: warning: occurs at or after the horizon"],
-    ["{ kind: crahs, scope: { leader: true }, at: 20s }", 'did you mean "crash"?'],
+    [
+      "{ kind: crahs, scope: { leader: true }, at: 20s }",
+      { path: "spec.events[0].kind", suggestion: "crash" },
+    ],
   ])("in events: %s", (event, expected) => {
-    const lines = problemsOf(SMALL.replace(EVENT, event));
-    expect(lines).toHaveLength(1);
-    expect(lines[0]?.replace("spec.events[0].", "").replace("warning: ", "")).toContain(
-      expected.replace("warning: ", ""),
-    );
-    expect(lines[0]?.includes("warning: ")).toBe(expected.includes("warning: "));
+    expectProblems(problemsOf(SMALL.replace(EVENT, event)), [expected]);
   });
 
   it("cover a wrong kind, an empty file and a missing file", () => {
-    expect(problemsOf(SMALL.replace("kind: EtcdStudy", "kind: EtcdStdy"))).toEqual([
-      'study.yaml:2:7: kind: expected EtcdStudy, got "EtcdStdy"; did you mean "EtcdStudy"?',
+    expectProblems(problemsOf(SMALL.replace("kind: EtcdStudy", "kind: EtcdStdy")), [
+      { at: "study.yaml:2:7", path: "kind", value: "EtcdStdy", suggestion: "EtcdStudy" },
     ]);
-    expect(problemsOf("")).toEqual(["study.yaml: expected an EtcdStudy, but the file is empty"]);
-    expect(loadEtcdStudy("none.yaml", memory({})).problems.list().map(formatProblem)).toEqual([
-      "none.yaml: expected an EtcdStudy file, but it does not exist or cannot be read",
-    ]);
+    expectProblems(problemsOf(""), [{ at: "study.yaml" }]);
+    expectProblems(loadEtcdStudy("none.yaml", memory({})).problems, [{ at: "none.yaml" }]);
   });
 });
 
@@ -315,8 +343,6 @@ describe("an event that repeats too often", () => {
     "every: 10us, for: 1us",
     "timeToFailure: 0s, for: 0s",
   ])("is refused with the limit (%s)", (timing) => {
-    expect(problemsOf(SMALL.replace("at: 20s, for: 5s", timing))).toContainEqual(
-      expect.stringContaining("at most 1000000 occurrences of events"),
-    );
+    expectProblems(problemsOf(SMALL.replace("at: 20s, for: 5s", timing)), [{ mentions: ["1000000"] }]);
   });
 });

@@ -114,9 +114,9 @@ describe("an HTTPRoute", () => {
       "b, namespace: team",
       `parentRefs: [{ name: edge, namespace: default }], ${to("web")}`,
     );
-    expect(load([...APPS, gateway, route]).messages).toContain(
-      "no listener for this host accepts HTTPRoute team/b",
-    );
+    const { messages } = load([...APPS, gateway, route]);
+    expect(messages).toMatch(/listener.*team\/b/);
+    expect(messages).toMatchSnapshot();
   });
 
   it("of a wildcard gets the paths that the exact host has no rule for", () => {
@@ -242,12 +242,18 @@ describe("a cloud load balancer", () => {
   it("needs a provider, and accepts only that provider's settings", () => {
     const messagesOf = (fields: string): string =>
       load(objects, { entryPoints: `{ name: lb, kind: cloudLoadBalancer, ${fields} }` }).messages;
-    expect(messagesOf("")).toContain("expected the cloud provider (aws, google, azure)");
-    expect(messagesOf("provider: azure, crossZone: false")).toContain("one address for all zones");
+    const refusals = ["", "provider: azure, crossZone: false"].map(messagesOf);
+    expect(refusals).toEqual([
+      expect.stringContaining("aws, google, azure"),
+      expect.stringContaining("crossZone: "),
+    ]);
+    expect(refusals).toMatchSnapshot();
   });
 
   it("is asked for if the manifests describe one", () => {
-    expect(load(objects).messages).toContain("add an entry point of kind cloudLoadBalancer");
+    const { messages } = load(objects);
+    expect(messages).toContain("cloudLoadBalancer");
+    expect(messages).toMatchSnapshot();
   });
 });
 

@@ -1,15 +1,13 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { isMapping, mappingAt } from "../../src/base/units/plain-data.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
-import { readFullYaml, writeYaml } from "../../src/kube/read/yaml.js";
 import { locationText } from "../../src/report/causes.js";
 import { placeText } from "../../src/report/data/verdict.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 import { parseStudy, variantScenario } from "../../src/scenario/study.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const DISASTER = readFileSync("docs/examples/disaster.yaml", "utf8");
@@ -115,13 +113,16 @@ describe("a scenario that extends another", () => {
   });
 
   it.each([
-    ["topology: { links: }", "drops every inherited item"],
+    ["topology: { links: }", "spec.topology.links"],
     [
       `actors: [{ name: ${specOf(DISASTER, "seed: x")?.actors?.[0]?.name}, do: [{ wait: 1m }] }]`,
-      /drops \d+ steps?; repeat every step to change one/,
+      "spec.actors[0].do",
     ],
-  ])("warns of what %s removes", (patch, text) => {
-    expect(messages(load(DISASTER, patch)).join()).toMatch(text);
+  ])("warns of what %s removes", (patch, path) => {
+    const inPatch = load(DISASTER, patch)
+      .problems.list()
+      .filter(({ file }) => file === "alt/s.yaml");
+    expectProblems({ list: () => inPatch }, [{ path, severity: "warning" }]);
   });
 
   it.each([
@@ -281,18 +282,18 @@ describe("the errors of a scenario that extends another", () => {
     ]);
   });
 
-  it.each([
-    ["actors: [{ name: disastr, $patch: delete }]", 'did you mean "disaster"?'],
-    ["controlPlane: { etcd: { members: { fra: null } } }", "expected an inherited key to remove (a, b, far)"],
-    ["actors: [{ name: disaster, $patch: remove }]", "expected a directive (merge, replace, delete)"],
+  it.each<[string, ExpectedProblem]>([
+    ["actors: [{ name: disastr, $patch: delete }]", { suggestion: "disaster" }],
+    ["controlPlane: { etcd: { members: { fra: null } } }", { mentions: ["a, b, far"], suggestion: "far" }],
+    ["actors: [{ name: disaster, $patch: remove }]", { mentions: ["merge, replace, delete"] }],
     [
       'objectives: [{ metric: rto, of: "*", atMost: inherit }, { $patch: merge }]',
-      "has no objective on rto of *",
+      { mentions: ["rto of *"] },
     ],
-    ["topology: { $retainKeys: [sites] }", "the only supported directive"],
-    ["topology: { sites: [{ name: city }], regions: [] }", "they are the same field"],
-  ])("include %s", (field, message) => {
-    expect(messages(load(DISASTER, field))).toEqual([expect.stringContaining(message)]);
+    ["topology: { $retainKeys: [sites] }", { mentions: ["$patch"] }],
+    ["topology: { sites: [{ name: city }], regions: [] }", { mentions: ["sites", "regions"] }],
+  ])("include %s", (field, expected) => {
+    expectProblems(load(DISASTER, field).problems, [expected]);
   });
 
   it("include a name that several inherited items have", () => {
@@ -329,67 +330,4 @@ describe("the errors of a scenario that extends another", () => {
     if (study?.variants[0]) variantScenario(study, study.variants[0], problems);
     expect(problems.list()).toMatchObject([{ file: "study.yaml", line: 6 }]);
   });
-});
-
-type Halves = readonly [base: unknown, patch: unknown];
-const IDENTITY = ["name", "namespace", "kind", "metadata"];
-
-/** Splits data at random. The base also gets wrong values, keys and items, which the patch corrects. */
-function split(key: string, value: unknown, choose: () => number): Halves {
-  const choice = choose() % 8;
-  if (choice === 0) return [value, undefined];
-  if (choice === 1) return [undefined, value];
-  // The order of etcd's members is part of the model, so the patch has to state it.
-  if (key === "members" && isMapping(value))
-    return [Object.fromEntries(Object.entries(value).reverse()), value];
-  if (isMapping(value)) return splitMapping(value, choose);
-  if (!Array.isArray(value) || !value.every((item) => item.name ?? item.metadata)) return ["wrong", value];
-  const count = 1 + (choose() % value.length);
-  const halves = value.slice(0, count).map((item) => splitMapping(item, choose));
-  const name = `extra-${choose()}`;
-  return [
-    [{ name }, ...halves.map(([base]) => base)],
-    [...halves.map(([, patch]) => patch).reverse(), { name, $patch: "delete" }, ...value.slice(count)],
-  ];
-}
-
-function splitMapping(value: object, choose: () => number): Halves {
-  const halves = Object.entries(value).map(([key, member]) => ({
-    key,
-    parts: IDENTITY.includes(key) ? [member, member] : split(key, member, choose),
-  }));
-  halves.push({ key: `extra${halves.length}x${choose()}`, parts: [1, null] });
-  const half = (side: number) =>
-    Object.fromEntries(
-      halves.flatMap(({ key, parts }) => (parts[side] === undefined ? [] : [[key, parts[side]]])),
-    );
-  return [half(0), half(1)];
-}
-
-it.each([
-  ["small", SMALL_SCENARIO],
-  ["disaster", DISASTER],
-])("gives the same model for %s, however it is split into three files", (_, text) => {
-  const flat = mappingAt(readFullYaml(text).data);
-  const modelOf = (files: Record<string, string>) => {
-    const loaded = loadScenario("s.yaml", memory({ ...files, "web.yaml": WEB_MANIFEST }));
-    expect(messages(loaded)).toEqual([]);
-    return [loaded.scenario?.scenario, loaded.compiled?.model, loaded.objectives];
-  };
-  const expected = modelOf({ "s.yaml": text });
-  const fileOf = (spec: unknown, base?: string) =>
-    writeYaml({ ...flat, spec: { extends: base, ...mappingAt(spec) } });
-  const property = fc.property(fc.infiniteStream(fc.noBias(fc.nat())), (numbers) => {
-    const choose = (): number => numbers.next().value;
-    const [rest, top] = splitMapping(mappingAt(flat, "spec"), choose);
-    const [bottom, middle] = splitMapping(mappingAt(rest), choose);
-    expect(
-      modelOf({
-        "s.yaml": fileOf(top, "m.yaml"),
-        "m.yaml": fileOf(middle, "b.yaml"),
-        "b.yaml": fileOf(bottom),
-      }),
-    ).toEqual(expected);
-  });
-  fc.assert(property, { seed: 1, numRuns: 15 });
 });

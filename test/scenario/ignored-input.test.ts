@@ -1,6 +1,7 @@
 /** Tests that input which has no effect, or cannot work, gets a message. */
 import { describe, expect, it } from "vitest";
 import { unusedFields } from "../../src/scenario/unused-fields.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { edited, messages, WEB_MANIFEST } from "./support.js";
 
 const POD = "{ restartPolicy: Never, containers: [{ name: main, image: task:1 }] }";
@@ -15,27 +16,30 @@ const SERIES = [
 
 describe("a field of the scenario", () => {
   it.each([
+    ["at: 2m", "at: 2m\n      notBefore: 3m", "spec.failures[0].notBefore", "timeToFailure"],
+    ["at: 2m", "at: 2m\n      start: 3m", "spec.failures[0].start", "every"],
     [
-      "at: 2m",
-      "at: 2m\n      notBefore: 3m",
-      "failures[0].notBefore: this has no effect without `timeToFailure`",
+      "count: 3",
+      "count: 3\n                stock: 4",
+      "spec.topology.sites[0].centres[0].nodePools[0].stock",
+      "autoscaling",
     ],
-    ["at: 2m", "at: 2m\n      start: 3m", "failures[0].start: this has no effect without `every`"],
-    ["count: 3", "count: 3\n                stock: 4", "nodePools[0].stock: this has no effect"],
     [
       "  failures:",
       "  autoscaling: { vertical: true }\n  failures:",
-      "vertical: this has no effect without `workload.load`",
+      "spec.autoscaling.vertical",
+      "workload.load",
     ],
     [
       "  failures:",
       "  actors: [{ name: late, at: 1h, do: [{ wait: 1s }] }]\n  failures:",
-      "actors[0].at: occurs at or after the horizon",
+      "spec.actors[0].at",
+      "horizon",
     ],
-    ["horizon: 10m", "horizon: 10m\n  warmUp: 3m", "failures[0].at: occurs during the warm-up of 3m"],
-  ])("gets a warning if it has no effect (%#)", (from, to, message) => {
+    ["horizon: 10m", "horizon: 10m\n  warmUp: 3m", "spec.failures[0].at", "3m"],
+  ])("gets a warning if it has no effect (%#)", (from, to, path, cause) => {
     const compiled = edited(from, to);
-    expect(messages(compiled)).toEqual([expect.stringContaining(message)]);
+    expectProblems(compiled.problems, [{ path, mentions: [cause], severity: "warning" }]);
     expect(compiled.compiled).toBeDefined();
   });
 
@@ -45,7 +49,7 @@ describe("a field of the scenario", () => {
     "{ exponential: { mean: 1ms } }",
   ])("is refused if a failure recurs after %s", (time) => {
     const compiled = edited("at: 2m\n      for: 1m", `timeToFailure: ${time}\n      for: 0s`);
-    expect(messages(compiled)).toEqual([expect.stringContaining("would occur more than 100000 times")]);
+    expectProblems(compiled.problems, [{ mentions: ["100000"] }]);
     expect(compiled.compiled).toBeUndefined();
   });
 });
@@ -65,16 +69,16 @@ describe("a CronJob", () => {
   it("is refused if it has too many runs", () => {
     const cronJob = `---\napiVersion: batch/v1\nkind: CronJob\nmetadata: { name: tick, ${RUNS} }\nspec: { schedule: "@every 1m", jobTemplate: { spec: { template: { spec: ${POD} } } } }\n`;
     const compiled = edited("horizon: 10m", "horizon: 100d", { "web.yaml": WEB_MANIFEST + cronJob });
-    expect(messages(compiled)).toEqual([expect.stringMatching(/at most 100000 CronJob runs.*default\/tick/)]);
+    expectProblems(compiled.problems, [{ mentions: ["100000", "default/tick"] }]);
   });
 });
 
 describe("a traffic series", () => {
-  it.each([
-    ["seconds,requests\n", "expected at least one row below the header"],
-    ["seconds,requests\n1767225600,20\n", "the first row is at second 1767225600"],
-  ])("gets a message if it sets no rate (%#)", (text, message) => {
-    expect(messages(edited(...SERIES, { "rates.csv": text }))).toEqual([expect.stringContaining(message)]);
+  it.each<[string, ExpectedProblem]>([
+    ["seconds,requests\n", { path: "spec.workload.traffic[0].shape.series", value: "rates.csv" }],
+    ["seconds,requests\n1767225600,20\n", { mentions: ["1767225600"], severity: "warning" }],
+  ])("gets a message if it sets no rate (%#)", (text, expected) => {
+    expectProblems(edited(...SERIES, { "rates.csv": text }).problems, [expected]);
   });
 });
 
@@ -82,19 +86,33 @@ describe("a manifest", () => {
   const policy = (except: string) =>
     `---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: p }\nspec: { podSelector: { matchLabels: { app: other } }, ingress: [{ from: [{ ipBlock: { cidr: 10.1.0.0/16, except: ["${except}"] } }] }] }\n`;
 
-  it.each([
-    [job(""), "Job default/migrate: the pods run until the end of the simulation"],
+  it.each<[string, ExpectedProblem]>([
+    [job(""), { mentions: ["default/migrate", "seatrial.dev/duration"], severity: "warning" }],
     [
       `---\napiVersion: v1\nkind: Pod\nmetadata: { name: hook }\nspec: ${POD}\n`,
-      "Pod default/hook: the pods run until",
+      { mentions: ["default/hook", "seatrial.dev/duration"], severity: "warning" },
     ],
-    [job("annotations: { seatrial.dev/duration: soon }"), "because it is not a duration"],
-    [job(RUNS, "ttlSecondsAfterFinished: 60,"), "ttlSecondsAfterFinished is not simulated"],
-    [policy("10.2.0.0/24"), "expected a strict subset of the cidr 10.1.0.0/16"],
-    [policy("10.1.0.0/16"), "expected a strict subset"],
-    [policy("fd00::/64"), "expected a strict subset"],
-  ])("gets a message for what is not simulated or not valid (%#)", (text, message) => {
-    expect(messages(withManifest(text))).toContainEqual(expect.stringContaining(message));
+    [
+      job("annotations: { seatrial.dev/duration: soon }"),
+      { mentions: ["seatrial.dev/duration"], severity: "warning" },
+    ],
+    [
+      job(RUNS, "ttlSecondsAfterFinished: 60,"),
+      { mentions: ["ttlSecondsAfterFinished"], severity: "warning" },
+    ],
+  ])("gets a message for what is not simulated (%#)", (text, expected) => {
+    expectProblems(withManifest(text).problems, [expected]);
+  });
+
+  it.each([
+    "10.2.0.0/24",
+    "10.1.0.0/16",
+    "fd00::/64",
+  ])("is refused if an ipBlock of 10.1.0.0/16 excepts %s", (value) => {
+    expectProblems(withManifest(policy(value)).problems, [
+      { mentions: ["spec.network.container"], severity: "warning" },
+      { path: "spec.ingress[0].from[0].ipBlock.except[0]", value, mentions: ["10.1.0.0/16"] },
+    ]);
   });
 
   it("needs no message for a Job with a run time", () => {

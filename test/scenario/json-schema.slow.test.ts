@@ -6,6 +6,7 @@ import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { scenarioJsonSchema } from "../../src/scenario/json-schema.js";
 import { parseScenario } from "../../src/scenario/scenario.js";
 import { shippedScenarios } from "../../tools/digests/cases.mjs";
+import { CENTERS, RELEASED, STANDARD, ZONES } from "./spelled-scenarios.js";
 import { memory, SMALL_SCENARIO } from "./support.js";
 
 // strictTypes is off because the schema has union types, such as a `seed` that is a string or a number.
@@ -83,6 +84,18 @@ describe("the JSON Schema of scenarios", () => {
     const text = SMALL_SCENARIO.replace(from, to);
     expect(accepts(text)).toBe(false);
     expect(parseScenario("s.yaml", memory({ "s.yaml": text })).problems.hasErrors).toBe(true);
+  });
+
+  it.each(Object.entries({ RELEASED, STANDARD, ZONES, CENTERS }))("accepts the spelling %s", (_, text) => {
+    expect(accepts(text)).toBe(true);
+  });
+
+  it.each([
+    ["both entryPoints and doors", "  failures:", "    doors: []\n  failures:"],
+    ["both zone and center", "{ zone: north }", "{ zone: north, center: south }"],
+    ["a region without zones", "    latency:", "      - name: empty\n    latency:"],
+  ])("rejects %s", (_, from, to) => {
+    expect(accepts(ZONES.replace(from, to))).toBe(false);
   });
 
   it("describes every field", () => {

@@ -1,7 +1,7 @@
 /** Tests how load, autoscaling, feature gate and init container settings are compiled and validated. */
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
 const text = (workload: string, rest = "", pool = "count: 4") => `
@@ -20,13 +20,13 @@ ${rest}`;
 function compiledOf(scenario: string, files: Readonly<Record<string, string>> = {}) {
   const from = memory({ "scenario.yaml": scenario, "web.yaml": WEB_MANIFEST, ...files });
   const { compiled, problems } = loadScenario("scenario.yaml", from);
-  return { model: compiled?.model, problems: problems.list().map(formatProblem) };
+  return { model: compiled?.model, problems };
 }
 
 describe("load", () => {
   it("is absent from the model unless the scenario configures it", () => {
     const { model, problems } = compiledOf(text("    traffic: [{ service: web, from: { one: 10/s } }]"));
-    expect(problems).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(model).not.toHaveProperty("load");
     expect(model).not.toHaveProperty("autoscaling");
   });
@@ -36,35 +36,42 @@ describe("load", () => {
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,5\n60,25.5\n" },
     );
-    expect(problems).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(model?.load?.users.get("default/web")?.demand.steps).toEqual([
       { atUs: 0, times: 0.5 },
       { atUs: 60e6, times: 2.55 },
     ]);
   });
 
-  it.each([
+  it.each<[string, ExpectedProblem]>([
     [
       "    load: [{ of: deployment/default/wep, cpu: 1ms }]",
-      /workload\.load\[0\]\.of: .*deployment\/default\/wep.*did you mean "deployment\/default\/web"/,
+      {
+        path: "spec.workload.load[0].of",
+        value: "deployment/default/wep",
+        suggestion: "deployment/default/web",
+      },
     ],
     [
       "    load: [{ of: deployment/default/web, cpu: 5ms, serviceTime: 1ms }]",
-      /serviceTime: expected at least the CPU time of a request, 5ms, got "1ms"/,
+      { path: "spec.workload.load[0].serviceTime", value: "1ms", mentions: ["5ms"] },
     ],
-    ["    load: [{ of: web, cpu: 5ms }]", /expected "kind\/namespace\/name"/],
+    [
+      "    load: [{ of: web, cpu: 5ms }]",
+      { path: "spec.workload.load[0].of", mentions: ["kind/namespace/name"] },
+    ],
     [
       "    traffic: [{ service: web, from: { one: 10/s }, shape: { series: gone.csv } }]",
-      /shape\.series: expected a file that can be read, got "gone\.csv"/,
+      { path: "spec.workload.traffic[0].shape.series", value: "gone.csv" },
     ],
     [
       "    traffic: [{ service: web, from: { one: 10/s }, shape: { steps: [{ at: 5m, times: 1 }, { at: 2m, times: 3 }] } }]",
-      /steps\[1\]\.at: expected a time later than that of the previous step/,
+      { path: "spec.workload.traffic[0].shape.steps[1].at" },
     ],
-  ])("reports the error in %s", (workload, message) => {
+  ])("reports the error in %s", (workload, expected) => {
     const { model, problems } = compiledOf(text(workload));
     expect(model).toBeUndefined();
-    expect(problems.join("\n")).toMatch(message);
+    expectProblems(problems, [expected]);
   });
 
   const withSeries = (csv: string) =>
@@ -75,9 +82,9 @@ describe("load", () => {
   it("rejects a point that may separate thousands in a series with semicolons", () => {
     const { model, problems } = withSeries("seconds;requests\n0;800\n60;1.200\n1.234;900\n");
     expect(model).toBeUndefined();
-    expect(problems).toEqual([
-      'load.csv:3: requests: expected a number that is unambiguous in a table with semicolons (write 1200 if the point separates thousands, or 1.2 if it is the decimal mark), got "1.200"',
-      'load.csv:4: seconds: expected a number that is unambiguous in a table with semicolons (write 1234 if the point separates thousands, or 1.2340 if it is the decimal mark), got "1.234"',
+    expectProblems(problems, [
+      { at: "load.csv:3", path: "requests", value: "1.200", mentions: ["1200", "1.2"] },
+      { at: "load.csv:4", path: "seconds", value: "1.234", mentions: ["1234", "1.2340"] },
     ]);
   });
 
@@ -90,7 +97,7 @@ describe("load", () => {
     ["the separator is a comma", "seconds,requests\n0,1.200\n", [1.2]],
   ])("reads a point in a series as the decimal mark if %s", (_, csv, rates) => {
     const { model, problems } = withSeries(csv);
-    expect(problems).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(model?.load?.users.get("default/web")?.demand.steps?.map(({ times }) => times)).toEqual(rates);
   });
 
@@ -99,14 +106,16 @@ describe("load", () => {
       text("    traffic: [{ service: web, from: { one: 10/s }, shape: { series: load.csv } }]"),
       { "load.csv": "seconds,requests\n0,many\n10,5\n10,6\n" },
     );
-    expect(problems).toEqual([
-      'load.csv:2: requests: expected a number of at least 0, got "many"',
-      'load.csv:4: seconds: expected a time later than that of the previous row, got "10"',
+    expectProblems(problems, [
+      { at: "load.csv:2", path: "requests", value: "many" },
+      { at: "load.csv:4", path: "seconds", value: "10" },
     ]);
   });
 });
 
 describe("autoscalers", () => {
+  const POOL = "spec.topology.sites[0].centres[0].nodePools[0]";
+
   it("warn if a HorizontalPodAutoscaler would have no metrics", () => {
     const hpa = `---
 apiVersion: autoscaling/v2
@@ -116,38 +125,42 @@ spec: { scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: web }, ma
 `;
     const { model, problems } = compiledOf(text(""), { "web.yaml": `${WEB_MANIFEST}\n${hpa}` });
     expect(model?.autoscaling).toBeUndefined();
-    expect(problems.join("\n")).toMatch(
-      /warning: .*default\/web only keeps its target between minReplicas and maxReplicas, because workload\.load has no request cost/,
-    );
+    expectProblems(problems, [{ mentions: ["default/web", "workload.load"], severity: "warning" }]);
   });
 
-  it.each([
-    ["count: 4, max: 2", "  autoscaling: { nodes: {} }", /max: expected at least count, which is 4, got 2/],
-    ["count: 4, min: 5", "  autoscaling: { nodes: {} }", /min: expected at most count, which is 4, got 5/],
-    ["count: 4", "  autoscaling: { nodes: {} }", /expected a node pool with min or max/],
+  it.each<[string, string, ExpectedProblem]>([
+    ["count: 4, max: 2", "  autoscaling: { nodes: {} }", { path: `${POOL}.max`, value: 2, mentions: ["4"] }],
+    ["count: 4, min: 5", "  autoscaling: { nodes: {} }", { path: `${POOL}.min`, value: 5, mentions: ["4"] }],
+    [
+      "count: 4",
+      "  autoscaling: { nodes: {} }",
+      { path: "spec.autoscaling.nodes", mentions: ["min", "max"] },
+    ],
     [
       "count: 4, max: 6",
-      "  autoscaling: { nodes: { priorities: { 5: ['['] } } }",
-      /expected a regular expression, got "\["/,
+      "  autoscaling: { nodes: { expander: [priority], priorities: { 5: ['['] } } }",
+      { value: "[" },
     ],
     [
       "count: 4, max: 6",
       "  autoscaling: { nodes: {} }\n  controlPlane: { mode: ideal }",
-      /expected controlPlane\.mode full/,
+      { mentions: ["controlPlane.mode"] },
     ],
     [
       "count: 4",
       "  policies: [{ name: less, without: [horizontl] }]",
-      /without\[0\]: .*did you mean "horizontal"/,
+      { path: "spec.policies[0].without[0]", suggestion: "horizontal" },
     ],
-  ])("report the error for a pool with %s and %s", (pool, rest, message) => {
-    expect(compiledOf(text("", rest, pool)).problems.join("\n")).toMatch(message);
+  ])("report the error for a pool with %s and %s", (pool, rest, expected) => {
+    expectProblems(compiledOf(text("", rest, pool)).problems, [expected]);
   });
 
   it("allow a cost objective only if a pool has a price", () => {
     const rest = "  objectives: [{ metric: cost, atMost: 5 }]";
-    expect(compiledOf(text("", rest)).problems.join("\n")).toMatch(/expected a node pool with a price/);
-    expect(compiledOf(text("", rest, "count: 4, price: 0.2")).problems).toEqual([]);
+    expectProblems(compiledOf(text("", rest)).problems, [
+      { path: "spec.objectives[0].metric", mentions: ["price"] },
+    ]);
+    expect(compiledOf(text("", rest, "count: 4, price: 0.2")).problems.list()).toEqual([]);
   });
 
   it("reserve nodes for scale-up that have not joined at the start", () => {
@@ -183,16 +196,16 @@ spec:
     });
 
   it("warn if a StatefulSet's maxUnavailable is ignored", () => {
-    expect(scenario("").problems.join("\n")).toMatch(
-      /warning: .*default\/db is updated one pod at a time: .*featureGates\.MaxUnavailableStatefulSet/,
-    );
+    expectProblems(scenario("").problems, [
+      { mentions: ["default/db", "featureGates.MaxUnavailableStatefulSet"], severity: "warning" },
+    ]);
   });
 
   it("honour a StatefulSet's maxUnavailable if its gate is enabled", () => {
     const { model, problems } = scenario(
       "  controlPlane: { featureGates: { MaxUnavailableStatefulSet: true } }",
     );
-    expect(problems).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(model?.controlPlane.controllerManager.maxUnavailableStatefulSet).toBe(true);
   });
 
@@ -208,13 +221,17 @@ spec:
         { "web.yaml": hpa(metrics) },
       );
       // The scenario itself gets a warning, because it has no traffic.
-      return { model, problems: problems.filter((line) => line.startsWith("web.yaml")) };
+      return { model, problems: problems.list().filter(({ file }) => file === "web.yaml") };
     };
+
+    // Verbatim from kube-apiserver.
+    const TOO_FEW = /^must be greater than or equal to 1 .*HPAScaleToZero/;
+    const NO_METRIC = /^must specify at least one Object or External metric/;
+
     const without = compileHpa(external, false);
-    expect(without.problems).toHaveLength(1);
-    expect(without.problems[0]).toMatch(
-      /^web\.yaml:\d+:\d+: warning: spec\.minReplicas: must be greater than or equal to 1 .*HPAScaleToZero.*got 0$/,
-    );
+    expect(without.problems).toMatchObject([
+      { severity: "warning", path: "spec.minReplicas", value: 0, message: expect.stringMatching(TOO_FEW) },
+    ]);
     expect(without.model?.autoscaling?.horizontal?.autoscalers[0]?.spec.minReplicas).toBe(1);
     const allowed = compileHpa(external, true);
     expect(allowed.problems).toEqual([]);
@@ -222,13 +239,16 @@ spec:
       flags: { scaleToZero: true },
       autoscalers: [{ spec: { minReplicas: 0 } }],
     });
-    expect(compileHpa("", true).problems[0]).toMatch(
-      /^web\.yaml:\d+:\d+: spec\.metrics: must specify at least one Object or External metric/,
-    );
+    expect(compileHpa("", true).problems[0]).toMatchObject({
+      severity: "error",
+      path: "spec.metrics",
+      message: expect.stringMatching(NO_METRIC),
+    });
   });
 });
 
 describe("init containers", () => {
+  const ENTRY = "spec.workload.initContainers[0]";
   const pod = `{ initContainers: [{ name: fetch, image: i }, { name: proxy, image: i, restartPolicy: Always }], containers: [{ name: c, image: i }], restartPolicy: RESTART }`;
   const manifests = `
 apiVersion: apps/v1
@@ -246,7 +266,7 @@ spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.
 
   it("run for the configured duration, including those in a CronJob's Jobs", () => {
     const { model, problems } = scenario("{ of: '*/default/*', duration: 20s }");
-    expect(problems).toEqual([]);
+    expect(problems.list()).toEqual([]);
     const { initContainers = new Map() } = model?.kubelet ?? {};
     expect(initContainers.get("deployment/default/api/fetch")).toEqual({ kind: "constant", value: 20e6 });
     const jobs = (model?.objects ?? []).filter(({ kind }) => kind === "Job");
@@ -256,15 +276,21 @@ spec: { schedule: "*/5 * * * *", jobTemplate: { spec: { template: { spec: ${pod.
     expect([...initContainers.keys()].filter((key) => key.endsWith("/proxy"))).toEqual([]);
   });
 
-  it.each([
-    ["{ of: deployment/default/apo, duration: 1s }", /of: .*did you mean "deployment\/default\/api"/],
-    ["{ of: deployment/default/api, container: fetsh, duration: 1s }", /container: .*did you mean "fetch"/],
+  it.each<[string, ExpectedProblem]>([
+    [
+      "{ of: deployment/default/apo, duration: 1s }",
+      { path: `${ENTRY}.of`, suggestion: "deployment/default/api" },
+    ],
+    [
+      "{ of: deployment/default/api, container: fetsh, duration: 1s }",
+      { path: `${ENTRY}.container`, suggestion: "fetch" },
+    ],
     [
       "{ of: deployment/default/api, container: proxy, duration: 1s }",
-      /container: .*init container that is not a sidecar/,
+      { path: `${ENTRY}.container`, mentions: ["sidecar"] },
     ],
-    ["{ of: deployment/default/web, duration: 1s }", /of: .*init container that is not a sidecar/],
-  ])("report the error in %s", (entry, message) => {
-    expect(scenario(entry).problems.join("\n")).toMatch(message);
+    ["{ of: deployment/default/web, duration: 1s }", { path: `${ENTRY}.of`, mentions: ["sidecar"] }],
+  ])("report the error in %s", (entry, expected) => {
+    expectProblems(scenario(entry).problems, [expected]);
   });
 });

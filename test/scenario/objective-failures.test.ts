@@ -7,6 +7,7 @@ import { formatProblem } from "../../src/kube/read/problems.js";
 import { compile, loadScenario } from "../../src/scenario/compile/compile.js";
 import { objectivesWithoutReplacedNames } from "../../src/scenario/failure-classes.js";
 import { withDerivedScenario } from "../../src/scenario/scenario.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { memory, WEB_MANIFEST } from "./support.js";
 
 const STORE = "deployment/default/web";
@@ -134,14 +135,13 @@ describe("an objective that names its failures", () => {
     expect(under({ centre: "a" })).toMatchObject([{ met: true, runs: 0 }]);
   });
 
-  it.each([
-    ["[anyNodes]", /^s.yaml:5:.*under\[0\]: expected anyNode, .*"anyNodes".*did you mean "anyNode"/],
-    ["city", /^s.yaml:5:.*under: expected .*\{ site: city \}/],
-    ["[{ centre: c }]", /^s.yaml:5:.*expected a centre \(a, b, far\)/],
-    ["[{ rack: a-r1 }]", /^s.yaml:5:.*expected a class such as anyNode .*\{ site: NAME \}/],
-  ])("refuses %s with its line", (under, message) => {
-    const { problems } = load(`of: ${STORE}, under: ${under}`);
-    expect(problems.list().map(formatProblem).join("\n")).toMatch(message);
+  it.each<[string, ExpectedProblem]>([
+    ["[anyNodes]", { path: "spec.objectives[0].under[0]", value: "anyNodes", suggestion: "anyNode" }],
+    ["city", { path: "spec.objectives[0].under", suggestion: "{ site: city }" }],
+    ["[{ centre: c }]", { mentions: ["a, b, far"], suggestion: "a" }],
+    ["[{ rack: a-r1 }]", { mentions: ["anyNode", "{ site: NAME }"] }],
+  ])("refuses %s with its line", (under, expected) => {
+    expectProblems(load(`of: ${STORE}, under: ${under}`).problems, [{ at: "s.yaml:5", ...expected }]);
   });
 });
 

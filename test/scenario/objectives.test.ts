@@ -6,6 +6,7 @@ import { evaluateObjectives, isUntested } from "../../src/experiments/runner/obj
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { checkObjectiveFields, compileObjectives, subjectPrefixes } from "../../src/scenario/objectives.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { edited } from "./support.js";
 
 const DATA = `  data:
@@ -75,10 +76,8 @@ describe("an objective", () => {
       "{ metric: descheduled, atMost: 10 }",
       "{ metric: rpo, of: etcd/objects, atMost: 1h }",
     );
-    expect(verdicts).toMatchObject([
-      { met: false, detail: "descheduled of cluster: no run produced this metric" },
-      { met: true, detail: "rpo of etcd/objects: not tested, etcd was not restored in any run" },
-    ]);
+    expect(verdicts.map(({ met }) => met)).toEqual([false, true]);
+    expect(verdicts.map(({ detail }) => detail)).toMatchSnapshot();
     // Only the second objective counts as untested. A different failure could produce its metric, so the
     // search for the worst failure must keep going.
     expect(objectives.map((objective) => isUntested(objective, rows))).toEqual([false, true]);
@@ -92,14 +91,20 @@ describe("an objective", () => {
     expect(verdicts.map(({ met }) => met)).toEqual([true, true]);
   });
 
-  it.each([
-    ["{ metric: rpo, atMost: 5s }", /expected rpo of one of deployment, .*etcd/],
-    ["{ metric: rpo, of: etcd, atMost: 5s }", /expected an item of spec\.data/],
-    ["{ metric: rpo, of: deployment/default/web, atMost: 5 }", /expected a duration/],
-    ["{ metric: nodeHours, of: pool/*, atMost: 5 }", /expected a node pool with a price/],
-    ["{ metric: memoryRecommended, of: deployment/*, atMost: much }", /expected a quantity/],
-    ["{ metric: elections, atMost: 1 }", /expected a metric/],
-  ])("%s is a validation error", (objective, message) => {
-    expect(load(objective).problems.list().map(formatProblem)).toEqual([expect.stringMatching(message)]);
+  it.each<[string, ExpectedProblem]>([
+    ["{ metric: rpo, atMost: 5s }", { path: "spec.objectives[0].of", mentions: ["deployment", "etcd"] }],
+    ["{ metric: rpo, of: etcd, atMost: 5s }", { path: "spec.objectives[0].of", mentions: ["spec.data"] }],
+    [
+      "{ metric: rpo, of: deployment/default/web, atMost: 5 }",
+      { path: "spec.objectives[0].atMost", value: 5 },
+    ],
+    ["{ metric: nodeHours, of: pool/*, atMost: 5 }", { path: "spec.objectives[0].of", mentions: ["price"] }],
+    [
+      "{ metric: memoryRecommended, of: deployment/*, atMost: much }",
+      { path: "spec.objectives[0].atMost", value: "much" },
+    ],
+    ["{ metric: elections, atMost: 1 }", { path: "spec.objectives[0].metric", suggestion: "evictions" }],
+  ])("%s is a validation error", (objective, expected) => {
+    expectProblems(load(objective).problems, [expected]);
   });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { simulate } from "../../src/cluster/simulate.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { expectProblems } from "./problems.js";
 import { memory, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const BACK = WEB_MANIFEST.replaceAll("web", "back");
@@ -13,23 +14,16 @@ function load({ network = "", workload = "", manifest = `${WEB_MANIFEST}---\n${B
     "    manifests: [web.yaml]\n",
     `    manifests: [web.yaml]\n${workload}`,
   ).replace("  workload:\n", `  network:\n    proxyMinSyncPeriod: 1s\n${network}  workload:\n`);
-  const { compiled, problems } = loadScenario(
-    "small.yaml",
-    memory({ "small.yaml": text, "web.yaml": manifest, ...files }),
-  );
-  const messages = problems
-    .list()
-    .map((problem) => formatProblem(problem).replace(/^small.yaml:\d+:\d+: /, ""));
-  return { compiled, messages };
+  return loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": manifest, ...files }));
 }
 
 describe("entry points", () => {
   it("default to one host in every centre, and to the settings of the real software", () => {
-    const { compiled, messages } = load({
+    const { compiled, problems } = load({
       network:
         "    doors: [{ name: vip, kind: vrrp }, { name: any, kind: bgp }, { name: lb, kind: balancer }]\n",
     });
-    expect(messages).toEqual([]);
+    expect(problems.list()).toEqual([]);
     const [vip, any, lb] = compiled?.model.network.entryPoints ?? [];
     expect(vip?.hosts.map(({ name }) => name)).toEqual(["vip-production-0", "vip-local-dr-0"]);
     expect(vip).toMatchObject({ advertUs: 1e6, preempt: true });
@@ -38,10 +32,10 @@ describe("entry points", () => {
   });
 
   it("serve at most hostCapacity requests per second", () => {
-    const { compiled, messages } = load({
+    const { compiled, problems } = load({
       network: "    doors: [{ name: vip, kind: vrrp, hostCapacity: 300/min }]\n",
     });
-    expect(messages).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(compiled?.model.network.entryPoints).toMatchObject([{ hostCapacity: 5 }]);
     // Users send 10 requests per second. Only one host holds the virtual IP at a time, and it can serve 5 per
     // second, so half of the requests succeed.
@@ -53,7 +47,7 @@ describe("entry points", () => {
   });
 
   it("report all their errors at once", () => {
-    const { messages } = load({
+    const { problems } = load({
       network: `    doors:
       - { name: vip, kind: vrrp, ttl: 5s }
       - { name: vip, kind: bgp, in: [prodution] }
@@ -62,13 +56,28 @@ describe("entry points", () => {
       - { name: other, kind: ingress }
 `,
     });
-    expect(messages).toEqual([
-      "spec.network.doors[0].ttl: an entry point of kind vrrp has no ttl; it applies only to dns, cloudLoadBalancer",
-      'spec.network.doors[1].name: expected each entry point to have a unique name, got "vip"',
-      'spec.network.doors[1].in[0]: expected a centre or a site (production, local-dr, metro), got "prodution"; did you mean "production"?',
-      'spec.network.doors[2].nodes[0]: expected a node (production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1), got "production-web-9"; did you mean "production-web-0"?',
-      'spec.network.doors[3].workload: expected a workload in the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
-      "spec.network.doors[4].workload: expected the workload that runs the proxies, but it is missing",
+    expectProblems(problems, [
+      { path: "spec.network.doors[0].ttl", mentions: ["dns, cloudLoadBalancer"] },
+      { path: "spec.network.doors[1].name", value: "vip" },
+      {
+        path: "spec.network.doors[1].in[0]",
+        value: "prodution",
+        mentions: ["production, local-dr, metro"],
+        suggestion: "production",
+      },
+      {
+        path: "spec.network.doors[2].nodes[0]",
+        value: "production-web-9",
+        mentions: ["production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1"],
+        suggestion: "production-web-0",
+      },
+      {
+        path: "spec.network.doors[3].workload",
+        value: "deployment/default/wep",
+        mentions: ["deployment/default/web, deployment/default/back"],
+        suggestion: "deployment/default/web",
+      },
+      { path: "spec.network.doors[4].workload" },
     ]);
   });
 
@@ -81,12 +90,12 @@ describe("entry points", () => {
         "Ingress",
         `{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: ${service}, port: { number: 80 } } } }] } }`,
       );
-    expect(load({ network, manifest: ingress("web") }).messages).toEqual([]);
+    expect(load({ network, manifest: ingress("web") }).problems.list()).toEqual([]);
     expect(
-      load({ network, manifest: route("HTTPRoute", "{ backendRefs: [{ name: web }] }") }).messages,
+      load({ network, manifest: route("HTTPRoute", "{ backendRefs: [{ name: web }] }") }).problems.list(),
     ).toEqual([]);
-    expect(load({ network, manifest: ingress("back") }).messages).toEqual([
-      'spec.workload.traffic[0].service: expected an Ingress or HTTPRoute that routes to this Service: the proxies return 404, got "web"',
+    expectProblems(load({ network, manifest: ingress("back") }).problems, [
+      { path: "spec.workload.traffic[0].service", value: "web", mentions: ["404"] },
     ]);
   });
 
@@ -107,36 +116,33 @@ spec:
         / {4}traffic:.*\n( {6}.*\n)*/,
         `    traffic: [${entries}]\n`,
       ).replace("  workload:\n", `  network:\n${network}  workload:\n`);
-      const { compiled, problems } = loadScenario(
-        "small.yaml",
-        memory({ "small.yaml": text, "web.yaml": manifest }),
-      );
-      return { compiled, messages: problems.list().map(({ message }) => message) };
+      return loadScenario("small.yaml", memory({ "small.yaml": text, "web.yaml": manifest }));
     };
     const entry = (path: string, more = "") =>
       `{ host: shop.example, path: ${path}, from: { production: 8/s }${more} }`;
-    const { compiled, messages } = byHost([entry("/cart"), entry("/cart/7"), entry("/back")].join(", "));
-    expect(messages).toEqual(
-      Array(2).fill(
-        "HTTPRoute default/shop routes 25 % of these requests to Service default/cart, which does not exist: the proxies return 500",
-      ),
+    const { compiled, problems } = byHost([entry("/cart"), entry("/cart/7"), entry("/back")].join(", "));
+    expectProblems(
+      problems,
+      Array(2).fill({ mentions: ["default/shop", "25 %", "default/cart", "500"], severity: "warning" }),
     );
     expect(compiled?.model.traffic.map(({ service, ratePerSecond }) => [service, ratePerSecond[0]])).toEqual([
       ["web", 12],
       ["cart", 4],
       ["back", 8],
     ]);
-    expect(byHost(`${entry("/cart")}, ${entry("/cart", ", timeout: 1s")}`).messages).toContain(
-      "expected only one traffic entry for each Service",
+    expectProblems(
+      byHost(`${entry("/cart")}, ${entry("/back")}, ${entry("/back", ", timeout: 1s")}`).problems,
+      [
+        { mentions: ["default/cart"], severity: "warning" },
+        { path: "spec.workload.traffic[2].host", value: "default/back" },
+      ],
     );
-    expect(byHost("{ service: web, path: /cart, from: { production: 8/s } }").messages).toContain(
-      "expected a host together with path",
-    );
-    expect(byHost(entry("/elsewhere")).messages).toEqual([
-      "expected an Ingress or HTTPRoute that routes /elsewhere on this host to a Service: the proxies return 404",
+    expectProblems(byHost("{ service: web, path: /cart, from: { production: 8/s } }").problems, [
+      { path: "spec.workload.traffic[0].path" },
     ]);
-    expect(byHost(entry("/beta", ", method: POST")).messages).toEqual([
-      "expected an Ingress or HTTPRoute that routes /beta on this host to a Service: the proxies return 404; HTTPRoute default/shop matches only requests with method POST, header beta: 1",
+    expectProblems(byHost(entry("/elsewhere")).problems, [{ mentions: ["/elsewhere", "404"] }]);
+    expectProblems(byHost(entry("/beta", ", method: POST")).problems, [
+      { mentions: ["/beta", "404", "default/shop", "POST", "beta: 1"] },
     ]);
     const beta = entry("/beta", ", method: POST, headers: { beta: '1' }");
     const both = byHost(`${entry("/cart")}, ${beta}`);
@@ -167,17 +173,17 @@ modes:
 `;
 
   it("is either built in, with its default mode, or loaded from a file", () => {
-    const { compiled, messages } = load({ network: "    container: { plugin: flannel }\n" });
-    expect(messages).toEqual([]);
+    const { compiled, problems } = load({ network: "    container: { plugin: flannel }\n" });
+    expect(problems.list()).toEqual([]);
     expect(compiled?.model.network.container).toMatchObject({
       modeName: "vxlan",
       mode: { overheadBytes: 50 },
     });
-    const own = load({ network: "    container: { file: ours.yaml }\n", files: { "ours.yaml": OWN } });
-    expect(own.messages).toEqual([
-      "warning: spec.network.container: the default setup of ours supports up to 4 nodes, but this cluster has 5",
+    const custom = load({ network: "    container: { file: ours.yaml }\n", files: { "ours.yaml": OWN } });
+    expectProblems(custom.problems, [
+      { path: "spec.network.container", mentions: ["4 nodes", "5"], severity: "warning" },
     ]);
-    expect(own.compiled?.model.network.container).toMatchObject({
+    expect(custom.compiled?.model.network.container).toMatchObject({
       modeName: "routed",
       mode: {
         overheadBytes: 0,
@@ -189,22 +195,22 @@ modes:
   });
 
   it("reports errors at their position, and warns about a pod MTU that is too large", () => {
-    const messagesFor = (container: string, text = OWN) =>
-      load({ network: `    container: ${container}\n`, files: { "ours.yaml": text } }).messages;
-    expect(messagesFor("{ plugin: calicoo }")).toEqual([
-      'spec.network.container.plugin: expected a built-in container network, got "calicoo"; did you mean "calico"?',
+    const problemsOf = (container: string, text = OWN) =>
+      load({ network: `    container: ${container}\n`, files: { "ours.yaml": text } }).problems;
+    expectProblems(problemsOf("{ plugin: calicoo }"), [
+      { path: "spec.network.container.plugin", value: "calicoo", suggestion: "calico" },
     ]);
-    expect(messagesFor("{ plugin: weave, mode: vxlan }")).toEqual([
-      'spec.network.container.mode: expected a mode of weave (fastdp, sleeve), got "vxlan"',
+    expectProblems(problemsOf("{ plugin: weave, mode: vxlan }"), [
+      { path: "spec.network.container.mode", value: "vxlan", mentions: ["fastdp, sleeve"] },
     ]);
-    expect(messagesFor("{ plugin: canal, podMtu: 1500 }")).toEqual([
-      "warning: spec.network.container.podMtu: canal adds 50 bytes to each packet, so pod packets larger than 1450 bytes are dropped: small responses arrive and large ones hang",
+    expectProblems(problemsOf("{ plugin: canal, podMtu: 1500 }"), [
+      { path: "spec.network.container.podMtu", mentions: ["50 bytes", "1450 bytes"], severity: "warning" },
     ]);
-    expect(messagesFor("{ file: ours.yaml }", OWN.replace("hop: 5us", "hop: near"))).toEqual([
-      expect.stringMatching(/^ours\.yaml:6:\d+: modes\.routed\.hop: expected a duration .*, got "near"$/),
+    expectProblems(problemsOf("{ file: ours.yaml }", OWN.replace("hop: 5us", "hop: near")), [
+      { at: "ours.yaml:6", path: "modes.routed.hop", value: "near" },
     ]);
-    expect(messagesFor("{ file: theirs.yaml }")).toEqual([
-      'spec.network.container.file: expected a file that can be read, got "theirs.yaml"',
+    expectProblems(problemsOf("{ file: theirs.yaml }"), [
+      { path: "spec.network.container.file", value: "theirs.yaml" },
     ]);
   });
 });
@@ -243,10 +249,10 @@ it("a latency objective enables the measurement of latency along the request pat
 
 describe("calls", () => {
   it("are compiled with the cluster's DNS", () => {
-    const { compiled, messages } = load({
+    const { compiled, problems } = load({
       workload: "    calls: [{ from: deployment/default/web, to: back, share: 30%, retries: 1 }]\n",
     });
-    expect(messages).toEqual([]);
+    expect(problems.list()).toEqual([]);
     expect(compiled?.model.discovery?.calls).toEqual([
       {
         from: "deployment/default/web",
@@ -260,13 +266,18 @@ describe("calls", () => {
   });
 
   it("warn if a caller starts before the Service whose environment variables it reads", () => {
-    const { compiled, messages } = load({
+    const { compiled, problems } = load({
       workload: `    calls: [{ from: deployment/default/web, to: back, by: environment }]
     rollouts: [{ at: 3m, service: back, change: create }]
 `,
     });
-    expect(messages).toEqual([
-      'warning: spec.workload.calls[0].by: deployment/default/web starts before default/back is created, so its containers have no BACK_SERVICE_HOST until they are restarted, got "environment"',
+    expectProblems(problems, [
+      {
+        path: "spec.workload.calls[0].by",
+        value: "environment",
+        mentions: ["BACK_SERVICE_HOST"],
+        severity: "warning",
+      },
     ]);
     expect(compiled?.model.discovery?.later).toEqual([
       { namespace: "default", service: "back", atUs: 180e6 },
@@ -274,7 +285,7 @@ describe("calls", () => {
   });
 
   it("are rejected if they have an unknown caller or Service, or form an endless cycle", () => {
-    const { messages } = load({
+    const { problems } = load({
       workload: `    calls:
       - { from: deployment/default/web, to: back }
       - { from: deployment/default/back, to: web }
@@ -282,11 +293,16 @@ describe("calls", () => {
     rollouts: [{ at: 3m, deployment: web, change: create }]
 `,
     });
-    expect(messages).toEqual([
-      "spec.workload.calls[0]: these calls form a cycle in which 100 % of the requests to deployment/default/web come back to it, counting retries: expected at most 90 %, so lower the `fraction` of one call",
-      'spec.workload.calls[2].from: expected a workload in the manifests (deployment/default/web, deployment/default/back), got "deployment/default/wep"; did you mean "deployment/default/web"?',
-      'spec.workload.calls[2].to: expected a Service in the manifests (default/web, default/back), got "beck"',
-      "spec.workload.rollouts[0].change: expected create for a Service or a NetworkPolicy, and for nothing else",
+    expectProblems(problems, [
+      { path: "spec.workload.calls[0]", mentions: ["100 %", "90 %"] },
+      {
+        path: "spec.workload.calls[2].from",
+        value: "deployment/default/wep",
+        mentions: ["deployment/default/web, deployment/default/back"],
+        suggestion: "deployment/default/web",
+      },
+      { path: "spec.workload.calls[2].to", value: "beck", mentions: ["default/web, default/back"] },
+      { path: "spec.workload.rollouts[0].change" },
     ]);
   });
 });

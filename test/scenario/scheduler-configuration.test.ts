@@ -4,15 +4,13 @@ import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { readYaml } from "../../src/kube/read/yaml-reader.js";
 import { defaultProfile } from "../../src/policies/profiles.js";
 import { POLICY_REGISTRY } from "../../src/policies/registry.js";
-import {
-  readSchedulerConfiguration,
-  type SchedulerConfiguration,
-} from "../../src/scenario/scheduler-configuration.js";
+import { readSchedulerConfiguration } from "../../src/scenario/scheduler-configuration.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
 const PLUGIN_NAMES = new Set(POLICY_REGISTRY.map(({ name }) => name));
 
-function read(body: string): { configuration: SchedulerConfiguration | undefined; shown: string[] } {
+function read(body: string) {
   const problems = new Problems();
   const [document] = readYaml(HEAD + body, "scheduler.yaml", problems);
   if (document === undefined) throw new Error("the test's YAML has a document");
@@ -22,7 +20,7 @@ function read(body: string): { configuration: SchedulerConfiguration | undefined
     PLUGIN_NAMES,
     problems,
   );
-  return { configuration, shown: problems.list().map(formatProblem) };
+  return { configuration, problems, shown: problems.list().map(formatProblem) };
 }
 
 /**
@@ -316,158 +314,196 @@ profiles:
 });
 
 describe("an error in a KubeSchedulerConfiguration", () => {
-  it.each([
+  it.each<[string, string, ExpectedProblem[]]>([
     [
       "an unknown plugin, enabled and disabled",
       "profiles:\n  - plugins:\n      score: { enabled: [{ name: NodeResourceFit }], disabled: [{ name: TaintTolerations }] }\n",
       [
-        'scheduler.yaml:5:34: profiles[0].plugins.score.enabled[0].name: unknown plugin, got "NodeResourceFit"; did you mean "NodeResourcesFit"?',
-        'scheduler.yaml:5:73: profiles[0].plugins.score.disabled[0].name: unknown plugin, got "TaintTolerations"; did you mean "TaintToleration"?',
+        {
+          at: "scheduler.yaml:5:34",
+          path: "profiles[0].plugins.score.enabled[0].name",
+          value: "NodeResourceFit",
+          suggestion: "NodeResourcesFit",
+        },
+        {
+          at: "scheduler.yaml:5:73",
+          path: "profiles[0].plugins.score.disabled[0].name",
+          value: "TaintTolerations",
+          suggestion: "TaintToleration",
+        },
       ],
     ],
     [
       "a plugin at a point where it does nothing",
       "profiles:\n  - plugins:\n      score: { enabled: [{ name: NodeName }] }\n",
-      [
-        'scheduler.yaml:5:34: profiles[0].plugins.score.enabled[0].name: expected a plugin that implements score, got "NodeName"',
-      ],
+      [{ at: "scheduler.yaml:5:34", path: "profiles[0].plugins.score.enabled[0].name", value: "NodeName" }],
     ],
     [
       "an unknown extension point",
       "profiles:\n  - plugins:\n      scores: {}\n",
-      ['scheduler.yaml:5:7: profiles[0].plugins.scores: unknown field; did you mean "score"?'],
+      [{ at: "scheduler.yaml:5:7", path: "profiles[0].plugins.scores", suggestion: "score" }],
     ],
     [
       "no queueSort and no bind plugin left",
       'profiles:\n  - plugins:\n      multiPoint: { disabled: [{ name: "*" }] }\n',
       [
-        "scheduler.yaml:4:5: profiles[0].plugins: expected exactly one queueSort plugin, such as PrioritySort",
-        "scheduler.yaml:4:5: profiles[0].plugins: expected a bind plugin, such as DefaultBinder",
+        { at: "scheduler.yaml:4:5", path: "profiles[0].plugins", mentions: ["queueSort"] },
+        { at: "scheduler.yaml:4:5", path: "profiles[0].plugins", mentions: ["DefaultBinder"] },
       ],
     ],
     [
       "two profiles for one scheduler",
       "profiles:\n  - schedulerName: a\n  - schedulerName: a\n",
-      [
-        'scheduler.yaml:5:20: profiles[1].schedulerName: expected each profile to have a unique schedulerName, got "a"',
-      ],
+      [{ at: "scheduler.yaml:5:20", path: "profiles[1].schedulerName", value: "a" }],
     ],
     [
       "a profile without a name among several",
       "profiles:\n  - schedulerName: a\n  - {}\n",
-      [
-        "scheduler.yaml:5:5: profiles[1].schedulerName: expected a schedulerName, because there are several profiles",
-      ],
+      [{ at: "scheduler.yaml:5:5", path: "profiles[1].schedulerName" }],
     ],
     [
       "an unknown argument",
       "profiles:\n  - pluginConfig:\n      - name: InterPodAffinity\n        args: { hardPodAffinityWeigth: 5 }\n",
       [
-        'scheduler.yaml:6:40: profiles[0].pluginConfig[0].args.hardPodAffinityWeigth: unknown field; did you mean "hardPodAffinityWeight"?',
+        {
+          at: "scheduler.yaml:6:40",
+          path: "profiles[0].pluginConfig[0].args.hardPodAffinityWeigth",
+          suggestion: "hardPodAffinityWeight",
+        },
       ],
     ],
     [
       "an argument out of bounds",
       "profiles:\n  - pluginConfig:\n      - name: InterPodAffinity\n        args: { hardPodAffinityWeight: 101 }\n",
       [
-        "scheduler.yaml:6:40: profiles[0].pluginConfig[0].args.hardPodAffinityWeight: expected a whole number from 0 to 100, got 101",
+        {
+          at: "scheduler.yaml:6:40",
+          path: "profiles[0].pluginConfig[0].args.hardPodAffinityWeight",
+          value: 101,
+          mentions: ["100"],
+        },
       ],
     ],
     [
       "arguments for a plugin that takes none",
       "profiles:\n  - pluginConfig:\n      - name: NodeName\n        args: { strict: true }\n",
-      [
-        "scheduler.yaml:6:25: profiles[0].pluginConfig[0].args.strict: expected no arguments: NodeName takes none",
-      ],
+      [{ at: "scheduler.yaml:6:25", path: "profiles[0].pluginConfig[0].args.strict" }],
     ],
     [
       "a shape with decreasing utilization",
       "profiles:\n  - pluginConfig:\n      - name: NodeResourcesFit\n        args: { scoringStrategy: { type: RequestedToCapacityRatio, requestedToCapacityRatio: { shape: [{ utilization: 50, score: 1 }, { utilization: 20, score: 2 }] } } }\n",
       [
-        "scheduler.yaml:6:96: profiles[0].pluginConfig[0].args.scoringStrategy.requestedToCapacityRatio.shape: expected every utilization to be above the one before it",
+        {
+          at: "scheduler.yaml:6:96",
+          path: "profiles[0].pluginConfig[0].args.scoringStrategy.requestedToCapacityRatio.shape",
+        },
       ],
     ],
     [
       "a strategy without its shape",
       "profiles:\n  - pluginConfig:\n      - name: NodeResourcesFit\n        args: { scoringStrategy: { type: RequestedToCapacityRatio } }\n",
       [
-        "scheduler.yaml:6:17: profiles[0].pluginConfig[0].args.scoringStrategy.requestedToCapacityRatio: expected requestedToCapacityRatio with a shape, but it is missing",
+        {
+          at: "scheduler.yaml:6:17",
+          path: "profiles[0].pluginConfig[0].args.scoringStrategy.requestedToCapacityRatio",
+        },
       ],
     ],
     [
       "default constraints with defaultingType System",
       "profiles:\n  - pluginConfig:\n      - name: PodTopologySpread\n        args: { defaultConstraints: [{ maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway }] }\n",
-      [
-        "scheduler.yaml:6:17: profiles[0].pluginConfig[0].args.defaultConstraints: expected no defaultConstraints with defaultingType System",
-      ],
+      [{ at: "scheduler.yaml:6:17", path: "profiles[0].pluginConfig[0].args.defaultConstraints" }],
     ],
     [
       "an invalid nested affinity term",
       "profiles:\n  - pluginConfig:\n      - name: NodeAffinity\n        args:\n          addedAffinity:\n            requiredDuringSchedulingIgnoredDuringExecution:\n              nodeSelectorTerms:\n                - matchExpressions: [{ key: a, operator: In }]\n",
       [
-        "scheduler.yaml:10:38: profiles[0].pluginConfig[0].args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].values: expected at least one value for the operator In",
+        {
+          at: "scheduler.yaml:10:38",
+          path: "profiles[0].pluginConfig[0].args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].values",
+        },
       ],
     ],
     [
       "an unknown field of an affinity, on top and deep inside",
       "profiles:\n  - pluginConfig:\n      - name: NodeAffinity\n        args:\n          addedAffinity:\n            requiredDuringSchedulingIgnoredDuringExecutoin: {}\n            preferredDuringSchedulingIgnoredDuringExecution:\n              - { weight: 1, preference: { matchExpression: [] } }\n",
       [
-        'scheduler.yaml:8:13: profiles[0].pluginConfig[0].args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecutoin: unknown field; did you mean "requiredDuringSchedulingIgnoredDuringExecution"?',
-        'scheduler.yaml:10:44: profiles[0].pluginConfig[0].args.addedAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpression: unknown field; did you mean "matchExpressions"?',
+        {
+          at: "scheduler.yaml:8:13",
+          path: "profiles[0].pluginConfig[0].args.addedAffinity.requiredDuringSchedulingIgnoredDuringExecutoin",
+          suggestion: "requiredDuringSchedulingIgnoredDuringExecution",
+        },
+        {
+          at: "scheduler.yaml:10:44",
+          path: "profiles[0].pluginConfig[0].args.addedAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpression",
+          suggestion: "matchExpressions",
+        },
       ],
     ],
     [
       "two default constraints over one key",
       "profiles:\n  - pluginConfig:\n      - name: PodTopologySpread\n        args: { defaultingType: List, defaultConstraints: [{ maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway }, { maxSkew: 2, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway }] }\n",
-      [
-        "scheduler.yaml:6:39: profiles[0].pluginConfig[0].args.defaultConstraints: expected each pair of topologyKey and whenUnsatisfiable once",
-      ],
+      [{ at: "scheduler.yaml:6:39", path: "profiles[0].pluginConfig[0].args.defaultConstraints" }],
     ],
     [
       "no parallelism at all",
       "parallelism: 0\n",
-      ["scheduler.yaml:3:14: parallelism: expected a whole number of at least 1, got 0"],
+      [{ at: "scheduler.yaml:3:14", path: "parallelism", value: 0 }],
     ],
     [
       "a lease shorter than its renewal, which client-go refuses",
       "leaderElection: { leaseDuration: 5s, renewDeadline: 10s, retryPeriod: 2s }\n",
-      [
-        'scheduler.yaml:3:34: leaderElection.leaseDuration: expected leaseDuration to be above renewDeadline (10s), got "5s"',
-      ],
+      [{ at: "scheduler.yaml:3:34", path: "leaderElection.leaseDuration", value: "5s", mentions: ["10s"] }],
     ],
     [
       "an initial backoff above the maximum",
       "podInitialBackoffSeconds: 20\n",
-      [
-        "scheduler.yaml:1:1: podMaxBackoffSeconds: expected podMaxBackoffSeconds to be at least podInitialBackoffSeconds",
-      ],
+      [{ at: "scheduler.yaml:1:1", path: "podMaxBackoffSeconds" }],
     ],
     [
       "extenders and device claims, which are not simulated",
       "extenders: [{ urlPrefix: http://x }]\nprofiles:\n  - pluginConfig: [{ name: DynamicResources, args: { filterTimeout: 10s } }]\n",
       [
-        "scheduler.yaml:3:1: warning: extenders: extenders are not simulated, so this has no effect",
-        "scheduler.yaml:5:20: warning: profiles[0].pluginConfig[0]: the arguments of DynamicResources are not simulated and have no effect",
+        { at: "scheduler.yaml:3:1", path: "extenders", severity: "warning" },
+        { at: "scheduler.yaml:5:20", path: "profiles[0].pluginConfig[0]", severity: "warning" },
       ],
     ],
     [
       "arguments of a built-in policy that are wrong or not simulated",
       "profiles:\n  - pluginConfig: [{ name: Coscheduling, args: { permitWaitingTimeSeconds: -1, podGroupBackoffSeconds: 1 } }]\n",
       [
-        "scheduler.yaml:4:76: profiles[0].pluginConfig[0].args.permitWaitingTimeSeconds: expected a number of at least 0, got -1",
-        "scheduler.yaml:4:104: warning: profiles[0].pluginConfig[0].args.podGroupBackoffSeconds: this argument is not simulated",
+        {
+          at: "scheduler.yaml:4:76",
+          path: "profiles[0].pluginConfig[0].args.permitWaitingTimeSeconds",
+          value: -1,
+        },
+        {
+          at: "scheduler.yaml:4:104",
+          path: "profiles[0].pluginConfig[0].args.podGroupBackoffSeconds",
+          severity: "warning",
+        },
       ],
     ],
     [
       "a plugin of a custom scheduler",
       "profiles:\n  - plugins:\n      multiPoint: { enabled: [{ name: NetworkTraffic }] }\n    pluginConfig: [{ name: NetworkTraffic, args: { permitWaitingTimeSeconds: 10 } }]\n",
       [
-        "scheduler.yaml:5:39: warning: profiles[0].plugins.multiPoint.enabled[0].name: NetworkTraffic is neither a Kubernetes plugin nor a registered policy, so it is not simulated and has no effect",
-        "scheduler.yaml:6:28: warning: profiles[0].pluginConfig[0].name: NetworkTraffic is neither a Kubernetes plugin nor a registered policy, so it is not simulated and has no effect",
+        {
+          at: "scheduler.yaml:5:39",
+          path: "profiles[0].plugins.multiPoint.enabled[0].name",
+          mentions: ["NetworkTraffic"],
+          severity: "warning",
+        },
+        {
+          at: "scheduler.yaml:6:28",
+          path: "profiles[0].pluginConfig[0].name",
+          mentions: ["NetworkTraffic"],
+          severity: "warning",
+        },
       ],
     ],
   ])("%s", (_what, body, expected) => {
-    expect(read(body).shown).toEqual(expected);
+    expectProblems(read(body).problems, expected);
   });
 });
 

@@ -6,6 +6,7 @@ import {
   type ReadConfigurationOptions,
   readSchedulerConfiguration,
 } from "../../src/scenario/scheduler-configuration.js";
+import { expectProblems } from "./problems.js";
 import { VERDICTS } from "./scheduler-verdicts.js";
 
 function problemsOf(text: string, options?: ReadConfigurationOptions): Problems {
@@ -49,11 +50,11 @@ it.each([
 });
 
 it("names all ignored fields in one warning", () => {
-  expect(
-    problemsOf(textWith("enableProfiling"))
-      .list()
-      .map(({ path, message }) => `${path}: ${message}`),
-  ).toEqual([
-    "enableProfiling: this field is not simulated; neither is enableContentionProfiling, delayCacheUntilActive",
+  expectProblems(problemsOf(textWith("enableProfiling")), [
+    {
+      path: "enableProfiling",
+      mentions: ["enableContentionProfiling, delayCacheUntilActive"],
+      severity: "warning",
+    },
   ]);
 });

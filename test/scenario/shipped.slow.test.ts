@@ -10,7 +10,7 @@ import { generateOpenbSample } from "../../tools/generators/openb-sample.js";
 
 const NAMES = shippedScenarios("./");
 const EXPECTED_WARNINGS: Readonly<Record<string, readonly string[]>> = {
-  "late-service": ["its containers have no STOCK_SERVICE_HOST until they are restarted"],
+  "late-service": ["STOCK_SERVICE_HOST"],
 };
 
 describe("the shipped scenarios", () => {
@@ -124,12 +124,16 @@ describe("the GPU scenario", () => {
     const other = loadScenario("scenarios/gpu-packing/scenario.yaml", fileSource(), {
       tracesFolder: "elsewhere",
     });
-    expect(other.problems.list().map(({ message, value }) => `${message}: ${value}`)).toEqual(
-      expect.arrayContaining([
-        "expected a file that can be read in elsewhere: trace/openb_node_list_all_node.csv",
-        "expected a file that can be read in elsewhere: trace/openb_pod_list_default.csv",
-      ]),
+    expect(other.problems.list()).toEqual(
+      expect.arrayContaining(
+        ["trace/openb_node_list_all_node.csv", "trace/openb_pod_list_default.csv"].map((value) =>
+          expect.objectContaining({ value, message: expect.stringContaining("elsewhere") }),
+        ),
+      ),
     );
+    expect(
+      other.problems.list().find(({ message }) => message.includes("elsewhere"))?.message,
+    ).toMatchSnapshot();
   });
 
   const traces = "../shared/traces/openb-2023";

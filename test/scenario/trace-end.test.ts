@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { DAY, HOUR, MINUTE, SECOND } from "../../src/base/units/time.js";
 import { type CompileOverrides, loadScenario } from "../../src/scenario/compile/compile.js";
-import { memory, messages } from "./support.js";
+import { expectProblems } from "./problems.js";
+import { memory } from "./support.js";
 
 const HEADER =
   "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos,pod_phase,creation_time,deletion_time,scheduled_time";
@@ -52,9 +53,11 @@ describe("endWithTraces", () => {
   });
 
   it("says so if it has no effect, or leaves no time after the warm-up", () => {
-    expect(messages(compiled(610, "endWithTraces: true", "spacing: 1s")).join()).toContain("never finish");
-    expect(messages(compiled(610, "endWithTraces: true, warmUp: 1h")).join()).toMatch(
-      /expected warmUp to be below the horizon of 11m \(endWithTraces shortened the horizon\)/,
-    );
+    expectProblems(compiled(610, "endWithTraces: true", "spacing: 1s").problems, [
+      { path: "spec.endWithTraces", severity: "warning" },
+    ]);
+    expectProblems(compiled(610, "endWithTraces: true, warmUp: 1h").problems, [
+      { path: "spec.warmUp", mentions: ["11m", "endWithTraces"] },
+    ]);
   });
 });

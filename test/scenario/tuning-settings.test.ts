@@ -4,6 +4,7 @@ import { compile } from "../../src/scenario/compile/compile.js";
 import { missingFilters } from "../../src/scenario/plugin-points.js";
 import { exportedPolicy } from "../../src/scenario/scheduler-export.js";
 import { parseStudy, relocateToStudy, variantScenario } from "../../src/scenario/study.js";
+import { expectProblems } from "./problems.js";
 import { memory } from "./support.js";
 
 const CLUSTER = "spec.controlPlane.scheduler.configuration";
@@ -41,7 +42,13 @@ spec:
   const policy = result?.compiled?.policies[0];
   const exported =
     parsed && policy && exportedPolicy(parsed.scenario.spec.policies?.[0] ?? "default", policy, parsed, from);
-  return { shown: problems.list().map(formatProblem), model: result?.compiled?.model, policy, exported };
+  return {
+    problems,
+    shown: problems.list().map(formatProblem),
+    model: result?.compiled?.model,
+    policy,
+    exported,
+  };
 }
 
 describe("a study that varies a scheduler configuration", () => {
@@ -68,16 +75,16 @@ describe("a study that varies a scheduler configuration", () => {
   });
 
   it("reports an error in the file that has it", () => {
-    const { shown } = variant({ [`${CLUSTER}.podInitialBackoffSecond`]: 2 }, IN_FILE, "parallelism: 0");
-    expect(shown).toEqual([
-      "s.yaml:3:14: parallelism: expected a whole number of at least 1, got 0",
-      expect.stringMatching(/^study.yaml:7:.*unknown field; did you mean "podInitialBackoffSeconds"/),
+    const { problems } = variant({ [`${CLUSTER}.podInitialBackoffSecond`]: 2 }, IN_FILE, "parallelism: 0");
+    expectProblems(problems, [
+      { at: "s.yaml:3:14", path: "parallelism", value: 0 },
+      { at: "study.yaml:7", suggestion: "podInitialBackoffSeconds" },
     ]);
   });
 
   it.each(["profiles[defualt]", "profiles[1]"])("does not create %s", (profile) => {
-    const { shown } = variant({ [`${CLUSTER}.${profile}.percentageOfNodesToScore`]: 5 });
-    expect(shown).toEqual([expect.stringMatching(/^study.yaml:7:.*expected a path that exists/)]);
+    const { problems } = variant({ [`${CLUSTER}.${profile}.percentageOfNodesToScore`]: 5 });
+    expectProblems(problems, [{ at: "study.yaml:7" }]);
   });
 });
 
@@ -120,14 +127,14 @@ describe("an exported policy", () => {
   it("enables the preScore and preFilter that the configuration lacks, with a warning", () => {
     const only = "{ enabled: [{ name: PodTopologySpread }, { name: NodeAffinity }] }";
     const own = `profiles: [{ plugins: { multiPoint: { disabled: [{ name: PodTopologySpread }, { name: NodeAffinity }] }, filter: ${only}, score: ${only} } }]`;
-    const { exported, shown } = variant({ "spec.horizon": "2m" }, IN_FILE, own);
+    const { exported, problems } = variant({ "spec.horizon": "2m" }, IN_FILE, own);
     const added = { enabled: [{ name: "PodTopologySpread" }] };
     expect(exported).toMatchObject({
       configuration: { profiles: [{ plugins: { preScore: added, preFilter: added } }] },
     });
-    expect(shown).toEqual([
-      expect.stringContaining("PodTopologySpread runs at score but not at preScore"),
-      expect.stringContaining("PodTopologySpread runs at filter but not at preFilter"),
+    expectProblems(problems, [
+      { mentions: ["PodTopologySpread", "preScore"], severity: "warning" },
+      { mentions: ["PodTopologySpread", "preFilter"], severity: "warning" },
     ]);
   });
 

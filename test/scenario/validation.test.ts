@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { formatProblem } from "../../src/kube/read/problems.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { edited, memory, messages, SMALL_SCENARIO, WEB_MANIFEST } from "./support.js";
 
 const OTHER_MANIFEST = WEB_MANIFEST.replaceAll("name: web\n", "name: api\n");
 
 /**
  * A test case that edits the small test scenario to cause an error or a warning. `from` is replaced by `to`,
- * and `shown` lists the expected messages. An expected message that ends in "…" is matched as a prefix.
+ * and `files` are added.
  */
 type ErrorCase = readonly [
   what: string,
   from: string,
   to: string,
-  shown: readonly string[],
+  expected: readonly ExpectedProblem[],
   files?: Readonly<Record<string, string>>,
 ];
 
@@ -22,54 +22,55 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "a field that does not exist",
     "horizon: 10m",
     "horizn: 10m",
-    ['scenario.yaml:6:11: spec.horizn: unknown field; did you mean "horizon"?'],
+    [{ at: "scenario.yaml:6:11", path: "spec.horizn", suggestion: "horizon" }],
   ],
   [
     "a duration in words",
     "horizon: 10m",
     "horizon: ten minutes",
-    [
-      'scenario.yaml:6:12: spec.horizon: expected a duration such as "15s", "5m", "1h30m", "250ms" or "2d", above 0, got "ten minutes"',
-    ],
+    [{ at: "scenario.yaml:6:12", path: "spec.horizon", value: "ten minutes" }],
   ],
   [
     "a number where a duration is expected",
     "for: 1m",
     "for: 60",
-    [
-      'scenario.yaml:32:12: spec.failures[0].for: expected a duration such as "15s", "5m", "1h30m", "250ms" or "2d", or a distribution such as {uniform: {min: 1s, max: 3s}}, got 60',
-    ],
+    [{ at: "scenario.yaml:32:12", path: "spec.failures[0].for", value: 60 }],
   ],
   [
     "a warm-up as long as the run",
     "horizon: 10m",
     "horizon: 10m\n  warmUp: 10m",
-    ['scenario.yaml:7:11: spec.warmUp: expected warmUp to be below the horizon of 10m, got "10m"'],
+    [{ at: "scenario.yaml:7:11", path: "spec.warmUp", value: "10m", mentions: ["10m"] }],
   ],
   [
     "another API version",
     "seatrial.dev/v1alpha1",
     "seatrial.dev/v1",
-    ['scenario.yaml:1:13: apiVersion: expected seatrial.dev/v1alpha1, got "seatrial.dev/v1"'],
+    [{ at: "scenario.yaml:1:13", path: "apiVersion", value: "seatrial.dev/v1" }],
   ],
   [
     "another kind",
     "kind: Scenario",
     "kind: Scenarios",
-    ['scenario.yaml:2:7: kind: expected Scenario, got "Scenarios"; did you mean "Scenario"?'],
+    [{ at: "scenario.yaml:2:7", path: "kind", value: "Scenarios", suggestion: "Scenario" }],
   ],
   [
     "a missing name",
     "name: small",
     "nam: small",
-    ['scenario.yaml:4:8: metadata.nam: unknown field; did you mean "name"?'],
+    [{ at: "scenario.yaml:4:8", path: "metadata.nam", suggestion: "name" }],
   ],
   [
     "a negative count",
     "count: 3",
     "count: -1",
     [
-      "scenario.yaml:15:24: spec.topology.sites[0].centres[0].nodePools[0].count: expected a whole number from 0 to 200000, got -1",
+      {
+        at: "scenario.yaml:15:24",
+        path: "spec.topology.sites[0].centres[0].nodePools[0].count",
+        value: -1,
+        mentions: ["200000"],
+      },
     ],
   ],
   [
@@ -77,7 +78,12 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "racks: 2",
     'racks: "2"',
     [
-      'scenario.yaml:12:20: spec.topology.sites[0].centres[0].racks: expected a whole number from 0 to 100000, got "2"',
+      {
+        at: "scenario.yaml:12:20",
+        path: "spec.topology.sites[0].centres[0].racks",
+        value: "2",
+        mentions: ["100000"],
+      },
     ],
   ],
   [
@@ -85,31 +91,37 @@ const ERROR_CASES: readonly ErrorCase[] = [
     'cpu: "4", memory: 16Gi }\n          - name: local-dr',
     'cpu: "4", memory: 16GiB }\n          - name: local-dr',
     [
-      'scenario.yaml:16:50: spec.topology.sites[0].centres[0].nodePools[0].allocatable.memory: expected a Kubernetes quantity such as "500m", "2", "1Gi", "100M" or "1e3", got "16GiB"',
+      {
+        at: "scenario.yaml:16:50",
+        path: "spec.topology.sites[0].centres[0].nodePools[0].allocatable.memory",
+        value: "16GiB",
+      },
     ],
   ],
   [
     "a name with a space",
     "name: metro",
     "name: me tro",
-    [
-      'scenario.yaml:9:15: spec.topology.sites[0].name: expected a name of letters, digits, "-", "_" and ".", got "me tro"',
-    ],
+    [{ at: "scenario.yaml:9:15", path: "spec.topology.sites[0].name", value: "me tro" }],
   ],
   [
     "two centres with the same name",
     "- name: local-dr",
     "- name: production",
-    [
-      'scenario.yaml:17:19: spec.topology.sites[0].centres[1].name: expected each centre to have a unique name, got "production"',
-    ],
+    [{ at: "scenario.yaml:17:19", path: "spec.topology.sites[0].centres[1].name", value: "production" }],
   ],
   [
     "etcd members in a centre that does not exist",
     "production: 2, local-dr: 1",
     "prodution: 2, local-dr: 1",
     [
-      'scenario.yaml:22:29: spec.controlPlane.etcd.members.prodution: expected a centre (production, local-dr), got "prodution"; did you mean "production"?',
+      {
+        at: "scenario.yaml:22:29",
+        path: "spec.controlPlane.etcd.members.prodution",
+        value: "prodution",
+        mentions: ["production, local-dr"],
+        suggestion: "production",
+      },
     ],
   ],
   [
@@ -117,21 +129,31 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "production: 2, local-dr: 1",
     "production: 2, local-dr: 2",
     [
-      "scenario.yaml:22:7: warning: spec.controlPlane.etcd.members: 4 members tolerate no more failures than 3; use an odd number",
+      {
+        at: "scenario.yaml:22:7",
+        path: "spec.controlPlane.etcd.members",
+        mentions: ["4", "3"],
+        severity: "warning",
+      },
     ],
   ],
   [
     "no etcd member at all",
     "production: 2, local-dr: 1",
     "production: 0",
-    ["scenario.yaml:22:7: spec.controlPlane.etcd.members: expected at least one etcd member"],
+    [{ at: "scenario.yaml:22:7", path: "spec.controlPlane.etcd.members" }],
   ],
   [
     "an election timeout below five heartbeats",
     "      members: { production: 2, local-dr: 1 }",
     "      electionTimeout: 400ms",
     [
-      'scenario.yaml:22:24: spec.controlPlane.etcd.electionTimeout: expected electionTimeout to be at least 5 × heartbeatInterval (100ms), as etcd requires, got "400ms"',
+      {
+        at: "scenario.yaml:22:24",
+        path: "spec.controlPlane.etcd.electionTimeout",
+        value: "400ms",
+        mentions: ["100ms"],
+      },
     ],
   ],
   [
@@ -139,7 +161,12 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "  workload:",
     "    controllerManager:\n      leaderElection: { renewDeadline: 20s }\n  workload:",
     [
-      'scenario.yaml:24:7: spec.controlPlane.controllerManager.leaderElection.leaseDuration: expected leaseDuration to be above renewDeadline (20s), got "15s"',
+      {
+        at: "scenario.yaml:24:7",
+        path: "spec.controlPlane.controllerManager.leaderElection.leaseDuration",
+        value: "15s",
+        mentions: ["20s"],
+      },
     ],
   ],
   [
@@ -147,8 +174,18 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "service: web",
     "service: shop/web",
     [
-      'scenario.yaml:26:18: spec.workload.traffic[0].service: expected a Service in the manifests (default/web), got "shop/web"',
-      'scenario.yaml:35:11: spec.objectives[0].of: expected a Service with traffic (service/shop/web), got "service/default/web"',
+      {
+        at: "scenario.yaml:26:18",
+        path: "spec.workload.traffic[0].service",
+        value: "shop/web",
+        mentions: ["default/web"],
+      },
+      {
+        at: "scenario.yaml:35:11",
+        path: "spec.objectives[0].of",
+        value: "service/default/web",
+        mentions: ["service/shop/web"],
+      },
     ],
   ],
   [
@@ -156,29 +193,45 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "metro: 10/s",
     "metr: 10/s",
     [
-      'scenario.yaml:27:23: spec.workload.traffic[0].from.metr: expected a centre or a site (production, local-dr, metro), got "metr"; did you mean "metro"?',
+      {
+        at: "scenario.yaml:27:23",
+        path: "spec.workload.traffic[0].from.metr",
+        value: "metr",
+        mentions: ["production, local-dr, metro"],
+        suggestion: "metro",
+      },
     ],
   ],
   [
     "a rate without a unit",
     "metro: 10/s",
     "metro: 10",
-    [
-      'scenario.yaml:27:24: spec.workload.traffic[0].from.metro: expected a rate such as "300/s", "6/min" or "20/h", got 10',
-    ],
+    [{ at: "scenario.yaml:27:24", path: "spec.workload.traffic[0].from.metro", value: 10 }],
   ],
   [
     "an unknown kind of failure",
     "kind: power",
     "kind: pwer",
-    ["scenario.yaml:29:13: spec.failures[0].kind: expected power, isolate, …"],
+    [
+      {
+        at: "scenario.yaml:29:13",
+        path: "spec.failures[0].kind",
+        mentions: ["power, isolate"],
+        suggestion: "power",
+      },
+    ],
   ],
   [
     "a failure kind that does not apply to its scope",
     "kind: power",
     "kind: cut",
     [
-      'scenario.yaml:30:7: spec.failures[0].scope: expected a scope that linkDown can affect: one of link, between, eachLink, got "centre"',
+      {
+        at: "scenario.yaml:30:7",
+        path: "spec.failures[0].scope",
+        value: "centre",
+        mentions: ["link, between, eachLink"],
+      },
     ],
   ],
   [
@@ -186,7 +239,12 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "scope: { centre: production }",
     "scope: { centre: remote-dr }",
     [
-      'scenario.yaml:30:24: spec.failures[0].scope.centre: expected a centre (production, local-dr), got "remote-dr"',
+      {
+        at: "scenario.yaml:30:24",
+        path: "spec.failures[0].scope.centre",
+        value: "remote-dr",
+        mentions: ["production, local-dr"],
+      },
     ],
   ],
   [
@@ -194,7 +252,13 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "scope: { centre: production }",
     "scope: { node: production-web-7 }",
     [
-      'scenario.yaml:30:22: spec.failures[0].scope.node: expected a node (production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1), got "production-web-7"; did you mean "production-web-0"?',
+      {
+        at: "scenario.yaml:30:22",
+        path: "spec.failures[0].scope.node",
+        value: "production-web-7",
+        mentions: ["production-web-0, production-web-1, production-web-2, local-dr-web-0, local-dr-web-1"],
+        suggestion: "production-web-0",
+      },
     ],
   ],
   [
@@ -202,7 +266,12 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "  failures:",
     "  actors: [{ name: admin, at: 2m, do: [{ forceNewCluster: etcd-local-dr-1 }] }]\n  failures:",
     [
-      'scenario.yaml:28:59: spec.actors[0].do[0].forceNewCluster: expected an etcd member (etcd-production-0, etcd-production-1, etcd-local-dr-0), got "etcd-local-dr-1"',
+      {
+        at: "scenario.yaml:28:59",
+        path: "spec.actors[0].do[0].forceNewCluster",
+        value: "etcd-local-dr-1",
+        mentions: ["etcd-production-0, etcd-production-1, etcd-local-dr-0"],
+      },
     ],
   ],
   [
@@ -210,137 +279,142 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "kind: power\n      scope: { centre: production }",
     "kind: crash\n      scope: { etcdMember: etcd-production-2 }",
     [
-      'scenario.yaml:30:28: spec.failures[0].scope.etcdMember: expected an etcd member (etcd-production-0, etcd-production-1, etcd-local-dr-0), got "etcd-production-2"',
+      {
+        at: "scenario.yaml:30:28",
+        path: "spec.failures[0].scope.etcdMember",
+        value: "etcd-production-2",
+        mentions: ["etcd-production-0, etcd-production-1, etcd-local-dr-0"],
+      },
     ],
   ],
   [
     "two scopes",
     "scope: { centre: production }",
     "scope: { centre: production, rack: production-r1 }",
-    ["scenario.yaml:30:7: spec.failures[0].scope: expected exactly one of node, rack, centre, site, …"],
+    [{ at: "scenario.yaml:30:7", path: "spec.failures[0].scope", mentions: ["node, rack, centre, site"] }],
   ],
   [
     "a clock failure without back or rate",
     "kind: power",
     "kind: clock",
-    ["scenario.yaml:29:7: spec.failures[0]: expected back, rate or both with kind: clock"],
+    [{ at: "scenario.yaml:29:7", path: "spec.failures[0]" }],
   ],
   [
     "a clock setting on a power failure",
     "for: 1m",
     "for: 1m\n      back: 3m",
-    ['scenario.yaml:33:13: spec.failures[0].back: expected back only with kind: clock, got "3m"'],
+    [{ at: "scenario.yaml:33:13", path: "spec.failures[0].back", value: "3m" }],
   ],
   [
     "a latency on a power failure",
     "kind: power\n      scope: { centre: production }",
     "kind: power\n      latency: 3\n      scope: { centre: production }",
-    ["scenario.yaml:30:16: spec.failures[0].latency: expected latency only with kind: slow, got 3"],
+    [{ at: "scenario.yaml:30:16", path: "spec.failures[0].latency", value: 3 }],
   ],
   [
     "a link from a centre to itself",
     "kind: power\n      scope: { centre: production }",
     "kind: cut\n      scope: { link: { from: production, to: production } }",
-    ["scenario.yaml:30:7: spec.failures[0].scope: expected two different centres"],
+    [{ at: "scenario.yaml:30:7", path: "spec.failures[0].scope" }],
   ],
   [
     "a failure after the horizon",
     "at: 2m",
     "at: 2h",
     [
-      'scenario.yaml:31:11: warning: spec.failures[0].at: occurs at or after the horizon of 10m, so it has no effect, got "2h"',
+      {
+        at: "scenario.yaml:31:11",
+        path: "spec.failures[0].at",
+        value: "2h",
+        mentions: ["10m"],
+        severity: "warning",
+      },
     ],
   ],
   [
     "a failure without a time",
     "      at: 2m\n",
     "",
-    [
-      "scenario.yaml:29:7: spec.failures[0]: expected one of at, every and timeToFailure, or at together with timeToFailure",
-    ],
+    [{ at: "scenario.yaml:29:7", path: "spec.failures[0]" }],
   ],
   [
     "a time to failure together with every",
     "at: 2m",
     "every: 2m\n      count: 2\n      timeToFailure: 1y",
-    ["scenario.yaml:29:7: spec.failures[0]: expected one of at, every and timeToFailure, or at together…"],
+    [{ at: "scenario.yaml:29:7", path: "spec.failures[0]" }],
   ],
   [
     "a failure rate without a time to repair",
     "for: 1m",
     "timeToFailure: 7y",
-    ["scenario.yaml:32:22: spec.failures[0].timeToFailure: expected timeToRepair as well, because…"],
+    [{ at: "scenario.yaml:32:22", path: "spec.failures[0].timeToFailure", mentions: ["timeToRepair"] }],
   ],
   [
     "a failure rate together with several times",
     "at: 2m",
     "at: [2m, 4m]\n      timeToFailure: 365d",
-    ["scenario.yaml:31:7: spec.failures[0].at: expected a single time, because…"],
+    [{ at: "scenario.yaml:31:7", path: "spec.failures[0].at" }],
   ],
   [
     "a time to failure of 0 together with at",
     "at: 2m",
     "at: 2m\n      timeToFailure: 0s",
-    ['scenario.yaml:32:22: spec.failures[0].timeToFailure: expected a time to failure above 0, got "0s"'],
+    [{ at: "scenario.yaml:32:22", path: "spec.failures[0].timeToFailure", value: "0s" }],
   ],
   [
     "a failure with a rate that shares its runs",
     "for: 1m",
     "for: 1m\n    - { kind: power, scope: { eachNode: true }, at: 5m, timeToFailure: published }",
-    ["scenario.yaml:33:72: spec.failures[1].timeToFailure: expected separateRuns: true as well, because…"],
+    [{ at: "scenario.yaml:33:72", path: "spec.failures[1].timeToFailure", mentions: ["separateRuns"] }],
   ],
   [
     "notBefore together with at",
     "for: 1m",
     "for: 1m\n      timeToFailure: 1y\n      notBefore: 1m",
-    ["scenario.yaml:34:18: warning: spec.failures[0].notBefore: this has no effect with `at`"],
+    [{ at: "scenario.yaml:34:18", path: "spec.failures[0].notBefore", severity: "warning" }],
   ],
-  [
-    "every without count",
-    "at: 2m",
-    "every: 2m",
-    ["scenario.yaml:29:7: spec.failures[0]: expected every and count together"],
-  ],
+  ["every without count", "at: 2m", "every: 2m", [{ at: "scenario.yaml:29:7", path: "spec.failures[0]" }]],
   [
     "both for and timeToRepair",
     "for: 1m",
     "for: 1m\n      timeToRepair: 1m",
-    ["scenario.yaml:29:7: spec.failures[0]: expected at most one of for and timeToRepair"],
+    [{ at: "scenario.yaml:29:7", path: "spec.failures[0]" }],
   ],
   [
     "an unknown distribution",
     "for: 1m",
     "for: { unifrom: { min: 1s, max: 2s } }",
-    ['scenario.yaml:32:14: spec.failures[0].for.unifrom: unknown field; did you mean "uniform"?'],
+    [{ at: "scenario.yaml:32:14", path: "spec.failures[0].for.unifrom", suggestion: "uniform" }],
   ],
   [
     "a distribution whose min exceeds its max",
     "for: 1m",
     "for: { uniform: { min: 3s, max: 2s } }",
-    ["scenario.yaml:32:14: spec.failures[0].for.uniform: expected min to be at most max"],
+    [{ at: "scenario.yaml:32:14", path: "spec.failures[0].for.uniform" }],
   ],
   [
     "an incomplete distribution",
     "for: 1m",
     "for: { logNormal: { median: 1m } }",
-    [
-      "scenario.yaml:32:14: spec.failures[0].for.logNormal: expected median with one of p90, p99 and sigma, or mean with sd",
-    ],
+    [{ at: "scenario.yaml:32:14", path: "spec.failures[0].for.logNormal" }],
   ],
   [
     "a percentile below the median",
     "for: 1m",
     "for: { logNormal: { median: 1m, p99: 30s } }",
-    [
-      "scenario.yaml:32:14: spec.failures[0].for.logNormal: expected the percentile to be at least the median",
-    ],
+    [{ at: "scenario.yaml:32:14", path: "spec.failures[0].for.logNormal" }],
   ],
   [
     "an objective about an unknown metric",
     "metric: availability",
     "metric: avialability",
     [
-      'scenario.yaml:34:15: spec.objectives[0].metric: expected a metric, got "avialability"; did you mean "availability"?',
+      {
+        at: "scenario.yaml:34:15",
+        path: "spec.objectives[0].metric",
+        value: "avialability",
+        suggestion: "availability",
+      },
     ],
   ],
   [
@@ -348,86 +422,95 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "of: service/default/web",
     "of: service/default/wep",
     [
-      'scenario.yaml:35:11: spec.objectives[0].of: expected a Service with traffic (service/default/web), got "service/default/wep"; did you mean "service/default/web"?',
+      {
+        at: "scenario.yaml:35:11",
+        path: "spec.objectives[0].of",
+        value: "service/default/wep",
+        mentions: ["service/default/web"],
+        suggestion: "service/default/web",
+      },
     ],
   ],
   [
     "an objective with both bounds",
     "atLeast: 0.9",
     "atLeast: 0.9\n      atMost: 1",
-    ["scenario.yaml:34:7: spec.objectives[0]: expected exactly one of atLeast and atMost"],
+    [{ at: "scenario.yaml:34:7", path: "spec.objectives[0]" }],
   ],
   [
     "an objective in the wrong unit",
     "atLeast: 0.9",
     "atLeast: 90s",
-    [
-      'scenario.yaml:36:16: spec.objectives[0].atLeast: expected a fraction between 0 and 1, or a percentage such as "99.5%", got "90s"',
-    ],
+    [{ at: "scenario.yaml:36:16", path: "spec.objectives[0].atLeast", value: "90s" }],
   ],
   [
     "a manifest that does not exist",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
-    [
-      'scenario.yaml:24:27: spec.workload.manifests[1]: expected a file or folder, but it does not exist, got "api.yaml"',
-    ],
+    [{ at: "scenario.yaml:24:27", path: "spec.workload.manifests[1]", value: "api.yaml" }],
   ],
   [
-    "an error in  a manifest",
+    "an error in a manifest",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
-    ["api.yaml:6:13: spec.replicas: …"],
+    [{ at: "api.yaml:6:13", path: "spec.replicas" }],
     { "api.yaml": OTHER_MANIFEST.replace("replicas: 2", "replicas: two") },
   ],
   [
     "an object that two files describe differently",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, api.yaml]",
-    ["api.yaml:4:9: metadata.name: …"],
+    [{ at: "api.yaml:4:9", path: "metadata.name" }],
     { "api.yaml": WEB_MANIFEST.replace("replicas: 2", "replicas: 3") },
   ],
   [
     "a kind that is not modelled",
     "manifests: [web.yaml]",
     "manifests: [web.yaml, map.yaml]",
-    ["map.yaml: warning: ignored (deciding nothing in the simulation): 1 ConfigMap"],
+    [{ at: "map.yaml", mentions: ["1 ConfigMap"], severity: "warning" }],
     { "map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n" },
   ],
   [
-    "an error in  an inline object",
+    "an error in an inline object",
     "manifests: [web.yaml]",
     "manifests: [web.yaml]\n    objects:\n      - apiVersion: v1\n        kind: Namespace\n        metadata: { nme: x }",
-    ['scenario.yaml:28:26: spec.workload.objects[0].metadata.nme: unknown field; did you mean "name"?'],
+    [{ at: "scenario.yaml:28:26", path: "spec.workload.objects[0].metadata.nme", suggestion: "name" }],
   ],
   [
     "an unknown policy",
     "  workload:",
     "  policies: [default, BestFitt]\n  workload:",
-    [
-      'scenario.yaml:23:23: spec.policies[1]: expected a built-in policy, got "BestFitt"; did you mean "BestFit"?',
-    ],
+    [{ at: "scenario.yaml:23:23", path: "spec.policies[1]", value: "BestFitt", suggestion: "BestFit" }],
   ],
   [
     "two policies with the same name",
     "  workload:",
     "  policies: [default, default]\n  workload:",
-    ['scenario.yaml:23:23: spec.policies[1]: expected each policy to have a unique name, got "default"'],
+    [{ at: "scenario.yaml:23:23", path: "spec.policies[1]", value: "default" }],
   ],
   [
-    "a weight for a plugin that is not in the profile",
+    "the weight of an unknown plugin",
     "  workload:",
     "  policies:\n    - name: spread\n      weights: { PodTopologySpred: 5 }\n  workload:",
     [
-      'scenario.yaml:25:36: spec.policies[0].weights.PodTopologySpred: expected a plugin of this policy\'s profile; did you mean "PodTopologySpread"?',
+      {
+        at: "scenario.yaml:25:36",
+        path: "spec.policies[0].weights.PodTopologySpred",
+        suggestion: "PodTopologySpread",
+      },
     ],
   ],
   [
-    "an error in  a scheduler configuration",
+    "an error in a scheduler configuration",
     "  workload:",
     "  policies:\n    - { name: packing, configuration: packing.yaml }\n  workload:",
     [
-      'packing.yaml:6:27: profiles[0].plugins.score.enabled[0].name: unknown plugin, got "NodeResorcesFit"; did you mean "NodeResourcesFit"?',
+      {
+        at: "packing.yaml:6:27",
+        path: "profiles[0].plugins.score.enabled[0].name",
+        value: "NodeResorcesFit",
+        suggestion: "NodeResourcesFit",
+      },
     ],
     {
       "packing.yaml":
@@ -438,22 +521,22 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "a key written twice",
     "horizon: 10m",
     "horizon: 10m\n  horizon: 5m",
-    ['scenario.yaml:7:3: spec.horizon: duplicate key "horizon"'],
+    [{ at: "scenario.yaml:7:3", path: "spec.horizon" }],
   ],
-  ["broken YAML", "horizon: 10m", "horizon: [10m", ["scenario.yaml:7:3: expected well-formed YAML: …"]],
+  ["broken YAML", "horizon: 10m", "horizon: [10m", [{ at: "scenario.yaml:7:3" }]],
   [
     "two documents",
     "kind: Scenario\n",
     "kind: Scenario\nmetadata: { name: x }\nspec: { horizon: 1m }\n---\n",
-    ["scenario.yaml:6:1: expected only one YAML document in a scenario file"],
+    [{ at: "scenario.yaml:6:1" }],
   ],
   [
     "failures in an ideal cluster",
     "    etcd:\n      members: { production: 2, local-dr: 1 }",
     "    mode: ideal",
     [
-      "scenario.yaml:24:5: spec.workload.traffic: expected no traffic with controlPlane.mode: ideal",
-      "scenario.yaml:27:3: spec.failures: expected no failures with controlPlane.mode: ideal; set it to full",
+      { at: "scenario.yaml:24:5", path: "spec.workload.traffic" },
+      { at: "scenario.yaml:27:3", path: "spec.failures" },
     ],
   ],
   [
@@ -461,21 +544,33 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "    traffic:",
     "    rollouts:\n      - { at: 1m, deployment: default/wep, change: template }\n    traffic:",
     [
-      'scenario.yaml:26:31: spec.workload.rollouts[0].deployment: expected a Deployment in the manifests (default/web), got "default/wep"; did you mean "default/web"?',
+      {
+        at: "scenario.yaml:26:31",
+        path: "spec.workload.rollouts[0].deployment",
+        value: "default/wep",
+        mentions: ["default/web"],
+        suggestion: "default/web",
+      },
     ],
   ],
   [
     "arrivals of a file without a Job",
     "    traffic:",
     "    arrivals:\n      - { job: web.yaml, process: { poisson: 6/min } }\n    traffic:",
-    ['scenario.yaml:26:16: spec.workload.arrivals[0].job: expected a file with one Job, got "web.yaml"'],
+    [{ at: "scenario.yaml:26:16", path: "spec.workload.arrivals[0].job", value: "web.yaml" }],
   ],
   [
     "a plan for a pool that does not exist",
     "  workload:",
     "  plan: { pool: production/wep, min: 1, max: 3 }\n  workload:",
     [
-      'scenario.yaml:23:17: spec.plan.pool: expected a node pool (production/web, local-dr/web), got "production/wep"; did you mean "production/web"?',
+      {
+        at: "scenario.yaml:23:17",
+        path: "spec.plan.pool",
+        value: "production/wep",
+        mentions: ["production/web, local-dr/web"],
+        suggestion: "production/web",
+      },
     ],
   ],
   [
@@ -483,7 +578,12 @@ const ERROR_CASES: readonly ErrorCase[] = [
     "manifests: [web.yaml]",
     "manifests: [web.yaml, node.yaml]",
     [
-      'scenario.yaml:8:5: spec.topology.sites: expected Node n1 to have the label topology.kubernetes.io/zone with the name of a centre in the topology, but its zone is "local-drr"; did you mean "local-dr"?',
+      {
+        at: "scenario.yaml:8:5",
+        path: "spec.topology.sites",
+        mentions: ["n1", "local-drr"],
+        suggestion: "local-dr",
+      },
     ],
     {
       "node.yaml":
@@ -493,14 +593,10 @@ const ERROR_CASES: readonly ErrorCase[] = [
 ];
 
 describe("validation of a scenario file", () => {
-  for (const [what, from, to, shown, files = {}] of ERROR_CASES) {
+  for (const [what, from, to, expected, files = {}] of ERROR_CASES) {
     it(`reports ${what} with its position and what was expected`, () => {
       const compiled = edited(from, to, files);
-      const found = messages(compiled).map((message, index) => {
-        const expected = shown[index] ?? "";
-        return expected.endsWith("…") && message.startsWith(expected.slice(0, -1)) ? expected : message;
-      });
-      expect(found).toEqual(shown);
+      expectProblems(compiled.problems, expected);
       expect(compiled.compiled === undefined).toBe(compiled.problems.hasErrors);
     });
   }
@@ -524,16 +620,13 @@ describe("validation of a scenario file", () => {
 
   it("reports a missing file by name, without a line", () => {
     const { problems } = loadScenario("nowhere.yaml", memory({}));
-    expect(problems.list().map(formatProblem)).toEqual([
-      "nowhere.yaml: expected a scenario file, but it does not exist or cannot be read",
-    ]);
+    expectProblems(problems, [{ at: "nowhere.yaml" }]);
+    expect(problems.list()[0]?.line).toBeUndefined();
   });
 
   it("reports an empty file", () => {
     const { problems } = loadScenario("empty.yaml", memory({ "empty.yaml": "# nothing\n" }));
-    expect(problems.list().map(formatProblem)).toEqual([
-      "empty.yaml: expected a scenario, but the file is empty",
-    ]);
+    expectProblems(problems, [{ at: "empty.yaml" }]);
   });
 });
 

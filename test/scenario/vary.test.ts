@@ -7,6 +7,7 @@ import { runEtcdVariant } from "../../src/etcd/standalone/run.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { loadEtcdStudy } from "../../src/scenario/etcd-study/etcd-study.js";
 import { parseStudy } from "../../src/scenario/study.js";
+import { type ExpectedProblem, expectProblems } from "./problems.js";
 import { memory } from "./support.js";
 
 const ETCD = `apiVersion: seatrial.dev/v1alpha1
@@ -21,7 +22,6 @@ spec:
 `;
 
 const load = (more: string) => loadEtcdStudy("etcd.yaml", memory({ "etcd.yaml": `${ETCD}${more}` }));
-const errorsOf = (more: string): string[] => load(more).problems.list().map(formatProblem);
 
 function studyOf(more: string) {
   const { study, problems } = load(more);
@@ -52,20 +52,20 @@ describe("vary in an EtcdStudy", () => {
     expect(studyOf(vary).cells.map(({ labels }) => labels.join())).toEqual(["true,1", "false,1", "true,2"]);
   });
 
-  it.each([
-    ["vary: { etcd.preVote: [true] }", 'did you mean "spec.etcd.preVote"?'],
-    ["vary: { spec.etcd.preVot: [true] }", 'did you mean "spec.etcd.preVote"?'],
+  it.each<[string, ExpectedProblem]>([
+    ["vary: { etcd.preVote: [true] }", { suggestion: "spec.etcd.preVote" }],
+    ["vary: { spec.etcd.preVot: [true] }", { suggestion: "spec.etcd.preVote" }],
     [
       "vary: { spec.etcd.preVote: [true, maybe] }",
-      'spec.vary["spec.etcd.preVote"][1]: expected true or false',
+      { path: 'spec.vary["spec.etcd.preVote"][1]', value: "maybe" },
     ],
-    ["vary: { spec.seed: [a, b] }", "the study has its own seed"],
-    ["vary: { metric: { one: {} } }", "expected a name that is not a column of the results"],
-    ["vary: { size: {} }", "expected at least one value"],
-    ["vary: {}\n  sweep: []", "expected only vary, which replaces sweep"],
-    ["objectives: [{ metric: writeOutag, atMost: 1s }]", 'did you mean "writeOutage"?'],
-  ])("rejects %s", (field, message) => {
-    expect(errorsOf(`  ${field}`)).toEqual([expect.stringContaining(message)]);
+    ["vary: { spec.seed: [a, b] }", { path: 'spec.vary["spec.seed"]' }],
+    ["vary: { metric: { one: {} } }", { path: "spec.vary.metric" }],
+    ["vary: { size: {} }", { path: "spec.vary.size" }],
+    ["vary: {}\n  sweep: []", { path: "spec.sweep" }],
+    ["objectives: [{ metric: writeOutag, atMost: 1s }]", { suggestion: "writeOutage" }],
+  ])("rejects %s", (field, expected) => {
+    expectProblems(load(`  ${field}`).problems, [expected]);
   });
 });
 
@@ -94,7 +94,7 @@ describe("the failure kinds of a Scenario in an EtcdStudy", () => {
 
   it("rejects latency together with an absolute duration", () => {
     const event = "  events: [{ kind: slow, scope: { centre: a }, latency: 2, fsync: 1s, at: 12s }]";
-    expect(errorsOf(event)).toEqual([expect.stringContaining("expected only one of latency and fsync")]);
+    expectProblems(load(event).problems, [{ mentions: ["latency", "fsync"] }]);
   });
 });
 
@@ -106,8 +106,6 @@ metadata: { name: timers }
 spec: { base: etcd.yaml, vary: { spec.etcd.preVote: [true, false] }, primary: { metric: elections } }`;
     const problems = new Problems();
     parseStudy("study.yaml", memory({ "study.yaml": study, "etcd.yaml": ETCD }), problems);
-    expect(problems.list().map(formatProblem)).toEqual([
-      expect.stringMatching(/spec.base: .*etcd.yaml is an EtcdStudy.*move vary.*"seatrial etcd etcd.yaml"$/),
-    ]);
+    expectProblems(problems, [{ path: "spec.base", mentions: ["EtcdStudy", "seatrial etcd etcd.yaml"] }]);
   });
 });

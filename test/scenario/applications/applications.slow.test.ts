@@ -10,6 +10,7 @@ import { parseScenario } from "../../../src/scenario/scenario.js";
 import { applicationProfile } from "../../../src/scenario/schema/applications.js";
 import { DB, scenarioText, service, workload } from "../../cluster/applications/harness.js";
 import { compiledOf } from "../../cluster/scenarios.js";
+import { expectRefusal } from "../problems.js";
 
 const ZONES = ["a", "b", "c"];
 const DETECT = { detect: true };
@@ -282,7 +283,7 @@ describe("declarations", () => {
 
   it.each([
     [[annotated("zookeper")], undefined, /scenario.yaml:\d+.*expected an application profile.*zookeeper/],
-    [[annotated("{ serves")], undefined, /expected a serving rule, the name of a profile/],
+    [[annotated("{ serves")], undefined, /serving rule/],
     [[zookeeper()], { rules: [{ of: "statefulset/default/bd", serves: "majority" }] }, /expected a workload/],
     [[zookeeper()], { rules: [{ of: DB, quorum: 4 }] }, /expected at most 3/],
     [[zookeeper()], { rules: [{ of: DB, election: "lease" }] }, /only with serves: primary/],
@@ -297,15 +298,11 @@ describe("declarations", () => {
       { rules: [{ of: DB, configuration: { tll: "9s" } }] },
       /a setting of Patroni.*tll/,
     ],
-    [
-      [running("patroni")],
-      { rules: [{ of: DB, configuration: { ttl: 9 } }] },
-      /expected a value such as 30s/,
-    ],
+    [[running("patroni")], { rules: [{ of: DB, configuration: { ttl: 9 } }] }, /ttl.*30s/],
     [[zookeeper()], { rules: [{ of: DB, configuration: { ttl: "9s" } }] }, /set detection instead/],
     [[running("web")], { rules: [{ of: DB, detection: "1s" }] }, /expected serves or profile/],
   ])("rejects invalid input %#", (objects, applications, message) => {
-    expect(() => compiled(objects, applications)).toThrow(message);
+    expectRefusal(() => compiled(objects, applications), message);
   });
 });
 
@@ -359,10 +356,10 @@ describe("a rule for the workload of an operator's resource", () => {
 
 describe("a data item without copies, for a workload that is no application", () => {
   it.each([
-    ["mongo:7", false, "for a database, set spec.applications.detect: true, or give it a profile in"],
-    ["own:1", true, "for a database, give it a profile in spec.applications.rules"],
+    ["mongo:7", false, /spec.applications.detect.*spec.applications.rules/],
+    ["own:1", true, /^(?!.*applications.detect).*spec.applications.rules/],
   ])("is refused with a remedy: %s, detect: %s", (image, detect, remedy) => {
     const spec = { applications: { detect }, data: [{ of: DB, writes: "30/s" }] };
-    expect(() => compiledOf(scenarioText([running(image)], spec))).toThrow(remedy);
+    expectRefusal(() => compiledOf(scenarioText([running(image)], spec)), remedy);
   });
 });

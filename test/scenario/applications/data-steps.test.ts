@@ -12,6 +12,7 @@ import {
 } from "../../cluster/applications/disasters.js";
 import { DB, scenarioText, workload } from "../../cluster/applications/harness.js";
 import { compiledOf } from "../../cluster/scenarios.js";
+import { expectRefusal } from "../problems.js";
 
 const PRIMARY = { serves: "primary" };
 const SYNC = { serves: "primary", replication: { mode: "sync" } };
@@ -23,47 +24,53 @@ function compile(input: Disaster, objects: readonly object[] = OBJECTS) {
 describe("a step on data is an input error", () => {
   const noBandwidth = { topology: { ...TOPOLOGY, links: [] } };
 
-  it.each<[string, object, object, Partial<Disaster>?]>([
-    ["a workload with a serving rule", PRIMARY, { fence: { of: "deployment/default/web", in: "a" } }],
-    ["a centre or a site", PRIMARY, inZone("fence", "moon")],
-    ["a centre or a site that has nodes", PRIMARY, inZone("switchover", "control")],
-    ["an application with a primary; use forceQuorum", { serves: "majority" }, inZone("promoteReplica", "c")],
-    ["an application with a quorum", { ...PRIMARY, election: "lease" }, inZone("forceQuorum", "c")],
+  it.each<[string, string, object, object, Partial<Disaster>?]>([
+    ["a stateless workload", "serving rule", PRIMARY, { fence: { of: "deployment/default/web", in: "a" } }],
+    ["an unknown place", "moon", PRIMARY, inZone("fence", "moon")],
+    ["a place without nodes", "nodes", PRIMARY, inZone("switchover", "control")],
+    ["a promotion without a primary", "forceQuorum", { serves: "majority" }, inZone("promoteReplica", "c")],
     [
-      "an application with a primary or a leader",
+      "a forced quorum without votes",
+      "quorum",
+      { ...PRIMARY, election: "lease" },
+      inZone("forceQuorum", "c"),
+    ],
+    [
+      "a switchover without a leader",
+      "leader",
       { serves: "quorum" },
       inZone("switchover", "c"),
       { data: null },
     ],
+    ["relaxing a quorum", "synchronous", { serves: "quorum" }, RELAX, { data: null }],
+    ["restoring what no step relaxes", "relaxReplication", SYNC, UNRELAX],
+    ["a restore without a backup", "backup", PRIMARY, inZone("restoreData", "c")],
+    ["a rebuild without a size", "size", PRIMARY, inZone("rebuildReplica", "c")],
     [
-      "an application with a primary that can replicate synchronously",
-      { serves: "quorum" },
-      RELAX,
-      { data: null },
-    ],
-    ["an application that a step relaxReplication names", SYNC, UNRELAX],
-    ["an application with a backup", PRIMARY, inZone("restoreData", "c")],
-    ["an application with a size", PRIMARY, inZone("rebuildReplica", "c")],
-    [
-      "a copyRate in spec.data, or a bandwidth",
+      "a rebuild without a rate",
+      "copyRate",
       PRIMARY,
       inZone("rebuildReplica", "c"),
       { data: { size: "1GB" }, more: noBandwidth },
     ],
     [
-      "an application without copies",
+      "a data item that has copies",
+      "copies",
       PRIMARY,
       inZone("fence", "a"),
       { data: { copies: { from: "a", to: "c", mode: "async" } } },
     ],
-  ])("that expects %s", (expected, rule, step, more = {}) => {
-    expect(() => compile({ rule, runbooks: { "5m": [step] }, ...more })).toThrow(`expected ${expected}`);
+  ])("for %s", (_, term, rule, step, more = {}) => {
+    expectRefusal(
+      () => compile({ rule, runbooks: { "5m": [step] }, ...more }),
+      new RegExp(`spec\\.actors\\[0\\].*: .*${term}`),
+    );
   });
 
   it("for the shards of Redis Cluster", () => {
     const objects = [workload("db", ["a", "b", "c", "a", "b", "c"])];
     const input = { rule: { profile: "redis-cluster" }, runbooks: { "5m": [inZone("fence", "a")] } };
-    expect(() => compile(input, objects)).toThrow("no step acts on those of Redis Cluster");
+    expectRefusal(() => compile(input, objects), "Redis Cluster");
   });
 
   it("after a condition, without the time to decide", () => {

@@ -11,6 +11,7 @@ import { EXTERNAL_PRESETS } from "../../../src/scenario/external/presets.js";
 import { procedures } from "../../../src/scenario/schema/procedures.js";
 import { scenarioText, workload } from "../../cluster/applications/harness.js";
 import { compiledOf } from "../../cluster/scenarios.js";
+import { expectRefusal } from "../problems.js";
 
 describe.each(BUILT_IN_PROFILES)("the procedures of $name", (profile) => {
   const rows = profile.procedures ?? [];
@@ -105,18 +106,18 @@ spec:
   });
 
   it.each([
-    ["step: forceQuorum, command: c, membership: kept, source: s", "membership only with step: restoreData"],
-    ["step: switchover, command: c, source: s", "step.*one row for each step"],
-    ["step: forceQuorum, source: s", "either command or refused"],
-    [`step: forceQuorum, command: c, ${REFUSED}, source: s`, "either command or refused"],
-    [`step: forceQuorum, ${REFUSED}, leftOut: stop, source: s`, "leftOut only with command"],
-    ["step: forceQuorum, command: c, data: copied, source: s", "data only with step: rebuildReplica"],
+    ["step: forceQuorum, command: c, membership: kept, source: s", "membership.*restoreData"],
+    ["step: switchover, command: c, source: s", "step: "],
+    ["step: forceQuorum, source: s", "command.*refused"],
+    [`step: forceQuorum, command: c, ${REFUSED}, source: s`, "command.*refused"],
+    [`step: forceQuorum, ${REFUSED}, leftOut: stop, source: s`, "leftOut.*command"],
+    ["step: forceQuorum, command: c, data: copied, source: s", "data.*rebuildReplica"],
     ["step: forceQuorum, command: c, leftOut: stops, source: s", "leftOut.*\\bstop\\b"],
     ["step: forceQuorum, command: c, requires: [locks], source: s", "requires.*\\block\\b"],
     ["step: forceQuorum, refused: { because: b }, source: s", "instead"],
     ["step: forceQuorum, command: c", "source"],
     ["step: fence, command: c, source: s", "step.*promoteReplica"],
   ])("reject { %s } at its line", (row, message) => {
-    expect(() => compileWith(row)).toThrow(new RegExp(`^own.yaml:11:.*${message}`));
+    expectRefusal(() => compileWith(row), new RegExp(`^own.yaml:11:.*${message}`));
   });
 });

@@ -22,11 +22,9 @@ describe.each(Object.entries(STORE_FACTS))("The fact of %s", (_, {
     // A fact with steps of its own does its harm without a failure.
     const losses =
       spec && "actors" in spec ? [{ ...lose("a"), failures: [] }] : ["a", "b", "c"].map((zone) => lose(zone));
-    const harm = (more: object) => losses.map((loss) => measured(compiled({ ...loss, ...more }), harms));
-    const without = harm(denied);
-    expect(
-      Math.max(...harm({}).map((value, zone) => value - present(without[zone], "a value"))),
-    ).toBeGreaterThan(harms === "rpo" ? 0.9 : 200);
+    const harm = (loss: object) =>
+      measured(compiled(loss), harms) - measured(compiled({ ...loss, ...denied }), harms);
+    expect(losses.some((loss) => harm(loss) > (harms === "rpo" ? 0.9 : 200))).toBe(true);
   });
 
   it("is listed with its field, unless it is denied or accepted", () => {

@@ -191,12 +191,12 @@ export const STORE_FACTS = {
     ...INTERNAL_TOPIC,
     stated: rule({ topics: [{ name: "__transaction_state", replicas: 3, minInSync: 3 }] }),
   },
-  "ordered pods that wait for a peer": {
+  "ordered pods that need a peer": {
     objects: probed("rabbitmq:3.13", ["cluster_formation.x"], "rabbitmq-diagnostics check_running"),
     ...ORDERED,
     stated: rule({ readiness: "peer" }),
   },
-  "ordered pods that wait for a quorum": {
+  "ordered pods that need a quorum": {
     objects: probed("etcd:3.6", [], "etcdctl endpoint health"),
     ...ORDERED,
     stated: rule({ readiness: "quorum" }),

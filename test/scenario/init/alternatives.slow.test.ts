@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import type { RecoveryTimeline } from "../../../src/outages/timeline-types.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { tableWith } from "./generated-study.js";
 
@@ -12,28 +13,49 @@ beforeAll(async () => {
     .read("scenario.yaml")
     .replace("after: 25m", "after: 3m")
     .replace("&promote 4m", "&promote 1m")
-    .replace("size: 10GB", "size: 450GB");
+    .replace("size: 10GB", "size: 75GB")
+    .replace("duration: 12m", "duration: 1m")
+    .replace("atMost: 90m", "atMost: 10m");
   workspace.write("scenario.yaml", edited);
 });
 
-const run = (file: string, ...flags: string[]) =>
-  workspace.inProcess("run", file, "--no-challenge", "--out", "results", ...flags);
+interface Answer {
+  readonly recovery: { readonly failures: readonly { readonly timeline?: RecoveryTimeline }[] };
+  readonly worstRun?: { readonly stages: readonly { readonly stage: string; readonly seconds: number }[] };
+}
+
+async function run(file: string, ...flags: string[]) {
+  const { json, ...result } = await workspace.withJson([
+    "run",
+    file,
+    "--no-challenge",
+    "--out",
+    "results",
+    ...flags,
+  ]);
+  const { recovery, worstRun } = (json as { answer: Answer }).answer;
+  return { ...result, timeline: recovery.failures[0]?.timeline, stages: worstRun?.stages ?? [] };
+}
+
+/** The site is repaired after 15m, and 75 GB then take 10m at 1 Gbit/s. */
+async function expectWayBack(file: string, label: RegExp): Promise<void> {
+  const { stdout, timeline } = await run(file, "--horizon", "32m");
+  expect(stdout).toMatch(label);
+  expect(timeline?.wayBack?.seconds).toBeGreaterThanOrEqual(600);
+  expect(timeline?.wayBack?.seconds).toBeLessThan(840);
+  expect(stdout).toMatch(/way back.* 1[0-3]m/);
+}
 
 it("fails a study whose requests keep failing while a centre is slow", async () => {
-  const { code, stdout } = await run("slow-centre.yaml");
+  const { code, stdout } = await run("slow-centre.yaml", "--horizon", "10m");
   expect(stdout).toMatch(/^FAIL .*RTO/);
   expect(code).toBe(1);
 });
 
 it("gives the way back the time to copy the data, also beside a warning", async () => {
-  // 450 GB take an hour at 1 Gbit/s.
-  const copying = /The way back to normal operation takes 1h 0\dm/;
-  expect((await run("way-back.yaml", "--horizon", "3h")).stdout).toMatch(copying);
-  const withoutRpo = workspace.read("way-back.yaml").replace(/.*metric: rpo.*\n/, "");
-  workspace.write("warned.yaml", withoutRpo);
-  const { stdout } = await run("warned.yaml", "--horizon", "3h");
-  expect(stdout).toMatch(/^WARN/);
-  expect(stdout).toMatch(copying);
+  await expectWayBack("way-back.yaml", /^MET/);
+  workspace.write("warned.yaml", workspace.read("way-back.yaml").replace(/.*metric: rpo.*\n/, ""));
+  await expectWayBack("warned.yaml", /^WARN/);
 });
 
 it.each([
@@ -41,8 +63,12 @@ it.each([
   "cluster-per-centre.yaml",
 ])("promotes the database of %s in the study's times", async (file) => {
   // It takes 3m to decide, 1m to fence and 1m to promote. The users then follow global DNS.
-  const { stdout } = await run(file, "--failure", "city-lost", "--horizon", "25m");
-  expect(stdout).toMatch(/web recovers in [56]m( \d+s)? by runbook "recover-city"/);
+  const { timeline } = await run(file, "--failure", "city-lost", "--horizon", "14m");
+  const stages = timeline?.stages ?? [];
+  expect(timeline?.of).toBe("service/default/web");
+  expect(stages.map(({ runbook }) => runbook)).toContain("recover-city");
+  expect(stages.at(-1)?.toSeconds).toBeGreaterThanOrEqual(300);
+  expect(stages.at(-1)?.toSeconds).toBeLessThan(420);
 });
 
 it("completes the runbook and the way back of a store that the user has made asynchronous", async () => {
@@ -51,13 +77,13 @@ it("completes the runbook and the way back of a store that the user has made asy
     .read("way-back.yaml")
     .replace("  horizon:", `  applications: { rules: [${rule}] }\n  horizon:`);
   workspace.write("async.yaml", text);
-  const { stdout } = await run("async.yaml", "--horizon", "3h");
-  expect(stdout).toMatch(/^MET .*The way back to normal operation takes 1h 0\dm/s);
+  await expectWayBack("async.yaml", /^MET/);
 });
 
 it("blames the eviction of a callee's only pod, and not the health checks that wait for it", async () => {
   workspace.write("one/t.csv", "name,replicas,cpu,memory,calls\nweb,6,1,1Gi,pay\npay,1,1,1Gi,\n");
   await workspace.inProcess("init", "one/t.csv", "--sites", "city=a,b,c", "--out", "one");
-  const { stdout } = await run("one/scenario.yaml");
-  expect(stdout.replace(/\s+/g, " ")).toMatch(/The recovery waits 5m[^.]* until the lost pods are evicted/);
+  const { stdout, stages } = await run("one/scenario.yaml", "--horizon", "13m");
+  expect(stages.find(({ stage }) => stage === "evicted")?.seconds).toBeCloseTo(300, -1);
+  expect(stdout).toMatch(/waits\s+5m[^.]*\sevicted/);
 });

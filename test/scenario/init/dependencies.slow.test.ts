@@ -144,9 +144,9 @@ describe("what init says that it cannot know", () => {
       { env: [{ name: "DATABASE_URL", valueFrom: { secretKeyRef: { name: "s", key: "k" } } }] },
     ],
   ])("names the setting %s that leads to a data store outside the manifests", (name, container) => {
-    expect(assumed(app("web", container), /data stores/)).toEqual([
-      `data stores that the manifests do not show never fail: ${name} of default/web`,
-    ]);
+    const texts = assumed(app("web", container), /data stores/);
+    expect(texts).toEqual([expect.stringContaining(`: ${name} of default/web`)]);
+    expect(texts[0]).toMatchSnapshot();
   });
 
   it.each([

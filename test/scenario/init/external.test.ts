@@ -55,7 +55,7 @@ describe("the external services that init proposes", () => {
     expect(text).toContain(entry);
     expect(text.match(/from: deployment\/default\/web/g)).toHaveLength(1);
     expect(text).toContain("decidesResult: true");
-    expect(text).not.toMatch(/hush|do not show never fail/);
+    expect(text).not.toMatch(/hush|never fail/);
     expect(stores.map(({ centres }) => centres.length)).toEqual([1]);
   });
 

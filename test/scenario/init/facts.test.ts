@@ -46,7 +46,7 @@ describe("the facts about a cluster", () => {
   it.each([
     ["runs on one of the Nodes", "a", "Running", true],
     ["only names one of the Nodes", "a", "Pending", false],
-    ["runs on a node that is not in the input", "b", "Running", false],
+    ["runs on an unlisted node", "b", "Running", false],
   ])("tell a snapshot from manifests if a pod %s", (_, node, phase, expected) => {
     const objects =
       objectsOf(`{ apiVersion: v1, kind: Node, metadata: { name: a }, status: { allocatable: { cpu: "1", memory: 1Gi, pods: "9" } } }

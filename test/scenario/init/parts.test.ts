@@ -42,7 +42,8 @@ describe("The static pods of the control plane", () => {
       staticPod("etcd", "", "v2.3.8"),
       staticPod("etcd", "", "v3.5.21"),
     );
-    expect(assumptions).toMatchObject([{ text: "etcd 3.5.21, although a static pod runs 2.3.8" }]);
+    expect(assumptions).toMatchObject([{ text: expect.stringMatching(/3\.5\.21.*2\.3\.8/) }]);
+    expect(assumptions?.[0]?.text).toMatchSnapshot();
   });
 
   it("give no timer of the leader election if the user sets one", () => {

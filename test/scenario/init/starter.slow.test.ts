@@ -3,6 +3,7 @@ import type { Replication } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { settlingUs } from "../../../src/outages/settling.js";
+import { gateOrNightly } from "../../base/sample-size.js";
 import { edited, init, load, node, pod, service, workload } from "./fixtures.js";
 
 const NODES = [node("a1", "A-1"), node("b1", "b"), node("c1", "c")];
@@ -202,7 +203,7 @@ describe("the scenario of manifests", () => {
 });
 
 it.each(
-  Array.from({ length: 40 }, (_, seed) => seed),
+  Array.from({ length: gateOrNightly(8, 40) }, (_, seed) => seed),
 )("writes a scenario that loads and runs, seed %i", (seed) => {
   const stream = new RandomStreams(String(seed)).counted("objects");
   let draws = 0;

@@ -153,7 +153,7 @@ describe("The runbooks of a study", () => {
     [/forceQuorum: .* duration: 4m/, [store({ serves: "quorum" })]],
     [/promoteReplica: .* duration: \*promote/, [store({ serves: "primary" }), store(FORCED)]],
     [
-      /no replica can take over\.$/,
+      /no replica/,
       [
         store({
           ...OPERATED,
@@ -167,15 +167,16 @@ describe("The runbooks of a study", () => {
     [/takes over\.$/, [store({ serves: "quorum", shards: {} })]],
   ])("end their note on a store without a procedure with %s", (text, stores) => {
     const formats = Object.values(actors(runbooks("ab c", ...stores)).formats ?? {});
-    expect(formats.flatMap(({ notes = [] }) => notes).at(-1)).toMatch(text);
+    const note = formats.flatMap(({ notes = [] }) => notes).at(-1);
+    expect(note).toMatch(text);
+    expect(note).toMatchSnapshot();
   });
 
   it("warn about the stores that they may not recover", () => {
     const stores = [store(FORCED), store(OPERATED, { replicas: 2 }), store({ serves: "quorum" })];
-    expect(runbookWarnings(runbooks("ab c", ...stores), stores)).toEqual([
-      expect.stringContaining("has 2 replicas, so none may be left"),
-      expect.stringContaining("can stay down while AB is lost"),
-    ]);
+    const warnings = runbookWarnings(runbooks("ab c", ...stores), stores);
+    expect(warnings).toEqual([expect.stringContaining("2 replicas"), expect.stringContaining("AB")]);
+    expect(warnings).toMatchSnapshot();
   });
 
   it("are deleted from an alternative that lacks their etcd member", () => {
@@ -238,14 +239,11 @@ describe("The stores of a study", () => {
       { of: DB, writes: "100/s", backup: { every: "1h", restore: "30m", in: "C" } },
       { of: "redis", writes: "100/s", cache: true, size: "10GB", copyRate: "1Gbit/s" },
     ]);
-    expect(assumptions?.map(({ text }) => text)).toEqual([
-      "redis may lose data, as a cache",
-      "each store gets writes at 100/s",
-      "data is copied at 1Gbit/s",
-      "10GB of data in each member",
-      "a backup every 1h",
-      "30m to restore a backup",
-    ]);
+    const texts = assumptions?.map(({ text }) => text);
+    expect(texts).toEqual(
+      ["redis", "100/s", "1Gbit/s", "10GB", "1h", "30m"].map((value) => expect.stringContaining(value)),
+    );
+    expect(texts).toMatchSnapshot();
     const withoutLog = storeData([store(FORCED)], []);
     expect([withoutLog.spec, withoutLog.assumptions]).toEqual([{}, []]);
     expect(storeData([], []).assumptions).toMatchObject([{ decidesResult: true }]);

@@ -4,7 +4,7 @@ import { MINUTE } from "../../../src/base/units/time.js";
 import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
-const FAILURE = "  failures:\n    - { name: lost, kind: power, scope: { site: city }, at: 6m, for: 30m }\n";
+const FAILURE = "  failures:\n    - { name: lost, kind: power, scope: { site: city }, at: 4m, for: 14m }\n";
 
 it.each(
   BUILT_IN_PROFILES.map(({ name }) => name),
@@ -14,17 +14,20 @@ it.each(
     text
       .replace(/^ {2}failures:\n( {4}.*\n)+/m, FAILURE)
       .replace(/^ {2}objectives:\n( {4}.*\n)+/m, "")
+      // The steps do not depend on the load, which would double the number of events.
+      .replace(/^ {4}load:\n( {6}.*\n)+/m, "")
+      .replaceAll(/.*field: "?workload.load.*\n/g, "")
       .replaceAll(/(after: (&decide )?)25m/g, "$12m")
       .replace("duration: 12m", "duration: 2m")
       .replace("restore: 30m", "restore: 3m")
-      .replace(/horizon: \S+/, "horizon: 50m"),
+      .replace(/horizon: \S+/, "horizon: 28m"),
   );
   const { runbooks = [], conditions = [], failures } = run(0);
   expect(messages).toEqual([]);
   expect(runbooks.flatMap(({ steps }) => steps.filter(({ refusal }) => refusal))).toEqual([]);
   expect(runbooks.map(({ endUs }) => endUs !== null)).toEqual([true]);
   expect(conditions.flatMap(({ facts }) => facts?.risk ?? [])).toEqual([]);
-  expect((failures[0]?.rtoUs ?? Infinity) > 30 * MINUTE).toBe(warnings.length > 0);
+  expect((failures[0]?.rtoUs ?? Infinity) > 14 * MINUTE).toBe(warnings.length > 0);
   const lasting = conditions.filter(({ untilUs, condition }) => untilUs === null && condition !== "dataLost");
   expect(lasting).toEqual([]);
 });

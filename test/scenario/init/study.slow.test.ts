@@ -12,15 +12,16 @@ describe("A generated study", () => {
       text
         .replace("after: 25m", "after: 3m")
         .replace("&promote 4m", "&promote 1m")
+        .replace("duration: 12m", "duration: 2m")
         .replace("&lag 2s", "&lag 7s")
         .replaceAll("# - {", "- {")
-        .replace(/horizon: \S+/, "horizon: 30m"),
+        .replace(/horizon: \S+/, "horizon: 20m"),
     );
     const { metrics } = run(0);
     const measured = (name: string, subject: string) =>
       metrics.find(({ metric, of }) => metric === name && of.endsWith(subject))?.value;
     expect(messages).toEqual([]);
-    const peopleSeconds = (3 + 3 * 1 + 12 + 2 * 1) * 60;
+    const peopleSeconds = (3 + 3 * 1 + 2 + 2 * 1) * 60;
     expect(measured("rto", "/web")).toBeGreaterThan(peopleSeconds);
     expect(measured("rto", "/web")).toBeLessThan(peopleSeconds + 120);
     expect(measured("rpo", "/patroni")).toBeCloseTo(7, 0);

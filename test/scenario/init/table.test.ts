@@ -102,34 +102,27 @@ a,1,500,4,30,,,0.04
 a,2.5,1,4 XB,1:30,b c,kafak,3% per week
 b!,1,1,1Gi,,a:170%,,-100%
 `;
-    expect(
-      read({ "t.csv": text }).errors?.map((line) => line.replace(/, (?:in the cell|got).*/, "")),
-    ).toEqual([
-      "t.csv:2: memory: expected a unit",
-      "t.csv:2: cpu: expected a unit for so large a number",
-      "t.csv:2: startup: expected a unit",
-      "t.csv:2: growth: expected a % sign",
-      "t.csv:3: replicas: expected a whole number of at least 0",
-      't.csv:3: memory: expected an amount such as "512Mi" or "4 GB"',
-      't.csv:3: startup: expected a time such as "45s" or "2 min"',
-      "t.csv:3: profile: expected an application profile (kafka)",
-      't.csv:3: growth: expected a rate such as "4%" or "30% per year"',
-      "t.csv:3: name: expected a new name, but default/a is also on line 2",
-      't.csv:3: calls: expected a row or a Service of the manifests in place of "b", and a row or a Service of the manifests in place of "c"',
-      "t.csv:4: name: expected a name of lower-case letters, digits and '-', at most 63 characters long",
-      "t.csv:4: growth: expected a rate above -100%",
-      "t.csv:4: calls: expected a percentage up to 100%, such as a:70%",
+    const { errors } = read({ "t.csv": text });
+    expect(errors?.map((error) => error.split(": ", 2).join(": "))).toEqual([
+      ...["memory", "cpu", "startup", "growth"].map((column) => `t.csv:2: ${column}`),
+      ...["replicas", "memory", "startup", "profile", "growth", "name", "calls"].map(
+        (column) => `t.csv:3: ${column}`,
+      ),
+      ...["name", "growth", "calls"].map((column) => `t.csv:4: ${column}`),
     ]);
+    expect(errors?.join("\n")).toMatchSnapshot();
   });
 
   it.each([
-    ["t.xlsx", "PK\x03\x04", "t.xlsx: expected CSV, found a workbook"],
-    ["t.csv", "month,load\n0,1\n", 't.csv:1: expected a table of services, but the header "month, load" has'],
-    ["t.csv", "Title\nname,replicas,cpu,Total memory\n", "t.csv:2: expected a table of services"],
-    ["t.csv", "name,replicas,cpu,memory\n", "t.csv: expected a row for each service"],
-    ["t.csv", "name,pods,cpu,memory,RAM\na,1,1,1Gi,2Gi", 'one column for memory, got "memory" and "RAM"'],
-  ])("refuses %s with %j", (path, text, message) => {
-    expect(read({ [path]: text }).errors).toEqual([expect.stringContaining(message)]);
+    ["t.xlsx", "PK\x03\x04", /^t.xlsx: .*workbook/],
+    ["t.csv", "month,load\n0,1\n", /^t.csv:1: .*"month, load"/],
+    ["t.csv", "Title\nname,replicas,cpu,Total memory\n", /^t.csv:2: /],
+    ["t.csv", "name,replicas,cpu,memory\n", /^t.csv: /],
+    ["t.csv", "name,pods,cpu,memory,RAM\na,1,1,1Gi,2Gi", /"memory".*"RAM"/],
+  ])("refuses %s with %j", (path, text, expected) => {
+    const { errors } = read({ [path]: text });
+    expect(errors).toEqual([expect.stringMatching(expected)]);
+    expect(errors?.[0]).toMatchSnapshot();
   });
 
   it("takes the namespace of the manifests only if they have exactly one", () => {
@@ -139,9 +132,9 @@ b!,1,1,1Gi,,a:170%,,-100%
   });
 
   it("does not repeat a workload of the manifests, or take the name of their file", () => {
-    expect(read({ "t.csv": PLAIN, "a.json": deployment("shop", "api") }).errors).toEqual([
-      expect.stringContaining("t.csv:3: name: expected a new name, but shop/api is also a Deployment"),
-    ]);
+    const { errors } = read({ "t.csv": PLAIN, "a.json": deployment("shop", "api") });
+    expect(errors).toEqual([expect.stringMatching(/^t.csv:3: name: .*shop\/api.*Deployment/)]);
+    expect(errors?.[0]).toMatchSnapshot();
     const { files } = read({ "t.csv": PLAIN, "services.yaml": deployment("shop", "db") });
     expect(files?.map(({ path }) => path)).toEqual(["table-services.yaml"]);
   });
@@ -203,7 +196,11 @@ describe("a range of replicas", () => {
     "46438",
     "2月20日",
   ])("is refused if it has become the date %s", (date) =>
-    expect(rowWith("Pods", date).errors).toEqual([expect.stringContaining("a range into a date")]));
+    expect(rowWith("Pods", date).errors).toEqual([expect.stringMatching(/^t.csv:2: .*\bdate\b/)]));
+
+  it("is refused with advice if it has become a date", () => {
+    expect(rowWith("Pods", "20-Feb").errors).toMatchSnapshot();
+  });
 
   it.each([
     ["Pods", "20-2", "the minimum first"],
@@ -250,8 +247,11 @@ describe("a row with only a name", () => {
     "A+|Mailer|B+",
     "Shop|A+|Mailer",
     "Shop|A+|Mailer|Data|B+",
-  ])("is an incomplete service in %s", (rows) =>
-    expect(table(rows).errors?.join()).toMatch(/expected replicas, cpu and memory for "mailer"/i));
+  ])("is an incomplete service in %s", (rows) => {
+    const errors = table(rows).errors?.join("\n");
+    expect(errors).toMatch(/replicas.*cpu.*memory.*"mailer"/i);
+    expect(errors).toMatchSnapshot();
+  });
 });
 
 describe("a name with spaces or brackets", () => {

@@ -2,17 +2,16 @@ import { describe, expect, it } from "vitest";
 import { formatProblem } from "../../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../../src/kube/read/texts.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
-import { parseScenario } from "../../../src/scenario/scenario.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
 const FURTHER = ["slow-centre", "way-back", "standby", "cluster-per-centre"];
 const STUDY = studyOf(THREE_CENTRES, tableWith("patroni", "kafka", "redis-sentinel"));
 
-function opened({ files, text }: typeof STUDY, name: string, edit = (own: string) => own) {
+function opened({ files, text }: typeof STUDY, name: string, edit = (written: string) => written) {
   const from = withTexts(NO_FILES, "", [...files, { path: "scenario.yaml", text: edit(text) }]);
-  const { compiled, problems } = loadScenario(`${name}.yaml`, from);
+  const { scenario, compiled, problems } = loadScenario(`${name}.yaml`, from);
   return {
-    spec: parseScenario(`${name}.yaml`, from).scenario?.scenario.spec,
+    spec: scenario?.scenario.spec,
     messages: problems.list().map(formatProblem),
     placeholders: compiled?.assumptions?.flatMap(({ isPlaceholder, text }) => (isPlaceholder ? text : [])),
   };
@@ -20,6 +19,10 @@ function opened({ files, text }: typeof STUDY, name: string, edit = (own: string
 
 const withOwnValues = (text: string): string =>
   text.replace(/.*REPLACE/g, (line) => line.replace(/(?<=[ "])\d+/g, (number) => `${Number(number) + 1}`));
+
+const EDITED = Object.fromEntries(
+  ["scenario", ...FURTHER].map((name) => [name, opened(STUDY, name, withOwnValues)]),
+);
 
 describe("The alternatives of a study", () => {
   it.each([
@@ -39,12 +42,11 @@ describe("The alternatives of a study", () => {
 
   it("take the runbook's times and the objectives from the edited study", () => {
     for (const name of ["standby", "cluster-per-centre"]) {
-      const [actor] = opened(STUDY, name, withOwnValues).spec?.actors ?? [];
+      const [actor] = EDITED[name]?.spec?.actors ?? [];
       expect(actor?.after).toBe("26m");
       expect(actor?.do.flatMap(({ duration }) => duration ?? [])).toEqual(["2m", "2m", "5m", "5m"]);
     }
-    const bounds = (name: string) =>
-      opened(STUDY, name, withOwnValues).spec?.objectives?.map(({ atMost }) => atMost);
+    const bounds = (name: string) => EDITED[name]?.spec?.objectives?.map(({ atMost }) => atMost);
     expect([bounds("slow-centre"), bounds("way-back")]).toEqual([
       ["5m", "1s"],
       ["91m", "46s"],
@@ -64,10 +66,9 @@ describe("The alternatives of a study", () => {
   });
 
   it("report each value of their own as a placeholder", () => {
-    const shared = opened(STUDY, "scenario", withOwnValues).placeholders;
-    const own = (name: string) =>
-      opened(STUDY, name, withOwnValues).placeholders?.filter((one) => !shared?.includes(one));
-    expect(FURTHER.map(own)).toEqual([
+    const shared = EDITED.scenario?.placeholders;
+    const addedBy = (name: string) => EDITED[name]?.placeholders?.filter((text) => !shared?.includes(text));
+    expect(FURTHER.map(addedBy)).toEqual([
       ["a slow centre has 100 times the usual delay", "users give up after 3s"],
       [],
       ["a lag of 2s between the clusters"],
