@@ -1,7 +1,6 @@
 /** Tests that the provider's add-ons are reported apart. */
 import { describe, expect, it } from "vitest";
 import { addOnBehind } from "../../src/check/add-ons.js";
-import { runCheck } from "../../src/check/check.js";
 import { describeCluster, readObjects } from "../../src/check/cluster.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { addOnsOf } from "../../src/kube/rules/add-ons.js";
@@ -11,7 +10,7 @@ import { checkSarif } from "../../src/report/check/sarif.js";
 import { ADD_ONS_TITLE, checkVerdict } from "../../src/report/check/words.js";
 import { checkReport } from "../../src/report/data/check.js";
 import { checkLines } from "../../src/report/terminal/check.js";
-import { inputOf } from "./harness.js";
+import { checkedWithFixes, inputOf } from "./harness.js";
 import { opened } from "./repository/in-memory.js";
 
 const MODE = "addonmanager.kubernetes.io/mode";
@@ -59,22 +58,20 @@ describe("an add-on", () => {
   it("is reported apart in every format, gets no patch and does not fail the check", async () => {
     const labels = `${MODE}: Reconcile`;
     const input = inputOf([deployment(labels), deployment(labels, "agent"), SERVICE].join("\n---\n"));
-    const { result, edits } = await runCheck(input, { out: "out", runner: { workers: 0 } });
+    const { result, edits } = await checkedWithFixes(input);
     const review = reviewCheck(result, { failOn: "info" });
     expect(edits).toEqual([]);
     expect(review).toMatchObject({ passed: true, findings: [] });
     expect(review.addOns?.[0]).toMatchObject({ rule: "single-replica", severity: "critical", addOn: labels });
-    expect(checkVerdict(review)).toMatchObject({
-      label: "PASS",
-      headline: expect.stringContaining("other than those of the provider's add-ons"),
-    });
+    expect(checkVerdict(review).label).toBe("PASS");
+    expect(checkVerdict(review).headline).toMatchSnapshot();
     const texts = [
       checkLines(review, { width: 100, details: false }),
       checkMarkdown(review),
       checkReport(review).text,
     ];
     for (const text of texts) expect(JSON.stringify(text)).toContain(ADD_ONS_TITLE);
-    expect(checkJunit(review, String)).toMatch(/failures="0".*<skipped message="An add-on of the provider/s);
+    expect(checkJunit(review, String)).toMatch(/failures="0".*<skipped message=/s);
     expect(checkSarif(review, "1.0.0", String)).toMatchObject({
       runs: [
         { results: review.addOns?.map(() => ({ level: "note", suppressions: [{ status: "accepted" }] })) },

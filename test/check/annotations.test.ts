@@ -71,13 +71,15 @@ describe("an annotation that accepts a finding", () => {
   });
 
   it.each([
-    ["seatrial.dev/accept-single-replicas: Why", 'did you mean "seatrial.dev/accept-single-replica"'],
-    ["accepted.seatrial.dev/single-replica: Why", 'did you mean "seatrial.dev/accept-single-replica"'],
-    ["seatrial.dev/accept: single-replica", "expected seatrial.dev/accept- and the name of a rule"],
-    ["seatrial.dev/accept-single-replica: ' '", "expected the reason"],
-    ["seatrial.dev/accept-single-replica: 'true'", "expected the reason"],
-    ["seatrial.dev/accept-single-replica: null", "expected the reason"],
-  ])("is an error with its line if it is %s", (annotation, message) => {
-    expect(() => reviewed([deployment(annotation)])).toThrow(new RegExp(`^app.yaml:6:.*${message}`));
+    ["seatrial.dev/accept-single-replicas: Why", '"seatrial.dev/accept-single-replica"'],
+    ["accepted.seatrial.dev/single-replica: Why", '"seatrial.dev/accept-single-replica"'],
+    ["seatrial.dev/accept: single-replica", "seatrial.dev/accept- "],
+    ["seatrial.dev/accept-single-replica: ' '", "reason"],
+    ["seatrial.dev/accept-single-replica: 'true'", "reason"],
+    ["seatrial.dev/accept-single-replica: null", "reason"],
+  ])("is an error with its line if it is %s", (annotation, term) => {
+    const review = () => reviewed([deployment(annotation)]);
+    expect(review).toThrow(new RegExp(`^app.yaml:6:.*${term}`));
+    expect(review).toThrowErrorMatchingSnapshot();
   });
 });

@@ -1,7 +1,7 @@
 /** Tests the severity of an outage in an upgrade that reaches a node before the last node's replacement is Ready. */
 import { describe, expect, it } from "vitest";
 import type { CheckAssessment } from "../../src/check/types.js";
-import { assessed } from "./harness.js";
+import { assessed, assessedIn } from "./harness.js";
 
 /** Each pod has a node of its own, and takes longer to become Ready than the upgrade waits between two nodes. */
 function slowPods(replicas: number, annotations = ""): string {
@@ -36,7 +36,7 @@ const ONE_POD = service("one", "statefulset.kubernetes.io/pod-name: db-1");
 
 function members(count: number): Promise<CheckAssessment> {
   const workload = { timings: [{ of: "statefulset/default/db", listen: "400s" }] };
-  return assessed(slowPods(count, "seatrial.dev/application: majority") + ALL_PODS, {
+  return assessedIn("drains", slowPods(count, "seatrial.dev/application: majority") + ALL_PODS, {
     cluster: { workload },
   });
 }
@@ -47,7 +47,7 @@ function expectOnlyCritical({ findings }: CheckAssessment, rule: string): void {
 
 function expectEarlierDrainNeeded({ findings }: CheckAssessment): void {
   expect(findings.filter(({ rule }) => rule === "drain-outage")).toMatchObject([
-    { severity: "warning", why: expect.stringContaining("It happens if their nodes are drained") },
+    { severity: "warning", isAvoidable: true },
   ]);
 }
 
@@ -57,12 +57,12 @@ describe("a drain while the replacement from an earlier drain is still starting"
   });
 
   it("is a warning for a Service of all pods, although another Service selects one of them", async () => {
-    expectEarlierDrainNeeded(await assessed(slowPods(2) + ALL_PODS + ONE_POD));
+    expectEarlierDrainNeeded(await assessedIn("drains", slowPods(2) + ALL_PODS + ONE_POD));
   });
 
   it("is reported with the outage of the fastest upgrade, which more replicas do not prolong", async () => {
     const downSeconds = async (replicas: number): Promise<number> => {
-      const { findings } = await assessed(slowPods(replicas) + ALL_PODS);
+      const { findings } = await assessedIn("drains", slowPods(replicas) + ALL_PODS);
       return findings.find(({ rule }) => rule === "drain-outage")?.figures.downSeconds ?? Number.NaN;
     };
     // The pods need 420 s, and the drains follow each other within seconds.

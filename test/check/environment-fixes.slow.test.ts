@@ -4,8 +4,10 @@ import { type CheckManifestsOptions, checkManifests } from "../../src/app/experi
 import type { TrialResults } from "../../src/check/trials/types.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { isOnPath } from "../real-api-server.js";
-import { type Files, repository } from "./repository/render/support.js";
+import { ZONE } from "./fixes/applications.js";
+import { type Files, repository, shareProgramRuns } from "./repository/render/support.js";
 
+/** Its only weakness is that it has no preStop hook. */
 const application = (replicas: string): string => `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
@@ -15,6 +17,8 @@ spec:
   template:
     metadata: {labels: {app: web}}
     spec:
+      topologySpreadConstraints:
+        - {maxSkew: 1, topologyKey: ${ZONE}, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: web}}}
       containers:
         - {name: main, image: example/web, readinessProbe: {tcpSocket: {port: 80}}}
 ---
@@ -22,7 +26,14 @@ apiVersion: v1
 kind: Service
 metadata: {name: web}
 spec: {selector: {app: web}, ports: [{port: 80}]}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: web}
+spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}
 `;
+
+shareProgramRuns();
 
 const known = new Map<string, readonly TrialResults[]>();
 const lookups = vi.spyOn(known, "get");
@@ -45,7 +56,7 @@ function checker(files: Files) {
 }
 
 it("simulates the fixes outside production for the result files, but not for a diff", async () => {
-  const check = checker({ "dev/app.yaml": application("4"), "prod/app.yaml": application("3") });
+  const check = checker({ "dev/app.yaml": application("3"), "prod/app.yaml": application("2") });
   const full = await check({ diff: true });
   const short = await check({ diff: true, skipsOtherFixes: true });
   expect(short.shown.diff).toContain("prod/app.yaml");
@@ -62,9 +73,9 @@ it.skipIf(!isOnPath("helm"))(
   async () => {
     const check = checker({
       "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
-      "chart/values.yaml": "size: 3\n",
-      "chart/values-dev.yaml": "size: 4\n",
-      "chart/values-prod.yaml": "size: 3\n",
+      "chart/values.yaml": "size: 2\n",
+      "chart/values-dev.yaml": "size: 3\n",
+      "chart/values-prod.yaml": "size: 2\n",
       "chart/templates/app.yaml": application("{{ .Values.size }}"),
     });
     expect(await check({ diff: true, skipsOtherFixes: true })).toEqual(await check({ diff: true }));

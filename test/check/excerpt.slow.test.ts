@@ -1,7 +1,6 @@
 /** SEATRIAL_CHECK_SEEDS sets the number of random snapshots, and SEATRIAL_SEED the first seed. */
 import { describe, expect, it } from "vitest";
 import { groupedBy } from "../../src/base/units/lists.js";
-import { createAssessor } from "../../src/check/assess.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { groupsOf } from "../../src/check/groups.js";
 import { jobsOf } from "../../src/check/jobs.js";
@@ -9,11 +8,13 @@ import { Simulator } from "../../src/check/trials/simulator.js";
 import type { CheckAssessment } from "../../src/check/types.js";
 import { generateApplication } from "../../tools/generators/applications.js";
 import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
-import { inputOf, seeds } from "./harness.js";
+import { assess, inputOf, seeds, sized } from "./harness.js";
 
 function snapshotOf(seed: string) {
   const weak = generateApplication(seed, "weak", "oneReplica");
-  const others = ["a", "b", "c"].map((name) => generateApplication(seed, name));
+  const others = sized(["a"], ["a", "b", "c"]).map((name) =>
+    generateApplication(seed, name, undefined, sized(3, 6)),
+  );
   const input = inputOf(generateSnapshot(seed, { zones: 3, nodesPerZone: 2, cores: 16 }, [weak, ...others]));
   const workload = `deployment/${weak.namespace}/weak`;
   return { input, workload, focus: new Set([workload]) };
@@ -23,7 +24,6 @@ describe.each(seeds(1))("an excerpt of a snapshot (seed %s)", (seed) => {
   const { input, workload, focus } = snapshotOf(seed);
 
   it("has the findings that the whole snapshot has for its workload, and no others", async () => {
-    const assess = createAssessor({ out: "out", runner: { workers: 0 } });
     const titles = (findings: CheckAssessment["findings"]) =>
       findings.map(({ id, severity, trial }) => `${severity} ${id} ${trial.kind} ${trial.target}`);
     const whole = (await assess(input)).findings.filter(({ workloads }) => workloads.includes(workload));

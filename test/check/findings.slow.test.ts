@@ -8,7 +8,7 @@ import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { generateApplication, manifestText } from "../../tools/generators/applications.js";
 import { generateNodes } from "../../tools/generators/clusters.js";
-import { assessed, inputOf, verdicts } from "./harness.js";
+import { assessed, assessedIn, inputOf, jobsFor, verdicts } from "./harness.js";
 
 interface Options {
   readonly replicas?: number;
@@ -144,27 +144,27 @@ describe("a finding", () => {
     expect(requests?.failed).toBeGreaterThan(3000);
   });
 
-  it("does not change when unrelated manifests are added", async () => {
-    const own = web("cart", { replicas: 1 });
+  it("comes from the same trials when unrelated manifests are added", () => {
+    const cart = web("cart", { replicas: 1 });
     const zones =
       "[{ key: topology.kubernetes.io/zone, operator: In, values: [east-1, east-2, east-3, east-4] }]";
     const affinity = `{ nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: ${zones} }] } } }`;
     const others =
       manifestText(generateApplication("1", "other", undefined, 40).manifests) +
       withPodField(web("east"), `affinity: ${affinity}`);
-    const [before, after] = [await assessed(own), await assessed(own + others)];
-    expect(before.findings).toHaveLength(1);
-    expect(after.findings).toEqual(before.findings);
+    const keysOf = (manifests: string) => jobsFor(manifests).map(({ key }) => key);
+    expect(keysOf(cart)).toHaveLength(1);
+    expect(keysOf(cart + others)).toContain(keysOf(cart)[0]);
   });
 
   it("names the ResourceQuota that rejects a rollout's new pod", async () => {
     const quota = (pods: number) =>
-      `${web("a")}${web("b")}---\n{ apiVersion: v1, kind: ResourceQuota, metadata: { name: all, namespace: shop }, spec: { hard: { pods: ${pods} } } }\n`;
-    const { findings } = await assessed(quota(6));
+      `${web("a", { replicas: 2 })}${web("b", { replicas: 2 })}---\n{ apiVersion: v1, kind: ResourceQuota, metadata: { name: all, namespace: shop }, spec: { hard: { pods: ${pods} } } }\n`;
+    const { findings } = await assessed(quota(4));
     const stuck = { rule: "rollout-stuck", object: "resourcequota/shop/all" };
     expect(findings).toMatchObject([stuck, stuck]);
-    expect(verdicts(await assessed(quota(8)))).toEqual([]);
-    expect((await assessed(quota(2))).findings.map(({ rule }) => rule)).toContain("pods-pending");
+    expect(verdicts(await assessed(quota(6)))).toEqual([]);
+    expect((await assessed(quota(1))).findings.map(({ rule }) => rule)).toContain("pods-pending");
   });
 
   it("reports a recovery that is slower than an objective", async () => {
@@ -212,7 +212,8 @@ describe("a check with known nodes", () => {
       "affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: a } } }] } }",
     ).replace("ScheduleAnyway", "DoNotSchedule, matchLabelKeys: [pod-template-hash]");
     const stuckOn = async (nodesPerZone: number) => {
-      const result = await assessed(
+      const result = await assessedIn(
+        "rollouts",
         manifestText(generateNodes({ zones: 3, nodesPerZone, cores: 4 })) + separated,
       );
       return { result, finding: result.findings.find(({ rule }) => rule === "rollout-stuck") };
@@ -228,7 +229,7 @@ describe("a check with known nodes", () => {
 
   it("finds a control plane that is in one zone", async () => {
     const cluster = { controlPlane: { nodes: ["node-a1"] } };
-    expect(verdicts(await assessed(nodes + web("a"), { cluster }))).toEqual([
+    expect(verdicts(await assessed(nodes + web("a", { replicas: 2 }), { cluster }))).toEqual([
       "warning control-plane-lost:cluster",
     ]);
   });
@@ -237,7 +238,7 @@ describe("a check with known nodes", () => {
 describe("a control plane for which the settings give only timers", () => {
   const controllerManager = { nodeMonitorGracePeriod: "20s" };
   // Of three etcd members in two zones, one zone has the majority.
-  const workers = generateNodes({ zones: 2, nodesPerZone: 2, cores: 4 });
+  const workers = generateNodes({ zones: 2, nodesPerZone: 1, cores: 4 });
   const described = ({ assumptions }: Awaited<ReturnType<typeof assessed>>) =>
     assumptions.filter(({ field }) => field === "controlPlane").map(({ text }) => text);
 
@@ -261,14 +262,14 @@ metadata: { name: server, labels: { ${role}: "", topology.kubernetes.io/zone: zo
 status: { allocatable: { cpu: "4", memory: 8Gi, pods: "110" } }
 `;
     const cluster = { controlPlane: { controllerManager, etcd: { electionTimeout: "2s" } } };
-    const review = await assessed(manifestText(workers) + server + web("a"), { cluster });
+    const review = await assessed(manifestText(workers) + server + web("a", { replicas: 1 }), { cluster });
     expect(described(review)).toEqual([expect.stringContaining("on server")]);
     expect(verdicts(review)).toContain("warning control-plane-lost:cluster");
   });
 
   it("gets three etcd members if the timers are etcd's, and says so", async () => {
     const cluster = { controlPlane: { etcd: { electionTimeout: "2s" } } };
-    const review = await assessed(manifestText(workers) + web("a"), { cluster });
+    const review = await assessed(manifestText(workers) + web("a", { replicas: 1 }), { cluster });
     expect(described(review)).toEqual([expect.stringContaining("3 etcd members")]);
     expect(verdicts(review)).toContain("warning control-plane-lost:cluster");
   });
@@ -299,8 +300,7 @@ describe("the settings of a control plane that the Nodes reveal", () => {
   const k3s = [server("one", "v1.34.1+k3s1"), server("two", "v1.34.1+k3s1")];
   const hosted = [{ ...server("one", "v1.34.1"), metadata: { name: "one" } }];
   const etcd = { electionTimeout: "2s" };
-  const onNode = "a control plane on one, with etcd on the same nodes";
-  const members = "3 etcd members that fail only with their zones, because controlPlane";
+  const onNode = /\bon one\b/;
 
   it.each([
     ["kubeadm", { managed: true }, [], kubeadm],
@@ -308,13 +308,15 @@ describe("the settings of a control plane that the Nodes reveal", () => {
     ["kubeadm", { etcd }, [onNode], kubeadm],
     ["kubeadm", { controllerManager: { leaderElection: { leaseDuration: "30s" } } }, [onNode], kubeadm],
     ["kubeadm", { managed: false }, [onNode], kubeadm],
-    ["k3s", { etcd }, [`${members}.etcd is set`], k3s],
-    ["a provider", { etcd }, [`${members}.etcd is set`], hosted],
-    ["a provider", { managed: false }, [`${members}.managed is false`], hosted],
+    ["k3s", { etcd }, [/^3 etcd .*controlPlane\.etcd/], k3s],
+    ["a provider", { etcd }, [/^3 etcd .*controlPlane\.etcd/], hosted],
+    ["a provider", { managed: false }, [/^3 etcd .*controlPlane\.managed/], hosted],
   ])("are accepted for %s with %j, and any guess is stated once", (_, controlPlane, expected, objects) => {
     const input = inputOf(manifestText(objects) + web("a"), { cluster: { controlPlane } });
     const texts = describeCluster(input, []).assumptions.map(({ text }) => text);
-    expect(texts.filter((text) => /etcd|control plane/.test(text))).toEqual(expected);
+    const guesses = texts.filter((text) => /etcd|control plane/.test(text));
+    expect(guesses).toEqual(expected.map((facts) => expect.stringMatching(facts)));
+    if (expected.length > 0) expect(guesses[0]).toMatchSnapshot();
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from "vitest";
 import { formatCheck } from "../../src/app/experiments/check-folder.js";
 import type { CheckResult } from "../../src/base/check/result.js";
-import { createAssessor } from "../../src/check/assess.js";
 import { readCheckInput } from "../../src/check/input.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -23,7 +22,9 @@ import {
   HARMLESS_EDITS,
   unedited,
 } from "../../tools/generators/edits.js";
-import { seeds } from "./harness.js";
+import { assess, seeds, sized } from "./harness.js";
+
+const REPLICAS_MAX = sized(2, 6);
 
 function sourceOf(files: Files) {
   return withTexts(
@@ -40,17 +41,16 @@ function baselineOf(result: CheckResult) {
 }
 
 function wellBuiltDeployment(seed: string): Application {
-  const application = generateApplication(seed, "sound");
+  const application = generateApplication(seed, "sound", undefined, REPLICAS_MAX);
   return application.manifests[0]?.kind === "Deployment" ? application : wellBuiltDeployment(`${seed}+`);
 }
 
 describe("a check against a baseline", () => {
   it.each(seeds(1))("passes every harmless edit, and fails every harmful one (seed %s)", async (seed) => {
     const random = new RandomStreams(seed).stream("edits");
-    const weak = generateApplication(seed, "weak", pick(random, Object.keys(WEAKNESSES) as WeaknessName[]));
+    const weakness = pick(random, Object.keys(WEAKNESSES) as WeaknessName[]);
+    const weak = generateApplication(seed, "weak", weakness, REPLICAS_MAX);
     const sound = wellBuiltDeployment(seed);
-    // One assessor simulates only the application that an edit has changed.
-    const assess = createAssessor({ out: "out", runner: { workers: 0 } });
     const options = { name: "test", settings: { cluster: {}, objectives: [] }, warn: () => {} };
     const checked = (target: Application, edit: Edit) => {
       const files = { ...unedited(target === weak ? sound : weak), ...edit(target, random) };

@@ -1,11 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { CheckResult, ImportanceLevel } from "../../src/base/check/result.js";
 import { annotatedAcceptances } from "../../src/check/annotations.js";
-import { createAssessor } from "../../src/check/assess.js";
 import { compareWithBaseline } from "../../src/check/baseline.js";
-import { runCheck } from "../../src/check/check.js";
+import { describeCluster } from "../../src/check/cluster.js";
 import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
+import { groupsOf } from "../../src/check/groups.js";
+import { weigher } from "../../src/check/importance/weigh.js";
 import { reviewCheck } from "../../src/check/review.js";
+import type { Symptom } from "../../src/check/trials/types.js";
 import type { StatedImportance } from "../../src/check/types.js";
 import type { Mapping } from "../../src/kube/read/operators/manifest.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
@@ -15,8 +17,9 @@ import { checkReport } from "../../src/report/data/check.js";
 import { checkLines } from "../../src/report/terminal/check.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { baselineOf } from "../../src/scenario/check/baseline.js";
+import { partly } from "../hand-made.js";
 import { finding, result } from "../report/check/results.js";
-import { inputOf } from "./harness.js";
+import { assess, checkedWithFixes, inputOf } from "./harness.js";
 
 const object = (apiVersion: string, kind: string, name: string, rest: Mapping, annotations?: Mapping) =>
   `---\n${JSON.stringify({ apiVersion, kind, metadata: { name, annotations }, ...rest })}\n`;
@@ -98,15 +101,19 @@ const webhookFor = (group: string) =>
 const LOKI =
   APP.replace('"metadata":{', '"metadata":{"labels":{"app.kubernetes.io/name":"loki"},') + service(["http"]);
 
-/** One assessor simulates each group only once. */
-const assess = createAssessor({ out: "out", runner: { workers: 0 } });
-
-async function outageOf(manifests: string, importance: readonly StatedImportance[] = []): Promise<string> {
-  const { findings } = await assess(inputOf(manifests, { importance }));
-  // The first object of the manifests is the workload under test.
+/** Weighs a critical outage of the first workload, which is a worker unless its Service gets requests. */
+function outageOf(manifests: string, importance: readonly StatedImportance[] = []): string {
+  const input = inputOf(manifests, { importance });
+  const cluster = describeCluster(input, []);
   const name = /"name":"(.*?)"/.exec(manifests)?.[1];
-  const found = findings.find(({ id }) => id === `single-replica:deployment/default/${name}`);
-  return `${found?.severity} ${found?.importance?.evidence ?? ""}`.trim();
+  const isWorker = !cluster.model.traffic.some(({ service }) => service === name);
+  const outage = partly<Symptom>({
+    severity: "critical",
+    involved: [`deployment/default/${name}`],
+    ...(isWorker ? { isWorker } : { service: `service/default/${name}` }),
+  });
+  const weighed = weigher(input, cluster, groupsOf(cluster.model))(outage);
+  return `${weighed.severity} ${weighed.importance?.evidence ?? ""}`.trim();
 }
 
 describe("the importance of an outage", () => {
@@ -191,19 +198,17 @@ describe("the importance of an outage", () => {
       workload("app", { annotations: { "seatrial.dev/importance": "critical" } }),
       "critical stated",
     ],
-  ])("follows from the input for %s", async (_, manifests, expected) => {
-    expect(await outageOf(manifests)).toBe(expected);
+  ])("follows from the input for %s", (_, manifests, expected) => {
+    expect(outageOf(manifests)).toBe(expected);
   });
 
-  it("is what the last matching entry says, of a Service or of its workload", async () => {
+  it("is what the last matching entry says, of a Service or of its workload", () => {
     const plain = APP + service(["https"]);
-    expect(await outageOf(plain, [stated("deployment/*", "auxiliary")])).toBe("warning stated");
-    expect(await outageOf(plain, [stated("*/*", "auxiliary"), stated("service/*", "critical")])).toBe(
-      "critical",
-    );
-    expect(await outageOf(IGNORED, [stated("service/default/app", "critical")])).toBe("critical");
-    expect(await outageOf(SCRAPED, [stated("service/default/app", "critical")])).toBe("critical stated");
-    expect(await outageOf(APP, [stated("deployment/default/app", "auxiliary")])).toBe("info stated");
+    expect(outageOf(plain, [stated("deployment/*", "auxiliary")])).toBe("warning stated");
+    expect(outageOf(plain, [stated("*/*", "auxiliary"), stated("service/*", "critical")])).toBe("critical");
+    expect(outageOf(IGNORED, [stated("service/default/app", "critical")])).toBe("critical");
+    expect(outageOf(SCRAPED, [stated("service/default/app", "critical")])).toBe("critical stated");
+    expect(outageOf(APP, [stated("deployment/default/app", "auxiliary")])).toBe("info stated");
   });
 
   it("is lower for a queue worker whose Service nothing calls", async () => {
@@ -261,9 +266,9 @@ describe("the importance of an outage", () => {
       );
     };
     const config = configOf("{ of: service/shop/crat, level: auxiliary }") ?? NO_CONFIG;
-    expect(reviewCheck(result([]), { config }).warnings).toEqual([
-      expect.stringMatching(/^seatrial.yaml:4: .*no Service or workload matches service\/shop\/crat/),
-    ]);
+    const { warnings } = reviewCheck(result([]), { config });
+    expect(warnings).toEqual([expect.stringMatching(/^seatrial.yaml:4: .*service\/shop\/crat/)]);
+    expect(warnings).toMatchSnapshot();
     expect(configOf("{ of: cart, level: low }")).toBeUndefined();
     expect(problems.list().map(formatProblem)).toHaveLength(2);
   });
@@ -291,10 +296,7 @@ describe("a worker", () => {
   it("gets a second pod as a safe fix only if it elects a leader", async () => {
     const elected = workload("elected", { container: { args: ["--leader-elect"] } });
     const single = workload("dns", { container: { image: "registry.k8s.io/external-dns/external-dns:1" } });
-    const { result } = await runCheck(inputOf(APP + elected + single), {
-      out: "out",
-      runner: { workers: 0 },
-    });
+    const { result } = await checkedWithFixes(inputOf(APP + elected + single));
     const fixes = result.findings.map(({ subject, fix }) => [
       subject,
       `${fix?.applicability} ${fix?.summary.split(" ")[0]}`,
@@ -336,7 +338,9 @@ describe("a hint that applies to several Services", () => {
       finding(name, { id: name, rule: "missing-prestop", severity: "info" }),
     );
     const review = reviewCheck(result(hints));
-    const text = "3 Services can drop requests in a rollout (missing-prestop)";
+    const text = checkReport(review).hints?.[0]?.text;
+    expect(text).toMatch(/^3 Services .*missing-prestop/);
+    expect(text).toMatchSnapshot();
     expect(checkLines(review, { width: 80, details: false }).map(plainText)).toContain(`INFO      ${text}`);
     expect(checkMarkdown(review)).toContain(`\n- ${text}\n`);
     expect(checkReport(review).hints).toEqual([{ text, findingIds: ["cart", "web", "search"] }]);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { Unchecked } from "../../src/base/check/result.js";
-import { runCheck } from "../../src/check/check.js";
 import { describeCluster } from "../../src/check/cluster.js";
 import { inspectManifests } from "../../src/check/detection/inspect.js";
 import { groupsOf } from "../../src/check/groups.js";
@@ -8,7 +7,7 @@ import { omittedPath } from "../../src/kube/read/omissions.js";
 import type { Mapping } from "../../src/kube/read/operators/manifest.js";
 import { serviceClients } from "../../src/kube/rules/service-clients.js";
 import { application, budget, document, type Parts, zoneSpread } from "./fixes/applications.js";
-import { inputOf } from "./harness.js";
+import { assess, checkedWithFixes, inputOf } from "./harness.js";
 
 /** Returns `SEVERITY RULE` for each defect. Nothing is simulated. */
 function defects(manifests: string): string[] {
@@ -133,11 +132,8 @@ describe("a PodDisruptionBudget", () => {
   it("is not taken for the only workload's while a chart that may have it is missing", async () => {
     const input = inputOf(web(2) + selecting("grafana", { app: "grafana" }));
     const severityWith = async (unread: Unchecked[]) => {
-      const { result } = await runCheck(
-        { ...input, unread },
-        { out: "out", runner: { workers: 0 }, fixes: false },
-      );
-      return result.findings.find(({ rule }) => rule === "budget-without-pods")?.severity;
+      const { findings } = await assess({ ...input, unread });
+      return findings.find(({ rule }) => rule === "budget-without-pods")?.severity;
     };
     expect(await severityWith([])).toBe("warning");
     expect(await severityWith([omittedPath("charts/grafana", "it is remote")])).toBe("info");
@@ -151,7 +147,7 @@ describe("a check", () => {
       withPorts([to("web")], { spec: { replicas: 2 }, pod }) +
       budget("web", { minAvailable: 0 }) +
       budget("gone", { minAvailable: 1 });
-    const { result } = await runCheck(inputOf(manifests), { out: "out", runner: { workers: 0 } });
+    const { result } = await checkedWithFixes(inputOf(manifests));
     const lines = manifests.split("\n");
     expect(
       result.findings.map(({ id, subject, line, replay, fix }) => [

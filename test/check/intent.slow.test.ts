@@ -9,9 +9,9 @@ import { assessed } from "./harness.js";
 
 const PIN = { nodeSelector: { [ZONE]: "zone-a" } };
 const SINGLE = application("db");
-const PINNED = application("db", { spec: { replicas: 3 }, pod: PIN });
+const PINNED = application("db", { spec: { replicas: 2 }, pod: PIN });
 const CALLER = application("web", {
-  spec: { replicas: 4 },
+  spec: { replicas: 2 },
   container: { env: [{ name: "DATABASE_URL", value: "http://db:80" }] },
 });
 const AUTOSCALER = document("autoscaling/v2", "HorizontalPodAutoscaler", "db", {
@@ -49,8 +49,8 @@ it.each<[string, string, Partial<CheckSettings>, string[]]>([
   ["replicas in one zone", PINNED, {}, ["redundancy"]],
   ["auxiliary replicas in one zone", PINNED, stated({ "*/*": "auxiliary" }), ["redundancy"]],
   ["an autoscaler's replicas in one zone", application("db", { pod: PIN }) + AUTOSCALER, {}, ["redundancy"]],
-])("the gate of intent decides %s", async (_, manifests, own, expected) => {
-  const result = await assessed(manifests, { ...own, gate: "intent" });
+])("the gate of intent decides %s", async (_, manifests, wishes, expected) => {
+  const result = await assessed(manifests, { ...wishes, gate: "intent" });
   const settings = { ...NO_CONFIG.settings, gate: "intent" } as const;
   const { findings, passed } = reviewCheck(result, { config: { ...NO_CONFIG, settings } });
   expect(findings.some(({ figures }) => figures.downSeconds > 300)).toBe(true);

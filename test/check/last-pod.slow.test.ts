@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { runCheck } from "../../src/check/check.js";
-import { inputOf } from "./harness.js";
+import { checkedWithFixes, inputOf } from "./harness.js";
 
 const labels = { app: "web" };
 const metadata = { name: "web", uid: "web" };
@@ -31,8 +30,10 @@ const SNAPSHOT = [
 ];
 
 it("explains the outages of a workload whose other replicas have no pod", async () => {
-  const { findings } = (await runCheck(inputOf(SNAPSHOT), { out: "out", runner: { workers: 0 } })).result;
-  const explained = findings.filter(({ why }) => why.includes("Only one of its 3 replicas is Ready"));
+  const { findings } = (await checkedWithFixes(inputOf(SNAPSHOT))).result;
+  const explained = findings.filter(({ why }) => why.includes("3 replicas"));
   expect(explained.map(({ rule }) => rule).sort()).toEqual(["drain-outage", "service-down"]);
-  expect(findings.find(({ rule }) => rule === "service-down")?.noFix).toMatch(/^Remove what keeps its other/);
+  const { why, fix, noFix } = findings.find(({ rule }) => rule === "service-down") ?? {};
+  expect(fix).toBeUndefined();
+  expect({ why, noFix }).toMatchSnapshot();
 });

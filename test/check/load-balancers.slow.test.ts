@@ -6,10 +6,12 @@ import type { CheckSettings } from "../../src/check/types.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { modelledResources } from "../../src/kube/read/resources.js";
 import { memory } from "../scenario/support.js";
-import { assessed, inputOf } from "./harness.js";
+import { assessed, assessedIn, expectAssumed, inputOf } from "./harness.js";
 
 const NLB = "service.beta.kubernetes.io/aws-load-balancer";
-const WEB = `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: web }, spec: { replicas: 4, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: c, image: i, readinessProbe: { tcpSocket: { port: 80 } }, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] } } } }`;
+const SPREAD =
+  "{ maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, labelSelector: { matchLabels: { app: web } } }";
+const WEB = `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: web }, spec: { replicas: 3, selector: { matchLabels: { app: web } }, template: { metadata: { labels: { app: web } }, spec: { topologySpreadConstraints: [${SPREAD}], containers: [{ name: c, image: i, readinessProbe: { tcpSocket: { port: 80 } }, lifecycle: { preStop: { sleep: { seconds: 5 } } } }] } } } }`;
 
 const service = (spec = "", annotations = ""): string =>
   `{ apiVersion: v1, kind: Service, metadata: { name: web, annotations: { ${annotations} } }, spec: { selector: { app: web }, ports: [{ port: 80 }], ${spec} } }`;
@@ -26,14 +28,18 @@ function described(...objects: string[]) {
   const cloud = model.network.entryPoints?.find((one) => one.kind === "cloudLoadBalancer");
   return {
     model,
+    assumptions,
     provider: cloud?.name,
     settings: cloud?.services["default/web"],
     assumed: assumptions.map(({ text }) => text).join("\n"),
   };
 }
 
-async function rolloutRules(objects: readonly string[], own: Partial<CheckSettings> = {}): Promise<string[]> {
-  const { findings } = await assessed(textOf(objects), own);
+async function rolloutRules(
+  objects: readonly string[],
+  settings: Partial<CheckSettings> = {},
+): Promise<string[]> {
+  const { findings } = await assessedIn("rollouts", textOf(objects), settings);
   return findings.filter(({ trial }) => trial.kind === "rollout").map(({ rule }) => rule);
 }
 
@@ -45,7 +51,7 @@ describe("a cloud load balancer", () => {
       ingressClass("public", "ingress.k8s.aws/alb"),
     );
     expect(provider).toBe("aws");
-    expect(assumed).not.toContain("not in the input");
+    expect(assumed).not.toContain("IngressClass");
     expect(model.objects.find(({ kind }) => kind === "Ingress")).toMatchObject({
       rules: [{ match: "glob" }],
     });
@@ -53,9 +59,8 @@ describe("a cloud load balancer", () => {
 
   it("is guessed from the name of a class only if the class is missing", () => {
     const objects = [service(), ingress("ingressClassName: alb")];
-    expect(described(...objects).assumed).toContain(
-      "IngressClass alb, which is not in the input, stands for the AWS Application Load Balancer",
-    );
+    expect(described(...objects).provider).toBe("aws");
+    expectAssumed(described(...objects).assumptions, "IngressClass alb");
     expect(described(...objects, ingressClass("alb", "k8s.io/ingress-nginx")).provider).toBeUndefined();
   });
 
@@ -94,9 +99,10 @@ describe("a cloud load balancer", () => {
     expect(behindProxy.settings?.targets).toBe("nodes");
     expect(behindProxy.assumed).not.toMatch(/Application Load Balancer|nginx/);
     const objects = [service(), ingress("ingressClassName: public")];
-    expect(described(...objects).assumed).toContain("IngressClass public is not in the input");
-    expect(described(...objects, ingressClass("public", "example.com/lb")).assumed).toContain(
-      "the controller example.com/lb, which is not simulated",
+    expectAssumed(described(...objects).assumptions, "IngressClass public");
+    expectAssumed(
+      described(...objects, ingressClass("public", "example.com/lb")).assumptions,
+      "controller example.com/lb",
     );
   });
 
@@ -134,9 +140,9 @@ describe("a cloud load balancer", () => {
 
   it("is not blamed for the time in which its only pod is replaced", async () => {
     const { findings } = await assessed(
-      textOf([service(), binding("targetType: ip")]).replace("replicas: 4", "replicas: 1"),
+      textOf([service(), binding("targetType: ip")]).replace("replicas: 3", "replicas: 1"),
     );
-    expect(findings[0]?.why).toContain("until the lost pods are evicted");
+    expect(findings[0]?.stages).toContainEqual({ stage: "evicted", seconds: expect.closeTo(300, -2) });
   });
 
   it("has its classes in a snapshot", () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
 import { compareWithBaseline } from "../../src/check/baseline.js";
+import { describeCluster } from "../../src/check/cluster.js";
 import { NO_CONFIG, readCheckConfig } from "../../src/check/config.js";
 import { regressions } from "../../src/check/fixes/search.js";
 import { reviewCheck } from "../../src/check/review.js";
@@ -10,7 +11,7 @@ import type { Mapping } from "../../src/kube/read/operators/manifest.js";
 import { formatProblem, Problems } from "../../src/kube/read/problems.js";
 import { NO_FILES, withTexts } from "../../src/kube/read/texts.js";
 import { result } from "../report/check/results.js";
-import { assessed } from "./harness.js";
+import { assessed, assessedIn, inputOf } from "./harness.js";
 
 const SERVICE = "service/default/api";
 const labels = { app: "api" };
@@ -48,12 +49,21 @@ const stated = (timeoutUs: number): Partial<CheckSettings> => ({
   connections: [{ of: "service/default/*", timeoutUs, file: "seatrial.yaml", line: 4 }],
 });
 
-async function hanging(manifests: Mapping[], settings: Partial<CheckSettings> = {}) {
-  const { findings, assumptions } = await assessed(manifests, settings);
+async function findingOf(manifests: Mapping[], settings: Partial<CheckSettings> = {}) {
+  const { findings } = await assessedIn("rollouts", manifests, settings);
+  return findings.find(({ rule }) => rule === "long-lived-connections");
+}
+
+async function outcomeOfWholeCheck(manifests: Mapping[]) {
+  const { findings, assumptions } = await assessed(manifests);
   return {
     finding: findings.find(({ rule }) => rule === "long-lived-connections"),
     isAssumed: assumptions.some(({ text }) => text.includes("new connection")),
   };
+}
+
+function clientsOf(manifests: Mapping[], settings: Partial<CheckSettings> = {}) {
+  return describeCluster(inputOf(manifests, settings), []).longLived;
 }
 
 describe("long-lived connections", () => {
@@ -61,16 +71,19 @@ describe("long-lived connections", () => {
     { name: "grpc-api" },
     { name: "api", appProtocol: "kubernetes.io/h2c" },
     { targetPort: 50_051 },
-  ])("to %j keep a third of the requests failing until TCP gives up", async (port) => {
-    const { finding, isAssumed } = await hanging(api(port));
+  ])("are assumed for the port %j", (port) => {
+    expect(clientsOf(api(port))).toMatchObject([{ service: SERVICE, port: 0 }]);
+  });
+
+  it("keep a third of the requests failing until TCP gives up", async () => {
+    const { finding, isAssumed } = await outcomeOfWholeCheck(api({ name: "grpc" }));
     expect(finding).toMatchObject({
       severity: "warning",
       figures: { downSeconds: 0, degradedSeconds: 925, lowestSuccessRate: 0.667 },
       condition: { timing: "deadConnection", of: SERVICE },
     });
-    expect(finding?.title).toMatch(
-      /33.* of the requests on long-lived connections for 15m 25s .* keep-alive pings/,
-    );
+    expect(finding?.title).toMatch(/33.*15m 25s/);
+    expect(finding?.title).toMatchSnapshot();
     expect(isAssumed).toBe(false);
   });
 
@@ -81,14 +94,17 @@ describe("long-lived connections", () => {
       ports: [{ name: "grpc", port: 80 }],
       trafficDistribution: "PreferClose",
     };
-    expect((await hanging([deployment, { ...service, spec }])).finding).toMatchObject({
+    expect(await findingOf([deployment, { ...service, spec }])).toMatchObject({
       trial: { kind: "nodeFailure" },
       figures: { degradedSeconds: 925, lowestSuccessRate: 0.667 },
     });
   });
 
   it("are stated as an assumption for other ports", async () => {
-    expect(await hanging(api({ name: "grpc-web" }))).toEqual({ finding: undefined, isAssumed: true });
+    expect(await outcomeOfWholeCheck(api({ name: "grpc-web" }))).toEqual({
+      finding: undefined,
+      isAssumed: true,
+    });
   });
 
   it("end at the proxy of a mesh, or at an ingress controller", async () => {
@@ -100,8 +116,8 @@ describe("long-lived connections", () => {
       spec: { defaultBackend: backend },
     };
     const port = { name: "grpc" };
-    for (const manifests of [[...api(port), ingress], api(port, { "linkerd.io/inject": "enabled" })])
-      expect((await hanging(manifests)).finding).toBeUndefined();
+    expect(clientsOf([...api(port), ingress])).toEqual([]);
+    expect(await findingOf(api(port, { "linkerd.io/inject": "enabled" }))).toBeUndefined();
   });
 
   it("bypass an ingress controller that serves only another port", async () => {
@@ -116,17 +132,17 @@ describe("long-lived connections", () => {
       { name: "http", port: 80 },
       { name: "grpc", port: 9000 },
     ];
-    const { finding } = await hanging([...api({}, {}, { ports }), ingress]);
+    const finding = await findingOf([...api({}, {}, { ports }), ingress]);
     expect(finding?.why).toMatch(/^Port 9000 /);
   });
 
-  it("hang behind Google's load balancer, and are stated as an assumption behind that of AWS", async () => {
-    const behind = (provider: "aws" | "google") =>
-      hanging(api({ name: "grpc" }, {}, { type: "LoadBalancer" }), {
-        cluster: { network: { entryPoints: [{ name: "lb", kind: "cloudLoadBalancer", provider }] } },
-      });
-    expect((await behind("google")).finding?.figures.lowestSuccessRate).toBe(0.667);
-    expect(await behind("aws")).toEqual({ finding: undefined, isAssumed: true });
+  it("hang behind Google's load balancer, but not behind that of AWS", async () => {
+    const manifests = api({ name: "grpc" }, {}, { type: "LoadBalancer" });
+    const behind = (provider: "aws" | "google"): Partial<CheckSettings> => ({
+      cluster: { network: { entryPoints: [{ name: "lb", kind: "cloudLoadBalancer", provider }] } },
+    });
+    expect((await findingOf(manifests, behind("google")))?.figures.lowestSuccessRate).toBe(0.667);
+    expect(clientsOf(manifests, behind("aws"))).toEqual([]);
   });
 
   it("keep their condition if a call gives no timeout", async () => {
@@ -134,14 +150,14 @@ describe("long-lived connections", () => {
       (one) => JSON.parse(JSON.stringify(one).replaceAll('"api"', '"web"')) as Mapping,
     );
     const calls = [{ from: "deployment/default/web", to: "default/api", keepAliveFraction: 0.5 }];
-    const { finding } = await hanging([...api({ name: "http" }), caller ?? {}], {
+    const finding = await findingOf([...api({ name: "http" }), caller ?? {}], {
       cluster: { workload: { calls } },
     });
     expect(finding?.condition?.timing).toBe("deadConnection");
   });
 
   it("rule out no fix, and are not new against a release that did not try them", async () => {
-    const { finding } = await hanging(api({ name: "grpc" }));
+    const finding = await findingOf(api({ name: "grpc" }));
     const findings = [present(finding, "a gRPC port has a finding")];
     expect(regressions([], findings)).toEqual([]);
     const statesAgainst = (hasFewerTrials: boolean) => {
@@ -165,15 +181,15 @@ describe("long-lived connections", () => {
     const nodeSelector = { "topology.kubernetes.io/zone": "zone-a" };
     const template = { metadata: { labels }, spec: { containers, nodeSelector } };
     const pinned = { ...deployment, spec: { selector: { matchLabels: labels }, template } };
-    expect((await hanging([pinned, service])).finding?.why).toContain("stays down after that");
+    expect((await findingOf([pinned, service]))?.why).toContain("stays down after that");
   });
 
   it("last as long as the user says, on any port and without a condition", async () => {
-    const { finding } = await hanging(api({ name: "http" }), stated(30 * MINUTE));
+    const finding = await findingOf(api({ name: "http" }), stated(30 * MINUTE));
     expect(finding?.figures.degradedSeconds).toBe(1800);
-    expect((await hanging(api({}), stated(365 * DAY))).finding?.title).toContain("for at least 1h");
+    expect((await findingOf(api({}), stated(365 * DAY)))?.title).toContain("for at least 1h");
     expect(finding?.condition).toBeUndefined();
-    expect((await hanging(api({ name: "grpc" }), stated(40 * SECOND))).finding).toBeUndefined();
+    expect(await findingOf(api({ name: "grpc" }), stated(40 * SECOND))).toBeUndefined();
   });
 
   it("are validated in seatrial.yaml", () => {

@@ -5,7 +5,7 @@ import { spliceYaml } from "../../src/kube/read/yaml-splice.js";
 import { preStopSleep } from "../../src/remedies/workloads/pods.js";
 import { container, listOf, node, ownerOf, pod, workload } from "../capacity/snapshots.js";
 import { application, document, stepOf } from "./fixes/applications.js";
-import { assessed, inputOf } from "./harness.js";
+import { assessed, assessedIn, inputOf } from "./harness.js";
 
 const istio = (kind: string, spec: Mapping): string => document("networking.istio.io/v1", kind, "api", spec);
 const to = (subset: string, weight?: number) => ({ destination: { host: "api", subset }, weight });
@@ -23,7 +23,7 @@ function version(name: string, replicas: number): string {
 function routed(http: Mapping[], canaryReplicas = 1) {
   const subsets = ["v1", "v2"].map((name) => ({ name, labels: { version: name } }));
   return assessed(
-    version("v1", 4) +
+    version("v1", 2) +
       version("v2", canaryReplicas) +
       document("v1", "Service", "api", { selector: { app: "api" }, ports: [{ port: 80 }] }) +
       istio("DestinationRule", { host: "api", subsets }) +
@@ -47,7 +47,7 @@ describe("a check of Istio's subsets", () => {
     expect(findings.find((one) => one.id === id)).toMatchObject({
       severity: "warning",
       title: expect.stringMatching(/^api fails 1 % of its requests for [56]m/),
-      why: expect.stringContaining("5m until the lost pods are evicted"),
+      why: expect.stringMatching(/\b5m\b.*evicted/),
     });
     expect(unchecked).toMatchObject([
       {
@@ -109,7 +109,7 @@ describe("what admission added to the pods of a snapshot", () => {
 
   it("can keep the new pod of a rollout Pending", async () => {
     const rules = async (milliCpu: number) =>
-      (await assessed(snapshot(milliCpu))).findings.map(({ rule }) => rule);
+      (await assessedIn("rollouts", snapshot(milliCpu))).findings.map(({ rule }) => rule);
     expect(await rules(10)).not.toContain("rollout-stuck");
     expect(await rules(1200)).toContain("rollout-stuck");
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { describeCluster } from "../../src/check/cluster.js";
 import type { CheckAssessment } from "../../src/check/types.js";
 import { zonalVolume } from "../cluster/autoscaling/volumes.js";
-import { assessed, inputOf, verdicts } from "./harness.js";
+import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.js";
 
 type Mapping = Record<string, unknown>;
 
@@ -80,7 +80,7 @@ const assumed = ({ assumptions }: CheckAssessment): string => assumptions.map(({
 function expectLaunches(result: CheckAssessment): void {
   expect(verdicts(result)).toEqual([SINGLE_REPLICA, "warning single-replica:deployment/default/worker"]);
   expect(result.findings[0]?.figures.untilRepair).toBe(false);
-  expect(result.findings[0]?.why).toContain("until a new node is launched");
+  expect(result.findings[0]?.stages?.map(({ stage }) => stage)).toContain("launched");
   expect(assumed(result)).toContain("a new node starts");
 }
 
@@ -119,14 +119,18 @@ describe("a check of full nodes", () => {
     const taints = [{ key: "CriticalAddonsOnly", effect: "NoSchedule" }];
     const nodes = snapshot({}, { taints }).filter(({ kind }) => kind === "Node");
     const { deployment, service } = application("web", 2);
-    const pool = nodePool({}, { requirements: [], nodeClassRef: { group: "karpenter.k8s.aws" } });
+    // Both pods fit on one node of this type.
+    const requirements = [
+      { key: "node.kubernetes.io/instance-type", operator: "In", values: ["m6i.2xlarge"] },
+    ];
+    const pool = nodePool({}, { requirements, nodeClassRef: { group: "karpenter.k8s.aws" } });
     const { findings } = await assessed([...nodes, pool, deployment, service]);
     expect(findings.find(({ rule }) => rule === "replicas-not-spread")?.severity).toBe("warning");
   });
 
   it("launches nothing from a NodePool that is not Ready", async () => {
     const status = { conditions: [{ type: "Ready", status: "False" }] };
-    const { findings } = await assessed([...snapshot(KARPENTER), { ...nodePool(), status }]);
+    const { findings } = await assessedIn("rollouts", [...snapshot(KARPENTER), { ...nodePool(), status }]);
     expect(findings.find(({ rule }) => rule === "rollout-stuck")?.why).toContain("no NodePool is Ready");
   });
 
@@ -165,7 +169,7 @@ describe("a check of full nodes", () => {
     expect(fixed.findings.find(({ rule }) => rule === "rollout-stuck")?.why).toContain(
       "unless an autoscaler",
     );
-    expect(assumed(fixed)).toContain("no autoscaler adds nodes to the node group apps");
+    expectAssumed(fixed.assumptions, /autoscaler.* apps\b/);
     expectLaunches(
       await assessed(objects, {
         cluster: { autoscaling: { nodes: { groups: [{ name: "apps", max: 9 }] } } },
@@ -199,7 +203,7 @@ describe("a check of NodePools without nodes", () => {
 describe("karpenter.sh/do-not-disrupt", () => {
   const pod = { annotations: { "karpenter.sh/do-not-disrupt": "true" } };
   const blocked = async (objects: readonly Mapping[]) =>
-    (await assessed(objects)).findings.find(({ rule }) => rule === "drain-blocked");
+    (await assessedIn("drains", objects)).findings.find(({ rule }) => rule === "drain-blocked");
 
   it("blocks the drain of a Karpenter node, and of no other", async () => {
     const finding = await blocked([...snapshot(KARPENTER, { pod }), nodePool()]);

@@ -1,6 +1,7 @@
 /** What the manifests only hint at: a volume that another tool creates, and a quorum in an unknown image. */
 import { describe, expect, it } from "vitest";
-import { assessed, verdicts } from "./harness.js";
+import { describeCluster } from "../../src/check/cluster.js";
+import { assessed, expectAssumed, inputOf, verdicts } from "./harness.js";
 
 function workload(kind: string, replicas: number, container: string, pod = ""): string {
   return `apiVersion: apps/v1
@@ -34,9 +35,7 @@ describe("a claim whose volume is not in the input", () => {
     );
     const result = await assessed(`${pods}---\n${claim}\n`);
     expect(verdicts(result).join()).toContain("critical single-volume");
-    expect(result.assumptions.map(({ text }) => text).join()).toContain(
-      "PersistentVolumes that are not in the input",
-    );
+    expectAssumed(result.assumptions, "PersistentVolumes");
   });
 });
 
@@ -44,8 +43,11 @@ describe("a volume without a nodeAffinity", () => {
   it("is named as one that survives the loss of a zone", async () => {
     const volume =
       "{ apiVersion: v1, kind: PersistentVolume, metadata: { name: nas }, spec: { nfs: { server: nas, path: /d }, accessModes: [ReadWriteMany], capacity: { storage: 1Gi } } }";
-    const { assumptions } = await assessed(`${workload("Deployment", 1, "", "")}---\n${volume}\n`);
-    expect(assumptions.map(({ text }) => text).join()).toContain("survive the loss of any zone");
+    const { assumptions } = describeCluster(
+      inputOf(`${workload("Deployment", 1, "", "")}---\n${volume}\n`),
+      [],
+    );
+    expectAssumed(assumptions, "nodeAffinity");
   });
 });
 

@@ -1,7 +1,7 @@
 /** Tests what the check says about the pods and nodes that are broken in a snapshot, and how its trials treat them. */
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../src/base/units/time.js";
-import { createAssessor } from "../../src/check/assess.js";
+import { describeCluster } from "../../src/check/cluster.js";
 import { findFixes } from "../../src/check/fixes/find.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { patched, ZONE } from "../../src/kube/read/operators/manifest.js";
@@ -9,9 +9,10 @@ import { Problems } from "../../src/kube/read/problems.js";
 import { readWithRaw, reducedSnapshot } from "../../src/kube/read/snapshot.js";
 import { generatedDocument } from "../../src/kube/read/yaml-document.js";
 import { presentState } from "../../src/kube/rules/snapshot/present-state.js";
+import { blockedPodsFinder } from "../../src/remedies/manifests/blocked-pods.js";
 import { checkVerdict, factsOf } from "../../src/report/check/words.js";
 import { clusterOf, compiledOf } from "../cluster/scenarios.js";
-import { assessed, inputOf, verdicts } from "./harness.js";
+import { assess, assessed, assessedIn, inputOf, verdicts } from "./harness.js";
 import {
   CRASHING,
   EVICTED,
@@ -132,7 +133,8 @@ describe("the present state", () => {
       "warning unhealthy-node:node/w0",
       "critical service-down:deployment/shop/web",
     ]);
-    expect(findings[0]?.why).toContain("it is unknown whether a replacement would start");
+    expect(findings[0]?.why).toContain("unknown");
+    expect(findings[0]?.why).toMatchSnapshot();
   });
 
   it("has no evicted pod that was replaced, and no pod that is starting", async () => {
@@ -167,12 +169,13 @@ describe("the present state", () => {
 
   it("does not call a later rollout stuck because of surplus pods", async () => {
     const states = [READY, READY, READY, { ...NO_IMAGE, hash: "new" } as const];
-    const result = await assessed([
+    const result = await assessedIn("rollouts", [
       ...nodes(),
       ...workload("web", states, { ...ONE_AT_A_TIME, replicas: 3 }),
     ]);
     expect(verdicts(result)).toEqual(["warning broken-pods:deployment/shop/web"]);
-    expect(result.findings[0]?.why).toContain("A rollout is stuck halfway");
+    expect(result.findings[0]?.why).toContain("rollout");
+    expect(result.findings[0]?.why).toMatchSnapshot();
   });
 
   it("blocks a drain with crashing pods, until the budget has AlwaysAllow", async () => {
@@ -180,7 +183,6 @@ describe("the present state", () => {
       ...nodes(),
       ...workload("web", [CRASHING, CRASHING], { budget: { minAvailable: 1 } }),
     ]);
-    const assess = createAssessor({ out: "out", runner: { workers: 0 } });
     const { findings } = await findFixes(input, await assess(input), assess, { out: "out" });
     expect(findings).toMatchObject([
       { rule: "broken-pods", present: { budgets: [{ refusedPods: 2 }] } },
@@ -194,12 +196,16 @@ describe("the present state", () => {
 });
 
 describe("the finding about a webhook's Service", () => {
-  const withGuard = (hook: Manifest, state = CRASHING) =>
-    assessed([...nodes(), hook, ...workload("guard", [state]), ...workload("web", [READY])]);
+  const guarded = (hook: Manifest, state: PodState) => [
+    ...nodes(),
+    hook,
+    ...workload("guard", [state]),
+    ...workload("web", [READY]),
+  ];
   const [GUARD, WEB] = ["deployment/shop/guard", "deployment/shop/web"];
 
   it("names the pods that it blocks, and the other outages name the webhook", async () => {
-    const { findings } = await withGuard(webhook(), READY);
+    const { findings } = await assessed(guarded(webhook(), READY));
     expect(findings).toMatchObject([
       { blockedPods: { workloads: [GUARD, WEB] }, why: expect.stringContaining("blocks their replacement") },
       {
@@ -269,8 +275,10 @@ describe("the finding about a webhook's Service", () => {
       webhook({ matchConditions: [{ name: "a", expression: "true" }] }),
       { hasMatchConditions: true },
     ],
-  ])("respects %s", async (_, hook, blocked) => {
-    const [finding] = (await withGuard(hook)).findings;
-    expect(finding?.blockedPods).toEqual(blocked && expect.objectContaining(blocked));
+  ])("respects %s", (_, hook, blocked) => {
+    const { objects } = describeCluster(inputOf(guarded(hook, CRASHING)), []).facts;
+    expect(blockedPodsFinder(objects)(["service/shop/guard"])).toEqual(
+      blocked && expect.objectContaining(blocked),
+    );
   });
 });

@@ -1,10 +1,11 @@
 /** Tests that the check repairs, upgrades and reclaims nodes as their provider does. */
 import { describe, expect, it } from "vitest";
-import { readObjects } from "../../src/check/cluster.js";
+import { describeCluster, readObjects } from "../../src/check/cluster.js";
+import { providerAssumptions } from "../../src/check/providers.js";
 import type { CheckAssessment } from "../../src/check/types.js";
 import { spotNodesOf } from "../../src/kube/providers/detect.js";
 import { clusterFacts } from "../../src/scenario/init/facts.js";
-import { assessed, inputOf, verdicts } from "./harness.js";
+import { assessed, assessedIn, expectAssumed, inputOf, verdicts } from "./harness.js";
 
 type Mapping = Record<string, unknown>;
 
@@ -96,7 +97,7 @@ describe("a failed node", () => {
     const machines = nodes(2, {}).map((node, id) => ({ ...node, spec: { providerID: `aws:///a/i-${id}` } }));
     const result = await assessed([...machines, ...store]);
     expect(findingOf(result, "single-replica")?.figures.untilRepair).toBe(true);
-    expect(textOf(result)).toContain("no provider repairs or replaces a node");
+    expectAssumed(result.assumptions, "providerID");
   });
 
   it("stays down if the settings say that the nodes are self-managed", async () => {
@@ -109,35 +110,35 @@ describe("an upgrade", () => {
   it("finishes on full nodes only if the provider adds a node first", async () => {
     const api = running("api", [0, 0, 1, 1], { cpu: "1500m", budget: ONE_AT_A_TIME });
     const isBlocked = async (labels: Mapping) =>
-      findingOf(await assessed([...nodes(2, labels), ...api]), "drain-blocked") !== undefined;
+      findingOf(await assessedIn("drains", [...nodes(2, labels), ...api]), "drain-blocked") !== undefined;
     expect([await isBlocked({}), await isBlocked(AKS), await isBlocked(EKS)]).toEqual([true, false, false]);
   });
 
   it.each([
-    [EKS, "draining n0 fails the upgrade because of shop/api", "After 15m, EKS stops the upgrade"],
-    [GKE, "draining n0 is blocked for 1h because of shop/api", "After 1h, GKE deletes the remaining pods"],
-  ])("says what the provider does with a blocked drain (%j)", async (labels, title, sentence) => {
-    const result = await assessed([
+    [EKS, /15m.*EKS/],
+    [GKE, /1h.*GKE/],
+  ])("says what the provider does with a blocked drain (%j)", async (labels, limit) => {
+    const result = await assessedIn("drains", [
       ...nodes(2, labels),
       ...running("api", [0, 1], { budget: { minAvailable: 2 } }),
     ]);
-    expect(findingOf(result, "drain-blocked")).toMatchObject({
-      title,
-      why: expect.stringContaining(sentence),
-    });
+    const { subject, trial, title, why } = findingOf(result, "drain-blocked") ?? {};
+    expect([subject, trial?.target]).toEqual(["service/shop/api", "n0"]);
+    expect(why).toMatch(limit);
+    expect({ title, why }).toMatchSnapshot();
   });
 
   it("fails on EKS, but not on AKS, if a pod needs 20 minutes to stop", async () => {
     const api = running("api", [0, 1], { stopSeconds: 1200, budget: ONE_AT_A_TIME });
-    expect(verdicts(await assessed([...nodes(2, EKS), ...api]))).toEqual([
+    expect(verdicts(await assessedIn("drains", [...nodes(2, EKS), ...api]))).toEqual([
       "warning drain-too-slow:replicaset/shop/api",
     ]);
-    expect(verdicts(await assessed([...nodes(2, AKS), ...api]))).toEqual([]);
+    expect(verdicts(await assessedIn("drains", [...nodes(2, AKS), ...api]))).toEqual([]);
   });
 
   it("is too slow, and not blocked, if a budget makes slow pods take turns", async () => {
     const api = running("api", [0, 0, 0, 0, 1], { readySeconds: 400, budget: ONE_AT_A_TIME });
-    expect(verdicts(await assessed([...nodes(2, EKS), ...api]))).toEqual([
+    expect(verdicts(await assessedIn("drains", [...nodes(2, EKS), ...api]))).toEqual([
       "warning drain-too-slow:replicaset/shop/api",
     ]);
   });
@@ -145,12 +146,12 @@ describe("an upgrade", () => {
   it("can drain both replicas at once in a large pool, unless they have a budget", async () => {
     const others = running("filler", [1, 2, 3, 4], { budget: ONE_AT_A_TIME });
     const check = (count: number, options: Options = {}) =>
-      assessed([...nodes(count, AKS), ...others, ...running("api", [0, 9], options)]);
+      assessedIn("drains", [...nodes(count, AKS), ...others, ...running("api", [0, 9], options)]);
     expect(findingOf(await check(21), "drain-outage")).toMatchObject({
       severity: "warning",
-      title: expect.stringMatching(
-        /^shop\/api can be down for .* in a node upgrade if it exits at once on SIGTERM$/,
-      ),
+      subject: "service/shop/api",
+      isAvoidable: true,
+      condition: { timing: "stop" },
       why: expect.stringContaining("AKS drains 3 nodes at once"),
     });
     expect(verdicts(await check(10))).toEqual([]);
@@ -159,10 +160,11 @@ describe("an upgrade", () => {
 
   it("takes slow pods without a budget down if the drains follow each other quickly enough", async () => {
     const check = (labels: Mapping, readySeconds: number) =>
-      assessed([...nodes(3, labels), ...running("api", [0, 2], { readySeconds })]);
+      assessedIn("drains", [...nodes(3, labels), ...running("api", [0, 2], { readySeconds })]);
     const scripted = await check({}, 45);
-    expect(findingOf(scripted, "drain-outage")?.why).toContain("if their nodes are drained 6s apart");
-    expect(textOf(scripted)).toContain("a script can start a drain 6s after the last");
+    expect(findingOf(scripted, "drain-outage")?.why).toContain("6s");
+    expect(findingOf(scripted, "drain-outage")?.why).toMatchSnapshot();
+    expectAssumed(scripted.assumptions, /drain.* 6s/);
     expect(findingOf(await check(KARPENTER, 5), "drain-outage")?.why).toContain(
       "drains expired nodes together",
     );
@@ -194,13 +196,15 @@ describe("the upgrade settings of a pool", () => {
       { pool: "aps", drainsAtOnce: 3 },
     ];
     const slow = running("slow", [1], { stopSeconds: 400 });
-    const result = await assessed([...nodes(3, AKS), ...running("api", [0, 2]), ...slow], {
+    const result = await assessedIn("drains", [...nodes(3, AKS), ...running("api", [0, 2]), ...slow], {
       cluster: { nodeUpgrades },
     });
     expect(findingOf(result, "drain-outage")?.why).toContain("AKS drains 2 nodes at once");
     expect(findingOf(result, "drain-too-slow")?.title).toContain("longer than the 5m that AKS allows");
     expect(textOf(result)).toContain("drains 50% of a pool's nodes at a time");
-    expect(JSON.stringify(result.unchecked)).toContain("no node is in the pool aps (expected one of apps)");
+    const reasons = result.unchecked.map(({ reason }) => reason);
+    expect(reasons).toEqual([expect.stringMatching(/\baps\b.*\bapps\b/)]);
+    expect(reasons).toMatchSnapshot();
   });
 
   it("are read from an eksctl file, which also shows Auto Mode and spot instances", () => {
@@ -234,7 +238,7 @@ describe("the upgrade settings of a pool", () => {
 describe("an upgrade of an application", () => {
   const timings = [{ of: "statefulset/shop/*", listen: "195s" }];
   const check = (own: Mapping[]) =>
-    assessed([...nodes(3, EKS), ...own], { cluster: { workload: { timings } } });
+    assessedIn("drains", [...nodes(3, EKS), ...own], { cluster: { workload: { timings } } });
   /** Three members that need 200 s to start, so that the next drain overtakes them. */
   const members = (name: string, container: Mapping, more: Options = {}) =>
     running(name, [0, 1, 2], { kind: "StatefulSet", readySeconds: 200, container, ...more });
@@ -263,7 +267,7 @@ describe("an upgrade of an application", () => {
     };
     const outageOf = async (own: Mapping[]) =>
       findingOf(
-        await assessed([...nodes(3, {}), ...own], { cluster: { applications: { rules } } }),
+        await assessedIn("drains", [...nodes(3, {}), ...own], { cluster: { applications: { rules } } }),
         "drain-outage",
       );
     expect(await outageOf(db)).toBeDefined();
@@ -287,13 +291,13 @@ describe("Fargate", () => {
 });
 
 describe("a spot interruption", () => {
-  it("is named as an assumption if only a NodePool shows spot nodes", async () => {
+  it("is named as an assumption if only a NodePool shows spot nodes", () => {
     const requirements = [{ key: "karpenter.sh/capacity-type", operator: "In", values: ["spot"] }];
     const nodeClassRef = { group: "karpenter.k8s.aws", kind: "EC2NodeClass", name: "default" };
     const spec = { template: { spec: { requirements, nodeClassRef } } };
     const pool = { apiVersion: "karpenter.sh/v1", kind: "NodePool", metadata: { name: "cheap" }, spec };
-    const result = await assessed([pool, ...running("api", [0]).filter(({ kind }) => kind === "ReplicaSet")]);
-    expect(textOf(result)).toContain("although NodePool cheap launches them for any pod");
+    const input = inputOf([pool, ...running("api", [0]).filter(({ kind }) => kind === "ReplicaSet")]);
+    expectAssumed(providerAssumptions(describeCluster(input, [])), "NodePool cheap");
   });
 
   it("names the Services on spot nodes alone, and warns of those that the notice does not save", async () => {

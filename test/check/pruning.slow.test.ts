@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { RandomStreams } from "../../src/engine/random.js";
 import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
 import { generateNodes, generateSnapshot } from "../../tools/generators/clusters.js";
-import { assessed, seeds, verdicts } from "./harness.js";
+import { assessed, seeds, sized, verdicts } from "./harness.js";
 
 /** The others name zones and hosts that a random cluster does not have. */
 const KINDS = (Object.keys(WEAKNESSES) as WeaknessName[]).filter(
@@ -15,7 +15,7 @@ function randomCluster(seed: string): Record<string, unknown>[] {
   const shape = { zones: 1 + random.below(3), nodesPerZone: 2 + random.below(2), cores: 16 };
   // One cluster in four has no pods yet, and one in four no nodes either.
   const form = Number(seed) % 4;
-  const applications = Array.from({ length: form < 2 ? 5 : 2 }, (_, index) => {
+  const applications = Array.from({ length: form < 2 ? sized(3, 5) : 2 }, (_, index) => {
     const kind = random.below(3) === 0 ? undefined : KINDS[random.below(KINDS.length)];
     // The running pods would break their own anti-affinity. One drain then blocks the next, which single drains miss.
     const isImpossible = form < 2 && kind === "noZoneForSurge" && shape.zones < 3;
@@ -32,6 +32,10 @@ describe("the pruned set of trials", () => {
     const exhaustive = await assessed(manifests, { exhaustive: true });
     expect(verdicts(pruned)).toEqual(verdicts(exhaustive));
     expect(pruned.runs).toBeLessThan(exhaustive.runs);
+  });
+
+  it("finds a weakness in the first random snapshot, so that the comparison can fail", async () => {
+    expect(verdicts(await assessed(randomCluster("1")))).not.toEqual([]);
   });
 
   it("calls an outage a warning if it needs an earlier drain whose replacement is still starting", async () => {

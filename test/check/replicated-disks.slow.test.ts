@@ -24,7 +24,8 @@ describe("a zone outage", () => {
   ])("keeps the pod of a zonal disk Pending, and makes any other wait for the detach: %s", async (_, classes, cluster, isZonal) => {
     const { findings } = await assessed([...APP, ...classes].join("\n---\n"), { cluster });
     const { why } = findings.find(({ trial }) => trial.kind === "zoneOutage") ?? {};
-    expect(why).toContain(isZonal ? "can only be mounted on nodes" : "stays attached to the lost node");
+    expect(why).toContain(isZonal ? "mounted" : "attached");
+    expect(why).toMatchSnapshot();
   });
 });
 

@@ -77,26 +77,18 @@ describe("a baseline", () => {
     trial: { kind: "drain", target: "node-1" },
     figures: figures({ downSeconds: 40 }),
   } as const;
-  it.each<[Partial<Finding>, Partial<Finding>, string]>([
-    [{ severity: "warning" }, {}, "its severity was warning"],
-    [{}, { affected: ["service/shop/cart", "service/shop/web"] }, "it affects 2 Services instead of 1"],
-    [
-      {},
-      { figures: figures({ downSeconds: 600 }) },
-      "in a zone outage, it is down for 10m instead of 6m 27s",
-    ],
-    [
-      {},
-      { figures: figures({ untilRepair: true }) },
-      "in a zone outage, the harm now lasts until the failure is repaired",
-    ],
-    [{}, { otherTrials: [drain] }, "in a drain, it is down for 40s instead of 0s"],
-    [{ likelihood: { placements: 8, of: 32 } }, {}, "100 % of the placements have it instead of 25 %"],
-  ])("fails on a finding that went from %j to %j", (before, after, change) => {
-    expect(compared(finding("cart", before), finding("cart", after))).toMatchObject({
-      passed: false,
-      findings: [{ baseline: { state: "worse", change } }],
-    });
+  it.each<[string, Partial<Finding>, Partial<Finding>, RegExp]>([
+    ["severity", { severity: "warning" }, {}, /warning/],
+    ["number of Services", {}, { affected: ["service/shop/cart", "service/shop/web"] }, /\b2\b.*\b1\b/],
+    ["outage", {}, { figures: figures({ downSeconds: 600 }) }, /zone outage.*10m.*6m 27s/],
+    ["need for a repair", {}, { figures: figures({ untilRepair: true }) }, /zone outage.*repaired/],
+    ["outage in another trial", {}, { otherTrials: [drain] }, /drain.*40s.* 0s/],
+    ["likelihood", { likelihood: { placements: 8, of: 32 } }, {}, /100 %.*25 %/],
+  ])("fails on a finding with a greater %s", (_, before, after, facts) => {
+    const review = compared(finding("cart", before), finding("cart", after));
+    const change = expect.stringMatching(facts);
+    expect(review).toMatchObject({ passed: false, findings: [{ baseline: { state: "worse", change } }] });
+    expect(review.findings[0]?.baseline).toMatchSnapshot();
   });
 
   it("passes a partial fix that moves a weakness to another rule, without calling it fixed", () => {
@@ -185,15 +177,14 @@ describe("a baseline", () => {
   });
 
   it.each([
-    ["", "the file is empty"],
-    ['{ "findings": [', "the file is not valid JSON"],
-    ['{ "runs": [] }', "it has no findings list"],
-    [
-      '{ "findings": [{ "severity": "high" }] }',
-      'before.json:1:30: findings[0].severity: expected critical, warning or info, got "high"',
-    ],
-  ])("rejects the file %j", (text, message) => {
-    expect(() => open({ "before.json": text }, ["."], { baseline: "before.json" })).toThrow(message);
+    ["", /^before.json.*empty/],
+    ['{ "findings": [', /^before.json.*JSON/],
+    ['{ "runs": [] }', /^before.json.*findings/],
+    ['{ "findings": [{ "severity": "high" }] }', /before.json:1:30: findings\[0\]\.severity: .*"high"/],
+  ])("rejects the file %j", (text, facts) => {
+    const read = () => open({ "before.json": text }, ["."], { baseline: "before.json" });
+    expect(read).toThrow(facts);
+    expect(read).toThrowErrorMatchingSnapshot();
   });
 });
 
@@ -258,17 +249,13 @@ describe("seatrial.yaml", () => {
       "a/seatrial.yaml": configText(""),
       "b/seatrial.yml": configText(""),
     };
-    expect(open(texts, ["a"])).toMatchObject({
-      config: { settings: { document: { file: "a/seatrial.yaml" } } },
-      warnings: [
-        "seatrial.yaml: warning: this file is not used, because the checked folder has a/seatrial.yaml",
-      ],
-    });
-    expect(() => open(texts, ["a", "b"])).toThrow("choose one with --config");
+    const { config, warnings } = open(texts, ["a"]);
+    expect(config.settings.document?.file).toBe("a/seatrial.yaml");
+    expect(warnings).toEqual([expect.stringMatching(/^seatrial.yaml: warning: .*a\/seatrial.yaml/)]);
+    expect(warnings).toMatchSnapshot();
+    expect(() => open(texts, ["a", "b"])).toThrow("--config");
     expect(() => open(texts, ["c"])).toThrow(/^seatrial.yaml:/);
-    expect(() => open(texts, ["a"], { config: "c.yaml" })).toThrow(
-      "c.yaml: expected a Check file, but it does not exist",
-    );
+    expect(() => open(texts, ["a"], { config: "c.yaml" })).toThrow(/^c.yaml: /);
   });
 });
 

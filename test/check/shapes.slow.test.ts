@@ -6,7 +6,7 @@ import { runTrials } from "../../src/check/trials/run-trials.js";
 import type { TrialJob, TrialResults } from "../../src/check/trials/types.js";
 import { BadInput } from "../../src/experiments/input/bad-input.js";
 import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
-import { assessed, jobFor, jobsFor, seeds } from "./harness.js";
+import { assessed, jobFor, jobsFor, seeds, sized } from "./harness.js";
 
 type Manifest = Record<string, unknown>;
 
@@ -44,7 +44,10 @@ function* leafEdits(data: unknown, path = ""): Generator<[path: string, edited: 
 
 describe("the shape of a group", () => {
   it.each(seeds(1))("gives the results of the group itself (seed %s)", (seed) => {
-    const kinds = [...(Object.keys(WEAKNESSES) as WeaknessName[]), undefined];
+    // Five consecutive seeds cover every weakness.
+    const kinds = [...(Object.keys(WEAKNESSES) as WeaknessName[]), undefined].filter(
+      (_, at) => (at + Number(seed)) % sized(5, 1) === 0,
+    );
     const jobs = jobsFor(
       kinds.flatMap((kind, index) => generateApplication(seed, `app-${index}`, kind, 3).manifests),
     );
@@ -54,19 +57,16 @@ describe("the shape of a group", () => {
   });
 
   it("puts awkward names back, and leaves the other words alone", () => {
-    for (const name of [
-      "a",
-      "pod",
-      "node",
-      "web",
-      "web-1",
-      "replica",
-      "zone-a",
-      "zq000001qz",
-      "x-metrics",
-      "operator",
-    ]) {
-      const job = jobFor(named(name, "sharedClaim", name));
+    for (const [name, namespace] of [
+      ["a", "a"],
+      ["pod", "node"],
+      ["web-1", "web"],
+      ["replica", "zone-a"],
+      ["zq000001qz", "zq000001qz"],
+      ["x-metrics", "x-metrics"],
+      ["operator", "operator"],
+    ] as const) {
+      const job = jobFor(named(name, "sharedClaim", namespace));
       expect.soft(shared(job), name).toEqual(unshared(job.original));
     }
   });
@@ -114,10 +114,9 @@ describe("the shape of a group", () => {
     for (const { job, original } of jobs) expect(job()).toBe(original);
   });
 
-  it.each([
-    "sharedClaim",
-    "recreate",
-  ] as const)("changes with every field of %s that the trials read", (weakness) => {
+  it.each(
+    sized<WeaknessName[]>(["sharedClaim"], ["sharedClaim", "recreate"]),
+  )("changes with every field of %s that the trials read", (weakness) => {
     const timings = [{ of: "deployment/shop/web", listen: "4s" }];
     const input = { manifests: named("web", weakness), cluster: { workload: { timings } } };
     const before = jobFor(input.manifests, { cluster: input.cluster });

@@ -9,19 +9,16 @@ import { SHORTCUTS, type Shortcut, Simulator } from "../../src/check/trials/simu
 import type { TrialJob } from "../../src/check/trials/types.js";
 import { generateApplication, WEAKNESSES, type WeaknessName } from "../../tools/generators/applications.js";
 import { generateNodes } from "../../tools/generators/clusters.js";
-import { jobFor, jobsFor, seeds } from "./harness.js";
-
-const jobWith = (weakness: WeaknessName | undefined): TrialJob =>
-  jobFor(generateApplication("1", "web", weakness, 3).manifests).original;
+import { jobFor, jobsFor, seeds, sized } from "./harness.js";
 
 const resultsWith = (job: TrialJob, shortcuts: readonly Shortcut[]) =>
   runTrials(job, 0, new Simulator(job, shortcuts));
 
 describe("the shortcuts of the trials", () => {
   it.each(seeds(1))("together change no result (seed %s)", (seed) => {
-    // Four consecutive seeds cover every weakness.
+    // Eight consecutive seeds cover every weakness.
     const kinds = (Object.keys(WEAKNESSES) as WeaknessName[]).filter(
-      (_, at) => (at + Number(seed)) % 4 === 0,
+      (_, at) => (at + Number(seed)) % sized(8, 4) === 0,
     );
     const manifests = kinds.flatMap(
       (kind, index) => generateApplication(seed, `app-${index}`, kind, 3).manifests,
@@ -30,9 +27,10 @@ describe("the shortcuts of the trials", () => {
       expect.soft(resultsWith(original, SHORTCUTS), original.name).toEqual(resultsWith(original, []));
   });
 
-  it.each(SHORTCUTS)("include %s, which changes no result by itself", (shortcut) => {
-    const job = jobWith("oneReplica");
-    expect(resultsWith(job, [shortcut])).toEqual(resultsWith(job, []));
+  it("each change no result by themselves", () => {
+    const job = jobFor(generateApplication("1", "web", "oneReplica", 3).manifests).original;
+    const expected = resultsWith(job, []);
+    for (const shortcut of SHORTCUTS) expect(resultsWith(job, [shortcut]), shortcut).toEqual(expected);
   });
 
   it("put each pod on its node of a whole run, whatever its controller", () => {

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../src/base/check/result.js";
 import { SECOND } from "../../src/base/units/time.js";
-import { runCheck } from "../../src/check/check.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { NO_FILES, type TextFile, withTexts } from "../../src/kube/read/texts.js";
@@ -9,7 +8,7 @@ import { factsOf } from "../../src/report/check/words.js";
 import { baselineOf } from "../../src/scenario/check/baseline.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import type { TimingsInput } from "../../src/scenario/schema/load.js";
-import { assessed, inputOf } from "./harness.js";
+import { assessed, assessedIn, checkedWithFixes, inputOf } from "./harness.js";
 
 const WEB = "deployment/shop/web";
 const PROBE = { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 5 } };
@@ -18,11 +17,10 @@ const HOOK = { lifecycle: { preStop: { sleep: { seconds: 5 } } } };
 interface Options {
   readonly container?: object;
   readonly strategy?: object;
-  readonly replicas?: number;
   readonly hasBudget?: boolean;
 }
 
-function web({ container = { ...PROBE, ...HOOK }, strategy, replicas = 3, hasBudget = true }: Options = {}) {
+function web({ container = { ...PROBE, ...HOOK }, strategy, hasBudget = true }: Options = {}) {
   const [metadata, labels] = [{ name: "web", namespace: "shop" }, { app: "web" }];
   const selector = { matchLabels: labels };
   const topologyKey = "topology.kubernetes.io/zone";
@@ -44,7 +42,7 @@ function web({ container = { ...PROBE, ...HOOK }, strategy, replicas = 3, hasBud
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
-      spec: { replicas, selector, template, ...(strategy && { strategy }) },
+      spec: { replicas: 2, selector, template, ...(strategy && { strategy }) },
     },
     { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }] } },
     ...(hasBudget ? [budget] : []),
@@ -57,7 +55,10 @@ async function findingOf(
   timing?: Omit<TimingsInput, "of">,
 ): Promise<Finding | undefined> {
   const cluster = { workload: { timings: timing ? [{ of: WEB, ...timing }] : [] } };
-  return (await assessed(web(options), { cluster })).findings.find((one) => one.rule === rule);
+  const { findings } = await assessedIn(rule === "drain-outage" ? "drains" : "rollouts", web(options), {
+    cluster,
+  });
+  return findings.find((finding) => finding.rule === rule);
 }
 
 function isDown(finding: Finding | undefined, kind: string): boolean {
@@ -91,7 +92,7 @@ describe("timings that the input leaves open", () => {
 
   it.each([
     ["missing-readiness-probe", "rollout", { container: HOOK }],
-    ["drain-outage", "drain", { replicas: 2, hasBudget: false }],
+    ["drain-outage", "drain", { hasBudget: false }],
   ])("give %s the time to listen from which a %s is an outage", async (rule, kind, options) => {
     const finding = await findingOf(rule, options);
     const seconds = finding?.condition?.thresholdSeconds ?? 0;
@@ -111,7 +112,6 @@ describe("timings that the input leaves open", () => {
     const slowest = async (probe: object) =>
       (
         await findingOf("drain-outage", {
-          replicas: 2,
           hasBudget: false,
           container: { ...PROBE, ...HOOK, ...probe },
         })
@@ -127,7 +127,8 @@ describe("timings that the input leaves open", () => {
   it("make an outage conditional if pods that ignore SIGTERM bridge it", async () => {
     const options = { strategy: { rollingUpdate: { maxUnavailable: "100%" } }, container: PROBE };
     const finding = await findingOf("rollout-outage", options);
-    expect(finding?.title).toMatch(/is down for .* in a rollout if it exits at once on SIGTERM$/);
+    expect(finding).toMatchObject({ trial: { kind: "rollout" }, condition: { timing: "stop" } });
+    expect(finding?.title).toMatchSnapshot();
     expect(finding && factsOf(finding, 1)).toContainEqual({
       label: "Settle",
       text: expect.stringContaining(`timings: [{ of: ${WEB}, stop: DURATION }]`),
@@ -165,7 +166,7 @@ describe("timings that the input leaves open", () => {
 
 describe("a finding that needs a slow start", () => {
   it("is replayed, and its fix verified, with that start", async () => {
-    const output = await runCheck(inputOf(web({ container: HOOK })), { out: "out", runner: { workers: 0 } });
+    const output = await checkedWithFixes(inputOf(web({ container: HOOK })));
     const finding = output.result.findings.find(({ rule }) => rule === "missing-readiness-probe");
     const before = replayed(output.files, finding?.scenario);
     expect(before.listenUs).toEqual({ kind: "constant", value: 90 * SECOND });
@@ -176,7 +177,7 @@ describe("a finding that needs a slow start", () => {
   });
 
   it("joins the finding about a budget that allows every eviction", async () => {
-    const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: web({ replicas: 2 }) });
+    const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: web() });
     const result = await assessed(text.replace('"maxUnavailable":1', '"minAvailable":0'));
     const { findings, services } = result;
     expect(findings).toMatchObject([
@@ -192,8 +193,8 @@ describe("a finding that needs a slow start", () => {
   });
 
   it("is new only against a baseline that tried slow starts", async () => {
-    const baseline = baselineOf(reviewCheck(await assessed(web({ replicas: 2 }))), { file: "findings.json" });
-    const result = await assessed(web({ replicas: 2, hasBudget: false }));
+    const baseline = baselineOf(reviewCheck(await assessed(web())), { file: "findings.json" });
+    const result = await assessed(web({ hasBudget: false }));
     const passes = (hasFewerTrials: boolean) =>
       reviewCheck(result, { baseline: { ...baseline, hasFewerTrials }, failOn: "warning" }).passed;
     expect([passes(false), passes(true)]).toEqual([false, true]);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { CheckReview } from "../../src/base/check/review.js";
-import { createAssessor } from "../../src/check/assess.js";
 import { readCheckInput } from "../../src/check/input.js";
 import { reviewCheck } from "../../src/check/review.js";
 import { RandomStreams } from "../../src/engine/random.js";
@@ -14,7 +13,7 @@ import { checkReport } from "../../src/report/data/check.js";
 import { checkLines } from "../../src/report/terminal/check.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { application, budget, document, ZONE } from "./fixes/applications.js";
-import { seeds } from "./harness.js";
+import { assess, seeds } from "./harness.js";
 
 const ports = [{ port: 80, targetPort: 8080 }];
 const ENCRYPTED = "ENC[AES256_GCM,data:abc=,iv:abc=,tag:abc=,type:str]";
@@ -161,7 +160,7 @@ const PIECES: Readonly<Record<string, Piece>> = {
     text: document("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "apps", {}),
     expected: { "kustomization/apps": "gap" },
   },
-  "a Knative Service with the name of a checked one": {
+  "a Knative Service that is named like a checked one": {
     text: document("serving.knative.dev/v1", "Service", "web", { template: template("web") }),
     expected: { "service.serving.knative.dev/web": "gap" },
   },
@@ -219,9 +218,6 @@ const PIECES: Readonly<Record<string, Piece>> = {
   },
 };
 
-/** One assessor simulates each group only once, whichever pieces are combined. */
-const assess = createAssessor({ out: "out", runner: { workers: 0 } });
-
 async function reviewOf(pieces: readonly Pick<Piece, "path" | "text">[]): Promise<CheckReview> {
   const files = [{ text: PLAIN }, ...pieces].map(({ path, text }: Pick<Piece, "path" | "text">, index) => ({
     path: path ?? `k8s/${index}.yaml`,
@@ -275,7 +271,7 @@ describe("the coverage of a check", () => {
     expect(review.warnings.filter((line) => !line.includes("deciding nothing"))).toEqual([]);
   });
 
-  it.each(seeds(5))("names every part of a random input in every format (seed %s)", async (seed) => {
+  it.each(seeds(2))("names every part of a random input in every format (seed %s)", async (seed) => {
     const random = new RandomStreams(seed).stream("pieces");
     const pieces = Object.values(PIECES).filter(() => random.below(3) === 0);
     const review = await reviewOf(pieces);

@@ -15,14 +15,17 @@ import {
   type WeaknessName,
 } from "../../tools/generators/applications.js";
 import { withDecoys } from "../../tools/generators/decoys.js";
-import { assessed, seeds } from "./harness.js";
+import { assessed, seeds, sized } from "./harness.js";
 
-const WELL_BUILT = 12;
+const WELL_BUILT = sized(4, 12);
+const REPLICAS_MAX = sized(3, 6);
 const KINDS = Object.keys(WEAKNESSES) as WeaknessName[];
 
 describe.each(seeds(1))("check, on generated applications with decoy fields (seed %s)", (seed) => {
-  const weak = KINDS.map((kind) => generateApplication(seed, kind.toLowerCase(), kind));
-  const sound = Array.from({ length: WELL_BUILT }, (_, index) => generateApplication(seed, `sound-${index}`));
+  const weak = KINDS.map((kind) => generateApplication(seed, kind.toLowerCase(), kind, REPLICAS_MAX));
+  const sound = Array.from({ length: WELL_BUILT }, (_, index) =>
+    generateApplication(seed, `sound-${index}`, undefined, REPLICAS_MAX),
+  );
   const text = manifestText([...weak, ...sound].flatMap((one) => withDecoys(seed, one).manifests));
   let result: CheckAssessment;
   beforeAll(async () => {

@@ -24,10 +24,9 @@ describe("writing the edited files", () => {
     const [first, changed, gone] = [edited("a", "new"), edited("b", "new"), edited("c", "new")];
     writeFileSync(changed.path, "saved in an editor");
     rmSync(gone.path);
-    expect(writeEdits([first, changed, gone])).toEqual([
-      expect.stringContaining("b: the file has changed since it was checked"),
-      expect.stringContaining("c: expected a file that can be written"),
-    ]);
+    const errors = writeEdits([first, changed, gone]).map((line) => line.replaceAll(join(folder, "/"), ""));
+    expect(errors).toEqual([expect.stringMatching(/^b: .*changed/), expect.stringMatching(/^c: /)]);
+    expect(errors).toMatchSnapshot();
     expect([first, changed].map(({ path }) => readFileSync(path, "utf8"))).toEqual([
       "replicas: 100\n",
       "saved in an editor",

@@ -6,7 +6,6 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Finding } from "../../../src/base/check/result.js";
 import { decodeText } from "../../../src/base/units/text.js";
-import { createAssessor } from "../../../src/check/assess.js";
 import { type FoundFixes, findFixes } from "../../../src/check/fixes/find.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import type { YamlDocument } from "../../../src/kube/read/yaml-document.js";
@@ -14,6 +13,7 @@ import { readYaml } from "../../../src/kube/read/yaml-reader.js";
 import { applyEdits, WrittenObjects } from "../../../src/remedies/manifests/edits.js";
 import { editInPlace } from "../../../src/remedies/manifests/in-place.js";
 import { isOnPath } from "../../real-api-server.js";
+import { assess } from "../harness.js";
 import {
   application,
   budget,
@@ -47,7 +47,7 @@ const BUILT_IN = [
   }),
   oneAtATime("recreated"),
   application("abrupt", {
-    spec: { replicas: 3 },
+    spec: { replicas: 2 },
     pod: {
       topologySpreadConstraints: [zoneSpread("abrupt")],
       containers: [
@@ -67,7 +67,6 @@ const BUILT_IN = [
 const TEXT =
   BUILT_IN + document("postgresql.cnpg.io/v1", "Cluster", "db", { instances: 1, storage: { size: "1Gi" } });
 
-const assess = createAssessor({ out: "out", runner: { workers: 0 } });
 const folder = mkdtempSync(join(tmpdir(), "seatrial-fixes-"));
 let first: FoundFixes;
 let fixedText: string;

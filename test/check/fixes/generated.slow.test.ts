@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { runCheck } from "../../../src/check/check.js";
 import { Problems } from "../../../src/kube/read/problems.js";
 import { readManifestYaml } from "../../../src/kube/read/yaml-reader.js";
-import { inputOf } from "../harness.js";
+import { checkedWithFixes, inputOf } from "../harness.js";
 
 function application(name: string, comment: string): string {
   return `---
@@ -42,7 +41,7 @@ describe("generated files", () => {
 
   it("get a patch and the name of their template, and only the other objects are edited", async () => {
     const text = application("gallery", "# Source: shop/templates/web.yaml") + application("cart", "");
-    const { result, edits, files } = await runCheck(inputOf(text), { out: "out", runner: { workers: 0 } });
+    const { result, edits, files } = await checkedWithFixes(inputOf(text));
     const about = (name: string) => result.findings.find(({ id }) => id.endsWith(`default/${name}`));
     expect(about("gallery")).toMatchObject({
       template: "shop/templates/web.yaml",

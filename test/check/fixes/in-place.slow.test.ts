@@ -184,19 +184,20 @@ describe("a file that cannot be edited", () => {
 
   it("is named with the reason", () => {
     const json = JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" } });
-    expect(problemsOf(HEAD, "-")).toEqual([expect.stringContaining("standard input cannot be edited")]);
-    expect(problemsOf(json, "web.json")).toEqual(["web.json: only YAML can be edited, not JSON"]);
-    expect(problemsOf(HEAD.replace("web}", "web, uid: a1}"))).toEqual([
-      expect.stringContaining("a snapshot"),
-    ]);
-    expect(problemsOf(`${HEAD}spec: &shared\n  replicas: 1\nother: *shared\n`)).toEqual([
-      "web.yaml:4: the value of the anchor &shared must change, but its aliases must not",
-    ]);
+    const problems = [
+      problemsOf(HEAD, "-"),
+      problemsOf(json, "web.json"),
+      problemsOf(HEAD.replace("web}", "web, uid: a1}")),
+      problemsOf(`${HEAD}spec: &shared\n  replicas: 1\nother: *shared\n`),
+    ];
+    const facts = [/standard input/, /^web.json: .*JSON/, /snapshot/, /^web.yaml:4: .*&shared/];
+    expect(problems).toEqual(facts.map((fact) => [expect.stringMatching(fact)]));
+    expect(problems.flat()).toMatchSnapshot();
   });
 
   it("is noticed if it has changed since the check", () => {
     const result = editInPlace(parse(HEAD), [REPLICAS], () => Buffer.from(`${HEAD}spec: {}\n`));
-    expect(result.problems).toEqual(["web.yaml: the file has changed since it was checked"]);
+    expect(result.problems).toEqual([expect.stringMatching(/^web.yaml: .*changed/)]);
   });
 
   it("keeps all other files from being edited", () => {

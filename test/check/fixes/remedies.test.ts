@@ -69,12 +69,8 @@ describe("what the user and the profiles say about a workload", () => {
 
 describe("more replicas", () => {
   it.each<[string, Parts, string]>([
-    ["a claim that is not in the input", { pod: DATA }, "claim data attaches to one node"],
-    [
-      "data in a hostPath",
-      { pod: { volumes: [{ name: "d", hostPath: { path: "/srv/d" } }] } },
-      "in a hostPath volume",
-    ],
+    ["a claim without a manifest", { pod: DATA }, "claim data"],
+    ["data in a hostPath", { pod: { volumes: [{ name: "d", hostPath: { path: "/srv/d" } }] } }, "hostPath"],
     ["the image of a cache", { container: { image: "docker.io/library/redis:7-alpine" } }, "image redis"],
     [
       "an image named after a database",
@@ -83,8 +79,10 @@ describe("more replicas", () => {
     ],
     ["an operator without leader election", { container: { image: "prometheus-operator:v1" } }, "coordinate"],
     ["the port of a database", { container: { ports: [{ containerPort: 5432 }] } }, "port 5432"],
-  ])("are refused for %s", (_, parts, reason) => {
-    expect(apply(secondReplica, application("a", parts))).toContain(reason);
+  ])("are refused for %s", (_, parts, term) => {
+    const obstacle = apply(secondReplica, application("a", parts));
+    expect(obstacle).toContain(term);
+    expect(obstacle).toMatchSnapshot();
   });
 
   it.each([
@@ -113,9 +111,9 @@ describe("more replicas", () => {
 
   it("are refused for an unknown StatefulSet, unless its pods are declared interchangeable", () => {
     const annotations = { "seatrial.dev/application": "any" };
-    expect(apply(secondReplica, application("a", { kind: "StatefulSet" }), STATEFUL)).toContain(
-      "would not have the data",
-    );
+    const obstacle = apply(secondReplica, application("a", { kind: "StatefulSet" }), STATEFUL);
+    expect(obstacle).toBeTypeOf("string");
+    expect(obstacle).toMatchSnapshot();
     expect(
       apply(secondReplica, application("a", { kind: "StatefulSet", annotations }), STATEFUL),
     ).toHaveLength(1);

@@ -176,7 +176,9 @@ describe("a safe fix", () => {
 
   it("requires a spread only where the nodes are known", () => {
     expect(stepOf(requireSpread, two(), { knowsNodes: true }).question).toBeUndefined();
-    expect(askedBy(stepOf(requireSpread, two()))).toContain(`Do the nodes have the label ${ZONE}`);
+    const question = askedBy(stepOf(requireSpread, two()));
+    expect(question).toContain(ZONE);
+    expect(question).toMatchSnapshot();
   });
 });
 

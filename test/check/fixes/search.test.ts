@@ -114,9 +114,9 @@ describe("the search for fixes", () => {
   it("drops and reports the fixes that do harm only together with the others", async () => {
     const { findings, edits } = await search(applications(4), 6);
     expect(findings.map(({ fix }) => fix?.resolves)).toEqual([true, true, false, false]);
-    expect(findings[3]?.fix?.caveats?.[0]).toMatch(
-      /"replicas 1 -> 2.*" is not offered, because then cluster has insufficient/,
-    );
+    const [caveat] = findings[3]?.fix?.caveats ?? [];
+    expect(caveat).toMatch(/"replicas 1 -> 2.*cluster has insufficient-capacity/);
+    expect(caveat).toMatchSnapshot();
     expect(edits.filter((edit) => "path" in edit && edit.path[1] === "replicas")).toHaveLength(2);
   });
 
@@ -143,7 +143,8 @@ describe("the search for fixes", () => {
       "{ apiVersion: karpenter.sh/v1, kind: NodePool, metadata: { name: main }, spec: { template: { spec: { requirements: [] } } } }";
     const { findings } = await search(`${application("big", { spec: { replicas: 20 } })}\n---\n${pool}`, 6);
     expect(findings.at(-1)?.fix).toBeUndefined();
-    expect(findings.at(-1)?.noFix).toContain("raise the limits of the NodePool");
+    expect(findings.at(-1)?.noFix).toContain("NodePool");
+    expect(findings.at(-1)?.noFix).toMatchSnapshot();
   });
 
   it("only describes a shorter toleration for a data store, whose data it would put at risk", async () => {

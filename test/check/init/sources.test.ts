@@ -36,9 +36,13 @@ it.each([
     {
       entry: { manifests, environment: "live" },
       isRendered: true,
-      reasons: ["These manifests belong to no chart or kustomization."],
     },
   ]);
+});
+
+it("gives the reason why it lists manifests", async () => {
+  const [source] = await guessed({ source: { kind: "manifests", files: ["web.yaml"] } });
+  expect(source?.reasons).toMatchSnapshot();
 });
 
 it("leaves out a source without files", async () => {
@@ -46,20 +50,12 @@ it("leaves out a source without files", async () => {
 });
 
 it.each([
-  [[], "NOT RENDERED: no such base."],
-  [["replicas"], "NOT RENDERED: it needs replicas,"],
+  [[], "no such base"],
+  [["replicas"], "replicas"],
 ])("explains a failed source that lacks the values %j", async (missingValues, text) => {
-  expect(
-    await guessed({ source: { kind: "kustomization", folder: "." }, failure: "no such base", missingValues }),
-  ).toMatchObject([
-    {
-      entry: { kustomization: "." },
-      isRendered: false,
-      reasons: [
-        "No other kustomization includes it.",
-        expect.stringContaining(text),
-        expect.stringMatching(/^Once it renders/),
-      ],
-    },
-  ]);
+  const source = { kind: "kustomization", folder: "." } as const;
+  const sources = await guessed({ source, failure: "no such base", missingValues });
+  expect(sources).toMatchObject([{ entry: { kustomization: "." }, isRendered: false }]);
+  expect(sources[0]?.reasons[1]).toContain(text);
+  expect(sources[0]?.reasons).toMatchSnapshot();
 });

@@ -69,7 +69,7 @@ describe("Flux", () => {
       "flux/apps.yaml": kustomization("apps", { path: "apps", postBuild }),
       "apps/a.yaml": app("web", variable("COUNT")),
     });
-    expect(reasons["deployment/shop/web"]).toContain("it needs the value of the variable COUNT");
+    expect(reasons["deployment/shop/web"]).toContain("variable COUNT");
   });
 
   it("says so if a missing ConfigMap may override a default", async () => {
@@ -164,7 +164,8 @@ describe("Flux", () => {
       ...chart("charts/web"),
       "apps/web.yaml": helmRelease("web", { valuesFrom: [{ kind: "Secret", name: "vals" }] }),
     });
-    expect(reasons["helmrelease/ops/web"]).toContain("Secret vals, which is not among the checked files");
+    expect(reasons["helmrelease/ops/web"]).toContain("Secret vals");
+    expect(reasons["helmrelease/ops/web"]).toMatchSnapshot();
     expect(sources).toEqual({ repo: ["apps/web.yaml"] });
   });
 
@@ -238,25 +239,20 @@ describe("Argo CD", () => {
   });
 
   it.each([
-    [{ path: "elsewhere" }, "its source is not in this repository"],
-    [{ path: "." }, "its source is not in this repository"],
-    [{ path: "../outside" }, "its source is not in this repository"],
-    [{ path: "web", plugin: { name: "run" } }, "a plugin renders it"],
-    [
-      { path: "web", helm: { valueFiles: ["https://values.example/a.yaml"] } },
-      "one of its values files is a URL",
-    ],
-    [
-      { path: "web", helm: { valueFiles: ["none.yaml"] } },
-      "its values file none.yaml is not in this repository",
-    ],
-  ])("names the source %j as not checked", async (source, reason) => {
+    [{ path: "elsewhere" }, "source"],
+    [{ path: "." }, "source"],
+    [{ path: "../outside" }, "source"],
+    [{ path: "web", plugin: { name: "run" } }, "plugin"],
+    [{ path: "web", helm: { valueFiles: ["https://values.example/a.yaml"] } }, "URL"],
+    [{ path: "web", helm: { valueFiles: ["none.yaml"] } }, "none.yaml"],
+  ])("names the source %j as not checked", async (source, term) => {
     const files = {
       ...chart("web"),
       "argo/web.yaml": application("web", { source: { repoURL: URL, ...source } }),
     };
     const { reasons, deployed } = await opened(files);
-    expect(reasons["application/ops/web"]).toContain(reason);
+    expect(reasons["application/ops/web"]).toContain(term);
+    expect(reasons["application/ops/web"]).toMatchSnapshot();
     expect(deployed).toEqual([]);
   });
 
@@ -329,14 +325,11 @@ describe("Argo CD", () => {
   it.each([
     [
       { generators: [{ clusters: {} }], template: template("a", "apps/{{ .name }}", "east") },
-      "cannot evaluate its clusters generator",
+      "clusters generator",
     ],
-    [
-      { template: template("a", "{{ if .x }}apps/web{{ end }}", "east") },
-      "a condition, a loop or a function",
-    ],
-    [{ template: template("a", "apps/{{ .missing }}", "east") }, "a parameter that the generator lacks"],
-  ])("does not guess what the ApplicationSet %j generates", async (change: object, reason) => {
+    [{ template: template("a", "{{ if .x }}apps/web{{ end }}", "east") }, "condition"],
+    [{ template: template("a", "apps/{{ .missing }}", "east") }, "parameter"],
+  ])("does not guess what an ApplicationSet generates (case %#)", async (change: object, term) => {
     const spec = {
       goTemplate: true,
       generators: [list],
@@ -344,7 +337,8 @@ describe("Argo CD", () => {
       ...change,
     };
     const { reasons, deployed } = await opened({ ...apps, "argo/set.yaml": applicationSet(spec) });
-    expect(reasons["applicationset/ops/all"]).toContain(reason);
+    expect(reasons["applicationset/ops/all"]).toContain(term);
+    expect(reasons["applicationset/ops/all"]).toMatchSnapshot();
     expect(deployed).toEqual([]);
   });
 });

@@ -91,7 +91,8 @@ describe("the search for what a repository deploys", () => {
 
   it("skips a template among plain manifests, but refuses an invalid manifest", async () => {
     const template = await opened({ "a.yaml": app("web"), "b.yaml": app("cart", "{{ replicas }}") });
-    expect(template.reasons["b.yaml"]).toContain("a template of another tool");
+    expect(template.reasons["b.yaml"]).toContain("template");
+    expect(template.reasons["b.yaml"]).toMatchSnapshot();
     await expect(opened({ "a.yaml": app("web"), "b.yaml": app("cart", "two") })).rejects.toThrow("b.yaml:5");
   });
 
@@ -157,7 +158,8 @@ describe("the search for what a repository deploys", () => {
       "variants/prod/kustomization.yaml": "kind: Component",
     });
     expect(reasons["variants/prod"]).toBeUndefined();
-    expect(reasons["overlays/prod"]).toContain("it counts as a base");
+    expect(reasons["overlays/prod"]).toContain("base");
+    expect(reasons["overlays/prod"]).toMatchSnapshot();
   });
 
   it("finds values files by their keys, and takes nonprod for no production", async () => {
@@ -182,7 +184,8 @@ describe("the search for what a repository deploys", () => {
       "web/values-prod.yaml": "replicas: 3",
     });
     expect(sources).toEqual({ base: ["web web/values-base.yaml"], prod: ["web web/values-prod.yaml"] });
-    expect(reasons["web/values-base.yaml"]).toContain("not beneath the other values");
+    expect(reasons).toHaveProperty(["web/values-base.yaml"]);
+    expect(reasons["web/values-base.yaml"]).toMatchSnapshot();
   });
 
   it("pairs the neighbours of a stage's values file with the one chart that has their keys", async () => {
@@ -247,7 +250,8 @@ describe("sources that the user names", () => {
     });
     expect(sources).toEqual({ live: ["web big.yaml", "base"] });
     expect(environments[0]?.releases[0]?.source).toMatchObject({ release: "www", namespace: "shop" });
-    expect(reasons.old).toContain("it is not one of the listed sources");
+    expect(reasons).toHaveProperty("old");
+    expect(reasons.old).toMatchSnapshot();
   });
 
   it("are all reported with their lines if their paths are wrong", async () => {
@@ -267,6 +271,8 @@ describe("sources that the user names", () => {
       namespace: "shop",
       values: [{ file: "big.yaml" }, { type: "set", assignment: "a.b=1" }],
     });
-    await expect(opened(files, options)).rejects.toThrow("--values: expected the path of one chart, found 2");
+    const ambiguous = opened(files, options);
+    await expect(ambiguous).rejects.toThrow(/^--values: .*\b2\b/);
+    await expect(ambiguous).rejects.toThrowErrorMatchingSnapshot();
   });
 });

@@ -1,11 +1,11 @@
 /** Renders small repositories with the real programs, and compares the objects with what Flux or Argo CD would apply. */
 import { describe, expect, it, onTestFinished } from "vitest";
 import { valueAt } from "../../../src/base/units/plain-data.js";
-import { runCheck } from "../../../src/check/check.js";
 import { NO_CONFIG } from "../../../src/check/config.js";
 import { openEnvironments } from "../../../src/check/open-environments.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { isOnPath } from "../../real-api-server.js";
+import { assess } from "../harness.js";
 import { app, chart, type Files, object, opened } from "./in-memory.js";
 import { repository } from "./render/support.js";
 
@@ -230,7 +230,7 @@ describe.skipIf(lacksPrograms)("rendering as upstream does", () => {
       "web 1",
     ],
     [
-      "Argo CD does not apply a skipped hook",
+      "Argo CD leaves out a skipped hook",
       { ...argo({}), "web/a.yaml": app("web"), "web/b.yaml": marked("argocd.argoproj.io/hook", "Skip") },
       "web 1",
     ],
@@ -443,7 +443,7 @@ describe.skipIf(lacksPrograms)("a missing part", () => {
           "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndata:\n  a.sql:\n  |\n    b\n",
       },
       "web 1",
-      "sql.yaml: its output cannot be read",
+      "web/templates/sql.yaml: ",
     ],
     [
       "the password in the only values file of production",
@@ -521,8 +521,8 @@ describe.skipIf(lacksPrograms)("a missing part", () => {
       "apps/kustomization.yaml": "resources: [web, cart.yaml]",
     };
     const [input] = (await rendered(all)).inputs;
-    const checked = input && (await runCheck(input, { out: "out", runner: { workers: 0 }, fixes: false }));
-    expect(checked?.result.findings.filter(({ rule }) => rule === "single-replica")).toMatchObject([
+    const checked = input && (await assess(input));
+    expect(checked?.findings.filter(({ rule }) => rule === "single-replica")).toMatchObject([
       { subject: "service/shop/cart", severity: "critical" },
       {
         severity: "warning",

@@ -6,14 +6,15 @@ import {
   checkManifests,
   checkOnce,
 } from "../../../../src/app/experiments/check.js";
-import type { TrialResults } from "../../../../src/check/trials/types.js";
 import { fileSource } from "../../../../src/kube/read/files.js";
 import { isOnPath } from "../../../real-api-server.js";
-import { type Files, repository } from "../render/support.js";
+import { ZONE } from "../../fixes/applications.js";
+import { sharedResults } from "../../harness.js";
+import { type Files, repository, shareProgramRuns } from "../render/support.js";
 
 const HOOK = "lifecycle: {preStop: {sleep: {seconds: 15}}}";
 
-/** Every test has the same workload, so that each finding needs the same two changes: replicas and a spread. */
+/** The tests differ in where the fields of this workload come from, so they share the results of its trials. */
 function application(replicas: string, pod = "", more = ""): string {
   return `apiVersion: apps/v1
 kind: Deployment
@@ -50,6 +51,21 @@ spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}
 {{- end }}
 `;
 
+const FIXED_SPREAD = `      topologySpreadConstraints:
+      - {maxSkew: 1, topologyKey: ${ZONE}, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: web}}}
+`;
+const FIXED_BUDGET = `---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: web}
+spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}
+`;
+const SIZE = "{{ .Values.size }}";
+
+/** Each further change costs several runs of Helm, so most tests use a template that needs only one or two. */
+const NEEDS_REPLICA = application(SIZE, FIXED_SPREAD, FIXED_BUDGET);
+const NEEDS_REPLICA_AND_SPREAD = application(SIZE, SPREAD, FIXED_BUDGET);
+
 function chart(template: string, values = "retries: 1\nsize: 1 # for now\n"): Files {
   return {
     "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
@@ -58,9 +74,7 @@ function chart(template: string, values = "retries: 1\nsize: 1 # for now\n"): Fi
   };
 }
 
-/** The tests differ in where the workload's fields come from, so they share the results of its trials. */
-const known = new Map<string, readonly TrialResults[]>();
-
+shareProgramRuns();
 function checker(files: Files) {
   const root = repository({ ".git/config": "", ...files });
   const from = { ...fileSource(root), folder: root };
@@ -68,11 +82,17 @@ function checker(files: Files) {
     root,
     read: (file: string) => readFileSync(join(root, file), "utf8"),
     check: (options: Omit<CheckManifestsOptions, "workers"> = {}, paths = ["."]) =>
-      checkManifests(paths, { from, out: join(root, "../out"), workers: 0, known, ...options }),
+      checkManifests(paths, {
+        from,
+        out: join(root, "../out"),
+        workers: 0,
+        known: sharedResults,
+        ...options,
+      }),
     /** Returns the findings, and the files as --fix would write them, without its second check and its report. */
     plan: async (options: Pick<CheckManifestsOptions, "environment" | "values"> = {}, paths = ["."]) => {
-      const own = { from, out: "", workers: 0, known, onWarning: () => {}, ...options };
-      const { review, sources } = await checkOnce(paths, own, () => {});
+      const all = { from, out: "", workers: 0, known: sharedResults, onWarning: () => {}, ...options };
+      const { review, sources } = await checkOnce(paths, all, () => {});
       return { findings: review.findings, texts: Object.fromEntries(sources?.texts ?? []) };
     },
   };
@@ -80,7 +100,7 @@ function checker(files: Files) {
 
 describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   it("edits the values that the template reads, whatever their names, in spite of random secrets", async () => {
-    const { check, read } = checker(chart(application("{{ .Values.size }}", SPREAD, RANDOM)));
+    const { check, read } = checker(chart(application(SIZE, SPREAD, RANDOM)));
     // The chart has no value that adds a PodDisruptionBudget.
     expect((await check({ fix: true })).review.findings).toMatchObject([{ rule: "drain-outage" }]);
     expect(read("chart/values.yaml")).toMatch(/^retries: 1\nsize: 2 # for now\ntopologySpreadConstraints:\n/);
@@ -91,19 +111,19 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     "deploy/values-production.yaml",
   ])("edits nothing if no source uses %s, unless the user chooses the environment", async (values) => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       [values]: "retries: 2\n",
       "application.yaml": argo("retries: 3"),
     });
     const { findings, texts } = await plan();
     expect(texts).toEqual({});
-    expect(findings[0]?.fix?.obstacle).toContain(`no source uses ${values}`);
+    expect(findings[0]?.fix?.obstacle).toContain(values);
     expect((await plan({ environment: findings[0]?.environments ?? [] })).texts).not.toEqual({});
   });
 
   it("leaves the defaults alone if some values of production were not checked", async () => {
     const { texts } = await checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "chart/values-production.yaml": "retries: 2\n",
       "application.yaml": argo("retries: 3").replace("name: web", "name: live-chat"),
     }).plan();
@@ -114,7 +134,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     const secret =
       'apiVersion: v1\nkind: Secret\nmetadata: {name: web}\ndata: {key: {{ required "set it" .Values.key }} }';
     const { texts } = await checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "chart/templates/secret.yaml": `{{- if gt (int .Values.size) 1 }}\n${secret}\n{{- end }}\n`,
     }).plan();
     expect(texts["chart/values.yaml"] ?? "").not.toContain("size: 2");
@@ -123,7 +143,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   it("adds the first values to an Application that has no field helm", async () => {
     const withoutHelm = argo("").replace(/ {4}helm:.*/s, "");
     const { texts } = await checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA_AND_SPREAD),
       "application.yaml": withoutHelm,
       "other.yaml":
         withoutHelm.replace("name: web", "name: other").replace("shop", "other") +
@@ -134,7 +154,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
 
   it("edits the defaults that production has, but not the values of dev", async () => {
     const { texts } = await checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "chart/values-dev.yaml": "size: 1\n",
       "chart/values-qa.yaml": "retries: 2\n",
     }).plan();
@@ -142,7 +162,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   });
 
   it("simulates the budget that comes with a second replica, and spreads with affinity", async () => {
-    const template = application("{{ .Values.size }}", copied("affinity", "affinity"), BUDGET);
+    const template = application(SIZE, copied("affinity", "affinity"), BUDGET);
     const { review, diff } = await checker(chart(template, "{size: 1, password: hunter2}\n")).check({
       diff: true,
     });
@@ -155,7 +175,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   });
 
   it("offers the half that has a value with its own result, and names the template for the rest", async () => {
-    const { findings } = await checker(chart(application("{{ .Values.size }}"))).plan();
+    const { findings } = await checker(chart(application(SIZE, "", FIXED_BUDGET))).plan();
     expect(findings).toMatchObject([
       { file: "chart/values.yaml", line: 2, value: "size", template: "chart/templates/app.yaml" },
     ]);
@@ -168,7 +188,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
   });
 
   it("edits nothing if the value has another effect, even though the spread has a value", async () => {
-    const template = application("{{ .Values.size }}", `${SPREAD}      hostname: of-{{ .Values.size }}\n`);
+    const template = application(SIZE, `${SPREAD}      hostname: of-${SIZE}\n`, FIXED_BUDGET);
     const { review, diff } = await checker(chart(template)).check({ diff: true });
     expect(diff).toBe("");
     expect(review.findings[0]?.fix?.obstacle).toContain(
@@ -183,31 +203,25 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
         labelSelector: {matchExpressions: [{key: app, operator: In, values: [web]}]}
       {{- end }}
 `;
-    const { texts } = await checker(chart(application("{{ .Values.size }}", spread))).plan();
+    const { texts } = await checker(chart(application(SIZE, spread, FIXED_BUDGET))).plan();
     expect(texts["chart/values.yaml"]).toMatch(/^(?!.*labelSelector).*topologyKey/s);
   });
 
   it("spreads by labels that depend on the release without writing its name", async () => {
-    const template = application("{{ .Values.size }}", SPREAD).replaceAll(
-      "{app: web}",
-      "{app: {{ .Release.Name }} }",
-    );
+    const template = NEEDS_REPLICA_AND_SPREAD.replaceAll("{app: web}", "{app: {{ .Release.Name }} }");
     const { check, read } = checker(chart(template));
     await check({ fix: true });
     expect(read("chart/values.yaml")).not.toContain("web");
-    expect((await check({ release: "blue" }, ["chart"])).review.findings).toMatchObject([
-      { rule: "drain-outage" },
-    ]);
+    expect((await check({ release: "blue" }, ["chart"])).review.findings).toEqual([]);
   });
 
   it("names a value that the template reads before it advises a change to the template", async () => {
     const preset = "      {{- if .Values.antiAffinity.topologyKey }}{{ end }}\n";
     const { findings } = await checker(
-      chart(application("{{ .Values.size }}", preset), "{size: 1, antiAffinity: {}}"),
+      chart(application(SIZE, preset, FIXED_BUDGET), "{size: 1, antiAffinity: {}}"),
     ).plan();
-    expect(findings[0]?.fix?.omitted).toContain(
-      "the template reads antiAffinity.topologyKey. Try that value",
-    );
+    expect(findings[0]?.fix?.omitted).toContain("antiAffinity.topologyKey");
+    expect(findings[0]?.fix?.omitted).toMatchSnapshot();
   });
 
   it("writes minAvailable beside the replicas that it was derived from", async () => {
@@ -217,7 +231,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
     );
     const { texts } = await checker({
       ...chart(
-        application("{{ .Values.replicas }}", SPREAD, budget),
+        application("{{ .Values.replicas }}", FIXED_SPREAD, budget),
         "replicas: 2\npdb: {create: false, minAvailable: 1}\n",
       ),
       "chart/values-prod.yaml": "replicas: 3\n",
@@ -229,7 +243,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
 
   it("edits a values file that is named outside the repository", async () => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "../own.yaml": "size: 1\n",
     });
     const { texts } = await plan({ values: ["../own.yaml"] }, ["chart"]);
@@ -238,7 +252,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
 
   it("follows the values of an Application into the chart that generates it", async () => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA_AND_SPREAD),
       "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
       "apps/values.yaml": "apps:\n  - name: web\n    own:\n      size: 1\n",
       "apps/templates/app.yaml": `{{- range .Values.apps }}\n${argo("{{- toYaml .own | nindent 8 }}")}{{- end }}\n`,
@@ -250,7 +264,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
 
   it("keeps the comments in the values of an Application", async () => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA_AND_SPREAD),
       "app.yaml": argo("# small\n\n        size: 1"),
     });
     const { findings, texts } = await plan();
@@ -262,7 +276,7 @@ describe.skipIf(!isOnPath("helm"))("a fix for a chart", () => {
 
   it("edits the file from which the ConfigMap of a HelmRelease is generated", async () => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "apps/kustomization.yaml": `resources: [release.yaml]
 configMapGenerator: [{name: own, files: [values.yaml], options: {disableNameSuffixHash: true}}]
 `,
@@ -282,7 +296,7 @@ spec:
     const withFiles = (name: string, files: string): string =>
       `${argo("").replace("name: web", `name: ${name}`)}      valueFiles: [${files}]\n`;
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA),
       "chart/common.yaml": "size: 1\n",
       "a.yaml": withFiles("a", "common.yaml"),
       "b.yaml": withFiles("b", "absent.yaml, common.yaml"),
@@ -300,7 +314,7 @@ spec:
     ],
   ])("does not overwrite %s in an ApplicationSet", async (_, value, generator, obstacle) => {
     const { findings, texts } = await checker({
-      ...chart(application("{{ .Values.size }}")),
+      ...chart(NEEDS_REPLICA),
       "set.yaml": `apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet
 metadata: {name: web}
@@ -319,7 +333,7 @@ spec:
 
   it("edits only the last values file of a listed chart, in its line endings, and never seatrial.yaml", async () => {
     const { plan } = checker({
-      ...chart(application("{{ .Values.size }}", SPREAD)),
+      ...chart(NEEDS_REPLICA_AND_SPREAD),
       "common.yaml": "size: 1\n",
       "own.yaml": "# Nothing yet.\r\n",
       "seatrial.yaml": `apiVersion: seatrial.dev/v1alpha1
@@ -333,13 +347,12 @@ spec: {sources: [{chart: chart, values: [common.yaml, own.yaml], set: {password:
   });
 
   it("does not write through a link that leaves the repository", async () => {
-    const { "chart/values.yaml": values = "", ...files } = chart(
-      application("{{ .Values.size | default 1 }}", SPREAD),
-    );
+    const { "chart/values.yaml": values = "", ...files } = chart(application("2", SPREAD, FIXED_BUDGET));
     const { plan, root } = checker({ ...files, "../values.yaml": values });
     symlinkSync(join(root, "../values.yaml"), join(root, "chart/values.yaml"));
     const { findings, texts } = await plan();
-    expect(findings[0]?.fix?.obstacle).toContain("no values file that can be edited");
+    expect(findings[0]?.fix?.obstacle).toContain("topologySpreadConstraints");
+    expect(findings[0]?.fix?.obstacle).toMatchSnapshot();
     expect(texts).toEqual({});
   });
 });
@@ -361,9 +374,10 @@ spec:
 }
 
 describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overlays", () => {
-  const overlays = (staging: string): Files => ({
+  const ONE_REPLICA = application("1", FIXED_SPREAD, FIXED_BUDGET);
+  const overlays = (staging: string, app = application("1")): Files => ({
     "base/kustomization.yaml": "resources: [app.yaml]\n",
-    "base/app.yaml": application("1"),
+    "base/app.yaml": app,
     "overlays/production/kustomization.yaml": "namePrefix: live-\nresources:\n- ../../base\n",
     "overlays/staging/kustomization.yaml": `resources:\n- ../../base\n${staging}`,
   });
@@ -383,7 +397,8 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
     ["another environment is not checked", "", ["."], ["production"]],
     ["the base is outside the checked paths", "", ["overlays/production"], undefined],
   ])("patches the overlay if %s", async (_, staging, paths, environment) => {
-    const { texts } = await checker(overlays(staging)).plan(environment && { environment }, paths);
+    const unspread = application("2", "", FIXED_BUDGET);
+    const { texts } = await checker(overlays(staging, unspread)).plan(environment && { environment }, paths);
     expect(texts["base/app.yaml"] ?? "").not.toContain("topologySpreadConstraints");
     expect(texts["overlays/production/kustomization.yaml"]).toContain(
       "  patch: |\n    apiVersion: apps/v1\n",
@@ -408,7 +423,7 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
   it("patches a vendored base instead of editing it", async () => {
     const files = {
       "kustomization.yaml": "resources: [vendor/app.yaml]\n",
-      "vendor/app.yaml": application("1"),
+      "vendor/app.yaml": ONE_REPLICA,
     };
     const { texts } = await checker(files).plan();
     expect(texts["kustomization.yaml"]).toContain("count: 2");
@@ -416,8 +431,8 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("a fix for overl
   });
 
   it("does not edit vendored manifests", async () => {
-    const { review } = await checker({ "third-party/app.yaml": application("1") }).check();
-    expect(review.findings[0]?.fix?.obstacle).toContain("seems to be vendored");
+    const { findings } = await checker({ "third-party/app.yaml": ONE_REPLICA }).plan();
+    expect(findings[0]?.fix?.obstacle).toContain("vendored");
   });
 
   it("points to the patch that wins, and leaves a generated base as it is", async () => {

@@ -4,7 +4,9 @@ import { parsed } from "../../../../src/check/repository/fixes/data.js";
 import { newDuplicateKeys } from "../../../../src/check/repository/fixes/differences.js";
 import type { Need } from "../../../../src/check/repository/fixes/origins.js";
 import { differencesInOtherRelease } from "../../../../src/check/repository/fixes/other-release.js";
+import type { ChartSource, Render, Rendered } from "../../../../src/check/repository/types.js";
 import type { Mapping } from "../../../../src/kube/read/operators/manifest.js";
+import { generatedDocument } from "../../../../src/kube/read/yaml-document.js";
 import { isOnPath } from "../../../real-api-server.js";
 import { chart, chartFiles, rendererIn, repository } from "../render/support.js";
 
@@ -34,32 +36,41 @@ describe.skipIf(!isOnPath("helm"))("an edit of a chart", () => {
       { kind: "Deployment", name: "web", duplicateKey: "spec.template.spec.b" },
     ]);
   });
+});
 
-  const spread = (matchLabels: object) => ({ a: [{ labelSelector: { matchLabels } }] });
-  it.each([
-    ["a selector without the name", "a: {{ toJson .Values.a }}", spread({ app: "shop" }), []],
-    ["a selector with the name", "a: {{ toJson .Values.a }}", spread({ release: "web" }), ["labelSelector"]],
-    [
-      "a name that the template fills in",
-      "a: {{ tpl (toJson .Values.a) . }}",
-      spread({ release: "{{ .Release.Name }}" }),
-      [],
-    ],
-    [
-      "a name that replaces the template's",
-      "a: {{ .Values.a | default .Release.Name }}",
-      { a: "web" },
-      ["a"],
-    ],
-    ["a value for one name", 'a: {{ if eq .Release.Name "web" }}{{ .Values.a }}{{ end }}', { a: 2 }, ["a"]],
+describe("an edit of a value", () => {
+  /** Returns the field `a` of the pod from the release's name and the value. An Error fails the render. */
+  type Template = (release: string, value: unknown) => unknown;
+
+  const NOTHING: Rendered = { documents: [], files: new Set(), gaps: [] };
+  const rendererOf =
+    (template: Template): Render =>
+    async (source, edited) => {
+      const { release } = source as ChartSource;
+      const value = JSON.parse(edited?.get("web/values.yaml") ?? "{}").a;
+      const a = template(release, value);
+      if (a instanceof Error) return { ...NOTHING, failure: a.message };
+      const pod = { metadata: { labels: { app: "shop", release } }, spec: { a } };
+      const data = { kind: "Deployment", metadata: { name: release }, spec: { template: pod } };
+      return { ...NOTHING, documents: [generatedDocument("web/templates/app.yaml", data)] };
+    };
+  const spread = (matchLabels: object) => [{ labelSelector: { matchLabels } }];
+  const copy: Template = (_, value) => value;
+
+  it.each<[string, Template, unknown, string[] | undefined]>([
+    ["a selector without the name", copy, spread({ app: "shop" }), []],
+    ["a selector with the name", copy, spread({ release: "web" }), ["labelSelector"]],
+    ["a name that the template fills in", (release, value) => value && spread({ release }), true, []],
+    ["a name that replaces the template's", (release, value) => value ?? release, "web", ["a"]],
+    ["a value for one name", (release, value) => (release === "web" ? value : undefined), 2, ["a"]],
     [
       "a failure",
-      '{{ if and .Values.a (ne .Release.Name "web") }}{{ fail "" }}{{ end }}',
-      { a: 2 },
+      (release, value) => (value && release !== "web" ? new Error("failed") : undefined),
+      2,
       undefined,
     ],
-  ])("is compared under another release name: %s", async (_, pod, values, fields) => {
-    const found = await differencesInOtherRelease(SOURCE, SOURCE, withValues(values), rendererWith(pod));
+  ])("is compared under another release name: %s", async (_, template, a, fields) => {
+    const found = await differencesInOtherRelease(SOURCE, SOURCE, withValues({ a }), rendererOf(template));
     expect(found?.map(({ path }) => path.at(-1))).toEqual(fields);
   });
 });

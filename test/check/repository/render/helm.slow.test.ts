@@ -2,6 +2,9 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { fail } from "../../../../src/base/assert.js";
+import { ChartStage } from "../../../../src/check/repository/render/chart-stage.js";
+import { partly } from "../../../hand-made.js";
 import { isOnPath } from "../../../real-api-server.js";
 import {
   chart,
@@ -20,34 +23,45 @@ function packaged(files: Files = {}): Uint8Array {
   return readFileSync(join(cwd, "db-1.2.3.tgz"));
 }
 
+function withKey(kind: string, value: string): string {
+  return `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
+}
+
+describe("a template with a Secret", () => {
+  it.each([
+    ['{{ .Values.password | b64enc }}\n---\n{{ include "api" . }}', false],
+    ['{{ .Values.password | b64enc }}\n{{ include "api" . }}', false],
+    ["{{ .Values.password | b64enc }}\n{{- if .Values.more }}\n  more: a\n{{- end }}", true],
+    ['{{ .Values.password | b64enc }}\n{{- include "api" . | nindent 0 }}', false],
+    ['{{ .Values.password | b64enc }}\n  {{ include "api" . }}', false],
+    ['{{ .Values.password | b64enc }}\n--- {{ include "api" . }}', false],
+    ['{{ .Values.password | b64enc }}\n{{- $_ := set .Values "size" 1 }}', false],
+    ["{{ .Values.password | b64enc }}\n{{- if gt .Values.replicas 1 }}\n  more: a\n{{- end }}", false],
+    [
+      "{{ .Values.password | b64enc }}\n  {{ $.Release.Name }}-key: a\n  {{- toYaml .Values.more | nindent 2 }}",
+      true,
+    ],
+    ['|-\n    {{ required "set it" .Values.password }}', true],
+    ['{{ .Values.password | b64enc }}\n{{- $all := include "api" . }}\n  {{ $all }}', false],
+    ['|-\n    {{ required "set it" .Values.password }}\n  {{- printf "%s" .Values.extra }}', false],
+  ])("that has %s can be left out: %s", async (value, isRemoved) => {
+    const texts = { "Chart.yaml": "name: web", "templates/own.yaml": withKey("Secret", value) };
+    const files = Object.entries(texts).map(
+      ([origin, text]) => [origin, { origin, bytes: Buffer.from(text) }] as const,
+    );
+    const stage = new ChartStage(partly({}), () => fail("the chart has no dependency"));
+    await stage.add(new Map(files), "chart");
+    expect(stage.removeSecrets("web/templates/own.yaml")).toBe(isRemoved);
+  });
+});
+
 describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
   it.each([
     ["Secret", '{{ required "set it" .Values.password }}', true],
     ["Secret", "{{ .Values.password | b64enc }}", true],
-    ["Secret", '{{ .Values.password | b64enc }}\n---\n{{ include "api" . }}', false],
-    ["Secret", '{{ .Values.password | b64enc }}\n{{ include "api" . }}', false],
-    ["Secret", "{{ .Values.password | b64enc }}\n{{- if .Values.more }}\n  more: a\n{{- end }}", true],
-    ["Secret", '{{ .Values.password | b64enc }}\n{{- include "api" . | nindent 0 }}', false],
-    ["Secret", '{{ .Values.password | b64enc }}\n  {{ include "api" . }}', false],
-    ["Secret", '{{ .Values.password | b64enc }}\n--- {{ include "api" . }}', false],
-    ["Secret", '{{ .Values.password | b64enc }}\n{{- $_ := set .Values "size" 1 }}', false],
-    [
-      "Secret",
-      "{{ .Values.password | b64enc }}\n{{- if gt .Values.replicas 1 }}\n  more: a\n{{- end }}",
-      false,
-    ],
-    [
-      "Secret",
-      "{{ .Values.password | b64enc }}\n  {{ $.Release.Name }}-key: a\n  {{- toYaml .Values.more | nindent 2 }}",
-      true,
-    ],
-    ["Secret", '|-\n    {{ required "set it" .Values.password }}', true],
-    ["Secret", '{{ .Values.password | b64enc }}\n{{- $all := include "api" . }}\n  {{ $all }}', false],
-    ["Secret", '|-\n    {{ required "set it" .Values.password }}\n  {{- printf "%s" .Values.extra }}', false],
     ["ConfigMap", "{{ .Values.password | b64enc }}", false],
   ])("does without a %s that has %s, and no such value: %s", async (kind, value, isRendered) => {
-    const template = `apiVersion: v1\nkind: ${kind}\nmetadata: {name: own}\ndata:\n  key: ${value}\n`;
-    const root = repository({ ...chartFiles("web", "web"), "web/templates/own.yaml": template });
+    const root = repository({ ...chartFiles("web", "web"), "web/templates/own.yaml": withKey(kind, value) });
     const { documents, gaps } = await rendererIn(root)(chart("web"));
     expect(documents).toHaveLength(isRendered ? 1 : 0);
     expect(gaps).toMatchObject(
@@ -174,9 +188,9 @@ describe.skipIf(!isOnPath("helm"))("rendering a chart", () => {
     expect(rendered.gaps.map(({ subject }) => subject)).toEqual(["web/templates/link.yaml", "web/charts/db"]);
     for (const file of ["../outside.yaml", "web/templates/link.yaml", `${url}/v.yaml`]) {
       const { failure } = await render(chart("web", { values: [{ type: "file", file }] }));
-      expect(failure).toContain("is missing or outside the repository");
+      expect(failure).toContain("outside the repository");
     }
-    expect((await render(chart("../db"))).failure).toContain("is missing or outside the repository");
+    expect((await render(chart("../db"))).failure).toContain("outside the repository");
     expect((await render(chart("web", { release: "--help" }))).failure).toMatch(/release name/);
     expect(requests).toEqual([]);
   });

@@ -98,7 +98,8 @@ describe.skipIf(!isOnPath("kustomize") && !isOnPath("kubectl"))("building a kust
     expect(rendered.gaps).toMatchObject([{ reason: expect.stringContaining("plugins are never run") }]);
     expect(existsSync(join(root, "prod/plugin.sh.ran"))).toBe(false);
     const { failure } = await rendererIn(overlay({ transformers: ["plugin.yaml"] }, files))(PROD);
-    expect(failure).toContain("has the plugin Exec, and plugins are never run");
+    expect(failure).toContain("plugin Exec");
+    expect(failure).toMatchSnapshot();
   });
 
   /** Each takes a path or a URL. */

@@ -21,6 +21,7 @@ const CHART = new Map([
 
 describe("an error of Helm", () => {
   const at = `execution error at (${FILE}:1:3):`;
+  // Verbatim from Helm.
   it.each([
     [`${at} db.host is required`, `${at} db.host is required`],
     [`${at} The password HUNT is too short`, `${at} The password … is too short`],
@@ -72,9 +73,14 @@ describe("an error of Helm", () => {
       `parse error at (${FILE}:5): unexpected "}" in operand`,
       `parse error at (${FILE}:5): unexpected "}" in operand`,
     ],
-    ["a new kind of error about Hunter2", "run it yourself to see its error"],
   ])("is quoted without values: %s", (printed, quoted) => {
     expect(helmMessage(`warning: ignoring Hunter2\nError: ${printed}`, CHART)).toBe(quoted);
+  });
+
+  it("is not quoted if its kind is unknown", () => {
+    const message = helmMessage("Error: a new kind of error about Hunter2", CHART);
+    expect(message).not.toMatch(/Hunter2|new kind/);
+    expect(message).toMatchSnapshot();
   });
 
   it("is quoted without the URL of a download", () => {
@@ -84,6 +90,7 @@ describe("an error of Helm", () => {
   });
 });
 
+// Verbatim from kustomize.
 it.each([
   ["options.index 3 is out of bounds for value hunter", "options.index 3 is out of bounds for value …"],
   [

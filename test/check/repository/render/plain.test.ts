@@ -60,7 +60,8 @@ describe("rendering without a program", () => {
 
   it("says that a file which cannot be read may be a link", async () => {
     const { gaps } = await plainRenderer(memorySource({}))({ kind: "manifests", files: ["a.yaml"] });
-    expect(gaps).toMatchObject([{ reason: expect.stringContaining("a link that leaves the repository") }]);
+    expect(gaps).toMatchObject([{ reason: expect.stringContaining("link") }]);
+    expect(gaps[0]?.reason).toMatchSnapshot();
   });
 
   it("names a file with a syntax error and a remote base, and reads the rest", async () => {

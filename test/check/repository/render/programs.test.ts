@@ -24,7 +24,9 @@ describe.skipIf(process.platform === "win32")("the programs that render", () => 
     });
     vi.stubEnv("PATH", ["", "bin", join(root, "bin"), join(root, "../node_modules/.bin")].join(delimiter));
     const render = rendererIn(root);
-    expect((await render(chart("web"))).failure).toMatch(/needs helm, which is not on the PATH/);
+    const { failure } = await render(chart("web"));
+    expect(failure).toMatch(/helm.*PATH/);
+    expect(failure).toMatchSnapshot();
     expect(summary(await render({ kind: "kustomization", folder: "k" }))).toEqual(["/a 1 k/a.yaml:6"]);
     expect(existsSync(join(root, "bin/helm.ran"))).toBe(false);
   });

@@ -3,8 +3,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { onTestFinished } from "vitest";
+import { beforeAll, onTestFinished, vi } from "vitest";
 import { valueAt } from "../../../../src/base/units/plain-data.js";
+import { type ProgramResult, Programs } from "../../../../src/check/repository/render/programs.js";
 import { createRenderer, type RendererOptions } from "../../../../src/check/repository/render/renderer.js";
 import type { ChartSource, Render, Rendered } from "../../../../src/check/repository/types.js";
 
@@ -26,6 +27,24 @@ export function rendererIn(cwd: string, options: Partial<RendererOptions> = {}):
   const { render, close } = createRenderer({ root: ".", cwd, ...options });
   onTestFinished(close);
   return render;
+}
+
+/** Runs helm or kustomize only once for the same arguments and files, in all tests of the calling file. */
+export function shareProgramRuns(): void {
+  const results = new Map<string, ProgramResult>();
+  const { run } = Programs.prototype;
+  async function sharedRun(this: Programs, ...call: Parameters<typeof run>): Promise<ProgramResult> {
+    const [program, args, stage] = call;
+    const files = [...stage].map(([path, content]) => [path, Buffer.from(content).toString("latin1")]);
+    const key = JSON.stringify([program, args, files]);
+    const result = results.get(key) ?? (await run.apply(this, call));
+    results.set(key, result);
+    return result;
+  }
+  beforeAll(() => {
+    const spy = vi.spyOn(Programs.prototype, "run").mockImplementation(sharedRun);
+    return () => spy.mockRestore();
+  });
 }
 
 /** Serves `files` on loopback, and records the requests. */
