@@ -1,11 +1,11 @@
 arguments: scenario.yaml --layouts
 calculation: >
-  portal and one member of pg fill one node, so a node in the city and one in far are the least that survives either.
+  portal and one member of pg fit on one node, so a node in the city and one in far are the least that survives either.
   With three control plane machines, that is (2 x 0.5 + 3 x 0.2) x 730 = 1,168 a month. A standby cluster needs a
-  second control plane. Without the city, people take 30m to decide and 15m for etcd, and at most 5m more pass until
+  second control plane. Without the city, people take 4m to decide and 1m for etcd, and at most 5m more pass until
   users are served.
 exitCode: 0
 figures:
   chosen.layout: stretched
   chosen.pricePerMonth: 1168
-  chosen.homeLostSeconds: { from: 2700, to: 3000 }
+  chosen.homeLostSeconds: { from: 300, to: 600 }

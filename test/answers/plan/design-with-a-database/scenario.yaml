@@ -3,7 +3,7 @@ kind: Scenario
 metadata: { name: shop }
 spec:
   replications: 1
-  warmUp: 2m
+  warmUp: 1m
   horizon: 20m
   topology:
     currency: EUR
@@ -23,35 +23,36 @@ spec:
     etcd: { members: { a: 2, b: 1 } }
   network:
     entryPoints:
-      - { name: gslb, kind: dns, ttl: 60s, check: { every: 10s, failures: 3, service: shop/portal } }
+      - { name: gslb, kind: dns, ttl: 10s, check: { every: 10s, failures: 2, service: shop/portal } }
 
   applications:
     rules:
       - { of: statefulset/shop/pg, profile: patroni, replication: { mode: async, lag: 5s } }
   data:
-    - { of: statefulset/shop/pg, writes: 150/s, backup: { every: 1h, in: far, restore: 2h } }
+    - { of: statefulset/shop/pg, writes: 10/s, backup: { every: 1h, in: far, restore: 2h } }
 
   objectives:
     - { metric: rto, of: deployment/shop/portal, atMost: 5m, over: worst, under: [anyCentre] }
     - { metric: rpo, of: statefulset/shop/pg, atMost: 0s, over: worst, under: [anyCentre] }
-    - { metric: rto, of: deployment/shop/portal, atMost: 1h, over: worst, under: { site: city } }
+    - { metric: rto, of: deployment/shop/portal, atMost: 15m, over: worst, under: { site: city } }
     - { metric: rpo, of: statefulset/shop/pg, atMost: 1m, over: worst, under: { site: city } }
 
   plan:
     layouts:
       only: [stretched, warmStandby]
       etcd: [{ a: 1, b: 1, far: 1 }]
-      times: { decide: 30m, restoreEtcd: 15m, promote: 2m }
+      times: { decide: 4m, restoreEtcd: 1m, promote: 1m }
+      stores: [{ of: statefulset/shop/pg, centres: [[a, b], [a, far]], replication: [nearest, remote] }]
 
   workload:
-    traffic: [{ service: shop/portal, from: { city: 100/s } }]
+    traffic: [{ service: shop/portal, from: { city: 10/s } }]
     calls: [{ from: deployment/shop/portal, to: shop/pg }]
     objects:
       - apiVersion: apps/v1
         kind: Deployment
         metadata: { name: portal, namespace: shop }
         spec:
-          replicas: 3
+          replicas: 2
           selector: { matchLabels: { app: portal } }
           template:
             metadata: { labels: { app: portal } }

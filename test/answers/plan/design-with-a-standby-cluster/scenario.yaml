@@ -14,7 +14,7 @@ spec:
     links: [{ between: [a, far], oneWay: 9ms }]
   controlPlane: { price: 0.1, etcd: { members: { a: 3 } } }
   objectives: [{ metric: rto, of: deployment/default/web, atMost: 3m, over: worst, under: { site: city } }]
-  plan: { layouts: { only: [stretched, hotStandby], etcd: [{ a: 2, far: 1 }, { a: 3 }], times: { decide: 5m, restoreEtcd: 5m } } }
+  plan: { layouts: { only: [stretched, hotStandby], etcd: [{ a: 2, far: 1 }, { a: 3 }, { a: 5 }], times: { decide: 5m, restoreEtcd: 5m } } }
   workload:
     traffic: [{ service: default/web, from: { city: 10/s } }]
     objects:
