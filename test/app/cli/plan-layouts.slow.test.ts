@@ -1,5 +1,5 @@
 /** `seatrial plan --layouts`, as a user types it. */
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { planDesign } from "../../../src/app/experiments/plan-design.js";
@@ -23,8 +23,21 @@ const ETCD = [
   { a: 2, b: 1 },
   { a: 1, b: 1, far: 1 },
 ];
-const LAYOUTS = { only: ["homeOnly", "stretched"], etcd: ETCD, times: TIMES };
-const SHOP: Company = { objectives: [rto("30m", CITY), rpo("1m", CITY)], layouts: LAYOUTS };
+const STRETCHED = { only: ["stretched"], etcd: ETCD.slice(1), times: TIMES };
+const STORES = [
+  {
+    of: PG,
+    centres: [
+      ["a", "b"],
+      ["a", "far"],
+    ],
+    replication: ["async", "remote"],
+  },
+];
+const SHOP: Company = {
+  objectives: [rto("30m", CITY), rpo("1m", CITY)],
+  layouts: { only: ["homeOnly", "stretched"], etcd: ETCD, times: TIMES, stores: STORES },
+};
 
 function plan(company: Company, out: string, ...flags: string[]) {
   workspace.write("shop.yaml", scenarioOfCompany(company));
@@ -34,8 +47,7 @@ function plan(company: Company, out: string, ...flags: string[]) {
     "--layouts",
     "--replications",
     "1",
-    "--workers",
-    "0",
+    "--no-challenge",
     "--out",
     out,
     ...flags,
@@ -43,6 +55,7 @@ function plan(company: Company, out: string, ...flags: string[]) {
 }
 
 const oneLine = (text: string): string => text.replace(/\s+/g, " ");
+const jsonIn = (out: string) => JSON.parse(workspace.read(`${out}/plan.json`));
 
 describe("a plan of layouts", () => {
   let stdout = "";
@@ -54,16 +67,15 @@ describe("a plan of layouts", () => {
 
   it("names the design, its price and that of a stricter objective on one screen", () => {
     // A node in each site and three control plane machines cost 2.3 an hour, for 730 hours.
-    expect(oneLine(stdout)).toMatch(
-      /^PASS The cheapest of \d+ designs that meets every objective is a stretched cluster with etcd 1\+1\+1: 1,679 a month/,
-    );
+    expect(jsonIn("out").chosen).toMatchObject({ layout: "stretched", etcd: "1+1+1", pricePerMonth: 1679 });
+    expect(oneLine(stdout)).toMatch(/^MET .* 1\+1\+1: 1,679/);
     expect(oneLine(stdout)).toContain("writes +18ms");
     expect(stdout.split("\n").length).toBeLessThanOrEqual(41);
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
   it("gives a reason for every design that fails, in columns that the manual names", () => {
-    const { designs, chosen } = JSON.parse(workspace.read("out/plan.json"));
+    const { designs, chosen } = jsonIn("out");
     for (const { result, why, pricePerMonth, leastPricePerMonth } of designs) {
       if (result === "failed") expect(why).not.toBe("");
       else expect(pricePerMonth ?? leastPricePerMonth).toBeGreaterThanOrEqual(chosen.pricePerMonth);
@@ -77,11 +89,18 @@ describe("a plan of layouts", () => {
   });
 
   it("passes a run of planned.yaml without flags, which fails without the runbook", async () => {
-    expect((await workspace.inFolder("run", "out/planned.yaml", "--workers", "0", "--out", "run")).code).toBe(
-      0,
-    );
+    expect((await workspace.inFolder("run", "out/planned.yaml", "--out", "run")).code).toBe(0);
     workspace.write("out/late.yaml", workspace.read("out/planned.yaml").replace("after: 10m", "after: 10d"));
-    expect((await workspace.inFolder("run", "out/late.yaml", "--workers", "0", "--out", "run")).code).toBe(1);
+    expect((await workspace.inFolder("run", "out/late.yaml", "--no-challenge", "--out", "run")).code).toBe(1);
+  });
+
+  it("loses its planned.yaml to a plan without an answer", async () => {
+    cpSync(join(workspace.folder, "out"), join(workspace.folder, "replaced"), { recursive: true });
+    const { code } = await plan(
+      { objectives: [rto("1m", CITY)], layouts: { only: ["homeOnly"] } },
+      "replaced",
+    );
+    expect([code, workspace.has("replaced/planned.yaml")]).toEqual([1, false]);
   });
 
   it("writes the same files on two workers after a stop and --resume, and repeats no trial", async () => {
@@ -90,7 +109,7 @@ describe("a plan of layouts", () => {
     const onSimulating = () => () => (++ended === 6 ? controller.abort() : undefined);
     const [file, options] = [
       join(workspace.folder, "shop.yaml"),
-      { out: join(workspace.folder, "again"), replications: 1 },
+      { out: join(workspace.folder, "again"), replications: 1, challenge: false },
     ];
     workspace.write("shop.yaml", scenarioOfCompany(SHOP));
     await expect(
@@ -120,42 +139,33 @@ describe("a plan of layouts", () => {
 });
 
 it("names the required rules of a store that the answer lifts", async () => {
-  const stores = [{ of: PG, centres: [["b", "far"]] }];
-  const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores };
+  const layouts = { ...STRETCHED, stores: [{ of: PG, centres: [["b", "far"]] }] };
   const company = { affinity: NOT_IN_B, remoteNodes: 1, objectives: [rto("30m", CITY)], layouts };
-  expect((await plan(company, "part")).stdout).toContain(
-    "- pg: remove the node affinity that keeps it out of b\n",
-  );
+  const { stdout } = await plan(company, "part");
+  const changes = stdout.split("\n").filter((line) => line.includes("affinity"));
+  expect(changes).toEqual([expect.stringMatching(/^- pg: .* b$/)]);
+  expect(changes).toMatchSnapshot();
 });
 
 it("shows the same part of the load as a run of its file", async () => {
   const stores = [{ of: PG, centres: [["a", "far"]] }];
-  const layouts = { only: ["stretched"], etcd: [ETCD[1]], times: TIMES, stores, capacity: "20%" };
+  const layouts = { ...STRETCHED, stores, capacity: "20%" };
   // Beside the database, a node has 3 cores for the 7.2 of the portal, but holds only one of its 4 pods.
   const { stdout } = await plan({ pods: 4, cpu: 1.8, objectives: [rto("30m", CITY)], layouts }, "part");
-  expect(oneLine(stdout)).toMatch(
-    /the remaining nodes hold 25 % of the load \(required: 20 %\).* For all of it, this design costs [\d,]+ \(plan.layouts.capacity: 100%\)/,
+  expect(jsonIn("part")).toMatchObject({
+    chosen: { homeLostCapacity: 0.25 },
+    capacity: { fraction: 0.2, other: { fraction: 1 } },
+  });
+  const paragraph = oneLine(
+    stdout.split("\n\n").find((text) => text.includes("plan.layouts.capacity")) ?? "",
   );
-  const run = await workspace.inFolder("run", "part/planned.yaml");
+  expect(paragraph).toMatch(/25 %.* 20 %.*capacity: 100%/);
+  expect(paragraph.replace(/(?<=100%\)\.).*/, "")).toMatchSnapshot();
+  const run = await workspace.inFolder("run", "part/planned.yaml", "--no-challenge");
   expect([run.code, oneLine(run.stdout)]).toEqual([0, expect.stringContaining("(25 %)")]);
 });
 
 describe("a plan of layouts without an answer", () => {
-  it("names only the objectives that conflict, and removes an earlier planned.yaml", async () => {
-    const latency = { metric: "writeLatency", of: "statefulset/shop/pg", atMost: "5ms", over: "worst" };
-    await plan({ objectives: [rpo("1d", CITY)], layouts: { only: ["homeOnly"] } }, "none");
-    expect(workspace.has("none/planned.yaml")).toBe(true);
-    const { code, stdout } = await plan(
-      { objectives: [rpo("1d", "anyCentre"), rpo("0s", CITY), latency], layouts: LAYOUTS },
-      "none",
-    );
-    expect(code).toBe(1);
-    expect(oneLine(stdout)).toMatch(
-      /^FAIL None of \d+ designs meets these objectives together: RPO of shop\/pg ≤ 0s under site city; [^;]*latency of shop\/pg ≤ 5ms\./,
-    );
-    expect(workspace.has("none/planned.yaml")).toBe(false);
-  });
-
   it("names a design that meets the one objective that is left, and what else it misses", async () => {
     // The standby loses nothing with the city, but never recovers from the loss of centre a with 2 of etcd's 3 members.
     const objectives = [rto("5m", "anyCentre"), rpo("0s", CITY)];
@@ -163,11 +173,12 @@ describe("a plan of layouts without an answer", () => {
     const spec = {
       applications: { rules: [{ of: PG, profile: "patroni", replication: { mode: "majority", lag: "5s" } }] },
     };
-    const screen = oneLine((await plan({ objectives, layouts, replicas: 3, spec }, "none")).stdout);
-    expect(screen).toMatch(
-      /^FAIL None of \d+ designs meets all objectives, because they conflict\. The cheapest that meets RPO of shop\/pg ≤ 0s under site city is a cluster in city with a hot standby, but under centre a lost/,
-    );
-    expect(screen).toContain("Not searched: a primary of shop/pg outside city");
+    const { code, stderr } = await plan({ objectives, layouts, replicas: 3, spec }, "none");
+    expect(code, stderr).toBe(1);
+    const { verdict, warnings } = jsonIn("none");
+    expect(verdict).toMatch(/RPO of shop\/pg ≤ 0s.* hot standby.* centre a lost/);
+    expect(verdict).toMatchSnapshot();
+    expect(warnings).toContainEqual(expect.stringMatching(/shop\/pg.*primaryIn/));
   });
 
   it("names an objective that --survive leaves untested, and a store that no design copies", async () => {
@@ -176,11 +187,15 @@ describe("a plan of layouts without an answer", () => {
       layouts: { only: ["homeOnly"] },
       spec: { applications: undefined, data: undefined },
     };
-    const screen = oneLine((await plan(company, "none", "--survive", "anyCentre")).stdout);
-    expect(screen).toContain(
-      "Not tested, because --survive names other failures: RTO of shop/portal ≤ 2h under site city.",
-    );
-    expect(screen).toContain("No design copies or restores shop/pg");
+    const { stdout } = await plan(company, "none", "--survive", "anyCentre");
+    const caveats = oneLine(stdout)
+      .split(/(?<=\.) /)
+      .filter(
+        (sentence) => /--survive|shop\/pg.*applications/.test(sentence) && !sentence.startsWith("Assumed"),
+      );
+    expect(caveats).toContainEqual(expect.stringMatching(/--survive.*≤ 2h/));
+    expect(caveats).toContainEqual(expect.stringContaining("shop/pg"));
+    expect(caveats).toMatchSnapshot();
   });
 
   it("refuses the options of a plan for node counts", async () => {
@@ -194,12 +209,12 @@ describe("a plan of layouts without an answer", () => {
 });
 
 it("says that its RTO includes the wait for the nodes that a runbook adds", async () => {
-  const layouts = {
-    only: ["stretched"],
-    etcd: ETCD.slice(1),
-    times: { ...TIMES, addNodes: "1h" },
-    capacity: "100%",
-  };
-  const { stdout } = await plan({ pods: 8, objectives: [rto("2h", CITY)], layouts }, "added");
-  expect(oneLine(stdout)).toMatch(/nodes to get once city is lost.*the RTO here includes the wait for them/);
+  const layouts = { ...STRETCHED, times: { ...TIMES, addNodes: "1h" }, capacity: "100%" };
+  await plan({ pods: 4, cpu: 2, objectives: [rto("2h", CITY)], layouts }, "added");
+  const { chosen, changes } = jsonIn("added");
+  expect(chosen.addsNodes).toBe(true);
+  expect(chosen.homeLostSeconds).toBeGreaterThan(3600);
+  const added = changes.filter((change: string) => change.includes("RTO"));
+  expect(added).toHaveLength(1);
+  expect(added).toMatchSnapshot();
 });

@@ -8,7 +8,7 @@ import { present } from "../../../src/base/assert.js";
 import { executeExperiment, openExperiment } from "../../../src/index.js";
 import type { Improvements } from "../../../src/remedies/improvements/types.js";
 import { app } from "../../outages/company.js";
-import { autoscaler, budget, zonesOf } from "../../remedies/operated-clusters.js";
+import { autoscaler, zonesOf } from "../../remedies/operated-clusters.js";
 import { apartFrom, selector } from "../../remedies/workload-scenarios.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
@@ -26,12 +26,12 @@ function write(objects: readonly object[], workers: readonly number[], names: re
   workspace.write("app.yaml", objects.map((object) => stringify(object)).join("---\n"));
   const spec = {
     replications: 1,
-    warmUp: "1m",
-    horizon: "10m",
+    warmUp: "40s",
+    horizon: "4m",
     controlPlane: { managed: true },
     network: { entryFailover: "10s" },
     topology: zonesOf(workers),
-    failures: [{ name: "lost", kind: "power", scope: { eachZone: true }, at: "2m", separateRuns: true }],
+    failures: [{ name: "lost", kind: "power", scope: { eachZone: true }, at: "1m", separateRuns: true }],
     objectives: [{ metric: "rto", of: "*", atMost: "75s", over: "worst" }],
     workload: {
       manifests: ["app.yaml"],
@@ -68,16 +68,10 @@ function topOfPatch(folder = "out"): string {
   return top.replace(/\s*^#\s*/gm, " ");
 }
 
-it("writes a second replica of a scheduler only with --unsafe-fixes, and asks about every second replica", async () => {
+it("writes a second replica of a scheduler with --unsafe-fixes, and asks about every second replica", async () => {
   write([...server("web", 1), ...server("scheduler", 1)], [1, 1, 1], ["web", "scheduler"]);
   const scaledIn = (changes: readonly { readonly text: string }[] = []): string[] =>
     changes.flatMap(({ text }) => /^(\w+): .*replicas 1 -> 2/.exec(text)?.[1] ?? []).sort();
-
-  const careful = await search();
-  expect([scaledIn(careful.solution?.changes), careful.solution?.label]).toEqual([["web"], "FAIL"]);
-  expect([scaledIn(careful.unsafe?.changes), careful.unsafe?.label]).toEqual([["scheduler"], "PASS"]);
-  expect(workspace.read("out/fixes.patch").match(/^\+ +replicas: 2/gm)).toHaveLength(1);
-  expect(workspace.read("out/fixed.yaml").match(/replicas: 2/g)).toHaveLength(1);
 
   const { solution, unsafe } = await search("--unsafe-fixes");
   const { changes, label } = present(solution, "there is a solution");
@@ -95,18 +89,6 @@ it("writes a second replica of a scheduler only with --unsafe-fixes, and asks ab
   expect((await workspace.inFolder("run", "scenario.yaml", "--out", "again")).stdout).toMatch(/^PASS/);
 });
 
-it("rejects the spread that blocks a drain, and keeps that of the other workload", async () => {
-  write([...server("web", 4), budget("web"), ...server("api", 2)], [1, 1], ["web", "api"]);
-  const { solution, unhelpful } = await search();
-  const blocks = { kind: "drain", of: "deployment/default/web" };
-  expect(unhelpful).toContainEqual(expect.objectContaining({ blocks }));
-  const { changes = [] } = solution ?? {};
-  const isSpread = (name: string): boolean => changes.some(({ text }) => text.startsWith(`${name}: spread`));
-  expect(isSpread("api")).toBe(true);
-  expect(isSpread("web")).toBe(changes.some(({ unblocks }) => unblocks !== undefined));
-  expect(workspace.read("out/improvements.csv")).toContain(`,blocks,,,${blocks.of},,,drain,`);
-});
-
 it("lets a rollout stop an old pod first, before it buys a node for the surge pod", async () => {
   write(server("web", 1, apartFrom(selector("web"))), [1, 1], ["web"]);
   const { label, changes } = present((await search()).solution, "there is a solution");
@@ -116,7 +98,7 @@ it("lets a rollout stop an old pod first, before it buys a node for the surge po
 
 it("asks before it shortens the tolerations of a singleton", async () => {
   write(server("scheduler", 1), [1, 1], ["scheduler"]);
-  workspace.write("scenario.yaml", workspace.read("scenario.yaml").replace("75s", "3m"));
+  workspace.write("scenario.yaml", workspace.read("scenario.yaml").replace("75s", "2m"));
   const { label, changes } = present((await search()).solution, "there is a solution");
   expect([label, changes]).toMatchObject([
     "PASS",

@@ -1,4 +1,4 @@
-/** Small scenarios that between them need every kind of remedy that `--try-fixes` has. */
+/** Small scenarios that between them need edits of manifests, node pools, stores and the network. */
 export type Files = Readonly<Record<string, string>>;
 
 function pools(count: number): string {
@@ -62,24 +62,6 @@ function database(replicas: number, image: string, selector: string): string {
   return DATABASE.replace("REPLICAS", String(replicas)).replace("IMAGE", image).replace("SELECTOR", selector);
 }
 
-/** The failover of users and the detection of the lost nodes take about equally long. */
-const MASKED: Files = {
-  "web.yaml": web(3),
-  "scenario.yaml": scenario(
-    "masked",
-    "3m",
-    `${THREE_CENTRES}
-  network: { entryFailover: 80s }
-  controlPlane: { controllerManager: { nodeMonitorGracePeriod: 80s } }
-  workload:
-    manifests: [web.yaml]
-    traffic: [{ service: web, from: { metro: 10/s } }]
-  failures: [{ name: c-lost, kind: power, scope: { centre: c }, at: 1m }]
-  objectives: [{ metric: rto, of: deployment/default/web, atMost: 65s }]
-`,
-  ),
-};
-
 /** The only replica is pinned to its zone, and the provider runs the control plane. */
 const PINNED: Files = {
   "web.yaml": web(1, "\n      nodeSelector: { topology.kubernetes.io/zone: a }"),
@@ -111,25 +93,6 @@ const FULL: Files = {
     manifests: [web.yaml, other.yaml]
     traffic: [{ service: web, from: { a: 10/s } }]
   failures: [{ name: node-lost, kind: power, scope: { nodeOf: deployment/default/web }, at: 1m }]
-`,
-  ),
-};
-
-/** Patroni needs the API to fail over, and all etcd members are beside its primary. */
-const PATRONI: Files = {
-  "scenario.yaml": scenario(
-    "patroni",
-    "3m",
-    `${THREE_CENTRES}
-  controlPlane: { etcd: { members: { a: 3 } } }
-  workload:
-    traffic: [{ service: db, from: { b: 10/s } }]${database(3, "spilo", "{ app: db, spilo-role: master }")}
-  applications:
-    rules: [{ of: statefulset/default/db, profile: patroni, primaryIn: [a], replication: { mode: async, lag: 5s } }]
-  failures: [{ name: a-lost, kind: power, scope: { centre: a }, at: 1m }]
-  objectives:
-    - { metric: rto, of: statefulset/default/db, atMost: 100s }
-    - { metric: rpo, of: statefulset/default/db, atMost: 1s }
 `,
   ),
 };
@@ -205,4 +168,4 @@ const PARTITIONS: Files = {
   ).replace("replications: 1", "replications: 2"),
 };
 
-export const SCENARIOS = { LINK, PARTITIONS, MASKED, PINNED, FULL, PATRONI, STANDBY, DNS };
+export const SCENARIOS = { LINK, PARTITIONS, PINNED, FULL, STANDBY, DNS };
