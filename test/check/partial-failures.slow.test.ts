@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../src/base/check/result.js";
 import type { TimingsInput } from "../../src/scenario/schema/load.js";
-import { assessed } from "./harness.js";
+import { assessed, assessedIn } from "./harness.js";
 
 const PROBE = "readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }";
 const HOOK = "lifecycle: { preStop: { sleep: { seconds: 5 } } }";
@@ -39,9 +39,18 @@ spec: { maxUnavailable: 1, selector: { matchLabels: { app: web } } }
 `;
 }
 
-async function findingsOf(manifests: string, timings: Omit<TimingsInput, "of">): Promise<readonly Finding[]> {
-  const cluster = { workload: { timings: [{ of: "*/*/*", listen: "3s", stop: "0s", ...timings }] } };
-  return (await assessed(manifests, { cluster })).findings;
+type Timings = Omit<TimingsInput, "of">;
+
+function settingsWith(timings: Timings) {
+  return { cluster: { workload: { timings: [{ of: "*/*/*", listen: "3s", stop: "0s", ...timings }] } } };
+}
+
+async function findingsOf(manifests: string, timings: Timings): Promise<readonly Finding[]> {
+  return (await assessed(manifests, settingsWith(timings))).findings;
+}
+
+async function rolloutFindingOf(manifests: string, timings: Timings): Promise<Finding | undefined> {
+  return (await assessedIn("rollouts", manifests, settingsWith(timings))).findings[0];
 }
 
 function outcomesIn([finding]: readonly Finding[], kind: string) {
@@ -73,7 +82,7 @@ describe("a missing readiness probe", () => {
 
   it("is a warning if a part of the requests fails for long", async () => {
     const slowRollout = web(HOOK).replace("  replicas:", "  minReadySeconds: 60\n  replicas:");
-    const [finding] = await findingsOf(slowRollout, { listen: "15s" });
+    const finding = await rolloutFindingOf(slowRollout, { listen: "15s" });
     expect(finding?.severity).toBe("warning");
     expect(finding?.title).toMatch(/^shop\/web fails up to \d+.*% of its requests for \d+s in a rollout$/);
   });
@@ -102,9 +111,9 @@ describe("a terminating pod", () => {
   });
 
   it("lengthens the outage of Recreate if it closes its port before it exits", async () => {
-    const downSeconds = async (timings: Omit<TimingsInput, "of">): Promise<number> => {
-      const findings = await findingsOf(web(`${PROBE}, ${HOOK}`, { strategy: "Recreate" }), timings);
-      return findings[0]?.figures.downSeconds ?? 0;
+    const downSeconds = async (timings: Timings): Promise<number> => {
+      const finding = await rolloutFindingOf(web(`${PROBE}, ${HOOK}`, { strategy: "Recreate" }), timings);
+      return finding?.figures.downSeconds ?? 0;
     };
     expect(
       (await downSeconds({ stop: "20s", close: "0s" })) - (await downSeconds({ stop: "20s" })),
