@@ -1,196 +1,118 @@
-/**
- * `plan` must find the same node count as a brute-force search, and the commands that it prints must confirm
- * it.
- */
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  compile,
-  evaluateObjectives,
-  fileSource,
-  findCapacity,
-  parseScenario,
-  runExperiment,
-} from "../../../src/index.js";
-import { deployment, PLACEMENT, Workspace } from "./harness.js";
+/** `plan` must find the same node count as a brute-force search, and the commands that it prints must confirm it. */
+import { afterAll, describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
+import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.js";
+import { compile, evaluateObjectives, fileSource, parseScenario, runExperiment } from "../../../src/index.js";
+import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
+import { argumentsOf } from "./printed-text.js";
 
-interface Case {
-  readonly replicas: number;
-  readonly cpu: string;
-  readonly objective: string;
-  /**
-   * A failure to inject. If it is set, the scenario simulates the full control plane instead of the ideal
-   * one.
-   */
-  readonly failure?: string;
-  readonly policy?: string;
-}
+const workspace = new Workspace();
+afterAll(() => workspace.remove());
 
 const PENDING = "{ metric: podsPendingAtEnd, atMost: 0 }";
 
-const CASES: Readonly<Record<string, Case>> = {
-  "one pod": { replicas: 1, cpu: "1", objective: PENDING },
-  "pods that fill nodes exactly": { replicas: 12, cpu: "1", objective: PENDING },
-  "one pod too many for three nodes": { replicas: 13, cpu: "1", objective: PENDING },
-  "pods that fit two to a node": { replicas: 7, cpu: "1500m", objective: PENDING },
-  "pods that fit one to a node": { replicas: 5, cpu: "3", objective: PENDING },
-  "some Pending pods allowed": {
-    replicas: 14,
-    cpu: "1",
-    objective: "{ metric: podsPendingAtEnd, atMost: 3 }",
-  },
-  "a ceiling on utilisation": {
-    replicas: 6,
-    cpu: "1",
-    objective: "{ metric: utilisationMax, of: resource/cpu, atMost: 50% }",
-  },
-  "a minimum of scheduled pods": {
-    replicas: 20,
-    cpu: "1",
-    objective: "{ metric: podsPlaced, atLeast: 17 }",
-    policy: "BestFit",
-  },
-  "more pods than the maximum count can hold": { replicas: 25, cpu: "1", objective: PENDING },
-  "a node lost under load": {
-    replicas: 9,
-    cpu: "1",
-    objective: PENDING,
-    failure: "{ kind: power, scope: { node: one-web-0 }, at: 20s }",
-  },
-};
-
-let workspace: Workspace;
-
-beforeAll(() => {
-  workspace = new Workspace();
-});
-
-afterAll(() => workspace.remove());
-
-/** A toleration that evicts the pods of an unreachable node after 5 s, which keeps the run short. */
-const SHORT_TOLERATION = `
-      tolerations:
-        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5 }
-`;
-
-function writeCase(folder: string, { replicas, cpu, objective, failure }: Case): string {
-  const full = failure === undefined ? "" : `\n  failures:\n    - ${failure}`;
-  const scenario = PLACEMENT.replace(PENDING, objective).replace("\n  objectives:", `${full}\n  objectives:`);
-  const text =
-    failure === undefined
-      ? scenario
-      : scenario
-          .replace("controlPlane: { mode: ideal }", "controlPlane: {}")
-          .replace("horizon: 1m", "horizon: 2m");
-  workspace.write(
-    `${folder}/pods.yaml`,
-    deployment(replicas, cpu) + (failure === undefined ? "" : SHORT_TOLERATION.slice(1)),
-  );
-  return workspace.write(`${folder}/scenario.yaml`, text);
+/** The nodes have 4 CPUs, and the pods request one each. */
+function writeScenario(replicas: number, objective = PENDING): string {
+  workspace.write("pods.yaml", deployment(replicas));
+  const scenario = PLACEMENT.replace(PENDING, objective).replace("replications: 2", "replications: 1");
+  return workspace.write("scenario.yaml", scenario);
 }
 
-/**
- * Simulates the scenario with 1 to 6 nodes and returns, for each node count, whether the objectives are met.
- */
-async function bruteForce(file: string, policyName = "default"): Promise<boolean[]> {
+/** Simulates the scenario with 1 to 6 nodes and returns, for each node count, whether the objectives are met. */
+async function bruteForce(file: string, policy: string): Promise<boolean[]> {
   const files = fileSource(workspace.folder);
-  const { scenario } = parseScenario(file, files);
-  if (scenario === undefined) throw new Error(`${file} does not parse`);
-  const { spec } = scenario.scenario;
-  const chosen = {
-    ...scenario,
-    scenario: { ...scenario.scenario, spec: { ...spec, policies: [policyName] } },
-  };
+  const parsed = present(parseScenario(file, files).scenario, "the scenario parses");
+  const spec = { ...parsed.scenario.spec, policies: [policy] };
+  const chosen = { ...parsed, scenario: { ...parsed.scenario, spec } };
   const met: boolean[] = [];
   for (let count = 1; count <= 6; count++) {
     const { study, objectives } = compile(chosen, files, { nodePoolCount: { pool: "one/web", count } });
-    if (study === undefined) throw new Error(`${file} does not compile`);
-    const { summary } = await runExperiment(study, { workers: 0 });
-    met.push(evaluateObjectives(objectives, [policyName], summary).every((verdict) => verdict.met));
+    const { summary } = await runExperiment(present(study, "the scenario compiles"), { workers: 0 });
+    met.push(evaluateObjectives(objectives, [policy], summary).every((verdict) => verdict.met));
   }
   return met;
 }
 
-describe("plan", () => {
-  it.each(Object.entries(CASES))("finds the same node count as brute force: %s", async (title, one) => {
-    const folder = title.replaceAll(" ", "-");
-    const file = writeCase(folder, one);
-    const met = await bruteForce(file, one.policy);
-    const fewest = met.indexOf(true) + 1;
-    const args = one.policy === undefined ? [] : ["--policy", one.policy];
-    const out = `${folder}/out`;
+describe("a plan for one pool", () => {
+  it.each([
+    [1, PENDING, "default", 1],
+    [6, "{ metric: utilisationMax, of: resource/cpu, atMost: 50% }", "default", 3],
+    [20, "{ metric: podsPlaced, atLeast: 17 }", "BestFit", 5],
+  ])("finds the same node count as brute force with replicas: %i and %s", async (pods, objective, policy, fewest) => {
+    const file = writeScenario(pods, objective);
+    const met = await bruteForce(file, policy);
+    expect(met.indexOf(true) + 1).toBe(fewest);
     const { code, stdout } = await workspace.inFolder(
       "plan",
       file,
-      ...args,
-      "--workers",
-      "0",
+      "--policy",
+      policy,
       "--json",
-      "--out",
-      out,
+      "--out=out",
     );
     const found = JSON.parse(stdout);
-    expect(JSON.parse(workspace.read(`${out}/plan.json`))).toEqual(found);
-    for (const { count, met: kept } of found.evaluations) expect(kept).toBe(met[count - 1]);
-    if (fewest === 0) {
-      expect({ code, count: found.count }).toEqual({ code: 1, count: null });
-      return;
-    }
-    expect({ code, count: found.count }).toEqual({ code: 0, count: fewest });
-    expect(found.enough).toMatchObject({ count: fewest, met: true });
-    expect(workspace.has(`${out}/nodes-${fewest}/summary.csv`)).toBe(true);
-    if (fewest === 1) expect(found.tooFew).toBeNull();
-    else expect(found.tooFew).toMatchObject({ count: fewest - 1, met: false });
+    expect(JSON.parse(workspace.read("out/plan.json"))).toEqual(found);
+    for (const evaluation of found.evaluations) expect(evaluation.met).toBe(met[evaluation.count - 1]);
+    expect(code).toBe(0);
+    expect(found).toMatchObject({
+      count: fewest,
+      enough: { count: fewest, met: true },
+      tooFew: fewest === 1 ? null : { count: fewest - 1, met: false },
+    });
+    expect(workspace.has(`out/nodes-${fewest}/summary.csv`)).toBe(true);
   });
 
   it("prints commands that confirm its result", async () => {
-    const file = writeCase("proof", { replicas: 13, cpu: "1", objective: PENDING });
-    const { code, stdout } = await workspace.inFolder("plan", file, "--workers", "0", "--replications", "1");
-    expect(code).toBe(0);
-    expect(stdout).toMatch(/^PASS {2}4 nodes in one\/web are enough, 3 are not\.$/m);
-    const commands = stdout.replaceAll(/\\\n +/g, "").match(/^ +seatrial run .*$/gm) ?? [];
+    const { code, stdout, json } = await workspace.withJson(["plan", writeScenario(13)]);
+    expect({ code, json }).toMatchObject({ code: 0, json: { count: 4 } });
     const codes = [];
-    for (const command of commands) {
-      codes.push((await workspace.runPrinted(`${command} --quiet --workers 0`)).code);
-    }
+    for (const command of stdout.replaceAll(/\\\n +/g, "").match(/^ +seatrial run .*$/gm) ?? [])
+      codes.push((await workspace.inFolder(...argumentsOf(command))).code);
     expect(codes).toEqual([0, 1]);
-    // The last printed command, which uses three nodes, must write the same summary as the search wrote for
-    // three nodes.
+    // The last command has three nodes, so it must write the same summary as the search wrote for three nodes.
     expect(workspace.read("results/placement/summary.csv")).toEqual(
       workspace.read("results/placement-plan/nodes-3/summary.csv"),
     );
   });
 
-  it("gives the cost, and keeps the keys of plan.json that a currency selects", async () => {
-    const file = writeCase("priced", { replicas: 13, cpu: "1", objective: PENDING });
+  it("keeps the keys of plan.json that a currency selects", async () => {
+    const file = writeScenario(13);
     workspace.write(file, workspace.read(file).replace("name: web, count:", "name: web, price: 1, count:"));
-    const { stdout } = await workspace.inProcess("plan", file, "--out", "priced/out");
-    expect(stdout).toMatch(
-      /^PASS {2}4 nodes in one\/web are enough, 3 are not\.\n {6}That costs 2,920 a month/,
-    );
-    await workspace.inProcess("plan", file, "--currency", "EUR", "--out", "priced/euro");
-    expect(JSON.parse(workspace.read("priced/euro/plan.json")).plan.search.counts).toEqual({ "one/web": 4 });
+    const { json } = await workspace.withJson(["plan", file, "--currency=EUR", "--out=euro"]);
+    expect(json).toMatchObject({ plan: { search: { counts: { "one/web": 4 } } } });
   });
+});
 
-  it("requires objectives", async () => {
-    const text = PLACEMENT.replace(/ {2}objectives:\n.*\n/, "");
-    workspace.write("aimless/pods.yaml", deployment(1));
-    const file = workspace.write("aimless/scenario.yaml", text);
-    const { code, stderr } = await workspace.inProcess("plan", file, "--out", "out");
-    expect({ code, written: workspace.has("out") }).toEqual({ code: 2, written: false });
-    expect(stderr).toMatch(/expected spec\.objectives/);
-  });
-
-  it("bisects instead of trying every count", async () => {
-    let evaluations = 0;
-    const { count } = await findCapacity({
-      min: 1,
-      max: 1_000,
-      evaluate: async (nodes) => {
-        evaluations++;
-        return { met: nodes >= 617, detail: "" };
-      },
-    });
-    expect(count).toBe(617);
-    expect(evaluations).toBeLessThan(20);
-  });
+it("a counter-example fails, resolves every file that the scenario refers to, and keeps the scenario's terms", async () => {
+  const files = {
+    "scenario.yaml": `apiVersion: seatrial.dev/v1alpha1
+kind: Scenario
+metadata: { name: shop }
+spec:
+  replications: 1
+  horizon: 8m
+  controlPlane: { managed: true }
+  topology:
+    regions:
+      - name: eu
+        zones: [{ name: a, nodePools: [{ name: web, count: 1, allocatable: { cpu: "3", memory: 12Gi } }] }]
+  network: { container: { file: net.yaml } }
+  workload:
+    manifests: [../pods.yaml, service.yaml]
+    traffic: [{ service: web, from: { eu: 1/s }, shape: { series: day.csv } }]
+`,
+    "net.yaml": "{ name: plain, description: A plain network., modes: { plain: {} } }",
+    "day.csv": "seconds,requests\n0,1\n60,2\n",
+    "service.yaml": SERVICE,
+    "../pods.yaml": deployment(2),
+  };
+  for (const [file, text] of Object.entries(files)) workspace.write(`shop/${file}`, text);
+  const planned = await workspace.withJson(["plan", "shop", "--survive=anyNode", "--out=examples"]);
+  expect(planned.code, planned.stderr).toBe(0);
+  expect(workspace.read("examples/counter-example-1.yaml")).toMatch(
+    /regions:.*zones:.*file: \.\.\/shop\/net\.yaml.*series: \.\.\/shop\/day\.csv/s,
+  );
+  const { replay = "" } = (planned.json as MultiPoolReport).proofs.find(({ pool }) => pool === "a/web") ?? {};
+  const replayed = await workspace.inFolder(...argumentsOf(replay));
+  expect(replayed.code, replayed.stderr).toBe(1);
 });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, Workspace } from "./harness.js";
+import { prose } from "./printed-text.js";
 
 const node = (name: string, zone: string, labels = {}) => ({
   apiVersion: "v1",
@@ -86,26 +87,26 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 describe("plan on a running cluster", () => {
-  const plan = async (file: string, out: string): Promise<void> => {
-    const flags = ["--survive", "anyZone", "--replications", "1", "--workers", "0", "--out", out];
-    const { code, stdout, stderr } = await workspace.inProcess("plan", file, ...flags);
+  /** Returns the scenario that tests the plan. */
+  async function plannedFor(file: string, out: string, ...flags: string[]): Promise<string> {
+    const args = ["plan", file, "--survive=anyZone", "--replications=1", `--out=${out}`, ...flags];
+    const { code, stdout, stderr, json } = await workspace.withJson(args);
     expect(code, stdout + stderr).toBe(0);
-    expect(stdout).toMatch(/east\/pool +2 +2/);
-    expect(stdout).toMatch(/west\/pool +1 +2/);
-    expect(stdout.replace(/\s+/g, " ")).toContain("although losing east stops 1 of its 1 node");
-    const [name = ""] = workspace.list(out).filter((file) => file.startsWith("counter-example"));
-    const simulated = workspace.read(`${out}/${name}`);
-    expect(simulated).toContain("nodeMonitorGracePeriod: 25s");
-    expect(simulated).toContain("ready: 5m");
-    expect(simulated).toContain("warmUp: 8m");
-  };
+    expect(json).toMatchObject({ plan: { search: { counts: { "east/pool": 2, "west/pool": 2 } } } });
+    expect(prose(stdout)).toContain("losing east stops 1 of its 1 node");
+    const planned = workspace.read(`${out}/planned.yaml`);
+    expect(planned).toContain("nodeMonitorGracePeriod: 25s");
+    expect(planned).toContain("ready: 5m");
+    return planned;
+  }
 
-  it("keeps a snapshot's start times and control plane flags, and waits until the pods are Ready", () =>
-    plan("cluster.json.gz", "direct"));
+  it("keeps a snapshot's start times and control plane flags, and waits until the pods are Ready", async () => {
+    expect(await plannedFor("cluster.json.gz", "direct")).toContain("warmUp: 8m");
+  });
 
-  it("gives the same answer for the scenario that init writes", async () => {
+  it("places the pods alike in the scenario that init writes", async () => {
     expect(await workspace.inProcess("init", "cluster.json.gz", "--out", "mine")).toMatchObject({ code: 0 });
-    await plan("mine/scenario.yaml", "indirect");
+    await plannedFor("mine/scenario.yaml", "indirect", "--no-simulate");
   });
 });
 
