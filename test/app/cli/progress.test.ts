@@ -1,9 +1,10 @@
 import { openSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, expect, it, vi } from "vitest";
+import { afterAll, afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { logActivity, statusActivity } from "../../../src/app/cli/activity.js";
 import { soFarLine } from "../../../src/app/cli/experiment.js";
 import { ProgressDisplay } from "../../../src/app/cli/progress.js";
+import { processTerminal } from "../../../src/app/cli/terminal.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -75,4 +76,22 @@ it("writes to a log while the main thread is blocked", () => {
     expect(workspace.read("log")).toMatch(new RegExp(`^${step}, \\d+s elapsed$`, "m"));
   }
   show("");
+});
+
+it("fits the preview into a narrow window, follows a resize, and erases the preview before other output", () => {
+  vi.stubEnv("TERM", "xterm");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  let written = "";
+  const write = (text: string): void => {
+    written += text;
+  };
+  const window = { isTTY: true, columns: 120, rows: 3, on: () => {}, write };
+  const terminal = processTerminal({ stdout: window, stderr: window } as unknown as typeof process);
+  window.columns = 50;
+  terminal.preview?.((width, height) => [`${width} columns`, `${height} lines`, "too many"]);
+  expect(written).toBe("\x1b[?7l50 columns\n2 lines\n\x1b[?7h");
+  written = "";
+  window.columns = 90;
+  terminal.out(`${terminal.width} columns`);
+  expect(written).toBe("\r\x1b[K\x1b[A\x1b[K\x1b[A\x1b[K90 columns\n");
 });

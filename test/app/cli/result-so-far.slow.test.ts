@@ -10,15 +10,24 @@ const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const WEB = "deployment/default/web";
-const LOSS = { name: "loss", kind: "power", scope: { centre: "a" }, at: "3m" };
+const LOSS = { name: "loss", kind: "power", scope: { centre: "a" }, at: "70s" };
 
 function write(name: string, objects: readonly object[], more: object = {}, workload: object = {}): string {
-  const own = { replications: 1, failures: [LOSS], objectives: [rto(WEB)], ...more };
-  const spec = specOf(objects, own, workload, { a: 2, b: 2 });
+  const fields = {
+    replications: 1,
+    warmUp: "1m",
+    horizon: "9m",
+    failures: [LOSS],
+    objectives: [rto(WEB)],
+    ...more,
+  };
+  const spec = specOf(objects, fields, workload, { a: 2, b: 1 });
   return join(workspace.folder, workspace.write(`${name}.yaml`, textOf(spec).replace("shop", name)));
 }
 
-const SPREAD = app("web", 6, { pod: spread("web", ZONE, "DoNotSchedule") });
+const SPREAD = app("web", 2, {
+  pod: spread("web", ZONE, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] }),
+});
 const safe = write("safe", SPREAD);
 const risky = write(
   "risky",
@@ -33,8 +42,8 @@ async function eventsOf(args: readonly string[], out: string, stopsAt?: RegExp):
   const others = process.listeners("SIGINT");
   const record = (stream: string) => (text: string) => {
     const line = `${stream}: ${text}`;
-    if (stopsAt?.test(line) && !events.some((one) => stopsAt.test(one)))
-      process.listeners("SIGINT").find((one) => !others.includes(one))?.("SIGINT");
+    if (stopsAt?.test(line) && !events.some((event) => stopsAt.test(event)))
+      process.listeners("SIGINT").find((listener) => !others.includes(listener))?.("SIGINT");
     events.push(line);
   };
   const terminal = { out: record("out"), err: record("err"), status: record("progress"), width: 80 };

@@ -24,7 +24,8 @@ kind: EtcdStudy
 metadata: { name: small }
 spec:
   replications: 1
-  horizon: 20s
+  horizon: 10s
+  warmUp: 5s
   network: { centres: [a, b, c] }
   members: { a: 1, b: 1, c: 1 }
 `;
@@ -45,7 +46,8 @@ describe("a name that is taken while the experiment runs", () => {
     const { code, stdout, stderr } = await workspace.inProcess("run", ...args);
     expect(code).toBe(2);
     expect(stdout).toMatch(/^PASS /);
-    expect(stderr).toMatch(/blocked\/summary\.csv: the results would replace this file/);
+    expect(stderr).toMatch(/blocked\/summary\.csv: .*replace/);
+    expect(stderr.replaceAll(workspace.folder, ".")).toMatchSnapshot();
     expect(workspace.read("blocked/summary.csv")).toBe("mine");
     const manifest = JSON.parse(workspace.read("blocked/manifest.json"));
     expect(manifest).toMatchObject({ complete: true, notWritten: ["summary.csv"] });
@@ -58,7 +60,7 @@ describe("a name that is taken while the experiment runs", () => {
 describe("a result file that cannot be written", () => {
   it("is reported with its cause, while the summary and the other files are still produced", async () => {
     mkdirSync(join(workspace.folder, "blocked-etcd/.seatrial-partial-elections.csv"), { recursive: true });
-    const ended = await workspace.inProcess("etcd", "study.yaml", "--workers", "0", "--out", "blocked-etcd");
+    const ended = await workspace.inProcess("etcd", "study.yaml", "--out", "blocked-etcd");
     expect(ended.stderr).toMatch(/blocked-etcd\/elections\.csv could not be written: .*EISDIR/);
     expect(ended.code).toBe(2);
     expect(ended.stdout).toMatch(/^small: /m);
@@ -118,7 +120,7 @@ describe("a second command on a folder", () => {
     const { child, ended } = workspace.start(
       "run",
       "scenario.yaml",
-      "--replications=9000",
+      "--replications=2000",
       "--workers=0",
       "--out=busy",
     );
@@ -152,9 +154,8 @@ describe("a second command on a folder", () => {
 
     const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--quiet", "--out", "paused");
     expect(code).toBe(0);
-    expect(stderr).toContain(
-      `was set aside; to continue it, repeat its command with --resume --out ${out}/set-aside-1,`,
-    );
+    expect(stderr).toContain(`--resume --out ${out}/set-aside-1,`);
+    expect(stderr.replaceAll(workspace.folder, ".")).toMatchSnapshot();
     expect(workspace.has("paused/unfinished")).toBe(false);
 
     const resumed: number[] = [];
@@ -172,48 +173,26 @@ describe("complete results", () => {
   const complete = (path: string): unknown => JSON.parse(workspace.read(`${path}/manifest.json`));
 
   it("are kept if a later run is interrupted, whose partial results go to stopped/", async () => {
-    const log = join(workspace.folder, "begun.log");
-    workspace.write("begun.log", "");
-    workspace.write(
-      "logging.ts",
-      `import { appendFileSync } from "node:fs";
-       import { definePolicy } from "seatrial";
-       export default definePolicy({
-         name: "Logging", dependsOn: "node",
-         create: () => { appendFileSync(${JSON.stringify(log)}, "x"); return { score: () => 0 }; },
-       });`,
-    );
-    await workspace.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "kept");
+    await workspace.inFolder("run", "scenario.yaml", "--quiet", "--out", "kept");
     const before = workspace.texts("kept");
-    const { child, ended } = workspace.start(
-      "run",
-      "scenario.yaml",
-      "--policy",
-      "logging.ts",
-      "--replications",
-      "3000",
-      "--workers",
-      "1",
-      "--out",
-      "kept",
-    );
-    while (readFileSync(log, "utf8").length < 4 && child.exitCode === null) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    child.kill("SIGINT");
-    const { code, stderr } = await ended;
-    expect(code).toBe(130);
-    expect(stderr).toMatch(
-      /the partial results are in kept\/stopped; the complete results in kept are unchanged\.$/m,
-    );
-    expect(complete("kept/stopped")).toMatchObject({ complete: false, replications: 3000 });
+    const others = process.listeners("SIGINT");
+    let isStopped = false;
+    const args = ["run", "scenario.yaml", "--replications=5", "--out=kept"];
+    const { code, stderr } = await workspace.observed(args, (status) => {
+      if (isStopped || !status.includes("2 of 5 runs")) return;
+      isStopped = true;
+      process.listeners("SIGINT").find((listener) => !others.includes(listener))?.("SIGINT");
+    });
+    expect([code, stderr]).toEqual([130, expect.stringContaining("kept/stopped")]);
+    expect(stderr).toMatchSnapshot();
+    expect(complete("kept/stopped")).toMatchObject({ complete: false, replications: 5 });
     for (const [name, text] of Object.entries(before))
       expect(workspace.read(`kept/${name}`), name).toBe(text);
   });
 
   it("are replaced by complete results, and by a single replication if --out names their folder", async () => {
     const run = (...args: string[]) =>
-      workspace.inProcess("run", "scenario.yaml", "--workers", "0", "--quiet", "--out", "named", ...args);
+      workspace.inProcess("run", "scenario.yaml", "--quiet", "--out", "named", ...args);
     await run();
     await run("--seed", "other");
     expect(complete("named")).toMatchObject({ seed: "other", replications: 2 });
@@ -222,16 +201,8 @@ describe("complete results", () => {
   });
 
   it("are not replaced by a single replication without --out", async () => {
-    const first = await workspace.inFolder("run", "scenario.yaml", "--workers", "0", "--quiet");
-    const second = await workspace.inFolder(
-      "run",
-      "scenario.yaml",
-      "--workers",
-      "0",
-      "--replication",
-      "1",
-      "--events",
-    );
+    const first = await workspace.inFolder("run", "scenario.yaml", "--quiet");
+    const second = await workspace.inFolder("run", "scenario.yaml", "--replication", "1", "--events");
     expect([first.code, second.code]).toEqual([0, 0]);
     expect(second.stdout).toContain("results/placement/replication-1");
     expect(complete("results/placement")).toMatchObject({ replications: 2 });

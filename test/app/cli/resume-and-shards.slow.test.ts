@@ -2,7 +2,7 @@
  * Tests that each kind of experiment can be killed and resumed, or split into shards and merged. The result
  * files must be byte-identical to those of an uninterrupted run.
  */
-import { cpSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readRecords } from "../../../src/experiments/runner/records.js";
@@ -15,12 +15,13 @@ apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: ${name} }
 spec:
-  replications: 5
-  horizon: 4m
+  replications: 2
+  horizon: 2m
+  controlPlane: { managed: true }
   policies: [default, BestFit]
   topology: { sites: [{ name: m, centres: [${centres.map((centre) => `{ name: ${centre}, ${pools} }`).join(", ")}] }] }
   workload: { manifests: [pods.yaml] }
-  failures: [{ name: node-lost, kind: power, scope: { node: a-w-0 }, at: 1m, for: 1m }]
+  failures: [{ name: node-lost, kind: power, scope: { node: a-w-0 }, at: 30s, for: 1m }]
   ${more}
 `;
 }
@@ -29,11 +30,11 @@ const ETCD = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
 metadata: { name: timers }
 spec:
-  replications: 5
+  replications: 2
   horizon: 25s
   network: { centres: [a, b, c] }
   members: { a: 1, b: 1, c: 1 }
-  clients: [{ name: writer, centre: a, pause: 100ms }]
+  clients: [{ name: writer, centre: a, pause: 200ms }]
   events: [{ name: crash, kind: crash, scope: { leader: true }, at: 12s }]
   vary: { spec.etcd.electionTimeout: [500ms, 4s] }
   objectives: [{ metric: timeToWrite, atMost: 3s }]
@@ -44,7 +45,7 @@ kind: Study
 metadata: { name: nodes }
 spec:
   base: one.yaml
-  replications: 3
+  replications: 2
   vary: { "spec.topology.sites[m].centres[a].nodePools[w].count": [2, 1] }
   primary: { metric: podsPending }
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]
@@ -52,6 +53,7 @@ spec:
 
 const workspace = new Workspace();
 const pathOf = (path: string): string => join(workspace.folder, path);
+const runsIn = (journal: string): number => (existsSync(journal) ? [...readRecords(journal)].length : 0);
 
 beforeAll(() => {
   workspace.write("pods.yaml", deployment(6));
@@ -66,23 +68,33 @@ beforeAll(() => {
 afterAll(() => workspace.remove());
 
 describe.each([
-  { kind: "compare", words: ["compare", "one.yaml", "--events"], code: 0, missed: undefined },
+  {
+    kind: "compare",
+    words: ["compare", "one.yaml", "--events", "--no-challenge"],
+    code: 0,
+    missed: undefined,
+  },
   {
     kind: "etcd",
     words: ["etcd", "etcd.yaml"],
     code: 1,
     missed: "electionTimeout=4s: timeToWrite of event/crash",
   },
-  { kind: "study", words: ["run", "study.yaml"], code: 1, missed: "count=1, default: podsPendingAtEnd" },
+  {
+    kind: "study",
+    words: ["run", "study.yaml", "--no-challenge"],
+    code: 1,
+    missed: "count=1, default: podsPendingAtEnd",
+  },
   {
     kind: "layouts",
-    words: ["compare", "one.yaml", "two.yaml", "--objectives"],
+    words: ["compare", "one.yaml", "two.yaml", "--objectives", "--no-challenge"],
     code: 1,
     missed: "two, node-lost: podsPlaced",
   },
 ])("$kind", ({ kind, words, code, missed }) => {
   const run = (out: string, ...more: string[]) =>
-    workspace.inProcess(...words, "--workers", "0", "--out", `out-${kind}/${out}`, ...more);
+    workspace.inFolder(...words, "--out", `out-${kind}/${out}`, ...more);
   const texts = (out: string): Record<string, string> => workspace.texts(`out-${kind}/${out}`);
   const journal = (out: string): string => pathOf(`out-${kind}/${out}/unfinished/runs.bin`);
   const copyKilled = (out: string): void =>
@@ -90,22 +102,16 @@ describe.each([
   let whole: string;
 
   beforeAll(async () => {
-    const undisturbed = await run("whole");
+    const undisturbed = await workspace.observed([...words, "--out", `out-${kind}/whole`], () => {
+      if (workspace.has(`out-${kind}/killed`) || runsIn(journal("whole")) < 2) return;
+      // A kill at this moment would leave these files, and a lock that no process holds.
+      const filter = (path: string): boolean => !path.includes(".seatrial-lock-");
+      cpSync(pathOf(`out-${kind}/whole`), pathOf(`out-${kind}/killed`), { recursive: true, filter });
+    });
     expect(undisturbed.code, undisturbed.stderr).toBe(code);
+    expect(workspace.list(`out-${kind}/killed`)).toEqual(["unfinished"]);
     whole = undisturbed.stdout;
-    const files = words.map((word) => (workspace.has(word) ? pathOf(word) : word));
-    const { child, ended } = workspace.start(...files, "--workers", "1", "--out", `out-${kind}/killed`);
-    const hasRuns = (): boolean =>
-      workspace.has(`out-${kind}/killed/unfinished/runs.bin`) &&
-      [...readRecords(journal("killed"))].length >= 2;
-    while (!hasRuns() && child.exitCode === null) await new Promise((resolve) => setTimeout(resolve, 1));
-    child.kill("SIGKILL");
-    await ended;
-    expect(workspace.list(`out-${kind}/killed`)).toEqual([
-      expect.stringMatching(/^\.seatrial-lock-/),
-      "unfinished",
-    ]);
-  }, 120_000);
+  });
 
   it("reports the objectives that a variant misses", () => {
     if (missed === undefined) expect(texts("whole")).not.toHaveProperty(["objectives.csv"]);
@@ -117,7 +123,7 @@ describe.each([
     }
   });
 
-  it("is resumed after SIGKILL, even if the kill cut a record short", async () => {
+  it("is resumed after a kill, even if the kill cut a record short", async () => {
     copyKilled("resumed");
     truncateSync(journal("resumed"), statSync(journal("resumed")).size - 7);
     expect((await run("resumed", "--resume", "--quiet")).code).toBe(code);
@@ -144,7 +150,7 @@ describe.each([
     }
     // Rerunning a finished shard must succeed, because a batch system may restart it.
     expect((await run("shards/shard-2-of-3", "--shard", "2/3", "--resume", "--quiet")).code).toBe(0);
-    const merged = await workspace.inProcess("merge", `out-${kind}/shards`, "--out", `out-${kind}/merged`);
+    const merged = await workspace.inFolder("merge", `out-${kind}/shards`, "--out", `out-${kind}/merged`);
     expect(merged.code, merged.stderr).toBe(code);
     expect(merged.stdout.replaceAll(`out-${kind}/merged`, `out-${kind}/whole`)).toBe(whole);
     expect(texts("merged")).toEqual(texts("whole"));
@@ -156,6 +162,19 @@ describe.each([
     const mounted = files.map((file) => `/study/${file}`).join(" ");
     expect(stdout.replace(/\s+/g, " ")).toContain(`${words[0]} ${mounted} --shard "$part/3" --resume`);
   });
+});
+
+it("resumes a process that was ended by SIGKILL while its worker was running", async () => {
+  const args = ["compare", "one.yaml", "--replications=8", "--no-challenge", "--quiet"];
+  const { child, ended } = workspace.start(...args, "--workers=1", "--out=sigkill");
+  while (runsIn(pathOf("sigkill/unfinished/runs.bin")) < 2 && child.exitCode === null)
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  child.kill("SIGKILL");
+  await ended;
+  expect(workspace.list("sigkill")).toEqual([expect.stringMatching(/^\.seatrial-lock-/), "unfinished"]);
+  await workspace.inFolder(...args, "--resume", "--out=sigkill");
+  await workspace.inFolder(...args, "--out=undisturbed");
+  expect(workspace.texts("sigkill")).toEqual(workspace.texts("undisturbed"));
 });
 
 describe("merge", () => {
@@ -170,14 +189,12 @@ describe("merge", () => {
     // A killed shard leaves its journal, and one that is stopped before its first run leaves an empty folder.
     workspace.write("killed/unfinished/study.json", JSON.stringify({ seatrial: "1.0.0", shard: "2/4" }));
     mkdirSync(pathOf("left/shard-3-of-4"));
-    const advice = "if it was stopped, submit it again or repeat its command with --resume";
-    expect(await workspace.inFolder("merge", "killed", "left")).toMatchObject({
-      code: 2,
-      stderr: `killed: shard 2 of 4 has not finished; ${advice}
-left/shard-3-of-4: shard 3 of 4 has not finished; ${advice}
-shard 4 of 4: expected its results, but they are missing
-`,
-    });
+    const { code, stderr } = await workspace.inFolder("merge", "killed", "left");
+    expect([code, stderr.match(/shard \d of 4/g)]).toEqual([
+      2,
+      ["shard 2 of 4", "shard 3 of 4", "shard 4 of 4"],
+    ]);
+    expect(stderr).toMatchSnapshot();
   });
 
   it("refuses a damaged shard, and shards of different inputs", async () => {
@@ -186,7 +203,6 @@ shard 4 of 4: expected its results, but they are missing
         "run",
         "etcd.yaml",
         "--replications=1",
-        "--workers=0",
         `--shard=${index}/2`,
         "--out",
         `mixed/shard-${index}-of-2`,

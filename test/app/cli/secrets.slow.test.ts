@@ -114,7 +114,9 @@ describe("No secret leaves the input", () => {
     await run(`run ${scenario} ${SHORT} --events --json --out out-run`);
     await run(`run ${scenario} ${SHORT} --shard 1/1 --out out-shards`);
     await run("merge out-shards --out out-merged");
-    await run(`compare ${scenario} ${SHORT} --policy default --policy BestFit --out out-compare`);
+    await run(
+      `compare ${scenario} ${SHORT} --policy default --policy BestFit --no-challenge --out out-compare`,
+    );
     await run(`worst ${scenario} --workers 0 --tries 2 --out out-worst.yaml`);
     await run(`explain --snapshot ${scenario} --at 3m`);
     await run(`addresses ${scenario} --json`);

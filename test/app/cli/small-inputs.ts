@@ -3,7 +3,7 @@ import { deployment, PLACEMENT, SERVICE, type Workspace } from "./harness.js";
 
 export function writeSmallInputs(workspace: Workspace): void {
   const spread = "    spec:\n      nodeSelector: { kubernetes.io/os: linux }\n      containers:";
-  const outage = PLACEMENT.replace("ideal", "full")
+  const outage = PLACEMENT.replace("mode: ideal", "managed: true")
     .replace("horizon: 1m", "horizon: 8m")
     .replace("replications: 2", "replications: 1")
     .replace("[pods.yaml]", "[k8s]\n    defaultTraffic: { rate: 10/s }")
@@ -20,7 +20,9 @@ export function writeSmallInputs(workspace: Workspace): void {
     "other-outage.yaml": outage
       .replace("name: placement", "name: other")
       .replace(/metric: fullCapacity.+1s/, "metric: podsPendingAtEnd, atMost: 0"),
-    "strict.yaml": outage.replace(/ {2}(?:plan|failures): .+\n/g, ""),
+    "strict.yaml": PLACEMENT.replace("mode: ideal", "managed: true")
+      .replace("replications: 2", "replications: 1")
+      .replace(/ {2}plan: .+\n/, ""),
     "queues.yaml": PLACEMENT.replace("[pods.yaml]", "[pods.yaml, kueue.yaml]"),
     "kueue.yaml": `apiVersion: kueue.x-k8s.io/v1beta1
 kind: ResourceFlavor
@@ -43,7 +45,8 @@ kind: EtcdStudy
 metadata: { name: small }
 spec:
   replications: 1
-  horizon: 20s
+  warmUp: 5s
+  horizon: 10s
   network: { centres: [a, b, c] }
   members: { a: 1, b: 1, c: 1 }
   objectives: [{ metric: leaderChanges, atMost: 5 }]

@@ -1,4 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { chmodSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { hasApiServer, START_TIMEOUT_MS, startApiServer } from "../../real-api-server.js";
 import { node, pod, service, workload } from "../../scenario/init/fixtures.js";
 import { Workspace } from "./harness.js";
@@ -79,11 +81,6 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     expect((await snapshot()).stderr).toContain("cluster.json: already exists");
   }, 180_000);
 
-  it("warns about a namespace that does not exist", async () => {
-    const { stderr } = await snapshot("--namespace", "shpo", "--out", "misspelt.json");
-    expect(stderr).toContain("namespace shpo has no pods, or does not exist");
-  }, 180_000);
-
   it("skips and names the kinds that the user may not list", async () => {
     await server.kubectl(["create", "role", "pods", "--verb=list", "--resource=pods"]);
     await server.kubectl(["create", "rolebinding", "pods", "--role=pods", "--user=reader"]);
@@ -108,4 +105,27 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     expect([code, workspace.list().filter((name) => name.startsWith("none"))]).toEqual([2, []]);
     expect(stderr).toMatch(/kubectl api-resources .* failed: .*other/);
   });
+});
+
+it("seatrial snapshot warns about a namespace without pods", async () => {
+  const workspace = new Workspace();
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    workspace.remove();
+  });
+  // The API server answers with empty lists for a namespace that does not exist.
+  const listOf = (...items: object[]): string => JSON.stringify({ items }, undefined, 4);
+  workspace.write(
+    "kubectl",
+    `#!/bin/sh
+[ "$1" = api-resources ] && echo nodes && echo pods && exit
+[ "$2" = nodes ] && echo '${listOf(node("a1", "a"))}' && exit
+echo '${listOf()}'
+`,
+  );
+  chmodSync(join(workspace.folder, "kubectl"), 0o755);
+  vi.stubEnv("PATH", `${workspace.folder}${delimiter}${process.env.PATH}`);
+  const { stderr } = await workspace.inFolder("snapshot", "--namespace", "shpo");
+  expect(stderr).toContain("namespace shpo");
+  expect(/.*shpo.*/.exec(stderr)?.[0]).toMatchSnapshot();
 });

@@ -7,33 +7,30 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { addCommands } from "../../../src/app/cli/program.js";
-import { CITY, rto, scenarioOfCompany, TIMES } from "../../capacity/designs/support.js";
 import { PLACEMENT, Workspace } from "./harness.js";
 import { writeSmallInputs } from "./small-inputs.js";
 
 const workspace = new Workspace();
 
+/** test/capacity/stopped-phases.slow.test.ts stops every phase of a plan, also with --range and --layouts. */
 const COMMANDS = [
   "run scenario.yaml",
   "run outage.yaml --each-failure",
-  "run outage.yaml --each-failure --try-fixes --replications 1",
+  "run outage.yaml --try-fixes",
   "run scenario.yaml --shard 1/1",
   "run study.yaml",
   "run tuning.yaml",
   "compare scenario.yaml --policy default --policy BestFit",
-  "compare outage.yaml other-outage.yaml --replications 1",
+  "compare outage.yaml other-outage.yaml",
   "etcd etcd.yaml --replications 2",
   "worst outage.yaml --max-failures 1",
   "check k8s --no-cache",
-  "plan scenario.yaml",
+  "plan scenario.yaml --max 2",
   "plan strict.yaml --survive anyNode",
   "plan scenario.yaml --forecast forecast.csv --usage top.txt",
-  "plan scenario.yaml --growth 20% --months 2 --range 25%",
   "plan scenario.yaml --growth 20% --months 2 --no-simulate",
-  "plan cluster.yaml --replications 2",
-  "plan cluster.yaml --replications 2 --types m6i.large --prices prices.csv",
+  "plan cluster.yaml --replications 1 --types m6i.large --prices prices.csv",
   "plan nodes.yaml",
-  "plan company.yaml --layouts --replications 1",
 ];
 
 /** The other commands with `--out`. Only `init` and `drill` simulate, and they write nothing until they are done. */
@@ -60,19 +57,19 @@ it.each(COMMANDS)("%s leaves complete results unchanged when it is stopped", asy
   const whole = await workspace.observed(args, (text) => statuses.push(text));
   expect(whole.code, whole.stderr).toBeLessThan(2);
   const uninterrupted = workspace.allTexts("out");
-  if (/try-fixes|tuning|layouts/.test(line))
-    expect(statuses.findLast(isStep)).toMatch(/: (?:fixes, attempt \d|confirming|the replay)/);
+  if (/try-fixes|tuning/.test(line))
+    expect(statuses.findLast(isStep)).toMatch(/: (?:fixes, attempt \d|confirming)/);
   // Without a mark, a file that is written again would look unchanged.
   for (const file of Object.keys(uninterrupted))
     if (!file.endsWith(".shard")) appendFileSync(join(workspace.folder, "out", file), "\n");
   const before = workspace.allTexts("out");
   const steps = statuses.filter(isStep).length;
 
-  for (const step of new Set([0, Math.ceil(steps / 2), steps].slice(isWorst ? 1 : 0))) {
-    let lostToKill: string[] | undefined;
-    const { code, stderr } = await stopAt(step, args, () => {
-      lostToKill = differing(before);
-    });
+  // `worst` installs no handler, and a check has other work halfway than at its end.
+  const early = isWorst ? [] : [0, ...(isCheck ? [Math.ceil(steps / 2)] : [])];
+  for (const step of new Set([...early, steps])) {
+    const lostToKill: string[] = [];
+    const { code, stderr } = await stopAt(step, args, () => lostToKill.push(...differing(before)));
     if (isWorst) expect(stderr).toContain(NO_HANDLER);
     else expect(code, `step ${step}: ${stderr}`).toBe(130);
     expect([lostToKill, differing(before)], `step ${step}`).toEqual([[], []]);
@@ -97,17 +94,17 @@ const NO_HANDLER = "without a handler, Ctrl-C ends the process here";
 
 /** A step lies between two runs. A signal during the last run would come too late to stop anything. */
 function isStep(text: string, index: number, all: readonly string[]): boolean {
-  const finished = (one = ""): string => /(\d+) of \d+ runs/.exec(one)?.[1] ?? "0";
+  const finished = (status = ""): string => /(\d+) of \d+ runs/.exec(status)?.[1] ?? "0";
   if (text.includes("%")) return finished(text) !== finished(all[index - 1]);
   return !/^(?:|preparing the runs|Planning)$| done$/.test(text) && text !== all[index - 1];
 }
 
-/** Step 0 is the moment at which the command has installed its handler. */
-function stopAt(step: number, args: readonly string[], onStop: () => void) {
+/** Step 0 is the moment at which the command has installed its handler. `onStep` is called up to the stop. */
+function stopAt(step: number, args: readonly string[], onStep: () => void) {
   const others = process.listeners("SIGINT");
   const stop = (): void => {
-    onStop();
-    const handler = process.listeners("SIGINT").find((one) => !others.includes(one));
+    onStep();
+    const handler = process.listeners("SIGINT").find((listener) => !others.includes(listener));
     if (handler === undefined) throw new Error(NO_HANDLER);
     handler("SIGINT");
   };
@@ -120,7 +117,9 @@ function stopAt(step: number, args: readonly string[], onStop: () => void) {
   const statuses: string[] = [];
   let steps = 0;
   return workspace.observed(args, (text) => {
-    if (isStep(text, statuses.push(text) - 1, statuses) && ++steps === step) stop();
+    if (!isStep(text, statuses.push(text) - 1, statuses)) return;
+    if (++steps === step) stop();
+    else if (steps < step) onStep();
   });
 }
 
@@ -138,14 +137,12 @@ function writeInputs(): void {
   const vary = `{ strategy: { path: "${strategy}", values: [LeastAllocated, MostAllocated] } }`;
   const pod = (name: string): string =>
     `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} }, spec: { containers: [{ name: c, image: c, resources: { requests: { cpu: 300m } } }] } }\n`;
-  const layouts = { only: ["stretched"], etcd: [{ a: 1, b: 1, far: 1 }], times: TIMES };
   const files = {
     "tuning.yaml": `${head("Study")}spec: { base: packed.yaml, vary: ${vary}, primary: { metric: nodesUsedAtEnd }, replications: 2 }\n`,
-    "nodes.yaml": `${head("Scenario")}spec: { replications: 2, horizon: 2m, controlPlane: { managed: true }, workload: { manifests: [cluster.yaml] } }\n`,
+    "nodes.yaml": `${head("Scenario")}spec: { replications: 1, horizon: 2m, controlPlane: { managed: true }, workload: { manifests: [cluster.yaml] } }\n`,
     "packed.yaml": PLACEMENT.replace("pods.yaml", "bare-pods.yaml"),
     "bare-pods.yaml": ["a", "b", "c"].map(pod).join("---\n"),
     "prices.csv": "type,price\nm6i.large,0.1\n",
-    "company.yaml": scenarioOfCompany({ objectives: [rto("30m", CITY)], layouts }),
   };
   for (const [path, text] of Object.entries(files)) workspace.write(path, text);
 }

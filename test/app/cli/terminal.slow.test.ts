@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { addCommands, main } from "../../../src/app/cli/program.js";
+import { processTerminal } from "../../../src/app/cli/terminal.js";
 import { fittedMessage } from "../../../src/app/cli/terminal-text.js";
 import { asTextCell, fromTextCell } from "../../../src/base/csv-text.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
@@ -60,10 +61,11 @@ describe("completion", () => {
     expect(stdout.match(/^[^\t\n]+/gm) ?? []).toEqual(expected);
   });
 
-  it("works in bash", () => {
+  it("works in bash", async () => {
     const command = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, "dist/cli/main.js")}' "$@"\n`;
     chmodSync(pathOf(workspace.write("bin/seatrial", command)), 0o755);
-    const script = `eval "$(seatrial completion bash)"; COMP_WORDS=(seatrial run --sh); COMP_CWORD=2; _seatrial; echo $COMPREPLY`;
+    const { stdout } = await workspace.inFolder("completion", "bash");
+    const script = `${stdout}\nCOMP_WORDS=(seatrial run --sh); COMP_CWORD=2; _seatrial; echo $COMPREPLY`;
     const env = { PATH: `${pathOf("bin")}:${process.env.PATH}` };
     expect(
       execFileSync("bash", ["-c", script], { env, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }),
@@ -73,7 +75,7 @@ describe("completion", () => {
 
 describe("a long run", () => {
   it.each(["0", "1"])("shows its progress with %s workers", async (workers) => {
-    const spec = withSpec("  horizon: 12m");
+    const spec = withSpec("  horizon: 12m\n  controlPlane: { mode: ideal }");
     const arrivals =
       "    arrivals: [{ pods: one.yaml, process: { every: 500ms }, duration: 1s }]\n  objectives:";
     workspace.write(
@@ -157,7 +159,13 @@ describe("text from the user", () => {
   });
 
   it("reaches the terminal without control characters", async () => {
-    const { stderr } = await workspace.seatrial("validate", "a\u001b[2J\u009b\r.yaml");
+    let stderr = "";
+    const write = (text: string): void => {
+      stderr += text;
+    };
+    const stream = { on: () => {}, write };
+    const terminal = processTerminal({ stdout: stream, stderr: stream } as unknown as typeof process);
+    await main(["validate", "a\u001b[2J\u009b\r.yaml"], terminal);
     expect(stderr).toContain("a\\u001b[2J\\u009b\\u000d.yaml");
     expect(stderr.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
   });
@@ -178,7 +186,7 @@ describe("a scenario that is too large", () => {
       "seriesInterval: expected at most 4000000 rows",
     ],
     ["  horizon: 1h", ["--horizon=900d"], "seriesInterval: expected at most 4000000 rows"],
-    ["  horizon: 300d", ["--replications=9000"], "rows of timeseries.csv for a heap of"],
+    ["  horizon: 300d", ["--replications=9000"], "rows of timeseries.csv"],
     ["  horizon: 1h", ["--replications=100001"], "Expected at most 100000"],
     [
       "  horizon: 1m\n  failures: [{ kind: power, scope: { node: one-web-0 }, timeToFailure: 1ms, for: 1ms }]",

@@ -126,7 +126,7 @@ describe("seatrial check with a cache", () => {
     expect(entries().map((path) => statSync(path).size)).toEqual(intact);
 
     vi.stubEnv("XDG_CACHE_HOME", join(space.folder, "app.yaml"));
-    expect(await check()).toEqual(expected);
+    expect(await check("--no-fixes")).toEqual(await check("--no-fixes", "--no-cache"));
   });
 
   it("simulates only the workload that has changed", async () => {
@@ -162,19 +162,18 @@ describe("seatrial check with a cache", () => {
 
   it("keeps the work of a killed check, and serves checks that run at the same time", async () => {
     space.write("app.yaml", weakApplication("cart"));
-    const { child, ended } = space.start(...ARGS, "--workers", "0");
+    const { child, ended } = space.start(...ARGS);
     const hasEntry = () => expect(entries().filter((path) => /[0-9a-f]{64}$/.test(path))).not.toEqual([]);
     await vi.waitFor(hasEntry, { timeout: 120_000, interval: 5 });
     child.kill("SIGKILL");
     await ended;
-    const parallel = await Promise.all(
-      ["a", "b"].map((cwd, workers) => {
-        space.write(`${cwd}/app.yaml`, space.read("app.yaml"));
-        return space.runPrinted(`seatrial ${ARGS.join(" ")} --workers ${workers}`, cwd);
-      }),
-    );
-    const { files, ...printed } = await check("--no-cache");
-    expect(parallel).toEqual([printed, printed]);
-    expect([filesIn("a/out"), filesIn("b/out")]).toEqual([files, files]);
+    const { files, ...printed } = await check("--no-fixes", "--no-cache");
+    space.write("other/app.yaml", space.read("app.yaml"));
+    const [inOtherProcess, withWorker] = await Promise.all([
+      space.runPrinted(`seatrial ${ARGS.join(" ")} --no-fixes --workers 0`, "other"),
+      check("--no-fixes", "--workers=1"),
+    ]);
+    expect([inOtherProcess, filesIn("other/out")]).toEqual([printed, files]);
+    expect(withWorker).toEqual({ ...printed, files });
   });
 });

@@ -1,6 +1,6 @@
 /** Points every command that writes at folders with a user's files, under every name that any command uses. */
 import { appendFileSync, chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, delimiter, join } from "node:path";
+import { basename, delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
 import { ROOT, Workspace } from "./harness.js";
@@ -16,12 +16,12 @@ const WITH_RESULTS: Readonly<Record<string, string>> = {
   "run with fixes": "run outage.yaml --try-fixes --out out",
   "run with queues": "run queues.yaml --out out",
   compare: "compare scenario.yaml --policy default --policy BestFit --out out",
-  layouts: "compare outage.yaml other-outage.yaml --objectives --out out",
+  layouts: "compare outage.yaml other-outage.yaml --objectives --no-challenge --out out",
   study: "run study.yaml --out out",
   etcd: "etcd etcd.yaml --out out",
   shard: "run scenario.yaml --shard 1/2 --out out/shard-1-of-2",
   merge: "merge shards --out out",
-  "plan of one pool": "plan scenario.yaml --out out",
+  "plan of one pool": "plan scenario.yaml --max 2 --out out",
   "plan by month": "plan scenario.yaml --forecast forecast.csv --usage top.txt --out out",
   "plan with a counter-example": "plan strict.yaml --survive anyNode --out out",
   "plan of a snapshot": "plan cluster.yaml --no-simulate --out out",
@@ -41,7 +41,9 @@ const WITH_USER_FILES: Readonly<Record<string, string>> = {
 };
 
 /** A sheet is replaced only while it is blank; drill.slow.test.ts has one that is filled in. */
-const WITH_SHEET: Readonly<Record<string, string>> = { drill: "drill outage.yaml --out out" };
+const WITH_SHEET: Readonly<Record<string, string>> = {
+  drill: "drill outage.yaml --replications 2 --out out",
+};
 
 const COMMANDS = { ...WITH_RESULTS, ...WITH_USER_FILES, ...WITH_SHEET };
 const JOURNAL = ["study.json", "runs.bin", "cells.csv", "replications.csv"].map(
@@ -114,27 +116,25 @@ it("covers the optional files, and every command that has --out", () => {
 });
 
 describe.each(Object.keys(COMMANDS))("%s", (name) => {
-  it("refuses a folder with a user's files under every name, and leaves it as it is", async () => {
-    const mine = fill(allNames);
-    expect(await run(name)).toMatchObject({ code: 2, stdout: "" });
-    expect(contents()).toEqual(mine);
-  });
-
-  it("refuses each single collision before it writes anything", async () => {
-    for (const file of filesOf(name)) {
-      const mine = fill([file]);
-      // These names are known only once the findings are, and the findings are still printed.
-      const dependsOnFindings = /^trials\/|-deployment\.yaml$/.test(file);
-      expect(await run(name), file).toMatchObject({
-        code: 2,
-        stdout: dependsOnFindings ? expect.stringMatching(/^FAIL/) : "",
-        stderr: expect.stringContaining(file),
-      });
-      expect(contents(), file).toEqual(mine);
+  it("names each of its files in a refusal, before it writes anything", async () => {
+    // These names are known only once the findings are, and the findings are still printed.
+    const groupOf = (file: string): string =>
+      /^trials\/|-deployment\.yaml$/.test(file) ? "late" : dirname(file);
+    // A command may claim its sub-folders one after the other.
+    for (const folder of new Set(filesOf(name).map(groupOf))) {
+      const files = filesOf(name).filter((file) => groupOf(file) === folder);
+      const mine = fill(files);
+      const { code, stdout, stderr } = await run(name);
+      expect([code, stdout]).toEqual([2, folder === "late" ? expect.stringMatching(/^FAIL/) : ""]);
+      expect(
+        files.filter((file) => !stderr.includes(`${OUT}/${file}`)),
+        stderr,
+      ).toEqual([]);
+      expect(contents()).toEqual(mine);
     }
   });
 
-  it("writes beside a user's files under all other names, and replaces only its own results", async () => {
+  it("writes beside a user's files under all other names, replaces only its results, and keeps edited ones", async () => {
     const needed = [...filesOf(name), ...JOURNAL.slice(0, 2)];
     // A plan claims these names as a whole, because the search decides which of them it needs.
     const isPossible = (file: string): boolean =>
@@ -144,41 +144,51 @@ describe.each(Object.keys(COMMANDS))("%s", (name) => {
     const mine = fill(
       allNames.filter((file) => !needed.includes(file) && !isPossible(file) && !isRead(file)),
     );
-    const { code } = clean.get(name) ?? {};
+    const { code, texts = {} } = clean.get(name) ?? {};
+    // An earlier version wrote its results without a record.
+    if (name in WITH_RESULTS)
+      for (const file of filesOf(name))
+        writeFileSync(
+          join(workspace.folder, workspace.write(`${OUT}/${file}`, "")),
+          texts[file] ?? "",
+          "latin1",
+        );
     expect(await run(name)).toMatchObject({ code });
     const first = contents();
     expect(first).toMatchObject(mine);
     expect(Object.keys(first)).toEqual(expect.arrayContaining([...filesOf(name)]));
+    if (name in WITH_RESULTS) {
+      expect(repeatable(first)).toEqual(repeatable({ ...mine, ...texts }));
+      return expectEditsKept(name, first);
+    }
     expect(await run(name)).toMatchObject({ code: name in WITH_USER_FILES ? 2 : code });
     expect(repeatable(contents())).toEqual(repeatable(first));
   });
 });
 
-it.each(
-  Object.keys(WITH_RESULTS),
-)("%s replaces its results without a record, but keeps every edited one, and says so even with --quiet", async (name) => {
-  const first = clean.get(name)?.texts ?? {};
-  for (const file of Object.keys(fill(filesOf(name))))
-    writeFileSync(join(workspace.folder, OUT, file), first[file] ?? "", "latin1");
-  expect(await run(name)).toMatchObject({ code: clean.get(name)?.code });
-  expect(repeatable(contents())).toEqual(repeatable(first));
+it("lets each kind of command replace the results of the others, and its own without a notice", async () => {
+  fill([]);
+  for (const name of ["run", "study", "etcd", "shard", "merge", "plan of a snapshot", "check", "compare"])
+    expect(await run(name), name).toMatchObject({ code: clean.get(name)?.code });
+  const before = contents();
+  expect(await run("compare", "--quiet")).toMatchObject({ code: 0, stderr: "" });
+  expect(contents()).toEqual(before);
+});
 
+/** Edits every result, and repeats the command. It must keep each of them, and say so even with --quiet. */
+async function expectEditsKept(name: string, before: Readonly<Record<string, string>>): Promise<void> {
   const edited = filesOf(name).map((file) => {
     appendFileSync(join(workspace.folder, OUT, file), " \n");
     return readFileSync(join(workspace.folder, OUT, file), "latin1");
   });
   const { code, stderr } = await run(name, "--quiet");
   expect(code).toBe(clean.get(name)?.code);
-  expect(stderr.match(/has changed since Seatrial wrote it, so it is kept as/g)).toHaveLength(edited.length);
-  expect(repeatable(contents())).toMatchObject(repeatable(clean.get(name)?.texts ?? {}));
-  expect(Object.values(contents())).toEqual(expect.arrayContaining(edited));
-});
-
-it("lets each command replace the results of the others", async () => {
-  fill([]);
-  for (const name of Object.keys(WITH_RESULTS))
-    expect(await run(name), name).toMatchObject({ code: clean.get(name)?.code });
-});
+  expect(stderr.match(/^.*set-aside-\d.*$/gm), stderr).toHaveLength(edited.length);
+  if (name === "worst") expect(stderr).toMatchSnapshot();
+  const after = contents();
+  expect(repeatable(after)).toMatchObject(repeatable(before));
+  expect(Object.values(after)).toEqual(expect.arrayContaining(edited));
+}
 
 function writeInputs(): void {
   writeSmallInputs(workspace);

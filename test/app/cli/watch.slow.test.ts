@@ -51,7 +51,7 @@ describe("the watched inputs", () => {
   ])("include %s, but no results, swap files or unread files", async (path) => {
     const others = ["k8s/results/findings.json", "k8s/.web.yaml.swp", "k8s/web.yaml~", "other/web.yaml"];
     const changed = await changesAfter(() => {
-      for (const one of [path, ...others]) workspace.write(one, "changed");
+      for (const file of [path, ...others]) workspace.write(file, "changed");
     });
     expect(changed).toEqual([path]);
   });
@@ -69,15 +69,16 @@ describe("check --watch", () => {
   it.each([
     [["-"], "got - (standard input)"],
     [["k8s", "--values", "-"], "got - (standard input)"],
-    [["/dev/null"], "got /dev/null (a pipe or a device)"],
-    [["k8s", "--fix"], "cannot be used with option '--fix'"],
-    [["k8s", "--diff"], "cannot be used with option '--diff'"],
-    [["k8s", "--base", "main"], "--base: expected paths in one Git repository"],
-    [["k8s", "--json"], "cannot be used with option '--json'"],
-    [["k8s", "--baseline", "results/check/findings.json"], "a baseline that the check does not replace"],
-  ])("refuses %j", async (args, message) => {
+    [["/dev/null"], "got /dev/null"],
+    [["k8s", "--fix"], "'--fix'"],
+    [["k8s", "--diff"], "'--diff'"],
+    [["k8s", "--base", "main"], "--base:"],
+    [["k8s", "--json"], "'--json'"],
+    [["k8s", "--baseline", "results/check/findings.json"], "baseline"],
+  ])("refuses %j", async (args, named) => {
     const { code, stderr } = await workspace.inFolder("check", "--watch", ...args);
-    expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(named)]);
+    expect(stderr.split("\n")[0]).toMatchSnapshot();
   });
 
   it("does not take its own results for a change if it reads them through a link", async () => {
@@ -122,7 +123,7 @@ describe("check --watch", () => {
     const waitFor = (pattern: RegExp) => vi.waitFor(() => expect(notes).toMatch(pattern), 60_000);
     await waitFor(/Watching for changes/);
     workspace.remove();
-    await waitFor(/expected the current folder, but it does not exist/);
+    await waitFor(/current folder/);
     workspace.write("k8s/web.yaml", "kind: [");
     await waitFor(/k8s\/web.yaml:1:8: expected well-formed YAML/);
     child.kill("SIGINT");

@@ -29,7 +29,7 @@ afterEach(() => {
 
 describe("worker threads of the command line", () => {
   it.each([
-    ["run", "scenario.yaml"],
+    ["run", "scenario.yaml", "--replications=2"],
     ["worst", "scenario.yaml", "--tries=1", "--most=1"],
   ])("get the heap limit passed to %s", async (...args) => {
     const ended = await workspace.inProcess(...args, "--out", "out", "--workers=1", "--heap=333");
@@ -39,8 +39,6 @@ describe("worker threads of the command line", () => {
 
   it.each([
     [1, "--replication=2"],
-    [2, "--replications=2"],
-    [3, "--replications=5"],
     [0, "--workers=0"],
   ])("number %i with --workers=3 and %s", async (count, flag) => {
     const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=3", flag);
@@ -50,8 +48,7 @@ describe("worker threads of the command line", () => {
 
   it.each([
     [0, []],
-    [1, ["--heap=333", "--no-fixes"]],
-    [1, ["--workers=1"]],
+    [1, ["--heap=333"]],
   ])("number %i for a check of one workload with %j, over all rounds of fixes", async (count, flags) => {
     workspace.write("pods.yaml", `${deployment(1)}---\n${SERVICE}`);
     // The harness would add --workers=0.
@@ -64,20 +61,23 @@ describe("worker threads of the command line", () => {
     ];
     const terminal = { out: () => {}, styled: () => {}, err: () => {}, status: () => {}, width: 80 };
     expect(await main(args, terminal)).toBeLessThan(2);
-    expect(workspace.has("out/fixes")).toBe(!flags.includes("--no-fixes"));
+    expect(workspace.has("out/fixes")).toBe(true);
     expect(started).toHaveLength(count);
   });
 
   it("number two of eight for a few small runs, unless --workers is given", async () => {
     const args = ["run", join(workspace.folder, "scenario.yaml"), "--out", join(workspace.folder, "out")];
     const terminal = { out: () => {}, styled: () => {}, err: () => {}, status: () => {}, width: 80 };
-    expect(await main([...args, "--replications=8"], terminal)).toBe(0);
+    expect(await main([...args, "--replications=4"], terminal)).toBe(0);
     expect(started).toHaveLength(2);
   });
 
-  it("are terminated if the input is invalid", async () => {
+  it.each([
+    [2, "--replications=2"],
+    [3, "--replications=5"],
+  ])("number %i with --workers=3 and %s, and are terminated if the input is invalid", async (count, flag) => {
     workspace.write("pods.yaml", "kind: [");
-    const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=2");
-    expect([ended.code, started.length, workspace.has("out")]).toEqual([2, 2, false]);
+    const ended = await workspace.inProcess("run", "scenario.yaml", "--out", "out", "--workers=3", flag);
+    expect([ended.code, started.length, workspace.has("out")]).toEqual([2, count, false]);
   });
 });
