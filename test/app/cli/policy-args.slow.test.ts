@@ -16,7 +16,7 @@ workspace.write("app.yaml", deployment(8));
 workspace.write("declared.ts", policy("args: { pack: { default: false } },"));
 workspace.write("undeclared.ts", policy(""));
 
-/** The policies start in line 9. */
+/** The policies start in line 10. */
 function scenario(...policies: string[]): string {
   return workspace.write(
     "scenario.yaml",
@@ -24,11 +24,12 @@ function scenario(...policies: string[]): string {
 kind: Scenario
 metadata: { name: small }
 spec:
-  horizon: 2m
+  horizon: 1m
+  controlPlane: { mode: ideal }
   topology: { sites: [{ name: s, centres: [{ name: a, nodePools: [{ name: w, count: 4, allocatable: { cpu: "8", memory: 32Gi } }] }] }] }
   workload: { manifests: [app.yaml] }
   policies:
-${policies.map((one) => `    - ${one}\n`).join("")}`,
+${policies.map((entry) => `    - ${entry}\n`).join("")}`,
   );
 }
 
@@ -42,21 +43,12 @@ spec:
   base: scenario.yaml
   vary: { "${path}": ${values} }
   primary: { metric: nodesUsedAtEnd }
-  replications: 2`,
+  replications: 1`,
   );
 }
 
 async function nodesUsed(...args: string[]): Promise<{ means: number[]; stderr: string }> {
-  const { stdout, stderr } = await workspace.inProcess(
-    ...args,
-    "--replications",
-    "2",
-    "--workers",
-    "0",
-    "--json",
-    "--out",
-    `out-${args[0]}`,
-  );
+  const { stdout, stderr } = await workspace.inFolder(...args, "--replications=1", "--json");
   const rows: { metric: string; mean: number }[] = JSON.parse(stdout).summary;
   return { means: rows.filter(({ metric }) => metric === "nodesUsedAtEnd").map(({ mean }) => mean), stderr };
 }
@@ -69,7 +61,7 @@ describe("the args of a policy", () => {
     );
     const { means, stderr } = await nodesUsed("compare", file);
     expect(means).toEqual([4, 1]);
-    expect(stderr).toMatch(/scenario.yaml:10:\d+: warning: .*Tunable declares no args/);
+    expect(stderr).toMatch(/scenario.yaml:11:\d+: warning: .*Tunable declares no args/);
   });
 
   it("can be varied by a study, which reports a wrong value of any variant in its own file", async () => {
@@ -93,16 +85,17 @@ describe("the args of a policy", () => {
   });
 
   it.each([
-    ["{ name: Tunable, file: declared.ts, args: { pak: true } }", 'did you mean "pack"?'],
-    ["{ name: EasyBackfill, args: { times: guessed } }", "expected one of requested, actual"],
-    ["{ name: BestFit, args: { a: 1 } }", "the policy takes none"],
-    ["{ name: Fgd, args: { a: 1 } }", "the policy takes none"],
-    ["{ name: NodeResourcesFit, args: { a: 1 } }", "unknown field"],
-    ["{ name: mine, args: { a: 1 } }", "expected args only with a plugin or a file"],
-  ])("are refused in %s", async (written, message) => {
-    const { code, stderr } = await workspace.inProcess("run", scenario(written), "--workers", "0");
+    ["{ name: Tunable, file: declared.ts, args: { pak: true } }", '"pack"'],
+    ["{ name: EasyBackfill, args: { times: guessed } }", "requested, actual"],
+    ["{ name: BestFit, args: { a: 1 } }", "args"],
+    ["{ name: Fgd, args: { a: 1 } }", "args"],
+    ["{ name: NodeResourcesFit, args: { a: 1 } }", "args.a"],
+    ["{ name: mine, args: { a: 1 } }", "args"],
+  ])("are refused in %s", async (written, named) => {
+    const { code, stderr } = await workspace.inFolder("run", scenario(written));
     expect(code).toBe(2);
-    expect(stderr).toMatch(/scenario.yaml:9:/);
-    expect(stderr).toContain(message);
+    expect(stderr).toMatch(/scenario.yaml:10:/);
+    expect(stderr).toContain(named);
+    expect(stderr).toMatchSnapshot();
   });
 });

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, PLACEMENT, RESULT_FILES, ROOT, Workspace } from "./harness.js";
+import { argumentsOf } from "./printed-text.js";
 
 const workspace = new Workspace();
 workspace.write("scenario.yaml", PLACEMENT);
@@ -23,30 +24,29 @@ profiles:
 `,
     );
     const policies = ["WorstFit", "mine/least-memory.ts", "mine/most-allocated.yaml"];
-    const { code, stdout, stderr } = await workspace.seatrial(
+    const { code, stdout, stderr } = await workspace.inFolder(
       "compare",
       "scenario.yaml",
       "--out",
       "compared",
-      "--workers",
-      "2",
       "--details",
       ...policies.flatMap((policy) => ["--policy", policy]),
     );
     expect(code).toBe(0);
     // This placement uses no randomness, so both replications are identical.
-    expect(stderr).toMatch(/^warning: the policies differ by the same amount in every replication [^\n]*\n$/);
+    expect(stderr).toMatch(/^warning: .*replication.*\n$/);
     for (const policy of ["WorstFit", "LeastMemory", "most-allocated"])
       expect(stdout).toMatch(new RegExp(`^${policy} +[23]\\b`, "m"));
     expect(
       stdout
-        .match(/^Pending pods at the end( +0 ± 0 †)+$/gm)
+        .match(/^Pending pods at.*†$/gm)
         ?.join("")
-        .match(/†/g),
+        .match(/ 0 ± 0 †/g),
     ).toHaveLength(3);
-    expect(stdout.replace(/\s+/g, " ")).toContain(
-      "† identical in all 2 replications: with 95 % confidence, fewer than 78 % of runs would differ",
-    );
+    const [footnote] = /^† .*\n.*/m.exec(stdout) ?? [];
+    // Two equal runs rule out, with 95 % confidence, that more than 1 - √0.05 of all runs differ.
+    expect(footnote).toMatch(/\b78\s%/);
+    expect(footnote).toMatchSnapshot();
     expect(stdout).toMatch(/^Written to compared: manifest\.json, /m);
     expect(stdout).toMatch(/^paired difference from WorstFit +LeastMemory +most-allocated$/m);
     const nodes = (policy: string) =>
@@ -67,7 +67,8 @@ profiles:
     const args = ["compare", "scenario.yaml", "--policy", "mine/broken.ts", "--out", "refused"];
     const { code, stderr } = await workspace.inFolder(...args);
     expect({ code, written: workspace.has("refused") }).toEqual({ code: 2, written: false });
-    expect(stderr).toMatch(/^mine\/broken\.ts: expected one policy as the default export .*found none$/m);
+    expect(stderr).toMatch(/^mine\/broken\.ts: /);
+    expect(stderr).toMatchSnapshot();
   });
 
   // The trial of a policy covers five pods, so these policies fail only in their runs.
@@ -103,7 +104,7 @@ profiles:
     );
     expect(code).toBe(3);
     expect(stderr).toMatch(
-      /^error in the policy file .*it's broken\.ts, policy Breaking, replication 0: .*the injected error$/m,
+      /^error .*policy file .*it's broken\.ts, policy Breaking, replication 0: .*the injected error$/m,
     );
     expect(workspace.list("failed")).toEqual([...RESULT_FILES, "differences.csv", "policies.csv"].sort());
     expect(JSON.parse(workspace.read("failed/manifest.json")).cells).toMatchObject([
@@ -112,7 +113,7 @@ profiles:
     ]);
     const command = /^repeat it with: (.*)$/m.exec(stderr)?.[1] ?? "";
     expect(command).toContain("--replication 0 --horizon 50s");
-    const again = await workspace.runPrinted(`${command} --out repeated`);
+    const again = await workspace.inFolder(...argumentsOf(command), "--out=repeated");
     expect(again.code).toBe(3);
     expect(again.stderr).toMatch(/the injected error/);
   });
@@ -140,10 +141,10 @@ spec:
     const layouts = ["a", "b"].map((name) => {
       const failures = "  failures: [{ name: lost, kind: power, scope: { node: one-web-0 }, at: 10s }]\n";
       const named = eightPods.replace("name: placement", `name: ${name}`);
-      workspace.write(`${name}.yaml`, named.replace("  controlPlane: { mode: ideal }\n", failures));
+      workspace.write(`${name}.yaml`, named.replace("mode: ideal", "managed: true") + failures);
       return `${name}.yaml`;
     });
-    const options = ["--replications", "1", "--horizon", "50s", "--workers", "0"];
+    const options = ["--replications", "1", "--horizon", "50s"];
     const study = await workspace.inFolder("run", "throwing-study.yaml", ...options);
     const comparison = await workspace.inFolder(
       "compare",
@@ -153,7 +154,7 @@ spec:
       ...options,
     );
     for (const { code, stderr } of [study, comparison]) {
-      expect(stderr).toMatch(/^error in the policy file .*throwing\.ts, variant .*the injected error$/m);
+      expect(stderr).toMatch(/^error .*policy file .*throwing\.ts, variant .*the injected error$/m);
       expect(code).toBe(3);
     }
     expect(study.stderr).toMatch(/^repeat it with: .* --horizon 50s /m);
@@ -180,7 +181,7 @@ spec:
       "--policy",
       "mine/logging.ts",
       "--replications",
-      "3000",
+      "1000",
       "--workers",
       "1",
       "--out",
@@ -194,7 +195,7 @@ spec:
     child.kill("SIGINT");
     const { code, stderr } = await ended;
     expect(code).toBe(130);
-    expect(stderr).toMatch(/^Stopped after \d+ of 3000 runs; the partial results are in stopped\.$/m);
+    expect(stderr).toMatch(/^Stopped after \d+ of 1000 runs\b.* stopped\.$/m);
     expect(workspace.list("stopped")).toEqual([...RESULT_FILES, "unfinished"].sort());
     const manifest = JSON.parse(workspace.read("stopped/manifest.json"));
     const done = manifest.cells.filter((cell: { status: string }) => cell.status === "done").length;

@@ -9,6 +9,8 @@ import { deployment, ROOT, Workspace } from "./harness.js";
 const workspace = new Workspace();
 const NODE = JSON.stringify(process.execPath);
 const PROGRAM = `{ name: Mine, file: mine.cjs, command: [${NODE}, mine.cjs] }`;
+/** Like an endless loop, this never returns to the event loop, but it takes no CPU time. */
+const HANG = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
 
 beforeEach(() => void workspace.write("pids", ""));
 afterAll(() => workspace.remove());
@@ -33,10 +35,10 @@ function writeProgram(greeting: object, answer: string): void {
   );
 }
 
-/** Twenty-four jobs of three users and two priorities, some of them gangs, which overload four nodes. */
+/** Sixteen jobs of three users and two priorities, some of them gangs, which overload four nodes. */
 function writeScenario(policy: string): void {
   const random = new RandomStreams("programs").stream("jobs");
-  const rows = Array.from({ length: 24 }, (_, job) =>
+  const rows = Array.from({ length: 16 }, (_, job) =>
     [
       20 * job,
       50 + random.below(400),
@@ -59,7 +61,7 @@ kind: Scenario
 metadata: { name: programs }
 spec:
   replications: 1
-  horizon: 30m
+  horizon: 20m
   controlPlane: { mode: ideal }
   topology:
     sites: [{ name: site, centres: [{ name: one, nodePools: [{ name: pool, count: 4, allocatable: { cpu: "3", memory: 8Gi } }] }] }]
@@ -172,7 +174,7 @@ describe("a policy program", () => {
     expect((await resultsOf(PROGRAM)).jobs).not.toEqual(expected.jobs);
   });
 
-  it("gets its arguments, a seed and a new process in each replication, on any number of workers", async () => {
+  it("gets its arguments, a seed and a new process in each replication, also on a worker", async () => {
     writeProgram(
       { decisions: ["score"], seed: true, args: { step: { default: 1 } } },
       `if (start.args.step !== 7 || !Number.isInteger(start.seed)) throw new Error(JSON.stringify(start));
@@ -180,7 +182,7 @@ describe("a policy program", () => {
     );
     const policy = PROGRAM.replace("file:", "args: { step: 7 }, file:");
     const expected = await resultsOf(policy, "--replications", "2");
-    expect(await resultsOf(policy, "--replications", "2", "--workers", "2")).toEqual(expected);
+    expect(await resultsOf(policy, "--replications", "2", "--workers", "1")).toEqual(expected);
     expect(runningPids()).toEqual([]);
   });
 
@@ -198,29 +200,30 @@ describe("a policy program", () => {
 describe("a faulty policy program", () => {
   it.each([
     ["hold", 'throw new Error("no luck")', /"queue" request at .*ended with exit code 1\n[\s\S]*no luck/],
-    ["hold", "for (;;);", /within 1s; .*flush stdout, or raise timeoutSeconds/],
+    ["hold", HANG, /within 1s; .*timeoutSeconds/],
     ["hold", "return { hodl: {} }", /got "hodl"; did you mean "hold"\?/],
     ["hold", "return { retryAtUs: 0 }", /retryAtUs: expected a time after nowUs/],
     ["score", "return { score: [1, 2, 3, 101] }", /the score 101 /],
   ])("that decides on %s with `%s` fails the run", async (decision, answer, message) => {
-    writeProgram({ decisions: [decision], timeoutSeconds: answer.startsWith("for") ? 1 : 20 }, answer);
+    writeProgram({ decisions: [decision], timeoutSeconds: answer === HANG ? 1 : 20 }, answer);
     writeScenario(PROGRAM);
     const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--out", "none");
-    expect(stderr).toMatch(/^error in the policy file .*mine\.cjs: /m);
+    expect(stderr).toMatch(/^error .*policy file .*mine\.cjs: /m);
     expect(stderr).toMatch(message);
     expect([code, workspace.has("none"), runningPids()]).toEqual([3, false, []]);
   });
 
   it.each([
-    [{ protocol: 2 }, PROGRAM, "protocol: expected 1, the version that this release supports, got 2"],
-    [{}, "{ name: Mine, file: mine.cjs, command: [./absent] }", '"./absent" was not found'],
-    [{ decisions: ["order"], queueRule: "easy" }, PROGRAM, 'expected backfilling or strictOrder, got "easy"'],
-    [{}, "{ name: Mine, command: [ruby] }", "expected also file"],
-  ])("with the greeting %j and the entry %s is bad input", async (greeting, policy, message) => {
+    [{ protocol: 2 }, PROGRAM, "protocol: expected 1"],
+    [{}, "{ name: Mine, file: mine.cjs, command: [./absent] }", '"./absent"'],
+    [{ decisions: ["order"], queueRule: "easy" }, PROGRAM, '"easy"'],
+    [{}, "{ name: Mine, command: [ruby] }", "file"],
+  ])("is bad input in case %#, with the greeting %j", async (greeting, policy, named) => {
     writeProgram(greeting, "return {}");
     writeScenario(policy);
-    const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", "--out", "none");
-    expect(stderr).toContain(message);
+    const { code, stderr } = await workspace.inFolder("run", "scenario.yaml", "--out", "none");
+    expect(stderr).toContain(named);
+    expect(stderr.replaceAll(workspace.folder, ".").replaceAll(process.execPath, "node")).toMatchSnapshot();
     expect([code, runningPids()]).toEqual([2, []]);
   });
 });
@@ -229,19 +232,20 @@ describe("a question about the snapshot of a scenario", () => {
   it("refuses a policy file", async () => {
     writeProgram({ decisions: ["hold"] }, "return {}");
     writeScenario(PROGRAM);
-    const { code, stderr } = await workspace.inProcess("schedule", "--snapshot", "scenario.yaml");
-    expect([code, stderr]).toEqual([2, expect.stringContaining("do not load policy files")]);
+    const { code, stderr } = await workspace.inFolder("schedule", "--snapshot", "scenario.yaml");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("policy files")]);
+    expect(stderr).toMatchSnapshot();
   });
 });
 
 describe("the processes of a policy program", () => {
-  it.each(["0", "1"])("end on Ctrl-C with %s workers, even in an endless loop", async (workers) => {
+  it.each(["0", "1"])("end on Ctrl-C with %s workers, even if they hang", async (workers) => {
     const marker = `busy-${workers}`;
     writeProgram(
       { decisions: ["hold"] },
       `if (request.nowUs < 3e8) return {};
       require("node:fs").writeFileSync("${marker}", "");
-      for (;;);`,
+      ${HANG}`,
     );
     writeScenario(PROGRAM);
     const { child, ended } = workspace.start(

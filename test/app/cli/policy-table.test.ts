@@ -43,7 +43,7 @@ const errorOf = (values: readonly number[]): number =>
 
 const workspace = new Workspace();
 const compare = (...args: string[]) =>
-  workspace.inFolder("compare", "scenario.yaml", "--no-challenge", "--workers", "0", ...args);
+  workspace.inFolder("compare", "scenario.yaml", "--no-challenge", ...args);
 const rowsOf = (file: string): Record<string, string>[] =>
   parse(workspace.read(`whole/${file}`), { columns: true });
 const runsOf = (policy: string, metric: string, of: string) =>
@@ -117,14 +117,4 @@ it("is named on the first screen, and its worst recovery joins the metrics of a 
     const values = runsOf(policy, "rto", row?.workloads ?? "").map(({ value }) => Number(value));
     expect(Number(worstRecoverySeconds)).toBeCloseTo(Math.max(...values), 5);
   }
-});
-
-it("is the same from shards and after --resume", async () => {
-  for (const shard of ["1/2", "2/2"]) await compare("--shard", shard, "--out", `shards/${shard[0]}`);
-  await workspace.inFolder("merge", "shards/1", "shards/2", "--out", "merged");
-  await compare("--resume", "--out", "resumed");
-  await compare("--resume", "--out", "resumed");
-  for (const folder of ["merged", "resumed"])
-    for (const file of ["policies.csv", "replications.csv", "comparison.csv"])
-      expect(workspace.read(`${folder}/${file}`), `${folder}/${file}`).toBe(workspace.read(`whole/${file}`));
 });

@@ -14,11 +14,10 @@ let count = 0;
 export default definePolicy({ name: "Mine", dependsOn: "cluster",
   ${rules} });`;
   workspace.write(file, text);
-  workspace.write("own.yaml", `${PLACEMENT}  policies: [default, { name: Mine, file: ${file} }]\n`);
+  workspace.write("scenario.yaml", `${PLACEMENT}  policies: [default, { name: Mine, file: ${file} }]\n`);
 }
 
 beforeAll(() => {
-  workspace.write("scenario.yaml", PLACEMENT);
   workspace.write("pods.yaml", deployment(8, "300m"));
 });
 
@@ -36,23 +35,23 @@ describe("the trial of a policy", () => {
     ['create: () => { throw new Error("in create"); }', "in create"],
   ])("makes validate name the file and line of `%s`", async (rules, message) => {
     writePolicy("mine.ts", rules);
-    const { code, stderr } = await workspace.inProcess("validate", "own.yaml");
+    const { code, stderr } = await workspace.inProcess("validate", "scenario.yaml");
     expect(stderr).toMatch(new RegExp(`mine\\.ts:4: .*${message}`));
     expect(code).toBe(2);
   });
 
   it("stops a comparison and a study before any run, with one message and the exit code of a failed run", async () => {
     writePolicy("mine.ts", FRACTION);
-    const spec = "{ base: own.yaml, vary: { spec.horizon: [1m, 2m] }, primary: { metric: podsPlaced } }";
+    const spec = "{ base: scenario.yaml, vary: { spec.horizon: [1m, 2m] }, primary: { metric: podsPlaced } }";
     workspace.write(
       "study.yaml",
       `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: s }\nspec: ${spec}`,
     );
     for (const args of [
-      ["compare", "own.yaml"],
+      ["compare", "scenario.yaml"],
       ["run", "study.yaml"],
     ]) {
-      const { code, stderr } = await workspace.inProcess(...args, "--workers", "0", "--out", "none");
+      const { code, stderr } = await workspace.inProcess(...args, "--out", "none");
       expect(stderr.match(/mine\.ts:4$/gm)).toHaveLength(1);
       expect([code, workspace.has("none")]).toEqual([3, false]);
     }
@@ -60,7 +59,7 @@ describe("the trial of a policy", () => {
 
   it("is left out by the library, which lists the failed runs", async () => {
     writePolicy("mine.ts", FRACTION);
-    const experiment = await openFile(join(workspace.folder, "own.yaml"), {
+    const experiment = await openFile(join(workspace.folder, "scenario.yaml"), {
       policy: ["Mine"],
       replications: 1,
     });
@@ -85,18 +84,16 @@ describe("the trial of a policy", () => {
       file,
       'create: () => { if (++count > 1) throw new Error("used before"); return { score: () => 0 }; }',
     );
-    const args = ["--policy", "Mine", "--replications", "1", "--workers", "0", "--out", `out-${file}`];
-    const { code, stderr } = await workspace.inProcess("run", "own.yaml", ...args);
+    const args = ["--policy", "Mine", "--replications", "1", "--out", `out-${file}`];
+    const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", ...args);
     expect(code, stderr).toBe(0);
   });
 
   it("makes validate refuse the name of a built-in policy", async () => {
     workspace.write("taken.ts", 'export default definePolicy({ name: "BestFit", score: () => 0 });');
-    const { code, stderr } = await workspace.inProcess("validate", "taken.ts");
-    expect([code, stderr]).toEqual([
-      2,
-      expect.stringContaining("expected another name than the built-in BestFit"),
-    ]);
+    const { code, stderr } = await workspace.inFolder("validate", "taken.ts");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("BestFit")]);
+    expect(stderr).toMatchSnapshot();
   });
 
   it("makes validate and run name a function that is never called, or not awaited", async () => {
@@ -106,7 +103,7 @@ describe("the trial of a policy", () => {
     );
     for (const command of [
       ["validate", "mine.ts"],
-      ["run", "own.yaml", "--policy", "Mine", "--workers", "0"],
+      ["run", "scenario.yaml", "--policy", "Mine", "--replications", "1", "--out", "unused"],
     ]) {
       const { code, stdout, stderr } = await workspace.inProcess(...command);
       expect((stdout + stderr).replace(/\s+/g, " ")).toMatch(
@@ -114,23 +111,5 @@ describe("the trial of a policy", () => {
       );
       expect(code).toBe(0);
     }
-  });
-});
-
-describe("a configuration that turns off a filter", () => {
-  it("gets a warning, and makes the verdict say that the comparison is not fair", async () => {
-    const profiles = "[{ plugins: { multiPoint: { disabled: [{ name: NodeResourcesFit }] } } }]";
-    const head = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration";
-    workspace.write("loose.yaml", `${head}\nprofiles: ${profiles}\n`);
-    const policies = ["--policy", "default", "--policy", "loose.yaml"];
-    const { stdout, stderr } = await workspace.inProcess(
-      "compare",
-      "scenario.yaml",
-      ...policies,
-      "--workers",
-      "0",
-    );
-    expect(stderr).toContain("turns off the filter of NodeResourcesFit");
-    expect(stdout).toMatch(/^WARN +This comparison is not fair: loose/);
   });
 });

@@ -4,17 +4,17 @@ import type { Summary } from "../../../src/report/summary/types.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { app } from "../../outages/company.js";
 import { Workspace } from "./harness.js";
+import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const WEB = "deployment/default/web";
-const prose = (text: string): string => text.replace(/\s+/g, " ");
-const each = (...args: string[]) =>
-  workspace.inProcess(...args, "--each-failure", "--replications", "1", "--workers", "0");
+const LOSS = { name: "loss", kind: "power", scope: { eachCentre: true } };
 
 function write(name: string, price: number, pod: object, workload: object = {}, more: object = {}): string {
-  const spec = specOf(app("web", 2, { pod }), { objectives: [rto(WEB)], ...more }, workload, { a: 2, b: 2 });
+  const fields = { replications: 1, failures: [{ ...LOSS, at: "3m" }], objectives: [rto(WEB)], ...more };
+  const spec = specOf(app("web", 2, { pod }), fields, workload, { a: 2, b: 2 });
   workspace.write(
     `${name}.yaml`,
     textOf(spec).replace("shop", name).replaceAll('"count"', `"price": ${price}, "count"`),
@@ -29,8 +29,9 @@ const placed = write("placed", 2, SOFT, APART);
 const safe = write("safe", 3, spread("web", ZONE, "DoNotSchedule"));
 
 describe("a comparison of layouts", () => {
+  // The failures have no separateRuns, but the comparison runs them one by one.
   it("challenges each winner in turn, and has the same files from shards", async () => {
-    const compare = (...args: string[]) => each("compare", lucky, placed, safe, ...args);
+    const compare = (...args: string[]) => workspace.inProcess("compare", lucky, placed, safe, ...args);
     const { code, stdout } = await compare("--out", "whole");
     expect(prose(stdout)).toMatch(
       /^WARN Choose placed.* With placed, after .* tried only for lucky and placed\./,
@@ -40,20 +41,16 @@ describe("a comparison of layouts", () => {
     expect(workspace.read("whole/recovery.csv")).not.toMatch(/^lucky,.*,true,$/m);
     expect(stdout).toMatch(/^ {2}placement +at risk/m);
     const [witness = ""] = /whole\/risks\/placed\S+/.exec(stdout) ?? [];
-    expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
+    expect((await workspace.inProcess("run", witness)).code).toBe(1);
 
     for (const part of [1, 2]) await compare("--shard", `${part}/2`, "--out", `parts/shard-${part}-of-2`);
     expect((await workspace.inProcess("merge", "parts", "--out", "merged", "--fail-on-risk")).code).toBe(1);
     expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
   });
 
-  // The failures have no separateRuns, but the comparison runs them one by one.
-  it.each([
-    ["one time", { at: "3m" }],
-    ["two times, which a witness cannot reduce to one", { at: ["3m", "9m"], for: "5m" }],
-  ])("challenges the files' own failures with %s", async (_, times) => {
+  it("challenges a failure with two times, which a witness cannot reduce to one", async () => {
     const more = {
-      failures: [{ name: "loss", kind: "power", scope: { eachCentre: true }, ...times }],
+      failures: [{ ...LOSS, at: ["3m", "9m"], for: "5m" }],
       horizon: "16m",
       objectives: [rto(WEB, { under: ["loss/centre-a", "loss/centre-b"] })],
     };
@@ -61,59 +58,49 @@ describe("a comparison of layouts", () => {
     const { code, stdout } = await workspace.inProcess(
       "compare",
       ...files,
-      "--replications",
-      "1",
-      "--workers",
-      "0",
       "--fail-on-risk",
       "--out",
-      "own",
+      "twice",
     );
     expect(prose(stdout)).toMatch(/^WARN Choose apart.* With apart, after .* can be in centre/);
     expect(prose(stdout)).not.toMatch(/Not challenged|tried only for/);
     expect(code).toBe(1);
-    const [witness = ""] = /own\/risks\/apart\S+/.exec(stdout) ?? [];
-    expect((await workspace.inProcess("run", witness, "--workers", "0")).code).toBe(1);
+    const [witness = ""] = /twice\/risks\/apart\S+/.exec(stdout) ?? [];
+    expect((await workspace.inProcess("run", witness)).code).toBe(1);
   });
 
   async function compareWith(failure: object, warmUp = "2m"): Promise<string> {
-    const failures = [{ at: "3m" }, failure].map((one) => ({
+    const failures = [{ at: "3m" }, failure].map((times) => ({
       kind: "power",
       scope: { centre: "a" },
-      ...one,
+      ...times,
     }));
     const pod = spread("web", ZONE, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] });
     const files = [1, 2].map((price) => write(`price-${price}`, price, pod, {}, { failures, warmUp }));
-    return prose(
-      (await workspace.inProcess("compare", ...files, "--replications", "1", "--workers", "0")).stdout,
-    );
+    return (await workspace.inProcess("compare", ...files, "--out", "prices")).stdout;
   }
 
   it("says that it tried no other placements for a failure with random times", async () => {
     const text = await compareWith({ timeToFailure: { uniform: { min: "3m", max: "4m" } } });
-    expect(text).toContain(
-      "Not challenged on other placements of the pods, because a failure has random times",
-    );
+    expect(sentenceWith(text, "random times")).toMatchSnapshot();
   });
 
   it("does not say that an objective is met if its Service was down before one of the failures", async () => {
     const text = await compareWith({ at: "1s" }, "0s");
-    expect(text).toContain("already down");
-    expect(text).not.toContain("it meets every objective");
+    expect(prose(text)).toContain("already down");
+    expect(prose(text)).not.toMatch(/^PASS|it meets/);
   });
 });
 
 describe("a scenario whose own runs are lucky", () => {
   it.each(["run", "compare"])("refuses --fail-on-risk in %s without the challenge", async (command) => {
     const { code, stderr } = await workspace.inProcess(command, lucky, "--fail-on-risk", "--no-challenge");
-    expect([code, stderr]).toEqual([
-      2,
-      expect.stringContaining("cannot be used with option '--fail-on-risk'"),
-    ]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("'--fail-on-risk'")]);
   });
 
   it("keeps the chosen run out of means and replays, and credits no change with luck", async () => {
-    const { stdout } = await each("run", lucky, "--try-fixes", "--json");
+    const file = write("fixable", 1, SOFT, {}, { failures: [{ ...LOSS, at: "3m", separateRuns: true }] });
+    const { stdout } = await workspace.inProcess("run", file, "--try-fixes", "--json", "--out", "fixes");
     const { improvements, placements, worstRun, causes } = (JSON.parse(stdout) as { answer: Summary }).answer;
     expect(worstRun).toMatchObject({ isChosen: true, command: null });
     expect(placements?.risks.map(({ witness }) => Object.keys(witness))).toEqual([["file"]]);

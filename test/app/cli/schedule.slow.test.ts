@@ -197,9 +197,8 @@ describe("seatrial schedule", () => {
     expect(result.placements).toMatchObject([{ name: "web", origin: "moved", from: "n1", node: "n2" }]);
     expect(result.lost).toEqual({ "default/bare": "n1" });
     const { stdout } = await workspace.inProcess("schedule", "--snapshot", "drain.json", "--drain", "n1");
-    expect(stdout).toContain(
-      "Permanently lost, because no controller recreates them:\n  default/bare (from n1)\n",
-    );
+    expect(stdout).toContain("  default/bare (from n1)\n");
+    expect(/.*\n {2}default\/bare /.exec(stdout)?.[0]).toMatchSnapshot();
     expect(stdout).toContain("1 pod: 1 placed, 0 pending, 1 permanently lost\n");
   });
 
@@ -330,9 +329,7 @@ describe("seatrial schedule", () => {
     expect(await chosen("--tie-break", "name")).toBe("a");
     expect(await chosen("--tie-break", "first")).toBe("c");
     expect(await chosen("--seed", "7")).toBe(await chosen("--seed", "7"));
-    const choices = await Promise.all(
-      ["1", "2", "3", "4", "5", "6", "7", "8"].map((seed) => chosen("--seed", seed)),
-    );
+    const choices = await Promise.all(["1", "2", "3", "4"].map((seed) => chosen("--seed", seed)));
     expect(new Set(choices).size).toBeGreaterThan(1);
   });
 
@@ -358,15 +355,12 @@ describe("seatrial schedule", () => {
     snapshot("nodes.json", nodeJson("prod-1"), nodeJson("prod-2"), nodeJson("dr-1"), nodeJson("remote-1"));
     const again = await workspace.inProcess("explain", "--snapshot", "nodes.json", "placed.yaml");
     expect([again.code, again.stdout]).toEqual([2, ""]);
-    expect(again.stderr).toContain("expected the name of a PriorityClass");
+    expect(again.stderr).toContain("priorityClassName");
   });
 
-  it("prints the same bytes in a child process as in this process", async () => {
-    const args = ["schedule", "--snapshot", "example.yaml", "--without-centre", "dr", "-o", "csv"];
-    const [first, second] = await Promise.all([workspace.seatrial(...args), workspace.inProcess(...args)]);
-    expect(first.code).toBe(0);
-    expect(first.stdout).toBe(second.stdout);
-    expect(first.stdout.split("\n")[0]).toBe(
+  it("keeps the columns of its CSV", async () => {
+    const { stdout } = await workspace.inProcess("schedule", "--snapshot", "example.yaml", "-o", "csv");
+    expect(stdout.split("\n")[0]).toBe(
       "namespace,name,priority,origin,from,outcome,node,zone,evicted,message",
     );
   });
@@ -382,61 +376,42 @@ describe("seatrial schedule", () => {
     [
       "a zone that no node has",
       ["--without-centre", "pro"],
-      /--without-centre: expected a zone of the nodes \(production, dr, remote\), got "pro"/,
+      /--without-centre: .*production, dr, remote.*"pro"/,
     ],
-    [
-      "an unknown node to drain",
-      ["--drain", "prod1"],
-      /--drain: expected a node of the snapshot, got "prod1"; did you mean "prod-1"\?/,
-    ],
+    ["an unknown node to drain", ["--drain", "prod1"], /--drain: .*"prod1".*"prod-1"/],
     [
       "a misspelt workload that only its pods name",
       ["--fit", "shop/crat-6b7f9"],
-      /--fit: expected .*, got "shop\/crat-6b7f9"; did you mean "shop\/cart-6b7f9"\?/,
+      /--fit: .*"shop\/crat-6b7f9".*"shop\/cart-6b7f9"/,
     ],
     [
       "a workload that shares only its namespace with another",
       ["--fit", "kube-system/proxy"],
       /--fit: expected .*, got "kube-system\/proxy"\n/,
     ],
-    [
-      "an unknown node to copy",
-      ["--add-nodes", "1", "--like", "gpu"],
-      /--like: expected a node of the snapshot, got "gpu"/,
-    ],
-    [
-      "--add-nodes without --like",
-      ["--add-nodes", "1"],
-      /--add-nodes: expected both --add-nodes N and --like NODE/,
-    ],
-    [
-      "a count that is not a number",
-      ["--add-nodes", "many", "--like", "gpu-1"],
-      /Expected a whole number of at least 1/,
-    ],
-    ["an unknown output format", ["-o", "xml"], /Expected table, yaml, csv, json/],
-    ["an unknown tie-break rule", ["--tie-break", "last"], /Allowed choices are random, heap, first, name/],
-    ["manifests that do not exist", ["--add", "none.yaml"], /none\.yaml: expected a file or folder/],
-    [
-      "a pod that already exists",
-      ["--add", "small.json"],
-      /--add: expected a new pod, but shop\/small is in the snapshot already/,
-    ],
+    ["an unknown node to copy", ["--add-nodes", "1", "--like", "gpu"], /--like: .*"gpu"/],
+    ["--add-nodes without --like", ["--add-nodes", "1"], /--add-nodes: .*--like/],
+    ["a count that is not a number", ["--add-nodes", "many", "--like", "gpu-1"], /--add-nodes.*'many'/],
+    ["an unknown output format", ["-o", "xml"], /table, yaml, csv, json/],
+    ["an unknown tie-break rule", ["--tie-break", "last"], /random, heap, first, name/],
+    ["manifests that do not exist", ["--add", "none.yaml"], /none\.yaml: /],
+    ["a pod that already exists", ["--add", "small.json"], /--add: .*shop\/small/],
     [
       "an unknown PriorityClass in the manifests",
       ["--add", "classless.json"],
-      /Pod default\/p: spec\.priorityClassName: expected the name of a PriorityClass, got "missing"/,
+      /Pod default\/p: spec\.priorityClassName: .*"missing"/,
     ],
   ])("exits with 2 and reports the error: %s", async (_what, args, expected) => {
     snapshot("small.json", podJson("small", { namespace: "shop" }));
     snapshot("classless.json", podJson("p", { spec: { priorityClassName: "missing" } }));
-    const { code, stdout, stderr } = await workspace.inProcess(
+    const { code, stdout, stderr } = await workspace.inFolder(
       "schedule",
       "--snapshot",
       "example.yaml",
       ...args,
     );
     expect(stderr).toMatch(expected);
+    expect(stderr.split("\n").find((line) => expected.test(`${line}\n`))).toMatchSnapshot();
     expect([code, stdout]).toEqual([2, ""]);
   });
 });

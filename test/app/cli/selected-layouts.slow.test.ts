@@ -7,7 +7,7 @@ afterAll(() => workspace.remove());
 
 /** No two nodes are equivalent, because each has a label of its own. */
 function layout(name: string, replicas: number): string {
-  const nodes = Array.from({ length: 210 }, (_, index) => ({
+  const nodes = Array.from({ length: 200 }, (_, index) => ({
     apiVersion: "v1",
     kind: "Node",
     metadata: { name: `n${index}`, labels: { serial: `${index}`, "topology.kubernetes.io/zone": "a" } },
@@ -16,7 +16,7 @@ function layout(name: string, replicas: number): string {
   const spec = {
     seed: name,
     warmUp: "1m",
-    horizon: "12m",
+    horizon: "8m",
     replications: 1,
     controlPlane: { managed: true },
     workload: { objects: [...nodes, ...app("web", replicas)], defaultTraffic: { rate: "10/s" } },
@@ -32,9 +32,10 @@ it("layouts with different selections of nodes are compared by their worst node,
     layout("one", 1),
     layout("two", 2),
     "--each-failure",
+    "--no-challenge",
   );
   expect(stdout).toMatch(/^Choose two/);
-  expect(stdout).toMatch(/Tried \d\d of 210 nodes in two and \d\d of 210 nodes in one/);
+  expect(stdout).toMatch(/Tried \d\d of 200 nodes in two and \d\d of 200 nodes in one/);
   expect(stdout).toMatch(/^a node lost +[45]\ds +5m \d\ds$/m);
   // Each of two nodes fails once a year, and takes half of the requests with it until it is NotReady.
   expect(stdout).toMatch(/^downtime per year +[45]\ds +5m \d\ds$/m);

@@ -1,6 +1,7 @@
 /** End-to-end tests of studies. resume-and-shards.slow.test.ts kills and resumes one. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Workspace } from "./harness.js";
+import { sentenceWith } from "./printed-text.js";
 
 const SCENARIO = `
 apiVersion: seatrial.dev/v1alpha1
@@ -35,12 +36,12 @@ spec:
 
 const workspace = new Workspace();
 const run = (...args: string[]): ReturnType<Workspace["inProcess"]> =>
-  workspace.inProcess("run", "study.yaml", "--workers", "0", ...args);
+  workspace.inProcess("run", "study.yaml", ...args);
 
 beforeAll(async () => {
   workspace.write("scenario.yaml", SCENARIO);
   workspace.write("job.yaml", JOB);
-  workspace.write("study.yaml", study("policies: [default, WorstFit]\n  replications: 5"));
+  workspace.write("study.yaml", study("policies: [default, WorstFit]\n  replications: 2"));
   expect(await run("--out", "whole")).toMatchObject({ code: 0, stderr: "" });
 });
 afterAll(() => workspace.remove());
@@ -50,8 +51,8 @@ const whole = (): Record<string, string> => workspace.texts("whole");
 describe("a study", () => {
   it("reports its primary metric and writes the comparisons to primary.csv", async () => {
     const { stdout } = await run("--out", "whole", "--resume");
-    expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 30 runs");
-    expect(stdout).toMatch(/^With only 5 runs, the 6 variants show no clear difference in Pending pods/);
+    expect(stdout).toContain("How many nodes?\nnodes: 3 variants, 2 policies, 12 runs");
+    expect(sentenceWith(stdout, "no clear difference")).toMatchSnapshot();
     const rows = workspace.read("whole/primary.csv").trim().split("\n");
     // The file has a header and seven comparisons. The two policies are compared in each of the three
     // variants (3 rows), and for each policy two variants are compared with the first variant (4 rows).
@@ -62,12 +63,11 @@ describe("a study", () => {
   });
 
   it("keeps shards apart that run at the same time with the same --out, and merges them in place", async () => {
-    const shard = (index: number) =>
-      workspace.seatrial("run", "study.yaml", "--workers=0", `--shard=${index}/3`, "--out=same");
+    const shard = (index: number) => run(`--shard=${index}/3`, "--out", "same");
     expect((await Promise.all([shard(1), shard(2)])).map(({ code }) => code)).toEqual([0, 0]);
     expect(await workspace.inProcess("merge", "same", "--out", "merged")).toMatchObject({
       code: 2,
-      stderr: "shard 3 of 3: expected its results, but they are missing\n",
+      stderr: expect.stringMatching(/^shard 3 of 3: .*\n$/),
     });
     expect(await run("--shard=3/3", "--out", "same")).toMatchObject({
       code: 0,
@@ -89,7 +89,7 @@ describe("a study", () => {
       "until.yaml",
       study("until: { halfWidth: 60%, replications: 16 }\n  warmUp: { mser5: podsReady }"),
     );
-    const args = ["run", "until.yaml", "--quiet", "--workers", "0", "--out", "until"];
+    const args = ["run", "until.yaml", "--quiet", "--out", "until"];
     expect((await workspace.inProcess(...args)).code).toBe(0);
     const counts = [4, 5, 6].map(
       (count) => workspace.read("until/cells.csv").match(new RegExp(`^\\d,${count},`, "gm"))?.length,
@@ -103,31 +103,21 @@ describe("a study", () => {
       "wrong.yaml",
       study("policies: [default, WorstFitt]").replace("[4, 5, 6]", "[4, five, -6], spec.horizn: [1m]"),
     );
-    const { code, stderr } = await workspace.inProcess("run", "wrong.yaml");
+    const { code, stderr } = await workspace.inFolder("run", "wrong.yaml");
     expect(code).toBe(2);
-    const lines = stderr.replaceAll(`${workspace.folder}/`, "").trim().split("\n");
+    const lines = stderr.trim().split("\n");
     expect(lines).toEqual([
-      expect.stringMatching(
-        /^wrong.yaml:8:\d+: spec.topology.*count: expected a whole number.*, got "five"$/,
-      ),
-      expect.stringMatching(/^wrong.yaml:8:\d+: spec.topology.*count: expected a whole number.*, got -6$/),
-      expect.stringMatching(
-        /^wrong.yaml:8:\d+: .*expected the path of a field.*did you mean "spec.horizon"\?$/,
-      ),
+      expect.stringMatching(/^wrong.yaml:8:\d+: spec.topology.*count: .*, got "five"$/),
+      expect.stringMatching(/^wrong.yaml:8:\d+: spec.topology.*count: .*, got -6$/),
+      expect.stringMatching(/^wrong.yaml:8:\d+: .*did you mean "spec.horizon"\?$/),
       expect.stringMatching(/^wrong.yaml:10:\d+: spec.policies\[1\]: .*did you mean "WorstFit"\?$/),
     ]);
+    expect(lines).toMatchSnapshot();
   });
 
   it("fails after the first run if no result has the primary metric", async () => {
     workspace.write("metric.yaml", study("").replace("podsPending", "podsPendng"));
-    const { code, stderr } = await workspace.inProcess(
-      "run",
-      "metric.yaml",
-      "--workers",
-      "0",
-      "--out",
-      "metric",
-    );
+    const { code, stderr } = await workspace.inProcess("run", "metric.yaml", "--out", "metric");
     expect(code).toBe(2);
     expect(stderr).toContain('did you mean "podsPending of cluster"?');
   });
@@ -137,27 +127,26 @@ describe("a study", () => {
 export default definePolicy({ name: "Bad", dependsOn: "node", create: () => { let pods = 0; return { score: () => 0, reserve: () => { if (++pods > 5) throw new Error("no"); } }; } });`;
     workspace.write("bad.ts", policy);
     workspace.write("bad.yaml", study("policies: [default, bad.ts]\n  replications: 2"));
-    const { code, stderr } = await workspace.inProcess("run", "bad.yaml", "--workers", "0", "--out", "bad");
+    const { code, stderr } = await workspace.inProcess("run", "bad.yaml", "--out", "bad");
     expect(code).toBe(3);
     expect(stderr.match(/variant 0, policy Bad, replication 0: Error: no$/gm)).toHaveLength(1);
     expect(stderr).toContain("6 runs ended in this error\n");
     expect(stderr).toMatch(
       /repeat it with: seatrial run \S*bad.yaml --variant 0 --policy Bad --replication 0/,
     );
-    const args = ["--variant", "2", "--policy", "default", "--replication", "0", "--workers", "0"];
-    const one = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one", "--details");
-    expect(one.stdout).toMatch(/^nodes-variant-2: policy default/m);
+    const args = ["--variant", "2", "--policy", "default", "--replication", "0"];
+    const variant = await workspace.inProcess("run", "bad.yaml", ...args, "--out", "one", "--details");
+    expect(variant.stdout).toMatch(/^nodes-variant-2: policy default/m);
     expect(workspace.list("one")).toContain("pods.csv");
   });
 
   it("names the policy file as the source of an error after a merge", async () => {
     for (const shard of ["1/2", "2/2"])
-      await workspace.inProcess("run", "bad.yaml", "--workers", "0", "--shard", shard, "--out", "bad-shards");
+      await workspace.inProcess("run", "bad.yaml", "--shard", shard, "--out", "bad-shards");
     const { code, stderr } = await workspace.inProcess("merge", "bad-shards", "--out", "bad-merged");
     expect(code).toBe(3);
-    expect(stderr).toContain(
-      "error in the policy file bad.ts, variant 0, policy Bad, replication 0: Error: no",
-    );
+    expect(stderr).toMatch(/policy file bad\.ts, variant 0, policy Bad, replication 0: Error: no$/m);
+    expect(/^error .*/m.exec(stderr)?.[0]).toMatchSnapshot();
     expect(stderr).not.toContain("internal error");
     expect(workspace.texts("bad-merged")).toEqual(workspace.texts("bad"));
   });

@@ -4,6 +4,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
+import { argumentsOf } from "./printed-text.js";
 
 const STUDY = `apiVersion: seatrial.dev/v1alpha1
 kind: EtcdStudy
@@ -43,8 +44,6 @@ describe("the manifest's inputs", () => {
       "a b",
       "--horizon",
       "50s",
-      "--workers",
-      "0",
       "--quiet",
       "--out",
       "first",
@@ -70,8 +69,8 @@ describe("the manifest's inputs", () => {
     for (const folder of ["mine", "policies"]) {
       cpSync(join(workspace.folder, folder), join(workspace.folder, "sent", folder), { recursive: true });
     }
-    const again = await workspace.runPrinted(
-      `${inputs.command} --workers 0 --quiet --out ../../second`,
+    const again = await workspace.withJson(
+      [...argumentsOf(inputs.command), "--quiet", "--out=../../second"],
       "sent/mine",
     );
     expect(again).toMatchObject({ code: 0, stderr: "" });
@@ -80,15 +79,14 @@ describe("the manifest's inputs", () => {
 
   it("are also recorded for an EtcdStudy", async () => {
     workspace.write("group/study.yaml", STUDY);
-    const args = ["--workers", "0", "--quiet"];
-    await workspace.inProcess("etcd", "group/study.yaml", "--seed", "x", ...args, "--out", "etcd");
+    await workspace.inProcess("etcd", "group/study.yaml", "--seed", "x", "--out", "etcd");
     const { inputs } = JSON.parse(workspace.read("etcd/manifest.json"));
     expect(inputs).toEqual({
       command: "seatrial etcd study.yaml --seed x",
       files: [{ file: "study.yaml", sha256: createHash("sha256").update(STUDY).digest("hex") }],
       overrides: { seed: "x" },
     });
-    await workspace.runPrinted(`${inputs.command} ${args.join(" ")} --out ../etcd-again`, "group");
+    await workspace.withJson([...argumentsOf(inputs.command), "--out=../etcd-again"], "group");
     expect(workspace.texts("etcd-again")).toEqual(workspace.texts("etcd"));
   });
 });

@@ -5,30 +5,35 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { serviceOf, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
+import { prose } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const WEB = "deployment/default/web";
-const run = (...args: string[]) => workspace.inProcess("run", ...args, "--workers", "0");
-const prose = (text: string): string => text.replace(/\s+/g, " ");
+const run = (...args: string[]) => workspace.inProcess("run", ...args);
 
 /** Both pods can share a centre in the first variant, and cannot in the second. */
-function writeStudy(name: string, objective: object): string {
+function writeStudy(name: string, objective: object, values = ["host.yaml", "zone.yaml"]): string {
   for (const [file, key] of [
     ["host.yaml", HOST],
     ["zone.yaml", ZONE],
   ] as const)
-    workspace.write(file, JSON.stringify(workloadOf("web", 2, spread("web", key, "DoNotSchedule"))));
+    workspace.write(
+      file,
+      JSON.stringify(
+        workloadOf("web", 2, spread("web", key, "DoNotSchedule", { matchLabelKeys: ["pod-template-hash"] })),
+      ),
+    );
   // The study's objectives replace this one.
   const objectives = [{ metric: "nodesUsed", atMost: 9 }];
   workspace.write(
     "base.yaml",
-    textOf(specOf([serviceOf("web")], { objectives }, { manifests: ["zone.yaml"] })),
+    textOf(specOf([serviceOf("web")], { objectives }, { manifests: ["zone.yaml"] }, { a: 2, b: 1, c: 1 })),
   );
   const spec = {
     base: "base.yaml",
-    vary: { key: { path: "spec.workload.manifests[0]", values: ["host.yaml", "zone.yaml"] } },
+    vary: { key: { path: "spec.workload.manifests[0]", values } },
     primary: { metric: "nodesUsed" },
     objectives: [objective],
     replications: 1,
@@ -76,7 +81,7 @@ describe("a study whose first variant passes by a lucky placement", () => {
 });
 
 it("puts an objective on the mean at risk, which fails a study with --fail-on-risk", async () => {
-  const file = writeStudy("mean", rto(WEB, { over: "mean" }));
+  const file = writeStudy("mean", rto(WEB, { over: "mean" }), ["host.yaml"]);
   const { code, stdout } = await run(file, "--each-failure", "--fail-on-risk", "--out", "mean");
   expect([code, stdout.slice(0, 4)]).toEqual([1, "WARN"]);
 });

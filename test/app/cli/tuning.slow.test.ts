@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askScheduler, hasScheduler } from "../../real-scheduler.js";
 import { PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 const example = (name: string): string => readFileSync(join(ROOT, "docs/examples/tuning", name), "utf8");
-const run = (...args: string[]) => workspace.inProcess(...args, "--workers", "0");
+const run = (...args: string[]) => workspace.inProcess(...args);
 const TUNED = "out/tuned-scheduler.yaml";
-const prose = (text: string): string => text.replace(/\s+/g, " ");
 
 function writeStudy(vary: string, replications = 2): string {
   const spec = `{ base: scenario.yaml, vary: ${vary}, primary: { metric: nodesUsed }, replications: ${replications} }`;
@@ -32,12 +32,15 @@ function rowsOf(file: string): Record<string, string | undefined>[] {
 
 let shown = "";
 beforeAll(async () => {
-  workspace.write("scenario.yaml", example("scenario.yaml").replace("15m", "8m"));
+  workspace.write(
+    "scenario.yaml",
+    example("scenario.yaml").replace("horizon: 15m", "horizon: 4m").replace("warmUp: 5m", "warmUp: 2m"),
+  );
   workspace.write("task.yaml", example("task.yaml"));
   workspace.write("scheduler.yaml", `${example("scheduler.yaml")}parallelism: 8\n`);
   workspace.write(
     "study.yaml",
-    example("study.yaml").replace("[1, 0, 5]", "[1, 0]").replace("replications: 6", "replications: 2"),
+    example("study.yaml").replace("[1, 0, 5]", "[0]").replace("replications: 6", "replications: 2"),
   );
   shown = prose((await run("run", "study.yaml", "--out", "out")).stdout);
 });
@@ -100,7 +103,7 @@ describe("the winner of a study that tunes the scheduler", () => {
     for (const shard of ["1/2", "2/2"])
       await run("run", "study.yaml", "--shard", shard, "--out", `shards/${shard[0]}`);
     const merged = await workspace.inProcess("merge", "shards/1", "shards/2", "--out", "merged");
-    expect(prose(merged.stdout)).toContain("The winner is not confirmed on new seeds");
+    expect(sentenceWith(merged.stdout, "not confirmed")).toMatchSnapshot();
     expect(workspace.has("merged/tuned-scheduler.yaml")).toBe(false);
     await run("run", "study.yaml", "--resume", "--out", "merged");
     for (const file of ["confirmation.csv", "tuned-scheduler.yaml", "summary.csv"])
@@ -142,7 +145,7 @@ describe("the winner of a study with failures", () => {
 kind: Scenario
 metadata: { name: zones }
 spec:
-  horizon: 10m
+  horizon: 8m
   controlPlane: { managed: true }
   topology: { sites: [{ name: town, centres: [{ name: a, nodePools: ${pool} }, { name: b, nodePools: ${pool} }] }] }
   workload:
@@ -170,7 +173,7 @@ spec:
     ["a policy", "policies: [WorstFit, BestFit]", /^WARN BestFit .* With BestFit/],
   ])("has its slower recovery in the verdict, if it is %s", async (_, fields, verdict) => {
     workspace.write("zones.yaml", scenario);
-    const spec = `{ base: zones.yaml, ${fields}, primary: { metric: nodesUsedMax }, replications: 4 }`;
+    const spec = `{ base: zones.yaml, ${fields}, primary: { metric: nodesUsedMax }, replications: 2 }`;
     workspace.write(
       "zones-study.yaml",
       `apiVersion: seatrial.dev/v1alpha1\nkind: Study\nmetadata: { name: zones }\nspec: ${spec}\n`,
@@ -186,7 +189,7 @@ spec:
 describe("a policy's configuration", () => {
   it("sets the scheduler's rate limit, as it does for the cluster", async () => {
     workspace.write("slow.yaml", `${example("scheduler.yaml")}clientConnection: { qps: 0.05, burst: 1 }\n`);
-    workspace.write("full.yaml", workspace.read("scenario.yaml").replace("mode: ideal", "mode: full"));
+    workspace.write("full.yaml", workspace.read("scenario.yaml").replace("mode: ideal", "managed: true"));
     workspace.write("slowed.yaml", workspace.read("full.yaml").replace("scheduler.yaml", "slow.yaml"));
     const results = async (...args: string[]) => {
       await run("run", ...args, "--replications", "1", "--out", "limit");

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
+import type { Summary } from "../../../src/report/summary/types.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 const RELEASE = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: { name: redis }\n";
@@ -10,11 +11,11 @@ describe("A run whose manifests are not all simulated", () => {
   it("is a WARN with exit code 0 on the terminal, in the JSON and in the report", async () => {
     workspace.write("scenario.yaml", PLACEMENT);
     workspace.write("pods.yaml", `${RELEASE}---\n${deployment(2)}`);
-    const args = ["run", "scenario.yaml", "--replications", "1", "--workers", "0", "--out", "out"];
-    const text = await workspace.inProcess(...args);
+    const args = ["run", "scenario.yaml", "--replications", "1", "--out", "out"];
+    const text = await workspace.withJson(args);
     expect(text.code).toBe(0);
     expect(text.stdout).toMatch(/^WARN/);
-    const { answer } = JSON.parse((await workspace.inProcess(...args, "--json")).stdout);
+    const { answer } = text.json as { answer: Summary };
     expect(answer.verdict.status).toBe("warn");
     expect(answer.unmodelled).toEqual([
       { file: "pods.yaml", line: 2, text: expect.stringContaining("HelmRelease is not simulated") },

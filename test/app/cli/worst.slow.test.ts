@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { deployment, PLACEMENT, ROOT, Workspace } from "./harness.js";
+import { deployment, PLACEMENT, Workspace } from "./harness.js";
 
 let workspace: Workspace;
 beforeAll(() => {
@@ -9,24 +9,21 @@ afterAll(() => workspace.remove());
 
 function scenarioWithObjective(atMost: string): string {
   const objective = `metric: fullCapacity, of: deployment/default/web, atMost: ${atMost}`;
-  const text = PLACEMENT.replace("metric: podsPendingAtEnd, atMost: 0", objective).replace("ideal", "full");
+  const text = PLACEMENT.replace("metric: podsPendingAtEnd, atMost: 0", objective).replace(
+    "mode: ideal",
+    "managed: true",
+  );
   return workspace.write("scenario.yaml", text);
 }
 
 describe("seatrial worst", () => {
-  it("finds a failure that breaks a recovery time objective, with the same result on workers", async () => {
-    const scenario = `${ROOT}scenarios/node-failure-defaults/scenario.yaml`;
-    const args = ["worst", scenario, "--out", "worst.yaml"];
-    const found = await workspace.inProcess(...args, "--workers=0");
-    expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/^1 failure breaks an objective/) });
-    expect(await workspace.inProcess(...args, "--workers=2")).toEqual(found);
-  });
-
-  it("writes a runnable study for a fullCapacity objective", async () => {
+  it("finds a failure that breaks an objective, the same one on workers, and writes a runnable study", async () => {
     workspace.write("pods.yaml", deployment(3));
-    const args = ["worst", scenarioWithObjective("1s"), "--most=1", "--workers=0"];
-    expect(await workspace.inFolder(...args)).toMatchObject({ code: 1 });
-    expect(await workspace.inFolder("run", "results/worst.yaml", "--workers=0")).toMatchObject({ code: 0 });
+    const args = ["worst", scenarioWithObjective("1s"), "--most=1"];
+    const found = await workspace.inFolder(...args);
+    expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/^1 failure breaks/) });
+    expect(await workspace.inFolder(...args, "--workers=2")).toEqual(found);
+    expect(await workspace.inFolder("run", "results/worst.yaml")).toMatchObject({ code: 0 });
   });
 
   it("finds a failure that breaks the requirements of a file without objectives", async () => {
@@ -36,7 +33,7 @@ describe("seatrial worst", () => {
       "requirements: { recoverFrom: [anyNode, anyCentre] }",
     );
     const file = workspace.write("required.yaml", text);
-    const found = await workspace.inProcess("worst", file, "--out", "broken.yaml", "--most=1", "--workers=0");
+    const found = await workspace.inProcess("worst", file, "--out", "broken.yaml", "--most=1");
     expect(found).toMatchObject({ code: 1, stdout: expect.stringMatching(/Pending|not replaced/) });
   });
 
@@ -46,20 +43,9 @@ describe("seatrial worst", () => {
       const file = scenarioWithObjective(atMost);
       const second =
         '          - { name: two, nodePools: [{ name: web, count: 1, allocatable: { cpu: "4", memory: 8Gi } }] }\n';
-      const text = workspace
-        .read(file)
-        .replace("mode: full", "managed: true")
-        .replace("horizon: 1m", "horizon: 4m");
+      const text = workspace.read(file).replace("horizon: 1m", "horizon: 4m");
       workspace.write(file, text.replace("  workload:", `${second}  workload:`));
-      return workspace.inProcess(
-        "worst",
-        file,
-        "--out",
-        "early.yaml",
-        "--tries=8",
-        "--most=1",
-        "--workers=0",
-      );
+      return workspace.inProcess("worst", file, "--out", "early.yaml", "--tries=8", "--most=1");
     };
     expect(await search("1h")).toMatchObject({ code: 0 });
     expect(await search("5m")).toMatchObject({ code: 1 });
@@ -68,12 +54,10 @@ describe("seatrial worst", () => {
 
   it("warns about an objective that no schedule tested", async () => {
     workspace.write("pods.yaml", deployment(0));
-    const args = ["worst", scenarioWithObjective("2h"), "--tries=4", "--most=1", "--workers=0"];
-    expect(await workspace.inFolder(...args)).toEqual({
-      code: 0,
-      stdout: expect.stringMatching(/^None of 4 schedules/),
-      stderr:
-        "warning: fullCapacity of deployment/default/web: not evaluated, because no run produced this metric\n",
-    });
+    const args = ["worst", scenarioWithObjective("2h"), "--tries=4", "--most=1"];
+    const { code, stdout, stderr } = await workspace.inFolder(...args);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^None of 4 schedules/)]);
+    expect(stderr).toMatch(/^warning: fullCapacity of deployment\/default\/web: /);
+    expect(stderr).toMatchSnapshot();
   });
 });

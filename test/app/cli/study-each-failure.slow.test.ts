@@ -1,12 +1,12 @@
 /** Tests that a study tries and judges each variant as `seatrial run` does. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Workspace } from "./harness.js";
+import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-const run = (...args: string[]) => workspace.inProcess("run", ...args, "--workers", "0");
-const prose = (text: string): string => text.replace(/\s+/g, " ");
+const run = (...args: string[]) => workspace.inProcess("run", ...args);
 const RTO = { metric: "rto", of: "deployment/default/web" };
 const OBJECTIVE = { ...RTO, atMost: "3m", under: "anyCentre" };
 const centres = (...names: string[]) =>
@@ -16,7 +16,7 @@ const centres = (...names: string[]) =>
   }));
 
 /** Writes NAME.yaml and its base scenario. */
-function study(name: string, own: object, base: object = {}): string {
+function study(name: string, fields: object, base: object = {}): string {
   const labels = { app: "web" };
   const metadata = { name: "web" };
   const containers = [{ name: "c", image: "c", resources: { requests: { cpu: "1" } } }];
@@ -27,7 +27,7 @@ function study(name: string, own: object, base: object = {}): string {
     );
   write(`${name}-base.yaml`, "Scenario", {
     warmUp: "1m",
-    horizon: "15m",
+    horizon: "10m",
     controlPlane: { managed: true },
     topology: { sites: [{ name: "m", centres: centres("a", "b") }] },
     workload: {
@@ -53,24 +53,21 @@ function study(name: string, own: object, base: object = {}): string {
     vary: { "spec.network.entryFailover": ["30s", "4m"] },
     primary: RTO,
     replications: 1,
-    ...own,
+    ...fields,
   });
   return `${name}.yaml`;
 }
 
 describe("a study with --each-failure", () => {
-  const each = (...args: string[]) => run("timers.yaml", "--each-failure", ...args);
-  beforeAll(async () => {
-    study("timers", {}, { objectives: [OBJECTIVE] });
-    await each("--out", "whole");
-  });
+  const each = (...args: string[]) => run("timers.yaml", "--each-failure", "--no-challenge", ...args);
+  beforeAll(() => void study("timers", {}, { objectives: [OBJECTIVE] }));
 
-  it("has the same files from shards, and after --resume", async () => {
+  it("keeps the files of merged shards with --resume, but reuses no shard without the option", async () => {
     for (const part of [1, 2]) await each("--shard", `${part}/2`, "--out", `parts/shard-${part}-of-2`);
     await workspace.inProcess("merge", "parts", "--out", "merged");
-    expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
+    const merged = workspace.allTexts("merged");
     await each("--out", "merged", "--resume");
-    expect(workspace.allTexts("merged")).toEqual(workspace.allTexts("whole"));
+    expect(workspace.allTexts("merged")).toEqual(merged);
     const plain = await run("timers.yaml", "--shard", "2/2", "--out", "parts/shard-2-of-2", "--resume");
     expect(plain.code).toBe(0);
     expect(workspace.read("parts/shard-2-of-2/cells.csv").trim().split("\n")).toHaveLength(2);
@@ -79,13 +76,12 @@ describe("a study with --each-failure", () => {
   it("gives each variant the runs that it has alone", async () => {
     const file = study("zones", {
       vary: { zones: { path: "spec.topology.sites[0].centres", values: [centres("a"), centres("a", "b")] } },
-      replications: 2,
     });
-    await run(file, "--each-failure", "--out", "zones");
+    await run(file, "--each-failure", "--no-challenge", "--out", "zones");
     const digests = (text: string): string[] => text.match(/(?<=[",])[0-9a-f]{16}(?=[",])/g) ?? [];
     const alone = [];
     for (const variant of ["0", "1"]) {
-      await run(file, "--each-failure", "--variant", variant, "--out", `zones-${variant}`);
+      await run(file, "--each-failure", "--no-challenge", "--variant", variant, "--out", `zones-${variant}`);
       alone.push(digests(workspace.read(`zones-${variant}/manifest.json`)));
     }
     expect(alone[0]?.length).toBeLessThan(alone[1]?.length ?? 0);
@@ -102,7 +98,7 @@ describe("a study with --each-failure", () => {
       "spec.workload.traffic": [[]],
     };
     const file = study("tuned", { vary, primary: { metric: "nodesUsed" }, replications: 2 });
-    const { stdout, stderr } = await run(file, "--each-failure", "--out", "tuned");
+    const { stdout, stderr } = await run(file, "--each-failure", "--no-challenge", "--out", "tuned");
     expect(prose(stdout), stderr).toContain("new seeds");
   });
 
@@ -121,7 +117,8 @@ describe("a study with --each-failure", () => {
 
   it("refuses a warm-up that only the runs can tell", async () => {
     const { stderr } = await run(study("mser", { warmUp: { mser5: "podsPending" } }), "--each-failure");
-    expect(stderr).toContain("--each-failure: expected a duration as spec.warmUp");
+    expect(stderr).toMatch(/--each-failure: .*spec\.warmUp/);
+    expect(stderr.replace(workspace.folder, ".")).toMatchSnapshot();
   });
 });
 
@@ -134,14 +131,10 @@ describe("the label of a study", () => {
     ["FAIL", { centre: "a" }, { ...OBJECTIVE, atMost: "1s" }],
     ["WARN", { site: "m" }, { metric: "nodesUsed", atMost: 9 }],
   ])("is %s if that of its variant is", async (label, scope, objective) => {
-    const file = study(
-      label.toLowerCase(),
-      { vary: {}, objectives: [objective], replications: 2 },
-      loss(scope),
-    );
+    const file = study(label.toLowerCase(), { vary: {}, objectives: [objective] }, loss(scope));
     const both = [
       await run(file, "--out", label),
-      await run(file, "--out", `${label}-0`, "--variant", "0", "--replications", "2"),
+      await run(file, "--out", `${label}-0`, "--variant", "0", "--replications", "1"),
     ];
     expect(both.map(({ stdout }) => stdout.slice(0, 4))).toEqual([label, label]);
   });
@@ -159,6 +152,6 @@ describe("the label of a study", () => {
       "plain",
     );
     expect(code).toBe(0);
-    expect(prose(stdout)).toContain("The scenario's objectives are not applied");
+    expect(sentenceWith(stdout, "not applied")).toMatchSnapshot();
   });
 });

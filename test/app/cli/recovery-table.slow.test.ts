@@ -1,8 +1,9 @@
 /** Tests the recovery table and the objectives under each failure, as a user runs them. */
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FailureOutcome } from "../../../src/outages/types.js";
 import type { Summary } from "../../../src/report/summary/types.js";
 import { Workspace } from "./harness.js";
+import { sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -15,14 +16,14 @@ function scenario(failures: readonly string[], more = "", cpu = "1"): string {
 kind: Scenario
 metadata: { name: bank }
 spec:
-  warmUp: 1m
-  horizon: 6m
+  warmUp: 30s
+  horizon: 4m
   replications: 1
   topology:
     sites:
       - { name: metro, centres: [{ name: a, nodePools: ${POOL} }, { name: b, nodePools: ${POOL} }] }
       - { name: away, centres: [{ name: c, nodePools: ${POOL} }, { name: spare }] }
-  controlPlane: { etcd: { members: { a: 1, b: 1, c: 1 } } }
+  controlPlane: { managed: true }
   workload:
     objects:
       - apiVersion: apps/v1
@@ -42,17 +43,18 @@ spec:
     rules: [{ of: statefulset/default/db, profile: patroni, primaryIn: [a, b], replication: { mode: async, lag: 3s } }]
   data: [{ of: statefulset/default/db, writes: 20/s }]
   failures:
-${failures.map((failure) => `    - { ${failure}, at: 2m, separateRuns: true }`).join("\n")}
+${failures.map((failure) => `    - { ${failure}, at: 1m, separateRuns: true }`).join("\n")}
 ${more}`;
 }
 
 const PRIMARY = "name: a-lost, kind: power, scope: { centre: a }";
 const REPLICA = "name: b-lost, kind: power, scope: { centre: b }";
 const SITE = "name: metro-lost, kind: power, scope: { site: metro }";
-const LINK = "name: link, kind: linkDown, scope: { between: [a, c] }, for: 2m";
-const HARMLESS = ["a", "b", "c"].map(
-  (to) => `name: spare-${to}, kind: linkDown, scope: { between: [spare, ${to}] }`,
-);
+const LINK = "name: link, kind: linkDown, scope: { between: [a, c] }, for: 90s";
+const HARMLESS = "name: spare-a, kind: linkDown, scope: { between: [spare, a] }";
+
+const withEtcd = (text: string): string =>
+  text.replace("managed: true", "etcd: { members: { a: 1, b: 1, c: 1 } }");
 
 function objectives(rpo: string, rto = "5m"): string {
   return `  objectives:
@@ -62,21 +64,17 @@ function objectives(rpo: string, rto = "5m"): string {
 }
 
 async function run(text: string, ...options: string[]) {
-  workspace.write("bank.yaml", text);
-  return workspace.inFolder("run", "bank.yaml", "--workers", "0", "--out", "out", ...options);
-}
-
-async function answerOf(text: string, ...options: string[]) {
-  const { stdout, stderr, code } = await run(text, "--json", ...options);
-  expect(stdout, stderr).not.toBe("");
-  const { answer } = JSON.parse(stdout) as { answer: Summary };
-  const failures = Object.fromEntries((answer.recovery?.failures ?? []).map((one) => [one.failure, one]));
-  return { answer, failures, code };
+  const args = ["run", workspace.write("bank.yaml", text), "--no-challenge", "--out", "out", ...options];
+  const { stdout, stderr, code, json } = await workspace.withJson(args);
+  expect(code, stderr).toBeLessThan(2);
+  const { answer } = json as { answer: Summary };
+  const failures = Object.fromEntries((answer.recovery?.failures ?? []).map((row) => [row.failure, row]));
+  return { answer, failures, code, stdout };
 }
 
 describe("an outage that ends only with the repair", () => {
   const shared = (...failures: string[]): string =>
-    scenario(failures).replace("at: 2m, separateRuns: true", "at: 80s").replace(", separateRuns: true", "");
+    scenario(failures).replace("at: 1m, separateRuns: true", "at: 40s").replace(", separateRuns: true", "");
   const CUT = "name: cut, kind: isolate, scope: { centre: c }, for: 5s";
 
   it("is shown for an external service whose callers are cut off, although its own users are not", async () => {
@@ -99,19 +97,31 @@ describe("an outage that ends only with the repair", () => {
   });
 
   it("is said to last until the repair", async () => {
-    const { answer } = await answerOf(shared(CUT));
-    expect(answer.verdict.text).toContain("db did not recover until the failure was repaired.");
+    const { answer } = await run(shared(CUT));
+    expect(answer.recovery?.failures).toMatchObject([{ rto: { end: "repair" } }]);
+    expect(sentenceWith(answer.verdict.text, "repaired")).toMatchSnapshot();
   });
 
   it("is told apart from a longer one that ended by itself", async () => {
-    const { answer } = await answerOf(shared(CUT, PRIMARY));
-    expect(answer.verdict.text).toMatch(/The [\d.]+s outage of db ended only when its failure was repaired/);
+    const { answer } = await run(
+      shared(CUT, PRIMARY).replace("horizon: 4m", "horizon: 5m").replace("at: 1m", "at: 2m"),
+    );
+    const sentence = sentenceWith(answer.verdict.text, "repaired");
+    expect(sentence).toMatch(/ [\d.]+s outage of db/);
+    expect(sentence).toMatchSnapshot();
   });
 });
 
-describe("the recovery table", () => {
-  it("has each failure's RTO, RPO and quorum, the worst first, within 40 lines and in recovery.csv", async () => {
-    const { stdout, code } = await run(scenario([REPLICA, PRIMARY, SITE], objectives("2s")));
+describe("the recovery table of three failures", () => {
+  let three: Awaited<ReturnType<typeof run>>;
+  let csv: string;
+  beforeAll(async () => {
+    three = await run(withEtcd(scenario([REPLICA, PRIMARY, SITE], objectives("2s"))));
+    csv = workspace.read("out/recovery.csv");
+  });
+
+  it("has each failure's RTO, RPO and quorum, the worst first, within 40 lines and in recovery.csv", () => {
+    const { stdout, code } = three;
     const lines = stdout.trimEnd().split("\n");
     expect(code).toBe(1);
     expect(lines.length).toBeLessThanOrEqual(40);
@@ -120,84 +130,78 @@ describe("the recovery table", () => {
       ["a-lost", "100 %", expect.stringMatching(/^\d+s$/), "3s", "kept", "RPO missed"],
       ["b-lost", "0 %", "0s", "0s", "kept", "met"],
     ]);
-    expect(workspace.read("out/recovery.csv").split("\n")[1]).toMatch(
-      /^default,metro-lost,service\/default\/db,1,240,none,statefulset\/default\/db,3,60,false,240,true,yes,false,missed,rpo rto/,
+    expect(csv.split("\n")[1]).toMatch(
+      /^default,metro-lost,service\/default\/db,1,180,none,statefulset\/default\/db,3,60,false,180,true,yes,false,missed,rpo rto/,
     );
   });
 
-  it("gives each failure the same verdict and values when harmless failures are added", async () => {
+  it("gives a failure the same verdict and values beside other failures", async () => {
     const values = (outcome: FailureOutcome | undefined): string =>
       JSON.stringify(outcome, (key, value: unknown) => (key === "replication" ? undefined : value));
-    for (const seed of ["1", "2"]) {
-      const few = await answerOf(scenario([PRIMARY, REPLICA], objectives("2s")), "--seed", seed);
-      const many = await answerOf(
-        scenario([...HARMLESS, PRIMARY, REPLICA], objectives("2s")),
-        "--seed",
-        seed,
-      );
-      expect([few.code, many.code], `seed ${seed}`).toEqual([1, 1]);
-      for (const name of ["a-lost", "b-lost"])
-        expect(values(many.failures[name]), `seed ${seed}`).toBe(values(few.failures[name]));
-      expect(many.answer.verdict.headline).toBe(
-        "The RPO of db is 3s under a-lost; the objective is at most 2s.",
-      );
-      expect(many.failures["spare-a"]?.result).toBe("met");
-    }
+    const { failures, code } = await run(withEtcd(scenario([HARMLESS, PRIMARY], objectives("2s"))));
+    expect([code, failures["spare-a"]?.result]).toEqual([1, "met"]);
+    expect(values(failures["a-lost"])).toBe(values(three.failures["a-lost"]));
   });
 
+  it("names its failure in every cause and finding", () => {
+    const { causes, findings } = three.answer;
+    expect(new Set(causes.map(({ failure }) => failure))).toEqual(new Set(["metro-lost", "a-lost"]));
+    expect(findings.length).toBeGreaterThan(3);
+    expect(findings.filter((text) => !text.startsWith("Under "))).toEqual([]);
+    expect(findings.filter((text) => text.includes("etcd had no leader"))).toEqual([
+      expect.stringMatching(/^Under metro-lost: /),
+    ]);
+  });
+});
+
+describe("the recovery table", () => {
   it("does not count an outage that lasts until the repair as survived", async () => {
-    const { answer, failures, code } = await answerOf(scenario([LINK, REPLICA], objectives("5s")));
+    const { answer, failures, code } = await run(scenario([LINK, REPLICA], objectives("5s")));
     expect(failures.link).toMatchObject({ rto: { end: "repair" }, manualAction: "yes", result: "warn" });
     expect([code, answer.verdict.status]).toEqual([0, "warn"]);
-    expect(answer.verdict.text).toContain("1 of 2 failures needs manual action: link.");
+    expect(sentenceWith(answer.verdict.text, "1 of 2 failures")).toMatchSnapshot();
   });
 
   it("warns of lost writes only if no objective covers them", async () => {
-    const without = await answerOf(scenario([PRIMARY, REPLICA]));
+    const without = await run(scenario([PRIMARY, REPLICA]));
+    // The lag is 3s, at 20 writes a second.
     expect(without.answer.verdict).toMatchObject({
       status: "warn",
-      headline: "Under a-lost: A failover of db loses 3s of acknowledged writes (60).",
+      headline: expect.stringMatching(/a-lost.*3s.*60/),
     });
-    const covered = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s")));
+    const covered = await run(scenario([PRIMARY, REPLICA], objectives("5s")));
     expect(covered.answer.verdict.status).toBe("pass");
-    expect(covered.answer.opening.sentences).toEqual([
-      "Both objectives are met under both failures.",
-      "The RPO of db is 3s under a-lost, within the objective of 5s.",
-    ]);
+    expect([without.answer.verdict.headline, ...covered.answer.opening.sentences]).toMatchSnapshot();
   });
 
   it("says that nothing was tested if the database never started", async () => {
-    const { answer, failures } = await answerOf(scenario([PRIMARY, REPLICA], objectives("5s"), "64"));
-    expect(answer.verdict.headline).toBe(
-      "db was already down before the failure took effect, so its recovery was not tested.",
-    );
-    expect(answer.verdict.text).not.toContain("No acknowledged write was lost");
+    const { answer, failures } = await run(scenario([PRIMARY], objectives("5s"), "64"));
+    expect(answer.verdict.headline).toMatchSnapshot();
+    expect(answer.verdict.text).not.toContain("acknowledged write");
     expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null });
     expect(answer.objectives.find(({ metric }) => metric === "rpo")?.outcome).toContain("not tested");
   });
 
   it("does not call a failure survived that never occurred", async () => {
-    const late = scenario([REPLICA, SITE], objectives("5s")).replace(/(metro }, at: )2m/, "$19m");
-    const { answer, failures } = await answerOf(late);
+    const late = scenario([REPLICA, SITE], objectives("5s")).replace(/(metro }, at: )1m/, "$19m");
+    const { answer, failures } = await run(late);
     expect(failures["metro-lost"]).toMatchObject({ didNotOccur: true, rto: null, rpo: null, result: "warn" });
-    expect(answer.verdict.sentences[1]).toBe("Failure metro-lost did not occur or found no target.");
-    const none = await answerOf(late.replaceAll("at: 2m", "at: 9m"));
-    expect(none.answer.verdict.headline).toBe(
-      "No failure occurred in these runs, so no recovery was tested.",
-    );
+    expect(answer.verdict.sentences[1]).toMatchSnapshot();
+    const none = await run(late.replaceAll("at: 1m", "at: 9m"));
+    expect(none.answer.verdict.headline).toMatchSnapshot();
     expect(none.answer.objectives.filter(({ status }) => status === "pass")).toEqual([]);
   });
 
   it("does not take a harmless repair or manual action for the end of an outage", async () => {
-    const more = `    - { name: blip, kind: crash, scope: { scheduler: c }, at: 125s, for: 10s }
-  actors: [{ name: admin, at: 130s, do: [{ uncordon: { node: c-w-0 } }] }]
+    const more = `    - { name: blip, kind: crash, scope: { scheduler: c }, at: 65s, for: 10s }
+  actors: [{ name: admin, at: 70s, do: [{ uncordon: { node: c-w-0 } }] }]
 `;
-    const { answer } = await answerOf(scenario([PRIMARY], more));
+    const { answer } = await run(withEtcd(scenario([PRIMARY], more)));
     expect(answer.recovery?.failures).toMatchObject([{ rto: { end: "automatic" }, manualAction: "no" }]);
   });
 
   it("has a row for every missed objective, so that it agrees with the exit code", async () => {
-    const { failures, code } = await answerOf(
+    const { failures, code } = await run(
       scenario([PRIMARY, REPLICA], "  objectives: [{ metric: availability, atLeast: 99.9% }]\n"),
     );
     expect(code).toBe(1);
@@ -205,22 +209,13 @@ describe("the recovery table", () => {
     expect(failures["b-lost"]?.result).toBe("met");
   });
 
-  it("names its failure in every cause and finding", async () => {
-    const { answer } = await answerOf(scenario([PRIMARY, REPLICA, SITE]));
-    expect(new Set(answer.causes.map(({ failure }) => failure))).toEqual(new Set(["metro-lost", "a-lost"]));
-    expect(answer.findings.length).toBeGreaterThan(3);
-    expect(answer.findings.filter((text) => !text.startsWith("Under "))).toEqual([]);
-    expect(answer.findings.filter((text) => text.includes("etcd had no leader"))).toEqual([
-      expect.stringMatching(/^Under metro-lost: /),
-    ]);
-  });
-
   it("tells a rule that held from one that was broken by the loss", async () => {
     const rule =
       "  isolation: [{ name: spread, of: statefulset/default/db, over: centre, survivors: 2/3 }]\n";
     const held = await run(scenario([REPLICA], rule), "--details");
-    expect(held.stdout).toContain("held; a second loss is not tolerated");
-    const broken = await answerOf(scenario([SITE], rule));
-    expect(broken.answer.verdict.text).toContain("isolation rule spread was violated");
+    expect(/held; .*/.exec(held.stdout)?.[0]).toMatchSnapshot();
+    expect(held.stdout).toContain("held; ");
+    const broken = await run(scenario([SITE], rule));
+    expect(broken.answer.verdict.text).toMatch(/spread .*violated/);
   });
 });
