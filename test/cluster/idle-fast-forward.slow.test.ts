@@ -6,15 +6,15 @@
 import { describe, expect, it } from "vitest";
 import type { Variate } from "../../src/base/units/variate.js";
 import type { Model } from "../../src/cluster/model/model.js";
-import { simulate } from "../../src/cluster/simulate.js";
+import { runModel, simulate, tablesOf } from "../../src/cluster/simulate.js";
 import { logNormalOf } from "../../src/engine/variates.js";
 import { expectSameAsReference } from "./idle-scenarios.js";
 import { threeCentresScenario } from "./scenarios.js";
 
 type Topology = Model["topology"];
 
-/** Four runs give each link each kind of network. `npm run nightly` raises the number. */
-const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 4);
+/** Two runs use each kind of network, and four give it to each link. `npm run nightly` raises the number. */
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 2);
 const LONG_RUNS = RUNS / 2;
 
 /**
@@ -38,15 +38,24 @@ function failuresOf(longest: string): string {
 `;
 }
 
+/** Leaves out the paired runs that blame the failures, which take much of the time. */
+const unpaired: typeof simulate = (model, policy, replication, options) =>
+  tablesOf(runModel(model, policy, replication, options), model, replication);
+
 /** Simulates a run in both ways, expects the same results, and returns them. */
-function expectSame(run: number, longest: string, network: (topology: Topology) => Partial<Topology>) {
+function expectSame(
+  run: number,
+  longest: string,
+  network: (topology: Topology) => Partial<Topology>,
+  resultsOf = unpaired,
+) {
   const scenario = threeCentresScenario(failuresOf(longest), { nodes: 2, replicas: 5, horizon: "15m" });
   const [policy] = scenario.policies;
   if (policy === undefined) throw new Error("a study has a policy");
   const { topology } = scenario.model;
   const model = { ...scenario.model, seed: `quiet/${run}`, topology: { ...topology, ...network(topology) } };
-  const fast = simulate(model, policy, 0, { events: true });
-  const reference = simulate(model, policy, 0, { events: true, reference: true });
+  const fast = resultsOf(model, policy, 0, { events: true });
+  const reference = resultsOf(model, policy, 0, { events: true, reference: true });
   const counts = { steps: 0, etcdSteps: 0 };
   expect(fast.events, `run ${run}`).toEqual(reference.events);
   expect({ ...fast, ...counts }, `run ${run}`).toEqual({ ...reference, ...counts });
@@ -61,7 +70,10 @@ describe("a cluster with idle fast-forward has the same events at the same micro
     let elections = 0;
     for (let run = 0; run < RUNS; run++) {
       const fast = expectSame(run, "1m", ({ links }) => ({
-        links: links.map((link, i) => ({ ...link, ...LINKS[(run + (i % 2)) % LINKS.length] })),
+        links: links.map((link, i) => ({
+          ...link,
+          ...LINKS[(2 * run + Math.floor(run / 2) + (i % 2)) % LINKS.length],
+        })),
       }));
       elections += fast.events.filter(({ subject }) => subject === "etcd").length;
     }
@@ -88,17 +100,24 @@ describe("a cluster with idle fast-forward has the same events at the same micro
 
   it("with constant delays, under random failures of up to six minutes", () => {
     for (let run = 0; run < LONG_RUNS; run++) {
-      expectSame(run, "6m", ({ links }) => ({
-        withinCentreUs: { kind: "constant", value: 200 },
-        links: links.map((link, i) => ({ ...link, ...LINKS[(run + i) % 2] })),
-      }));
+      expectSame(
+        run,
+        "6m",
+        ({ links }) => ({
+          withinCentreUs: { kind: "constant", value: 200 },
+          links: links.map((link, i) => ({ ...link, ...LINKS[(run + i) % 2] })),
+        }),
+        simulate,
+      );
     }
   });
 });
 
 describe("idle fast-forward of leader election, monitor passes and pod garbage collection", () => {
   it("keeps all other events and their order, under failures that tie with the timers", () => {
-    const seeds = Array.from({ length: 3 * RUNS }, (_, nth) => 6 + nth);
+    // The default seeds have each of the events below, and seed 8 has etcd members.
+    const isNightly = process.env.SEATRIAL_DIFFERENTIAL_RUNS !== undefined;
+    const seeds = isNightly ? Array.from({ length: 3 * RUNS }, (_, nth) => 6 + nth) : [8, 13, 17];
     const seen = JSON.stringify(seeds.map((seed) => expectSameAsReference(seed)));
     for (const what of ["Unknown", "unreachable", "not-ready", "out-of-service", "kube-scheduler/b"])
       expect(seen).toContain(what);

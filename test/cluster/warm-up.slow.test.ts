@@ -10,7 +10,7 @@ import { combinationOf } from "./fuzz/combinations/features.js";
 import { compiledOf } from "./scenarios.js";
 import { expectSameRun, warmUpOf } from "./warm-up-support.js";
 
-const COUNT = Number(process.env.SEATRIAL_CASES ?? 25);
+const COUNT = Number(process.env.SEATRIAL_CASES ?? 8);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 /** Its warm-up ends with no success rate of a call in the cache. */
 const CACHED_CALLS_SEED = 90_047;

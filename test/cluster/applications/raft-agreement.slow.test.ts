@@ -11,6 +11,8 @@ import type { BareFault } from "../../../tools/bare-raft/model.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 import { DB, scenarioText, workload } from "./harness.js";
 
+/** `npm run nightly` raises the number. */
+const SEEDS = Number(process.env.SEATRIAL_CASES ?? 12);
 const FAULT_S = 180;
 const CHECK_S = 230;
 
@@ -103,7 +105,7 @@ function underRule(count: number, { crashed, cut }: Faults, leader: number | und
 describe("the rule majority", () => {
   it.each([3, 4, 5])("agrees with Raft on which of %i members serve", (count) => {
     const sizes = new Set<number>();
-    for (let seed = 0; seed < 40; seed++) {
+    for (let seed = 0; seed < SEEDS; seed++) {
       const faults = randomFaults(count, 100 * count + seed);
       const { leader, serving } = underRaft(count, faults, seed);
       expect(underRule(count, faults, leader), `seed ${seed}: ${JSON.stringify(faults)}`).toEqual(serving);

@@ -16,7 +16,7 @@ vi.mock("../../../src/cluster/load/rules/queue-outcome.js", async (importOrigina
   isSimilarState: () => false,
 }));
 
-const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 2);
+const RUNS = Number(process.env.SEATRIAL_DIFFERENTIAL_RUNS ?? 1);
 
 /** Returns the random choices for one fuzz run. */
 function randomOf(kind: string, run: number) {

@@ -5,7 +5,7 @@ import { type DataCase, DB, MAIN_LOST, outcomeOf, PLAIN, RAFT, step, TIMERS } fr
 import { MAIN, STANDBY } from "./support.js";
 
 /** `npm run nightly` raises the number. */
-const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 5) }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 2) }, (_, index) => index + 1);
 
 const KINDS: readonly DataCase[] = [
   {},

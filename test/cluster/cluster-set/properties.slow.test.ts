@@ -6,7 +6,7 @@ import { workloadOf } from "../../small-scenario.js";
 import { CITY, MAIN, REMOTE, runOf, STANDBY, serviceOf, unpairedRunOf, WEB } from "./support.js";
 
 /** `npm run nightly` raises the number. */
-const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 3) }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: Number(process.env.SEATRIAL_CASES ?? 1) }, (_, index) => index + 1);
 
 /** These affect only the city, or the cluster `main` in it. */
 const FAILURES = [

@@ -2,10 +2,13 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel, simulate, tablesOf } from "../../../src/cluster/simulate.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { metricOf } from "./support.js";
+
+/** `npm run nightly` raises the number. */
+const REPLICATIONS = Number(process.env.SEATRIAL_CASES ?? 1);
 
 type Range = readonly [min: number, max: number];
 
@@ -48,8 +51,12 @@ describe("the shipped recovery strategies", () => {
     expect(problems.list()).toEqual([]);
     const { model, policies } = present(compiled, "the scenario is valid");
     const sumOf = (end: 0 | 1): number => stages.reduce((sum, stage) => sum + stage[end], 0);
-    for (const replication of [0, 1, 2]) {
-      const run = simulate(model, present(policies[0], "a scenario has a policy"), replication);
+    for (let replication = 0; replication < REPLICATIONS; replication++) {
+      const run = tablesOf(
+        runModel(model, present(policies[0], "a scenario has a policy"), replication),
+        model,
+        replication,
+      );
       const row = run.failures.find(({ workload }) => workload === "deployment/shop/portal");
       expect(row?.preShare).toBe(1);
       expect((row?.rtoUs ?? 0) / SECOND, `run ${replication}`).toBeGreaterThanOrEqual(sumOf(0));

@@ -2,12 +2,20 @@
  * Fuzzes clusters with load and autoscalers, and checks every invariant after every event under random
  * failures and traffic.
  */
+import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
 import type { ScenarioModel } from "../../../src/cluster/model/model.js";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { clusterOf, compiledOf } from "../scenarios.js";
 
-const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 200) / 5;
+/** These have both node autoscalers, each kind of failure, a scaling to zero (5) and memory pressure (24). */
+const COVERING_SEEDS = [4, 5, 7, 8, 11, 24];
+/** `npm run nightly` sets a number of consecutive seeds. */
+const SEEDS =
+  process.env.SEATRIAL_FUZZ_RUNS === undefined
+    ? COVERING_SEEDS
+    : range(Number(process.env.SEATRIAL_FUZZ_RUNS) / 5);
+const FUZZ_RUNS = SEEDS.length;
 
 const FAILURES = [
   "kind: power, scope: { centre: beta }",
@@ -113,7 +121,7 @@ describe("fuzz runs with autoscalers", () => {
       let resizes = 0;
       let scalingsToZero = 0;
       let memoryPressures = 0;
-      for (let seed = 0; seed < FUZZ_RUNS; seed++) {
+      for (const seed of SEEDS) {
         try {
           const compiled = autoscalingScenario(seed);
           const { cluster } = clusterOf(compiled);
@@ -136,6 +144,6 @@ describe("fuzz runs with autoscalers", () => {
       expect(scalingsToZero).toBeGreaterThan(0);
       expect(memoryPressures).toBeGreaterThan(0);
     },
-    FUZZ_RUNS * 5_000,
+    60_000 + FUZZ_RUNS * 5_000,
   );
 });

@@ -8,7 +8,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { greatest, range } from "d3-array";
+import { greatest, least, range } from "d3-array";
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { faultOf } from "./combinations/faults.js";
@@ -45,7 +45,12 @@ describe("random combinations of features", () => {
 
   it.each(["publishNotReady", "restore"])("break no invariant of --check with %s", (feature) => {
     const combinations = Array.from({ length: 200 }, (_, index) => combinationOf(index + 1));
-    for (const combination of combinations.filter(({ features }) => features.includes(feature)).slice(0, 2))
+    const withFeature = combinations.filter(({ features }) => features.includes(feature));
+    const smallest = present(
+      least(withFeature, ({ features }) => features.length),
+      "the feature occurs",
+    );
+    for (const combination of RUNS_EVERY_SEED ? withFeature.slice(0, 2) : [smallest])
       expect(faultOf(combination, true)).toBeUndefined();
   });
 

@@ -2,6 +2,7 @@
  * Fuzzes whole clusters. It checks every invariant after every event, and then that the cluster recovers once
  * all failures are repaired.
  */
+import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import type { Cluster } from "../../../src/cluster/cluster.js";
@@ -10,30 +11,26 @@ import { clusterOf } from "../scenarios.js";
 import { REQUEST_PATH_FAILURES } from "./random-request-path.js";
 import { FUZZED_FAILURES, kindOf, randomScenario, SLOW_DISK } from "./random-scenario.js";
 
-/**
- * The number of seeds. By default, a seed is skipped if all its kinds of failure have already occurred `TIMES_MIN`
- * times. `npm run nightly` sets a larger number, and then every seed runs.
- */
-const FUZZ_RUNS = Number(process.env.SEATRIAL_FUZZ_RUNS ?? 120);
-const RUNS_EVERY_SEED = process.env.SEATRIAL_FUZZ_RUNS !== undefined;
-const TIMES_MIN = RUNS_EVERY_SEED ? 6 : 1;
+/** Together these have every kind of failure. A new kind needs a seed that has it. */
+const COVERING_SEEDS = [1, 3, 6, 10, 21, 29, 68, 74, 85];
+/** `npm run nightly` sets a number of consecutive seeds. */
+const FUZZ_RUNS = process.env.SEATRIAL_FUZZ_RUNS;
+const SEEDS = FUZZ_RUNS === undefined ? COVERING_SEEDS : range(Number(FUZZ_RUNS));
+const TIMES_MIN = FUZZ_RUNS === undefined ? 1 : 6;
 /** After a webhook has rejected its pods for minutes, a ReplicaSet waits up to 1,000 s. The pods then have to start. */
 const CREATION_BACKOFF_US = 18 * MINUTE;
 
 describe("the cluster fuzzer", () => {
   it(
-    `keeps every invariant after every event of up to ${FUZZ_RUNS} random runs, and recovers once failures stop`,
+    `keeps every invariant after every event of ${SEEDS.length} random runs, and recovers once failures stop`,
     () => {
       const injected = new Map<string, number>();
       const failed: string[] = [];
-      let runs = 0;
       let checks = 0;
-      for (let seed = 0; seed < FUZZ_RUNS; seed++) {
+      for (const seed of SEEDS) {
         try {
           const compiled = randomScenario(seed);
           const kinds = compiled.model.failures.map(kindOf);
-          if (!RUNS_EVERY_SEED && kinds.every((kind) => (injected.get(kind) ?? 0) >= TIMES_MIN)) continue;
-          runs++;
           const { cluster, invariants } = clusterOf(compiled);
           cluster.sim.run(compiled.model.horizonUs);
           if (lacksPods(cluster)) cluster.sim.run(compiled.model.horizonUs + CREATION_BACKOFF_US);
@@ -47,12 +44,12 @@ describe("the cluster fuzzer", () => {
       }
       expect(failed, "failed fuzz runs").toEqual([]);
       const counts = FUZZED_FAILURES.map((kind) => `${kind} ${injected.get(kind) ?? 0}`).join(", ");
-      console.log(`cluster fuzzer: ${runs} runs, ${checks} events checked; ${counts}`);
+      console.log(`cluster fuzzer: ${SEEDS.length} runs, ${checks} events checked; ${counts}`);
       for (const kind of [...FUZZED_FAILURES, SLOW_DISK, ...REQUEST_PATH_FAILURES]) {
         expect(injected.get(kind) ?? 0, `${kind} occurred`).toBeGreaterThanOrEqual(TIMES_MIN);
       }
     },
-    FUZZ_RUNS * 2_000,
+    60_000 + SEEDS.length * 2_000,
   );
 
   it("catches a scheduler that does not check free resources", () => {

@@ -1,12 +1,12 @@
 /** Checks that skipping the kubelet's passes before the earliest possible shortage changes no result. */
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel } from "../../../src/cluster/simulate.js";
 import { combinationOf } from "../fuzz/combinations/features.js";
 import { compiledOf } from "../scenarios.js";
 
 /** The number of combinations with each feature. `npm run nightly` raises it. */
-const RUNS = Number(process.env.SEATRIAL_CASES ?? 2);
+const RUNS = Number(process.env.SEATRIAL_CASES ?? 1);
 /** The reference takes far longer with a load model, so only the nightly has those combinations. */
 const WITHOUT = process.env.SEATRIAL_CASES === undefined ? ["load", "busy"] : [];
 
@@ -21,9 +21,9 @@ describe("the results of the reference implementation", () => {
       if (!features.includes(feature)) continue;
       const { model, policies } = compiledOf(files["scenario.yaml"] ?? "", files);
       const policy = present(policies[0], "a scenario has a policy");
-      const fast = simulate(model, policy, 0, {});
+      const fast = runModel(model, policy, 0).results(0);
       if (!fast.metrics.some(({ metric, value }) => counts.includes(metric) && value > 0)) continue;
-      const reference = simulate(model, policy, 0, { reference: true });
+      const reference = runModel(model, policy, 0, { reference: true }).results(0);
       expect([fast.digest, fast.pods], `seed ${seed}`).toEqual([reference.digest, reference.pods]);
       compared++;
     }

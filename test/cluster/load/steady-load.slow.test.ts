@@ -14,6 +14,8 @@ import { combinationOf } from "../fuzz/combinations/features.js";
 import { compiledOf } from "../scenarios.js";
 
 const WITH_CALLS = ["backendCall", "busy"];
+/** The default seed must decide each comparison. Of the further ones in `npm run nightly`, many do not. */
+const SEEDS = { seeds: [1], decidedFractionMin: process.env.SEATRIAL_CASES === undefined ? 1 : 0.4 };
 
 function runOf(seed: number, features: readonly string[], options: RunOptions = {}) {
   const { files } = combinationOf(seed, [], features);
@@ -32,8 +34,7 @@ function differences(fast: readonly MetricValue[], plain: readonly MetricValue[]
 }
 
 testLaw("repeated load steps give the results of computed ones", {
-  seeds: [1, 2, 3],
-  decidedFractionMin: 0.4,
+  ...SEEDS,
   check(seed) {
     const fast = runOf(seed, ["busy"]);
     const spy = vi.spyOn(SteadyLoad.prototype, "canRepeat").mockReturnValue(false);
@@ -45,8 +46,7 @@ testLaw("repeated load steps give the results of computed ones", {
 });
 
 testLaw("deferred distributions give the results of computed ones", {
-  seeds: [1, 2, 3],
-  decidedFractionMin: 0.4,
+  ...SEEDS,
   check(seed) {
     const fast = runOf(seed, WITH_CALLS);
     // Only queues begin a deferred distribution, so there is none if theirs have bins.
@@ -67,8 +67,7 @@ testLaw("deferred distributions give the results of computed ones", {
 });
 
 testLaw("a run without response times has exactly the same other results", {
-  seeds: [1, 2, 3],
-  decidedFractionMin: 0.4,
+  ...SEEDS,
   check(seed) {
     const whole = runOf(seed, WITH_CALLS);
     const fast = runOf(seed, WITH_CALLS, { responseTimes: false });

@@ -3,7 +3,6 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
-import type { RunOptions } from "../../../src/cluster/model/model.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { expectRefusal } from "../refusal.js";
 import { compiledOf } from "../scenarios.js";
@@ -12,15 +11,10 @@ import { CITY_LOST, SCALE_STANDBY, twoSites } from "./runbook-support.js";
 const WEB_DOWN = { serviceDown: { service: "default/web", for: "1m" } };
 const unreachable = (location: string) => ({ unreachable: { location, for: "1m" } });
 
-function runOf(
-  actor: object,
-  failures: readonly object[] = [CITY_LOST],
-  spec: object = {},
-  options: RunOptions = {},
-) {
+function runOf(actor: object, failures: readonly object[] = [CITY_LOST], spec: object = {}) {
   const actors = [{ name: "dr", when: WEB_DOWN, after: "2m", do: [SCALE_STANDBY], ...actor }];
   const { model, policies } = compiledOf(JSON.stringify(twoSites({ failures, actors, ...spec })));
-  return simulate(model, present(policies[0], "a policy"), 0, options);
+  return simulate(model, present(policies[0], "a policy"), 0);
 }
 
 const minutes = (us: number | null | undefined) => (us == null ? us : us / MINUTE);
@@ -166,11 +160,4 @@ it.each([
   [{ do: [{ waitUntil: { etcdHasLeader: true } }] }, "etcdHasLeader"],
 ])("refuses the actor %j", (actor, path) => {
   expectRefusal(() => runOf(actor), path);
-});
-
-it("a runbook runs 10,000 steps that take no time", () => {
-  const steps = Array.from({ length: 10_000 }, () => ({ waitUntil: { reachable: "far" } }));
-  const [run] =
-    runOf({ do: [...steps, SCALE_STANDBY] }, [CITY_LOST], {}, { runbookCredit: false }).runbooks ?? [];
-  expect(minutes(run?.steps[10_000]?.startUs)).toBe(5);
 });

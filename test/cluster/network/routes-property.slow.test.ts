@@ -4,6 +4,9 @@ import { it } from "vitest";
 import { RandomStreams } from "../../../src/engine/random.js";
 import { linkDown, routed } from "./support.js";
 
+/** `npm run nightly` raises the number. */
+const SEEDS = Number(process.env.SEATRIAL_CASES ?? 24);
+
 const ROUTINGS = [
   { protocol: "ospf" },
   { protocol: "bgp", hold: "9s" },
@@ -13,7 +16,7 @@ const ROUTINGS = [
 
 it("takes the shortest remaining path once the routers have converged, and the direct link after all repairs", () => {
   let detours = 0;
-  for (let seed = 0; seed < 80; seed++) {
+  for (let seed = 0; seed < SEEDS; seed++) {
     const stream = new RandomStreams(`routes/${seed}`).counted("all");
     let nth = 0;
     const below = (end: number): number => Math.floor(stream.uniform(nth++) * end);
@@ -75,5 +78,5 @@ it("takes the shortest remaining path once the routers have converged, and the d
         `seed ${seed}: ${ends} repaired`,
       );
   }
-  assert.ok(detours > 100, `only ${detours} detours were compared`);
+  assert.ok(detours > 1.25 * SEEDS, `only ${detours} detours were compared`);
 });

@@ -7,7 +7,8 @@ import { type CounterBasedStream, RandomStreams } from "../../../src/engine/rand
 import { NodeHarness } from "../node-harness.js";
 
 const END = 1_500;
-const SEEDS = 24;
+/** `npm run nightly` raises the number. */
+const SEEDS = Number(process.env.SEATRIAL_CASES ?? 6);
 
 /**
  * Schedules random power, network and API outages, and one change of the controller's leader. For a given

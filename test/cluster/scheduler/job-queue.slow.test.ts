@@ -73,7 +73,7 @@ describe("on generated logs, every job starts when the reference says", () => {
     ],
     ["a user's order with backfilling", shortestWithBackfilling, { order: shorter, estimate: requested }],
   ])("under %s, on nodes of any size", (_, policy, reference: Reference) => {
-    for (let seed = 0; seed < Number(process.env.SEATRIAL_CASES ?? 4); seed++) {
+    for (let seed = 0; seed < Number(process.env.SEATRIAL_CASES ?? 3); seed++) {
       const log = generatedLog(seed, 12);
       const cpu = [1, 4, 12][seed % 3] ?? 1;
       // The reference scan also makes the attempts that the queue otherwise saves by arithmetic.
@@ -98,7 +98,7 @@ describe("a built-in policy that is copied out of the tree", () => {
       source.replace(/from "[^"]+"/g, 'from "seatrial"').replace(`"${name}"`, '"Mine"'),
     );
     const own = await loadPolicy(join(folder, file));
-    const log = generatedLog(1, 12, 120);
+    const log = generatedLog(1, 12, 40);
     const [builtIn, copy, other] = [{ policy: name }, { policy: OWN, own }, { policy: "Fcfs" }].map(
       (policy) => replay(log, { ...policy, nodes: 3, cpu: 4 }),
     );

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../../src/base/units/time.js";
 import { manualActionFor, recoveryTimeOf } from "../../../src/outages/recovery-time.js";
-import { run, scenarioText, service, workload } from "../applications/harness.js";
+import { run, runUnpaired, scenarioText, service, workload } from "../applications/harness.js";
 import { compiledOf } from "../scenarios.js";
 
 const WEB = "deployment/default/web";
@@ -60,7 +60,7 @@ describe("Connections to a former primary", () => {
       900,
     ],
   ])("%s", (_, input, seconds) => {
-    expect(run([], specOf(input)).outageSeconds("web")).toBeCloseTo(seconds, -1.2);
+    expect(runUnpaired([], specOf(input)).outageSeconds("web")).toBeCloseTo(seconds, -1.2);
   });
 
   it.each([

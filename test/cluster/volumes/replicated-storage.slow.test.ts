@@ -58,8 +58,8 @@ function objectsOf(storageClass: object, zones: string[]): object[] {
   ];
 }
 
-function runOn(storageClass: object, zones: string[], spec: object, simulate = runUnpaired) {
-  const ran = simulate(objectsOf(storageClass, zones), {
+function runOn(storageClass: object, zones: string[], spec: object, runScenario = runUnpaired) {
+  const ran = runScenario(objectsOf(storageClass, zones), {
     topology: TOPOLOGY,
     horizon: "10m",
     network: { healRetransmission: false },

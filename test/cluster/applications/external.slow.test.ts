@@ -28,9 +28,9 @@ interface Case {
   readonly more?: object;
 }
 
-function outcomeOf({ failures = [lost("a")], entry, call, users, steps, more }: Case, simulate = run) {
+function outcomeOf({ failures = [lost("a")], entry, call, users, steps, more }: Case, runScenario = run) {
   const backup = { every: "1m", in: "c", restore: "30s" };
-  return simulate([], {
+  return runScenario([], {
     topology: TOPOLOGY,
     horizon: "15m",
     network: { healRetransmission: false },
