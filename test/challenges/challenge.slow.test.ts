@@ -9,6 +9,7 @@ const LUCKY = app("web", 2, { pod: spread("web", HOST, "ScheduleAnyway") });
 const SOFT = spread("db", ZONE, "ScheduleAnyway");
 const STRICT = spread("db", ZONE, "DoNotSchedule");
 const NODES: Partial<ChallengeOptions> = { isWanted: ({ targets }) => targets[0]?.kind === "node" };
+const ONE_LARGE_CENTRE = { a: 2, b: 1, c: 1 };
 const SMALL_CENTRE = { a: 2, b: 2, c: 1 };
 
 function store(
@@ -25,7 +26,7 @@ function store(
 describe("a placement that a new cluster can get", () => {
   it("fails an objective on the worst run, puts one on the mean at risk, and changes no mean", async () => {
     const objectives = [rto(WEB), rto(WEB, { over: undefined, atMost: "4m" })];
-    const { report, answer } = await resultOf(specOf(LUCKY, { objectives }), {
+    const { report, answer } = await resultOf(specOf(LUCKY, { objectives }, {}, ONE_LARGE_CENTRE), {
       eachFailure: true,
       replications: 1,
     });
@@ -43,7 +44,7 @@ describe("a placement that a new cluster can get", () => {
   });
 
   it("counts without an objective too", async () => {
-    expect(await challengeOf(specOf(LUCKY))).toMatchObject({
+    expect(await challengeOf(specOf(LUCKY, {}, {}, ONE_LARGE_CENTRE))).toMatchObject({
       risks: [],
       chosenRuns: [{ failure: "centre a lost" }],
     });
@@ -54,7 +55,9 @@ describe("a placement that a new cluster can get", () => {
     true,
   ])("leaves pods where the file puts them, until history moves them (exact: %s)", async (exact) => {
     const placement = [{ of: WEB, nodes: ["a-w-0", "b-w-0"], exact }];
-    const { risks, chosenRuns } = await challengeOf(specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }));
+    const { risks, chosenRuns } = await challengeOf(
+      specOf(LUCKY, { objectives: [rto(WEB)] }, { placement }, ONE_LARGE_CENTRE),
+    );
     expect(chosenRuns).toEqual([]);
     expect(risks).toMatchObject([{ history: "upgrade" }]);
   });

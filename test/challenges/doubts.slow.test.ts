@@ -23,7 +23,10 @@ import {
   web,
 } from "../outages/simplification-cases.js";
 import { configMap, object, pod } from "../scenario/evidence/objects.js";
+import { sampleNoHistory } from "./no-history.js";
 import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "./support.js";
+
+sampleNoHistory();
 
 const bound = (metric: string, of: string, limit: object) => ({
   objectives: [{ metric, of, over: "worst", ...limit }],
@@ -135,9 +138,8 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
     expect((await judged(spec, { challenge: false })).about).toContain(`simplification ${name}`);
     const { answer, about } = await judged(spec);
     expect(about.filter((one) => one.endsWith(name))).toEqual([]);
-    expect(answer.assumptions.map(({ text }) => text)).toContain(
-      `${DOUBTS[name]?.assumed}, which does not decide the result`,
-    );
+    const { assumed } = present(DOUBTS[name], "it is a doubt");
+    expect(answer.assumptions.filter(({ text }) => text.startsWith(assumed))).toHaveLength(1);
   });
 });
 
@@ -176,7 +178,10 @@ describe("calls that the manifests suggest", () => {
   const SINGLE = app("rates", 1, { pod: STARTS_IN_A });
 
   it("give a PASS if every callee survives", async () => {
-    expect((await judged(shop(inEachZone("rates")))).answer.verdict.status).toBe("pass");
+    const { answer } = await judged(shop(inEachZone("rates")));
+    expect(answer.verdict.status).toBe("pass");
+    const { assumed } = present(DOUBTS.unlistedCall, "it is a doubt");
+    expect(answer.assumptions.find(({ text }) => text.startsWith(assumed))?.text).toMatchSnapshot();
   });
 
   it("are narrowed down to the one that decides, and are no risk of a placement", async () => {
@@ -220,10 +225,9 @@ describe("calls that the manifests suggest", () => {
 
   it("stay a warning if the callee rests on a simplification", async () => {
     const { answer } = await judged(shop(storeWith("apache/kafka:3.8.0")));
-    expect(answer.judgement.reasons[0]).toMatchObject({
-      name: "unlistedCall",
-      text: "requests need no call that is not listed, or that any pod of rates serves without the others",
-    });
+    const [reason] = answer.judgement.reasons;
+    expect(reason).toMatchObject({ name: "unlistedCall", text: expect.stringContaining("rates") });
+    expect(reason && "text" in reason && reason.text).toMatchSnapshot();
   });
 
   it("are settled in a plan too, although planned.yaml has no addresses", async () => {

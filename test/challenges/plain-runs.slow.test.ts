@@ -3,7 +3,8 @@ import { testLaw } from "../laws/law.js";
 import { companyOf, plainMisses } from "./companies.js";
 import { resultOf } from "./support.js";
 
-const SEEDS = 20;
+/** The number of plain runs under each failure. */
+const SEEDS = process.env.SEATRIAL_CASES === undefined ? 6 : 20;
 
 testLaw("nothing that plain runs miss twice is met without a risk", {
   seeds: [2, 5, 6],

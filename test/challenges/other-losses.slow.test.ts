@@ -1,20 +1,30 @@
 /** The winner of a comparison under other losses. FirstFit puts all pods on the first node of centre a. */
+
 import { describe, expect, it } from "vitest";
 import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
 import { fails } from "../../src/outages/judgement/judge.js";
 import { lossKindsOf } from "../../src/outages/loss-kinds.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
+import { sampleNoHistory } from "./no-history.js";
 import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
 
-const WEB = [workloadOf("web", 6), serviceOf("web")];
+sampleNoHistory();
+
+const WEB = [workloadOf("web", 3), serviceOf("web")];
+const TWO_IN_EACH = { a: 2, b: 2, c: 2 };
 const BY_NODES = { primary: { metric: "nodesUsed", of: "cluster" } };
 
 function lossOf(scope: object, kind = "power") {
   return { failures: [{ kind, scope, at: "3m" }] };
 }
 
-async function answerOf(objects: readonly object[], more: object, options: ExperimentInputOptions = {}) {
-  const spec = specOf(objects, { horizon: "11m", ...more });
+async function answerOf(
+  objects: readonly object[],
+  more: object,
+  options: ExperimentInputOptions = {},
+  nodes = { a: 2, b: 1, c: 1 },
+) {
+  const spec = specOf(objects, { horizon: "11m", ...more }, {}, nodes);
   return (await resultOf(spec, { policy: ["default", "FirstFit"], replications: 2, ...options })).answer;
 }
 
@@ -32,7 +42,7 @@ describe("the challenge of a winner", () => {
 
   it.each([
     [{ centre: "c" }, "power", "centre a is lost"],
-    [{ node: "c-w-1" }, "crash", "node a-w-0 is lost"],
+    [{ node: "c-w-0" }, "crash", "node a-w-0 is lost"],
   ])("warns of the winner by the user's metric if %j fails, and misses no objective", async (scope, kind, text) => {
     const objectives = [rto("deployment/default/web", { under: undefined })];
     const { choice, verdict, judgement } = await answerOf(
@@ -56,7 +66,7 @@ describe("the challenge of a winner", () => {
 
   it("recommends a winner that is as safe, and says how to plan its nodes", async () => {
     const objects = [workloadOf("web", 6, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")];
-    const { verdict, planHint } = await answerOf(objects, lossOf({ centre: "c" }), BY_NODES);
+    const { verdict, planHint } = await answerOf(objects, lossOf({ centre: "c" }), BY_NODES, TWO_IN_EACH);
     expect(verdict.headline).toMatch(
       /^Choose FirstFit: .* before a failure .* from the loss of any centre\.$/,
     );
@@ -73,17 +83,22 @@ describe("the challenge of a winner", () => {
   });
 
   it("warns if a workload without traffic loses all its pods", async () => {
-    const { verdict } = await answerOf([workloadOf("web", 6)], lossOf({ centre: "c" }), BY_NODES);
-    expect(verdict.text).toMatch(/^Consider FirstFit.* web lost all its 6 pods when centre a is lost/);
+    const { verdict } = await answerOf([workloadOf("web", 3)], lossOf({ centre: "c" }), BY_NODES);
+    expect(verdict.text).toMatch(/^Consider FirstFit.* web lost all its 3 pods when centre a is lost/);
   });
 
   it("counts a placement that the search finds, whichever the few runs had", async () => {
     // BestFit fills two nodes that it picks at random, so one placement in five has both in the same centre.
     const objects = [sizedWorkload("web", 4, 4), serviceOf("web")];
-    const { choice } = await answerOf(objects, lossOf({ centre: "c" }), {
-      policy: ["default", "BestFit"],
-      replications: 1,
-    });
+    const { choice } = await answerOf(
+      objects,
+      lossOf({ centre: "c" }),
+      {
+        policy: ["default", "BestFit"],
+        replications: 1,
+      },
+      TWO_IN_EACH,
+    );
     expect(choice?.steps[0]).toEqual({ merit: "recovery", removed: ["BestFit"] });
     expect(choice?.figures[1]?.slowest).toMatchObject({ isOtherLoss: true, rto: { course: "recovers" } });
   });
@@ -91,14 +106,19 @@ describe("the challenge of a winner", () => {
   it("is not changed by a failure that no objective covers", async () => {
     // FirstFit is less safe only under the loss of a node, which takes both pods of cart.
     const objects = [
-      ...[workloadOf("web", 6, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")],
+      ...[workloadOf("web", 3, spread("web", ZONE, "DoNotSchedule")), serviceOf("web")],
       ...[workloadOf("cart", 2, { nodeSelector: { [ZONE]: "a" } }), serviceOf("cart")],
     ];
     const own = { name: "own", kind: "power", scope: { centre: "c" }, at: "3m", separateRuns: true };
     const further = { ...own, name: "further", scope: { node: "a-w-0" } };
     const objectives = [rto("deployment/default/web", { under: ["own"] })];
     const options = { ...BY_NODES, replications: 4 };
-    const { verdict, choice } = await answerOf(objects, { failures: [own, further], objectives }, options);
+    const { verdict, choice } = await answerOf(
+      objects,
+      { failures: [own, further], objectives },
+      options,
+      TWO_IN_EACH,
+    );
     expect([verdict.status, choice?.recommended]).toEqual(["pass", ["FirstFit"]]);
     expect(choice?.challenge?.survivals).toEqual(["anyCentre"]);
   });

@@ -1,4 +1,5 @@
 /** The search covers the failures of a file as they are written, and no others. */
+
 import { describe, expect, it } from "vitest";
 import { MINUTE } from "../../src/base/units/time.js";
 import { failureFamilies } from "../../src/challenges/failure-families.js";
@@ -7,7 +8,10 @@ import { screenedSamples } from "../../src/challenges/screened-samples.js";
 import { withFields } from "../../src/experiments/input/derived-scenario.js";
 import { riskClause, riskGroups } from "../../src/report/risk-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
+import { sampleNoHistory } from "./no-history.js";
 import { challengeOf, HOST, openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
+
+sampleNoHistory();
 
 const objectives = [rto("deployment/default/web", { under: undefined })];
 const webWith = (pod: object) => [workloadOf("web", 2, pod), serviceOf("web")];
