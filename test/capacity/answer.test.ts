@@ -8,10 +8,15 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { libraryVerdict } from "../../src/report/plan/opening.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sampleNoHistory } from "../challenges/no-history.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
+sampleNoHistory();
 
 async function answerOf(pools: Parameters<typeof writeScenario>[1], pods: number, options: PlanOptions = {}) {
   const file = writeScenario(workspace, pools, [workloadOf("web", pods)], { replications: 1 });
@@ -28,19 +33,16 @@ function forecastOf(loads: readonly number[]): string {
 describe("the answer of a plan", () => {
   it("asks about the drain, and confirms it", async () => {
     const options = { survive: ["anyNode" as const], drained: 1, simulate: true };
-    expect(await answerOf({ a: [nodePool("web", 3)] }, 2, options)).toMatchObject({
-      question: "Which nodes survive the loss of any node with 1 node drained?",
-      verdict: { status: "pass", challenged: true },
-    });
+    const { question, verdict } = await answerOf({ a: [nodePool("web", 3)] }, 2, options);
+    expect(verdict).toMatchObject({ status: "pass", challenged: true });
+    expect(question).toMatchSnapshot();
   });
 
   it("says in its second sentence what decides a WARN, and the cost after that", async () => {
     const answer = await answerOf({ a: [nodePool("web", 3)] }, 2);
     expect(answer.verdict.status).toBe("warn");
-    expect(answer.verdict.detail).toBe(
-      "This result is based on placement only; drop --no-simulate to test it.",
-    );
-    expect(answer.remarks).toEqual([{ text: "That is 2 fewer than today." }]);
+    expect(answer.verdict.detail).toContain("--no-simulate");
+    expect(answer.remarks).toEqual([{ text: expect.stringContaining("2 fewer") }]);
     expect(libraryVerdict(answer)).toMatchObject({ label: "NOT SIMULATED", sentences: { length: 3 } });
   });
 
@@ -55,18 +57,22 @@ describe("the answer of a plan", () => {
   it("keeps the least size of each single pool out of the plan's table, and explains it", async () => {
     const { table, context } = await answerOf({ a: [nodePool("web", 2)], b: [nodePool("web", 2)] }, 8);
     expect(table?.header).toEqual(["POOL", "TODAY", "PLAN"]);
-    expect(context.at(-1)?.text).toContain("resize one pool and keep today's nodes in all others");
+    expect(context.at(-1)?.text).toMatchSnapshot();
     expect(context.at(-1)?.table?.rows.map((row) => row.join(" "))).toEqual(["a/web 2 0", "b/web 2 0"]);
   });
 
   it.each([
     [6, undefined],
-    [8, "With more growth, even an immediate order is too late for month 2."],
+    [8, "month 2"],
     [12, undefined],
-  ])("names a month that only more growth leaves short, with %d pods in it", async (load, sentence) => {
+  ])("names a month that only more growth leaves short, with %d pods in it", async (load, month) => {
     const options = { forecast: forecastOf([4, 4, load, 12]), range: 0.25, leadTime: "2mo" };
     const { range } = await answerOf({ a: [nodePool("web", 2)] }, 4, options);
-    expect(present(range, "a range was asked for").text.match(/With more.*/)?.[0]).toBe(sentence);
+    const { text } = present(range, "a range was asked for");
+    expect(sentencesWith(text, "late").map((sentence) => /month \d+/.exec(sentence)?.[0])).toEqual(
+      month ? [month] : [],
+    );
+    expect(text).toMatchSnapshot();
   });
 
   it("keeps the first year's peak and the fall after it in a shortened table", async () => {

@@ -1,4 +1,5 @@
 /** Plans for a workload with a HorizontalPodAutoscaler. Each node has 4 CPUs, and each pod requests one. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
@@ -8,6 +9,7 @@ import { planAnswer } from "../../src/report/plan/answer.js";
 import { mainPlanLines, rangeLines } from "../../src/report/terminal/plan.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -161,7 +163,8 @@ describe("a request under a utilisation target of 50 %", () => {
   ])("with a use of %s becomes %d", async (use, planned) => {
     const { plan, warnings } = await planOf(8, { usage: top(8, use) });
     expect(plan.report.usage?.workloads[0]?.cpu?.planned).toBe(planned);
-    expect(warnings.includes("the HPA would otherwise add pods")).toBe(planned <= 1);
+    expect(warnings.includes("HPA")).toBe(planned <= 1);
+    expect(sentencesWith(warnings, "HPA")).toMatchSnapshot();
   });
 });
 

@@ -1,15 +1,18 @@
 /** A plan adds no nodes for a problem that nodes do not solve. */
+
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { Workspace } from "../app/cli/harness.js";
 import { webhook } from "../check/snapshots.js";
+import { simulateOneSeed } from "./one-seed.js";
 import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
-const SIMULATED = { simulate: true, survive: ["anyCentre"] } as const;
+const SIMULATED = { simulate: true, challenge: false, survive: ["anyCentre"] } as const;
 const nodes = [node("na", "a"), node("nb", "b")];
 const app = (more: object = {}) => ({ containers: [container("app", 100)], ...more });
 

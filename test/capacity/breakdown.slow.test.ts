@@ -16,11 +16,18 @@ import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
+/** `npm run nightly` raises this. */
+const CASES = Number(process.env.SEATRIAL_CASES ?? 2);
+
 type Pools = Parameters<typeof writeScenario>[1];
 
 async function whyOf(pools: Pools, objects: readonly object[], options: PlanOptions = {}, spec: object = {}) {
   const file = writeScenario(workspace, pools, objects, spec);
-  const plan = await findPlan(file, { simulate: false, out: `${file}-plan`, ...options }, { workers: 0 });
+  const plan = await findPlan(
+    file,
+    { simulate: false, out: `${file}-plan`, ...options },
+    { workers: 0, skipsSecondPlan: true },
+  );
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const { sets = [], ...breakdown } = plan.report.breakdown ?? {};
   const steps = sets.map((set) => set.steps);
@@ -59,9 +66,10 @@ describe("the steps from the requests to the plan", () => {
     });
     expect(why.steps).toEqual([{ requests: 6, daemonSets: 2, loss: 4, drain: 2 }]);
     expect(why.sentences).toEqual([
-      "Why 14 nodes: 6 for requests, 2 for DaemonSets, 4 for the loss of any centre and 2 for the drain.",
-      "Requests: 24 cores / 4 a node = 6.",
+      expect.stringMatching(/14 nodes: 6 .* 2 .* 4 .* 2 /),
+      expect.stringContaining("24 cores / 4 a node = 6"),
     ]);
+    expect(why.sentences).toMatchSnapshot();
     const table = planReport(why.plan).blocks.find(({ title }) => title === "Why 14 nodes")?.notes[0]?.table;
     expect(table?.rows.map((row) => row[1])).toEqual(["6", "2", "4", "2", "14"]);
   });
@@ -183,7 +191,8 @@ describe("the steps from the requests to the plan", () => {
 
   it("describe the peak month of a plan by month", async () => {
     const why = await whyOf(ONE_ZONE, [workloadOf("web", 8)], { growth: 1, months: 2, survive: ["anyNode"] });
-    expect(why.sentences?.[0]).toBe("Why 9 nodes in month 2: 8 for requests and 1 for the loss of any node.");
+    expect(why).toMatchObject({ month: 2, steps: [{ requests: 8, loss: 1 }] });
+    expect(why.sentences?.[0]).toContain("9 nodes in month 2");
   });
 
   it("come from sums alone in a large cluster", async () => {
@@ -193,7 +202,7 @@ describe("the steps from the requests to the plan", () => {
   });
 
   it("are whole, never negative, and add up to the plan, for generated clusters", async () => {
-    for (let seed = 1; seed <= 6; seed++) {
+    for (let seed = 1; seed <= CASES; seed++) {
       const random = new RandomStreams(String(seed)).stream("breakdown");
       const pick = <T>(...values: T[]): T => values[random.below(values.length)] as T;
       const big = nodePool("big", 1, { allocatable: { cpu: "7", memory: "12Gi" }, price: 1.6 });

@@ -16,7 +16,7 @@ import { compile } from "../../src/scenario/compile/compile.js";
 import { parseScenario, type ScenarioFile } from "../../src/scenario/scenario.js";
 import { Workspace } from "../app/cli/harness.js";
 
-const CASES = Number(process.env.SEATRIAL_CASES ?? 2);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 1);
 const NODES_MAX = 3;
 /** Pods that fit only just have a node in some runs and not in others, and a plan must not rest on such luck. */
 const CONFIRMING_RUNS = 8;

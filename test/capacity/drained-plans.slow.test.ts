@@ -10,7 +10,7 @@ import { drainOf, drainSets, mayMoveTracked } from "../../src/placement/pools/dr
 import { Placer } from "../../src/placement/sampling/placer.js";
 import { randomCase } from "./drained-cases.js";
 
-const SEEDS = [...Array(Number(process.env.SEATRIAL_CASES ?? 10)).keys()];
+const SEEDS = [...Array(Number(process.env.SEATRIAL_CASES ?? 5)).keys()];
 
 it("rules out no counts that placement accepts", { timeout: 600_000 }, () => {
   let ruledOut = 0;

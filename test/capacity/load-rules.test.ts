@@ -117,7 +117,7 @@ describe("the busiest moment", () => {
       { shape: doubledAt(1), rate: 900 },
       2 * HOUR - MILLISECOND,
     ],
-    ["is before the end of the run", { shape: doubledAt(1) }, { shape: doubledAt(12), rate: 900 }, HOUR],
+    ["is within the horizon", { shape: doubledAt(1) }, { shape: doubledAt(12), rate: 900 }, HOUR],
   ])("%s", (_, web, api, atUs) => {
     expect(busiestUs(modelOf({ web, api }))).toBe(atUs);
   });
@@ -210,7 +210,9 @@ describe("measured use", () => {
   });
 
   it("is required by --busy-from-usage", async () => {
-    await expect(measure({}, TAKEN)).rejects.toThrow("expected --usage too");
-    await expect(measure({ "other-1": 1 }, TAKEN)).rejects.toThrow("expected the CPU use of a workload");
+    await expect(measure({}, TAKEN)).rejects.toThrow("--usage");
+    const unmatched = measure({ "other-1": 1 }, TAKEN);
+    await expect(unmatched).rejects.toThrow("--busy-from-usage");
+    await expect(unmatched).rejects.toThrowErrorMatchingSnapshot();
   });
 });

@@ -1,13 +1,18 @@
 /** On three nodes, the two pods of web share one if the workers start first. The trials of a plan do not show that. */
-import { afterAll, expect, it } from "vitest";
+
+import { afterAll, describe, expect, it } from "vitest";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sampleNoHistory } from "../challenges/no-history.js";
 import { HOST, rto, spread, ZONE } from "../challenges/support.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+sampleNoHistory();
 
 const WEB = "deployment/default/web";
 const traffic = [{ service: "default/web", from: { metro: "5/s" } }];
@@ -33,26 +38,6 @@ function threeNodes(spec: object = {}): string {
   });
 }
 
-it("adds a node, and does not say that today's are enough", async () => {
-  const file = threeNodes();
-  const found = await findPlan(file, { survive: ["anyNode"], out: `${file}-plan` }, { workers: 0 });
-  expect(found.planned?.text).toContain("count: 4");
-  expect(JSON.stringify(planAnswer(found))).not.toContain("current nodes are enough");
-});
-
-it("adds it before the peak month", async () => {
-  const text = await plan(threeNodes(), "--survive", "anyNode", "--months", "2", "--growth", "1%");
-  expect(text).toContain("due by the start of month 1");
-});
-
-it("writes a scenario that fails for the count of one pool that was refuted", async () => {
-  const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
-  const file = threeNodes({ horizon: "12m", failures });
-  const text = await plan(file, "--pool", "a/app", "--min", "3", "--max", "4");
-  expect(text).toMatch(/^(PASS|WARN) 4 nodes .* 3 MISSED\* /);
-  expect((await workspace.inFolder("run", `${file}-plan/counter-example-3.yaml`)).code).toBe(1);
-});
-
 function threeCentres(spec: object = {}): string {
   const pools = [nodePool("app", 2, { price: 1 })];
   const objects = [workloadOf("web", 2, spread("web", HOST, "ScheduleAnyway")), serviceOf("web")];
@@ -63,27 +48,61 @@ function threeCentres(spec: object = {}): string {
   });
 }
 
-it("challenges the month with the fewest replicas, although it has the nodes of the peak", async () => {
+it("a plan challenges the month with the fewest replicas, although it has the nodes of the peak", async () => {
   const text = await plan(threeCentres(), "--survive", "anyCentre", "--months", "3", "--growth", "20%");
   expect(text).toContain("With the load of month 1, in a new cluster, both pods of web can be in centre");
-  expect(text).toContain("That leaves out the missed objective");
+  expect(sentencesWith(text, "leaves out")).toHaveLength(1);
+  expect(sentencesWith(text, "leaves out")).toMatchSnapshot();
 });
 
-it("names the workload that a quiet month leaves with one replica", async () => {
-  const pools = [nodePool("app", 1, { price: 1 })];
-  const objects = [workloadOf("web", 2), serviceOf("web")];
-  const file = writeScenario(workspace, { a: pools, b: pools }, [], {
-    workload: { objects, traffic },
-    objectives: [rto(WEB)],
+describe("a plan whose trials have one seed", () => {
+  simulateOneSeed();
+
+  it("adds a node, and does not say that today's are enough", async () => {
+    const file = threeNodes();
+    const found = await findPlan(
+      file,
+      { survive: ["anyNode"], out: `${file}-plan` },
+      { workers: 0, skipsSecondPlan: true },
+    );
+    expect(found.planned?.text).toContain("count: 4");
+    expect(JSON.stringify(planAnswer(found))).not.toContain("current nodes are enough");
   });
-  const forecast = workspace.write("forecast.csv", "month,load\n0,100\n1,50\n2,100\n");
-  expect(await plan(file, "--survive", "anyCentre", "--forecast", forecast)).toContain(
-    "leaves one replica of web",
-  );
-});
 
-it("challenges today's design, although a cheaper one is the answer", async () => {
-  const controlPlane = { price: 0.1, etcd: { members: { a: 1, b: 1, c: 1 } } };
-  const text = await plan(threeCentres({ controlPlane }), "--layouts", "--replications", "1");
-  expect(text).toContain("needs fix today: in a new cluster, both pods of web");
+  it("adds it before the peak month", async () => {
+    const text = await plan(threeNodes(), "--survive", "anyNode", "--months", "2", "--growth", "1%");
+    expect(text).toContain("due by the start of month 1");
+  });
+
+  it("writes a scenario that fails for the count of one pool that was refuted", async () => {
+    const failures = [{ kind: "power", scope: { eachNode: true }, at: "2m", separateRuns: true }];
+    const file = threeNodes({ horizon: "12m", failures });
+    const text = await plan(file, "--pool", "a/app", "--min", "3", "--max", "4");
+    expect(text).toMatch(/^(PASS|WARN) 4 nodes .* 3 MISSED\* /);
+    expect((await workspace.inFolder("run", `${file}-plan/counter-example-3.yaml`)).code).toBe(1);
+  });
+
+  it("names the workload that a quiet month leaves with one replica", async () => {
+    const pools = [nodePool("app", 1, { price: 1 })];
+    const objects = [workloadOf("web", 2), serviceOf("web")];
+    const file = writeScenario(workspace, { a: pools, b: pools }, [], {
+      workload: { objects, traffic },
+      objectives: [rto(WEB)],
+    });
+    const forecast = workspace.write("forecast.csv", "month,load\n0,100\n1,50\n2,100\n");
+    expect(await plan(file, "--survive", "anyCentre", "--forecast", forecast)).toContain(
+      "leaves one replica of web",
+    );
+  });
+
+  it("challenges today's design, although a cheaper one is the answer", async () => {
+    const controlPlane = { price: 0.1, etcd: { members: { a: 1, b: 1, c: 1 } } };
+    const text = await plan(
+      threeCentres({ controlPlane, plan: { layouts: { only: ["homeOnly"] } } }),
+      "--layouts",
+      "--replications",
+      "1",
+    );
+    expect(text).toContain("needs fix today: in a new cluster, both pods of web");
+  });
 });

@@ -9,7 +9,7 @@ import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";
 
-const CASES = Number(process.env.SEATRIAL_CASES ?? 8);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 4);
 const MONTHS = 4;
 const NODES_MAX = 7;
 

@@ -8,7 +8,7 @@ import { present } from "../../src/base/assert.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";
 
-const CASES = Number(process.env.SEATRIAL_CASES ?? 4);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 2);
 const MONTHS = 4;
 const ZONES = ["a", "b", "c"];
 

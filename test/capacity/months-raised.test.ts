@@ -1,10 +1,12 @@
 /** More nodes can place worse. Here, 2 nodes fail only the simulation, and 3 fail only the placement. */
+
 import { afterAll, expect, it, vi } from "vitest";
 import { type Proof, Verifier } from "../../src/capacity/verifier.js";
 import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { Workspace } from "../app/cli/harness.js";
 import { partly } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => {
@@ -13,9 +15,9 @@ afterAll(() => {
 });
 
 it.each([
-  [9, /^PASS +(Rent|Order|Keep) /],
-  [3, /^FAIL +No nodes are enough in month 1/],
-])("a month whose placement fails from 3 nodes, unless it may have 4 of %i, gives %s", async (max, text) => {
+  [9, "PASS"],
+  [3, "FAIL"],
+])("a month whose placement fails from 3 nodes, unless it may have 4 of %i, gives %s", async (max, label) => {
   const left = [{ pod: "default/web-0", message: "Insufficient cpu" }];
   vi.spyOn(PlanCluster.prototype, "answer").mockImplementation(({ "a/web": count = 2 }) =>
     count === 3 || count > max
@@ -32,5 +34,6 @@ it.each([
     file,
     ..."--months 1 --growth 1% --workers 0 --out out".split(" "),
   );
-  expect(stdout, stderr).toMatch(text);
+  expect(stdout.split(" ")[0], stderr).toBe(label);
+  expect(sentencesWith(stdout, label)).toMatchSnapshot();
 });

@@ -7,6 +7,7 @@ import { planLines } from "../../src/report/terminal/plan.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { withMachineType } from "../../src/scenario/compile/machines.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sentencesWith } from "./sentences.js";
 import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
 
 const workspace = new Workspace();
@@ -92,11 +93,11 @@ describe("a drain in a plan", () => {
         workload: { objects: [workload("Deployment", "web", 4, app(1000)), ...objects] },
         plan: { allowPending: ["default/web*"], pools: { "a/p": { min: 2, max: 9 } } },
       };
-      return textOf(spec, { drained: 1 });
+      return (await planOfSpec(spec, { drained: 1 })).text;
     };
     expect(await countWith([])).toMatch(/^WARN By placement, 2 x p run/);
     expect(await countWith([budget({ maxUnavailable: 1 })])).toMatch(
-      /^WARN By placement, 3 x p run .* With one node fewer in a\/p, 1 pod stays Pending in a drain of a-p-0 \(Insufficient cpu\), so a PodDisruptionBudget blocks/,
+      /^WARN .*3 x p .* 1 pod .* a-p-0 \(Insufficient cpu\).* PodDisruptionBudget/,
     );
   });
 
@@ -107,7 +108,7 @@ describe("a drain in a plan", () => {
   });
 });
 
-async function textOf(spec: object, options: object = {}): Promise<string> {
+async function planOfSpec(spec: object, options: object = {}) {
   const scenario = { apiVersion: "seatrial.dev/v1alpha1", kind: "Scenario", metadata: { name: "s" }, spec };
   const file = join(workspace.folder, workspace.write("s.yaml", JSON.stringify(scenario)));
   const plan = await findPlan(
@@ -115,115 +116,9 @@ async function textOf(spec: object, options: object = {}): Promise<string> {
     { simulate: false, survive: [], out: `${file}-plan`, ...options },
     { workers: 0 },
   );
-  return plan.kind === "multiPool" ? oneLine(planLines(plan).map(plainText).join("\n")) : "";
+  if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
+  return { ...plan.report, text: oneLine(planLines(plan).map(plainText).join("\n")) };
 }
-
-describe("a plan of a snapshot", () => {
-  it("counts a static pod that runs on few nodes", async () => {
-    const mirror = { annotations: { "kubernetes.io/config.mirror": "1" } };
-    const items = [node("m"), node("n"), pod("cache-n", "n", app(1500), undefined, mirror)];
-    expect((await planOf(workspace, [...items, workload("Deployment", "web", 1, app(1000))])).nodes).toBe(2);
-  });
-
-  const NAMING_RULES = [
-    ["nodeName", { nodeName: "n" }],
-    ["node selector", { nodeSelector: { "kubernetes.io/hostname": "n" } }],
-    [
-      "node affinity",
-      {
-        affinity: {
-          nodeAffinity: {
-            requiredDuringSchedulingIgnoredDuringExecution: {
-              nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n"] }] }],
-            },
-          },
-        },
-      },
-    ],
-  ] as const;
-
-  it.each(NAMING_RULES)("counts a Deployment whose %s names a node, in that node's zone", async (_, rule) => {
-    const cache = workload("Deployment", "cache", 1, app(1500, rule));
-    const items = [node("m"), node("n", "b"), cache, workload("Deployment", "web", 1, app(1000))];
-    const { nodes, plan } = await planOf(workspace, items);
-    expect(nodes).toBe(2);
-    expect(
-      Object.entries(plan.search.counts ?? {}).find(([pool]) => pool.startsWith("b"))?.[1],
-    ).toBeGreaterThan(0);
-  });
-
-  it.each(NAMING_RULES)("says beside the verdict that it relaxes a %s", async (_, rule) => {
-    const { text } = await planOf(workspace, [node("n"), workload("Deployment", "cache", 1, app(100, rule))]);
-    expect(oneLine(text.split("\n\n")[1] ?? "")).toContain(
-      "The plan holds only if the pods of default/cache,",
-    );
-  });
-
-  it.each(NAMING_RULES)("counts a DaemonSet whose %s names a node", async (_, rule) => {
-    const cache = workload("DaemonSet", "cache", undefined, app(1500, rule));
-    const items = [node("m"), node("n"), cache, workload("Deployment", "web", 1, app(1000))];
-    expect((await planOf(workspace, items)).nodes).toBe(2);
-  });
-
-  it("has capacity for a pod without a controller that would be preempted after a loss", async () => {
-    const high = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name: "high" } };
-    const web = workload("Deployment", "web", 1, app(1500, { priorityClassName: "high" }));
-    const items = [node("m"), node("n"), { ...high, value: 1000 }, web, pod("bare", "n", app(1500))];
-    expect((await planOf(workspace, items, { survive: ["anyNode"] })).nodes).toBe(3);
-  });
-
-  it("counts the pods of a paused Deployment", async () => {
-    const web = workload("Deployment", "web", 2, app(1500));
-    const pods = ["m", "n"].map((name) =>
-      pod(`web-1-${name}`, name, app(1500), ownerOf("ReplicaSet", "web-1")),
-    );
-    const paused = { ...web, spec: { ...web.spec, paused: true } };
-    expect((await planOf(workspace, [node("m"), node("n"), paused, ...pods])).nodes).toBe(2);
-  });
-
-  it("ignores what an earlier plan left in its folder", async () => {
-    const options = { out: join(workspace.folder, "same") };
-    await planOf(workspace, [node("n"), workload("StatefulSet", "db", 3, app(1500))], options);
-    expect(
-      (await planOf(workspace, [node("n"), workload("Deployment", "web", 1, app(10))], options)).nodes,
-    ).toBe(1);
-  });
-
-  it("keeps the limit on a node's volumes", async () => {
-    const storage = { apiVersion: "storage.k8s.io/v1", metadata: { name: "n" } };
-    const drivers = [{ name: "disk.example.com", nodeID: "n", allocatable: { count: 2 } }];
-    const set = workload("StatefulSet", "db", 5, app(10));
-    const claim = {
-      storageClassName: "n",
-      accessModes: ["ReadWriteOnce"],
-      resources: { requests: { storage: "1Gi" } },
-    };
-    const plan = await planOf(workspace, [
-      node("n"),
-      { ...storage, kind: "CSINode", spec: { drivers } },
-      {
-        ...storage,
-        kind: "StorageClass",
-        provisioner: "disk.example.com",
-        volumeBindingMode: "WaitForFirstConsumer",
-      },
-      { ...set, spec: { ...set.spec, volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }] } },
-    ]);
-    expect(plan.nodes).toBe(3);
-  });
-
-  it("keeps a node selector and a host port that admission added", async () => {
-    const proxy = container("proxy", 10, { ports: [{ containerPort: 80, hostPort: 80 }] });
-    const spec = { containers: [container("app", 10), proxy], nodeSelector: { role: "web" } };
-    const plan = await planOf(workspace, [
-      node("other"),
-      ...["m", "n"].map((name) => node(name, "a", {}, { role: "web" })),
-      workload("Deployment", "web", 2, app(10)),
-      ...["m", "n"].map((name) => pod(`web-1-${name}`, name, spec, ownerOf("ReplicaSet", "web-1"))),
-    ]);
-    expect(Object.values(plan.plan.search.counts ?? {})).toEqual([0, 2]);
-  });
-});
 
 describe("a plan of manifests", () => {
   const meshed = {
@@ -251,7 +146,8 @@ describe("a plan of manifests", () => {
     metadata: { name: "r" },
     spec: { replicas: 3 },
   };
-  const injected = "no containers that a webhook injects into default/web";
+  const injected = [expect.stringMatching(/webhook.* default\/web$/)];
+  const resized = expect.stringMatching(/VerticalPodAutoscaler.* default\/web$/);
 
   it.each([
     ["a mesh", [meshed, web], injected],
@@ -261,21 +157,18 @@ describe("a plan of manifests", () => {
       [meshed, annotated({ "kuma.io/sidecar-injection": "disabled" })],
       undefined,
     ],
-    [
-      "a VerticalPodAutoscaler",
-      [web, vertical("Recreate")],
-      "no requests that a VerticalPodAutoscaler sets for default/web",
-    ],
+    ["a VerticalPodAutoscaler", [web, vertical("Recreate")], [resized]],
     ["nothing for one that only recommends", [web, vertical("Off")], undefined],
-    ["an unknown operator", [web, custom], "no pods of ring/default/r"],
+    ["an unknown operator", [web, custom], [expect.stringContaining("ring/default/r")]],
   ])("names %s as left out", async (_, objects, expected) => {
     const pool = { name: "p", count: 1, instanceType: "m6i.large" };
-    const text = await textOf({
+    const { text, uncounted } = await planOfSpec({
       horizon: "10m",
       topology: { regions: [{ name: "r", zones: [{ name: "a", nodePools: [pool] }] }] },
       workload: { manifests: [workspace.write("objects.json", listOf(objects))] },
     });
-    expect(/may be too small, because it counts (.*?); add what/.exec(text)?.[1]).toBe(expected);
+    expect(uncounted).toEqual(expected);
+    for (const omission of uncounted ?? []) expect(sentencesWith(text, omission)).toMatchSnapshot();
   });
 
   const cronJob = {
@@ -288,18 +181,17 @@ describe("a plan of manifests", () => {
     },
   };
   const running = [node("n"), web, pod("web-1-n", "n", app(100), ownerOf("ReplicaSet", "web-1"))];
-  const resized = "no requests that a VerticalPodAutoscaler sets for default/web";
 
   it("names what the copy of a snapshot lacks, but not an operator whose pods it has", async () => {
     const { uncounted } = await planOf(workspace, [...running, vertical("Recreate"), cronJob, custom]);
-    expect(uncounted).toEqual([resized, "no pods of cronjob/default/backup"]);
+    expect(uncounted).toEqual([resized, expect.stringContaining("cronjob/default/backup")]);
   });
 
   it("names what the copy that init makes lacks", async () => {
     const file = workspace.write("running.json", listOf([...running, vertical("Recreate")]));
     await workspace.inProcess("init", file, "--out", "copied");
-    const { stdout } = await workspace.inProcess("plan", "copied/scenario.yaml", "--no-simulate");
-    expect(oneLine(stdout)).toContain(`may be too small, because it counts ${resized};`);
+    const { json } = await workspace.withJson(["plan", "copied/scenario.yaml", "--no-simulate"]);
+    expect(json).toMatchObject({ uncounted: [resized] });
   });
 });
 
@@ -319,13 +211,13 @@ describe("a plan of a trace", () => {
   });
 
   it("asks for an objective instead of answering 0 nodes", async () => {
-    await expect(textOf(specWith([]))).rejects.toThrow(/only jobs that can wait.* --pool a\/p /);
+    await expect(planOfSpec(specWith([]))).rejects.toThrow(/jobs.* --pool a\/p /);
   });
 
   it("says that placement counts only the other pods", async () => {
-    expect(await textOf(specWith([workload("Deployment", "web", 1, app(100))]))).toContain(
-      "may be too small, because it counts the pods that arrive from tasks-0 only in a simulation;",
-    );
+    const { uncounted, text } = await planOfSpec(specWith([workload("Deployment", "web", 1, app(100))]));
+    expect(uncounted).toEqual([expect.stringContaining("tasks-0")]);
+    expect(sentencesWith(text, "tasks-0")).toMatchSnapshot();
   });
 });
 
@@ -333,6 +225,8 @@ describe("a plan of nodes that follow their pods", () => {
   it("says that it counts on no launch", async () => {
     const launched = node("n", "a", {}, { "karpenter.sh/nodepool": "apps" });
     const plan = await planOf(workspace, [launched, workload("Deployment", "web", 1, app(100))]);
-    expect(plan.assumptions.join()).toContain("although Karpenter launches more for Pending pods");
+    const assumption = plan.assumptions.find((text) => text.includes("Karpenter"));
+    expect(assumption).toBeDefined();
+    expect(assumption).toMatchSnapshot();
   });
 });

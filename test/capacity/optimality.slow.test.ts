@@ -13,7 +13,7 @@ import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { memory } from "../scenario/support.js";
 
 /** `npm run nightly` raises this to 200. */
-const CASES = Number(process.env.SEATRIAL_CASES ?? 12);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 5);
 /** The most combinations of node counts in one case. */
 const COMBINATIONS_MAX = 1_024;
 

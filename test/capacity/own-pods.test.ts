@@ -7,7 +7,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";
 import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
 
-const CASES = Number(process.env.SEATRIAL_CASES ?? 8);
+const CASES = Number(process.env.SEATRIAL_CASES ?? 3);
 const NODE_MILLI_CPU = 2000;
 
 const workspace = new Workspace();

@@ -31,13 +31,10 @@ it.each<[Changes, string[]]>([
   [{ pools: [PRICED, { ...UNPRICED, max: 0 }] }, []],
   [{ pools: [PRICED, UNPRICED] }, ["a price of 1 for gpu,"]],
   [{ pools: [UNPRICED, { ...UNPRICED, type: "large" }], currency: "" }, ["set each pool's price"]],
-  [{ pools: [UNPRICED], options: { prices: "prices.csv" } }, ["the price file has no price for gpu"]],
+  [{ pools: [UNPRICED], options: { prices: "prices.csv" } }, ["price file.* gpu"]],
   [{ currency: "" }, ["--currency"]],
   [{ task: { keepsZones: true } }, []],
-  [
-    { task: { keepsZones: true }, pools: [PRICED, { ...PRICED, name: "b/gpu" }] },
-    ["no zone is left without nodes"],
-  ],
+  [{ task: { keepsZones: true }, pools: [PRICED, { ...PRICED, name: "b/gpu" }] }, ["zone"]],
   [{ task: { utilisation: 2 / 3 } }, ["within 66.7% of allocatable"]],
   [{ spec: { autoscaling: { nodes: {} } } }, ["adds no nodes$"]],
   [

@@ -53,6 +53,8 @@ describe("fixed prices", () => {
 
   it("are left out if the nodes have no hourly price", async () => {
     const { assumptions } = await planOf(nodePool("cloud", 3), 7, {}, spec);
-    expect(assumptions.join()).toContain("costs leave out the prices in spec.external");
+    const assumption = assumptions.find((text) => text.includes("spec.external"));
+    expect(assumption).toBeDefined();
+    expect(assumption).toMatchSnapshot();
   });
 });

@@ -71,19 +71,16 @@ describe("the pools of a plan", () => {
   });
 
   it.each<[Spec["plan"], PlanOptions, string]>([
-    [undefined, { pool: "eu-1b/web" }, "--pool: expected a pool of s.yaml"],
-    [undefined, { min: 3, max: 2 }, "--min: expected at most the maximum of 2"],
-    [
-      { pools: { "eu-1a/web": { machine: "big" } } },
-      {},
-      "machine: expected a machine type of spec.plan.machines",
-    ],
-    [{ pools: { "eu-1a/web": { min: 3, max: 2 } } }, {}, "web.min: expected at most"],
-    [{ pools: { "eu-1b/new": {} } }, {}, "expected a pool of the topology"],
-    [{ machines: MACHINES, pools: { "us/new": { machine: "big" } } }, {}, "expected a pool of the topology"],
-    [{ ratios: [{ "eu-1a/web": 1, "eu-1a/gone": 1 }] }, {}, 'pools that the plan sizes, got "eu-1a/gone"'],
-  ])("refuse %j with %j", (plan, options, message) => {
-    expect(() => poolsFor(plan, options)).toThrow(message);
+    [undefined, { pool: "eu-1b/web" }, "--pool:"],
+    [undefined, { min: 3, max: 2 }, "--min:"],
+    [{ pools: { "eu-1a/web": { machine: "big" } } }, {}, "web.machine:"],
+    [{ pools: { "eu-1a/web": { min: 3, max: 2 } } }, {}, "web.min:"],
+    [{ pools: { "eu-1b/new": {} } }, {}, "eu-1b/new"],
+    [{ machines: MACHINES, pools: { "us/new": { machine: "big" } } }, {}, "us/new"],
+    [{ ratios: [{ "eu-1a/web": 1, "eu-1a/gone": 1 }] }, {}, "eu-1a/gone"],
+  ])("refuse %j with %j", (plan, options, field) => {
+    expect(() => poolsFor(plan, options)).toThrow(field);
+    expect(() => poolsFor(plan, options)).toThrowErrorMatchingSnapshot();
   });
 
   it("can be a single one of spec.plan, and have a type only if one is known", () => {
@@ -94,7 +91,8 @@ describe("the pools of a plan", () => {
   });
 
   it("must exist", () => {
-    expect(() => searchPools(openedWith([]), {})).toThrow("expected node pools in spec.topology");
+    expect(() => searchPools(openedWith([]), {})).toThrow("spec.topology");
+    expect(() => searchPools(openedWith([]), {})).toThrowErrorMatchingSnapshot();
   });
 
   it("are grouped by their names without the zone", () => {
@@ -215,12 +213,13 @@ describe("the machine types of a plan", () => {
   });
 
   it.each([
-    ["m5.large", undefined, "expected --prices too"],
-    ["m5.lareg", PRICES, 'did you mean "m5.large"?'],
-    ["c5.*", PRICES, 'expected a price for "c5.*"'],
-    ["g4dn.xlarge", PRICES, "expected a type that can replace a pool"],
-  ])("refuse %s in case %#", (pattern, prices, message) => {
-    expect(() => candidatesFor({}, [pattern], prices)).toThrow(message);
+    ["m5.large", undefined, "--prices"],
+    ["m5.lareg", PRICES, '"m5.large"'],
+    ["c5.*", PRICES, '"c5.*"'],
+    ["g4dn.xlarge", PRICES, "--types"],
+  ])("refuse %s in case %#", (pattern, prices, value) => {
+    expect(() => candidatesFor({}, [pattern], prices)).toThrow(value);
+    expect(() => candidatesFor({}, [pattern], prices)).toThrowErrorMatchingSnapshot();
   });
 
   it("have the currency of the option, the scenario or the price file, which must agree", () => {
@@ -244,8 +243,8 @@ describe("the machine types of a plan", () => {
     ]).toEqual(["EUR", "USD", "CHF"]);
     expect(() => currency(undefined, "USD", "CHF")).toThrow("s.yaml: spec.topology.currency: expected CHF");
     expect(() => currency("1 2", undefined, "")).toThrow('got "1 2"');
-    expect(() => currency("EUR", undefined, "", POOLS.slice(1))).toThrow(
-      "--currency: expected a price for a pool too",
-    );
+    const withoutPrices = () => currency("EUR", undefined, "", POOLS.slice(1));
+    expect(withoutPrices).toThrow("--currency:");
+    expect(withoutPrices).toThrowErrorMatchingSnapshot();
   });
 });

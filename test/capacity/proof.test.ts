@@ -275,7 +275,7 @@ describe("the simulations of one set of counts", () => {
       "Pending pods",
       { left: [{ pod: "p", workload: DB }], replication: 2, binding: "cpu", harms: [OUTAGE] },
       {
-        detail: "1 pod still Pending at the end",
+        detail: expect.stringMatching(/^1 pod .*Pending/),
         workloads: ["shop/db"],
         binding: "cpu",
         replay: "replay 2",
@@ -284,7 +284,7 @@ describe("the simulations of one set of counts", () => {
     [
       "stranded pods",
       { stranded: [[WEB, 2]], replication: 1 },
-      { detail: `2 lost pods of ${WEB} never replaced`, replay: "replay 1" },
+      { detail: expect.stringMatching(`^2 .*${WEB}`), replay: "replay 1" },
     ],
     [
       "a cause that no nodes fix",
@@ -295,7 +295,7 @@ describe("the simulations of one set of counts", () => {
       "a new outage",
       { harms: [OUTAGE] },
       {
-        detail: "requests to shop/web fail until the repair",
+        detail: expect.stringContaining("shop/web"),
         outages: [{ kind: "service", of: SERVICE }],
         replay: "replay 3",
       },
@@ -306,6 +306,7 @@ describe("the simulations of one set of counts", () => {
       ({ loss, isToday }) => loss === LOSSES[0] && !isToday && findings,
     );
     expect([proofs.length, last]).toMatchObject([2, { met: false, lost: "centre a", ...expected }]);
+    expect(last?.detail).toMatchSnapshot();
     const optional = ["binding", "hopeless", "missed", "outages"].filter(
       (key) => last !== undefined && key in last,
     );

@@ -1,4 +1,5 @@
 /** A plan goes on to more nodes if a new cluster refutes its counts. The challenge is replaced by a rule on their number. */
+
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
@@ -8,11 +9,13 @@ import type { PlacementHistory, Risk } from "../../src/outages/risks.js";
 import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
 
 vi.mock("../../src/challenges/challenge.js", { spy: true });
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const MISS = { failure: "loss", of: "deployment/default/web" };
 const RISK: Risk = {

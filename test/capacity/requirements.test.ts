@@ -1,5 +1,7 @@
 /** Tests the linear requirements of a plan. Each pool has nodes with 10 CPUs, of which DaemonSets leave 8. */
+
 import { describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import { type BoundInput, repairsOf, requirementsOf } from "../../src/capacity/requirements.js";
 import type { SupplyRequirement } from "../../src/capacity/search/space.js";
 import type { DemandClass, Supplier } from "../../src/placement/pools/demand.js";
@@ -56,7 +58,12 @@ const textsOf = (requirements: readonly SupplyRequirement[]): string[] =>
 
 describe("the requirements", () => {
   const WEB_PODS = podsOf("web", 10, 2, [4, 4]);
-  const ROOM = "room for the pods of shop/web";
+  const ROOM = present(requirementsOf(inputOf([WEB_PODS]))[0], "the pods need nodes").text;
+
+  it("name the workload whose slots they count", () => {
+    expect(ROOM).toContain("shop/web");
+    expect(ROOM).toMatchSnapshot();
+  });
 
   it.each<[string, DemandClass[], Partial<BoundInput>, string[]]>([
     ["count the slots of a workload, which imply its CPUs", [WEB_PODS], {}, [`4+4 >= 10: ${ROOM}`]],

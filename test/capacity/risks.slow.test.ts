@@ -1,6 +1,7 @@
 /** A plan challenges the placements on the nodes that it recommends. */
 
 import { afterAll, describe, expect, it } from "vitest";
+import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { withPlanFolder } from "../../src/capacity/plan-folder.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { plannedPool } from "../../src/capacity/planned.js";
@@ -9,10 +10,14 @@ import { challengePlanned } from "../../src/capacity/risks.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sampleNoHistory } from "../challenges/no-history.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 /** Two pods prefer different nodes. With two nodes in a centre, its loss can take both, which costs about 6m. */
 function scenarioOf(nodes: number, spec: object = {}): string {
@@ -51,9 +56,12 @@ function planPool(nodes: number, ...flags: string[]) {
 }
 
 describe("the risks of a plan", () => {
+  sampleNoHistory();
+
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);
-    expect(stdout).toMatch(/^FAIL {2}2 nodes in a\/app are enough only on some placements of web\./);
+    expect(stdout).toMatch(/^FAIL {2}2 nodes in a\/app .* web\./);
+    expect(sentencesWith(stdout, "FAIL")).toMatchSnapshot();
     expect(stdout).toContain("(k8s/web.yaml:1)");
     expect(code).toBe(1);
     expect(JSON.parse(workspace.read("out/plan.json")).isFeasible).toBe(false);
@@ -73,7 +81,11 @@ describe("the risks of a plan", () => {
     ],
   ])("challenges %s", async (_, failures) => {
     const file = scenarioOf(2, { ...LOSSES, failures, plan: { pool: "a/app", min: 2, max: 2 } });
-    expect((await workspace.inFolder("plan", file)).stdout).toContain("only on some placements of web.");
+    const { isFeasible, placements } = await findPlan(file, { out: `${file}-plan` }, { workers: 0 });
+    expect([isFeasible, placements]).toMatchObject([
+      false,
+      { risks: [{ of: "deployment/default/web", history: "new" }] },
+    ]);
   });
 
   it("does not take a miss for cured because the file's own run has it", async () => {
@@ -89,25 +101,9 @@ describe("the risks of a plan", () => {
     expect(found?.inNewCluster).toBe("missed");
   });
 
-  it("keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {
-    const file = scenarioOf(1, {
-      ...LOSSES,
-      topology: {
-        sites: [
-          { name: "metro", centres: ["a", "b"].map((name) => ({ name, nodePools: [nodePool("app", 1)] })) },
-        ],
-      },
-    });
-    const plan = (...flags: string[]) =>
-      workspace.inFolder("plan", file, "--pool", "a/app", "--max", "1", ...flags);
-    const { code, stdout } = await plan();
-    expect(stdout).toContain("After a node upgrade, both pods of web");
-    expect([code, (await plan("--fail-on-risk")).code]).toEqual([0, 1]);
-  });
-
   it("passes over a design that holds only on some placements", async () => {
     const pools = Object.fromEntries(["a/app", "b/app", "c/app"].map((name) => [name, { min: 2, max: 2 }]));
-    const file = scenarioOf(2, { plan: { pools } });
+    const file = scenarioOf(2, { plan: { pools, layouts: { only: ["clusterPerCentre"] } } });
     const { code, stdout } = await workspace.inFolder("plan", file, "--layouts", "--replications", "1");
     expect(stdout).toMatch(/^today .* needs fix$/m);
     expect(stdout).toMatch(/meets every objective is a cluster in each\s+centre/);
@@ -135,4 +131,20 @@ describe("the risks of a plan", () => {
     });
     expect(found?.inNewCluster).toBe(expected);
   });
+});
+
+it("a plan keeps the exit code for a risk that needs history, except with --fail-on-risk", async () => {
+  const file = scenarioOf(1, {
+    ...LOSSES,
+    topology: {
+      sites: [
+        { name: "metro", centres: ["a", "b"].map((name) => ({ name, nodePools: [nodePool("app", 1)] })) },
+      ],
+    },
+  });
+  const plan = (...flags: string[]) =>
+    workspace.inFolder("plan", file, "--pool", "a/app", "--max", "1", ...flags);
+  const { code, stdout } = await plan();
+  expect(stdout).toContain("After a node upgrade, both pods of web");
+  expect([code, (await plan("--fail-on-risk")).code]).toEqual([0, 1]);
 });

@@ -1,9 +1,11 @@
 /** The columns of a price list and of a forecast that have names of the user's choice. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { generalColumn } from "../../src/capacity/months/forecast-columns.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { Workspace } from "../app/cli/harness.js";
 import { workloadOf, writeScenario } from "../small-scenario.js";
+import { refusalOf } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -39,15 +41,17 @@ describe("a column of committed prices", () => {
   });
 
   it.each([
-    ["price,reserved", "0.2,0.3", {}, "less than the price"],
+    ["price,reserved", "0.2,0.3", {}, "0.3"],
     ["price,reserved", "0.2,15%", {}, "commitment.discount"],
-    ["price,reserved", "$0.2,€0.1", {}, "expected prices in"],
-    ["Monthly price,reserved", "146,0.15", {}, "the prices' period"],
-    ["price,reserved 3yr", "0.2,0.1", { term: "1y" }, "the 36 months"],
+    ["price,reserved", "$0.2,€0.1", {}, "€"],
+    ["Monthly price,reserved", "146,0.15", {}, "period"],
+    ["price,reserved 3yr", "0.2,0.1", { term: "1y" }, "36 months"],
     ["price,reserved", "0.2,0.1", { column: "reservd" }, 'found "reserved"'],
-    ["price,reserved", "0.2,0.1", { discount: "5%" }, "one of discount and column"],
-  ])("is refused for %s: %s with %j", async (header, cells, commitment, message) => {
-    await expect(offerOf(header, cells, commitment)).rejects.toThrow(message);
+    ["price,reserved", "0.2,0.1", { discount: "5%" }, "commitment"],
+  ])("is refused for %s: %s with %j", async (header, cells, commitment, value) => {
+    const message = await refusalOf(offerOf(header, cells, commitment));
+    expect(message).toContain(value);
+    expect(message).toMatchSnapshot();
   });
 });
 

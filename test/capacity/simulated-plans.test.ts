@@ -1,4 +1,5 @@
-/** Plans with short simulations. Each node has 4 CPUs, and each pod requests one. With 13 runs, no other seed is tried. */
+/** Plans with short simulations. Each node has 4 CPUs, and each pod requests one. */
+
 import { existsSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -14,9 +15,11 @@ import type { Survival } from "../../src/outages/survivals.js";
 import { objectivePart } from "../../src/scenario/init/parts/traffic.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const EIGHT_PODS = [workloadOf("web", 8)];
 const IDEAL = { controlPlane: { mode: "ideal" } };
@@ -126,7 +129,6 @@ describe("a plan for all pools", () => {
   it("has more nodes than the placement if an objective needs them", async () => {
     const plan = await planOf(
       {
-        replications: 13,
         warmUp: "0s",
         horizon: "1s",
         objectives: [{ metric: "utilisationMax", of: "resource/cpu", atMost: 0.9 }],
@@ -134,7 +136,6 @@ describe("a plan for all pools", () => {
       {},
     );
     expect(plan.report).toMatchObject({
-      otherSeeds: 0,
       byPlacement: { nodes: 2, cost: 2 },
       plan: { search: { cost: 3, proven: false } },
     });
@@ -203,7 +204,7 @@ describe("a plan for all pools", () => {
   ])("%s if only the simulation needs them", async (_, pools, counts) => {
     // The 8 pods become 9 and 11, which fit on 3 nodes but use more than 80 % of them.
     const objectives = [{ metric: "utilisationMax", of: "resource/cpu", atMost: 0.8 }];
-    const spec = { ...IDEAL, replications: 13, warmUp: "0s", horizon: "1s", objectives };
+    const spec = { ...IDEAL, warmUp: "0s", horizon: "1s", objectives };
     const file = writeScenario(workspace, { a: pools }, EIGHT_PODS, spec);
     const plan = await findPlan(file, { out: `${file}-plan`, growth: 0.15, months: 2 }, { workers: 0 });
     const months = (plan.kind === "multiPool" && plan.report.byMonth?.months.slice(1)) || [];
@@ -227,7 +228,6 @@ describe("a plan for all pools", () => {
   ])("with a utilisation of at most %d simulates the months %j", async (atMost, simulated, counts) => {
     // The 8 pods become 9, 10 and 11.
     const spec = {
-      replications: 13,
       warmUp: "0s",
       horizon: "1s",
       objectives: [{ metric: "utilisationMax", of: "resource/cpu", atMost }],

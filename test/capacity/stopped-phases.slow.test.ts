@@ -1,24 +1,33 @@
-/** Stops each kind of plan at the start of each of its steps, in a folder with complete results, and then resumes it. */
+/** Stops each kind of plan at the start of each of its steps, in a folder with complete results, and resumes it from there. */
+
 import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { planCapacity } from "../../src/app/experiments/plan.js";
 import { planDesign } from "../../src/app/experiments/plan-design.js";
 import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacity/plan-options.js";
 import { PHASE_TEXTS, type PlanPhase } from "../../src/capacity/plan-phases.js";
 import { Workspace } from "../app/cli/harness.js";
 import { writeSmallInputs } from "../app/cli/small-inputs.js";
+import { sampleNoHistory } from "../challenges/no-history.js";
 import { CITY, rpo, scenarioOfCompany } from "./designs/support.js";
+import { simulateOneSeed } from "./one-seed.js";
 import { writePlanWithSecondAnswer } from "./second-answer-input.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
 writeSmallInputs(workspace);
-const MIXED = writePlanWithSecondAnswer(workspace);
+const MIXED = writePlanWithSecondAnswer(workspace, { controlPlane: { mode: "ideal" } });
 const COMPANY = workspace.write(
   "company.yaml",
-  scenarioOfCompany({ objectives: [rpo("1d", CITY)], layouts: { only: ["homeOnly"] } }),
+  scenarioOfCompany({
+    pods: 1,
+    replicas: 1,
+    objectives: [rpo("1d", CITY)],
+    layouts: { only: ["homeOnly"] },
+    spec: { controlPlane: { managed: true, price: 0.1 } },
+  }),
 );
 const SURVIVING = workspace.write(
   "surviving.yaml",
@@ -33,48 +42,52 @@ const PLANS: readonly [name: string, file: string, options: PlanOptions, phases:
   ["designs", COMPANY, {}, ["designs", "tradeOffs", "layouts", "fixes", "replay"]],
 ];
 
-it.each(PLANS)("a plan of %s can be stopped in each phase", async (name, file, given, phases) => {
-  const out = name.replace(" ", "-");
-  const options = { ...given, replications: 1, out: join(workspace.folder, out) };
-  const path = resolve(workspace.folder, file);
-  /** Returns the message about the stop. */
-  const plan = (hooks: PlanHooks, resume = false): Promise<string | undefined> =>
-    (file === COMPANY
-      ? planDesign(path, { ...options, resume }, hooks).then(() => undefined)
-      : planCapacity(path, { ...options, resume }, hooks).then(({ stoppedText }) => stoppedText)
-    ).catch((error: unknown) => {
-      if (error instanceof PlanStopped) return error.message;
-      throw error;
-    });
-  const whole = stoppingAt(undefined);
-  expect(await plan(whole.hooks)).toBeUndefined();
-  const uninterrupted = workspace.allTexts(out);
+describe("a plan", () => {
+  simulateOneSeed();
+  sampleNoHistory();
 
-  const unfinished = new Set<string | undefined>();
-  for (const step of whole.steps) {
+  it.each(PLANS)("of %s can be stopped in each phase", async (name, file, given, phases) => {
+    const out = name.replace(" ", "-");
+    const options = { ...given, replications: 1, out: join(workspace.folder, out) };
+    const path = resolve(workspace.folder, file);
+    /** Returns the message about the stop. */
+    const plan = (hooks: PlanHooks, resume = false): Promise<string | undefined> =>
+      (file === COMPANY
+        ? planDesign(path, { ...options, resume }, hooks).then(() => undefined)
+        : planCapacity(path, { ...options, resume }, hooks).then(({ stoppedText }) => stoppedText)
+      ).catch((error: unknown) => {
+        if (error instanceof PlanStopped) return error.message;
+        throw error;
+      });
+    const whole = stoppingAt(undefined);
+    expect(await plan(whole.hooks)).toBeUndefined();
+    const uninterrupted = workspace.allTexts(out);
+
     // Without a mark, a file that is written again would look unchanged.
-    for (const one of Object.keys(uninterrupted)) appendFileSync(join(options.out, one), "\n");
+    for (const name of Object.keys(uninterrupted)) appendFileSync(join(options.out, name), "\n");
     const before = workspace.allTexts(out);
-    const stopped = stoppingAt(step);
-    const message = await plan(stopped.hooks);
-    unfinished.add(Object.entries(PHASE_TEXTS).find(([, text]) => message?.includes(`${text};`))?.[0]);
-    expect(workspace.allTexts(out), step).toMatchObject(before);
-    const added = Object.keys(workspace.allTexts(out)).filter((one) => !(one in before));
-    expect(
-      added.filter((one) => !/^(?:stopped|unfinished)\//.test(one) || /\.(?:patch|yaml)$/.test(one)),
-    ).toEqual([]);
+    const unfinished = new Set<string | undefined>();
+    for (const step of whole.steps) {
+      const message = await plan(stoppingAt(step).hooks, step !== whole.steps[0]);
+      unfinished.add(Object.entries(PHASE_TEXTS).find(([, text]) => message?.includes(`${text};`))?.[0]);
+      expect(workspace.allTexts(out), step).toMatchObject(before);
+      const added = Object.keys(workspace.allTexts(out)).filter((name) => !(name in before));
+      expect(
+        added.filter((name) => !/^(?:stopped|unfinished)\//.test(name) || /\.(?:patch|yaml)$/.test(name)),
+      ).toEqual([]);
+    }
 
     // A file that was edited would be set aside.
-    for (const [one, text] of Object.entries(uninterrupted))
-      writeFileSync(join(options.out, one), text, "latin1");
+    for (const [name, text] of Object.entries(uninterrupted))
+      writeFileSync(join(options.out, name), text, "latin1");
     const resumed = stoppingAt(undefined);
-    expect(await plan(resumed.hooks, true), step).toBeUndefined();
-    if (step === whole.steps.at(-1)) expect(resumed.runs.length).toBeLessThan(whole.runs.length);
+    expect(await plan(resumed.hooks, true)).toBeUndefined();
+    expect(resumed.runs.length).toBeLessThan(whole.runs.length);
     rmSync(join(options.out, "stopped"), { recursive: true, force: true });
-    expect(workspace.allTexts(out), step).toEqual(uninterrupted);
-  }
-  expect([...unfinished]).toEqual(expect.arrayContaining(phases));
-  expect(unfinished).not.toContain(undefined);
+    expect(workspace.allTexts(out)).toEqual(uninterrupted);
+    expect([...unfinished]).toEqual(expect.arrayContaining(phases));
+    expect(unfinished).not.toContain(undefined);
+  });
 });
 
 it("Ctrl-C during the second answer keeps the complete results and the journal", async () => {
@@ -91,7 +104,8 @@ process.stderr.write = (text, ...rest) => {
   return write.call(process.stderr, text, ...rest);
 };`,
   );
-  const args = ["plan", MIXED, "--replications=1", "--workers=0", "--out", "signal"];
+  // With 13 runs, the plan tries no other seed.
+  const args = ["plan", MIXED, "--replications=13", "--workers=0", "--out", "signal"];
   await workspace.inFolder(...args);
   const before = workspace.allTexts("signal");
   expect(before).toHaveProperty(["fixes.patch"]);

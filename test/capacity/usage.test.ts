@@ -1,10 +1,12 @@
 /** Tests the percentile of measured use, and what a plan says that it saves. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { measuredUse, samplesNeeded } from "../../src/capacity/percentile.js";
 import type { PodUsage } from "../../src/kube/read/usage.js";
 import { ROOT, Workspace } from "../app/cli/harness.js";
+import { sentencesWith } from "./sentences.js";
 
 function pod(name: string, samples: readonly number[]): PodUsage {
   return {
@@ -76,7 +78,8 @@ describe("a plan for measured use", () => {
     const { text } = await plan("--usage cpu.csv memory.csv --percentile 95");
     expect(text).toContain("take 6 nodes ($1,752 a month); this plan has 3 fewer and saves $876.");
     expect(text).toContain("shop/web 48 1 0.5 24 1Gi 1Gi 0Mi");
-    expect(text).toContain("A few spikes decide the memory of shop/web (peak 1Gi, p95 256Mi).");
+    expect(text).toContain("shop/web (peak 1Gi, p95 256Mi)");
+    expect(sentencesWith(text, "p95 256Mi")).toMatchSnapshot();
     expect(workspace.read("out/usage.csv").split("\n")[1]).toBe(
       `shop/web,Deployment,48,1,0.5,2,0.5,24,21,${steady(4, 2 ** 30)},0,21`,
     );
@@ -90,7 +93,7 @@ describe("a plan for measured use", () => {
 
   it("is for the peak by default, and says that a spike raises the request", async () => {
     const { text } = await plan("--usage cpu.csv");
-    expect(text).toContain("which is above the request for shop/web.");
+    expect(sentencesWith(text, "holds only if")).toMatchSnapshot();
     expect(text).toContain("this plan has 6 more and costs $1,752 more.");
     expect(text).toContain("(peak 2, p95 0.5). --percentile 95 leaves them out.");
     expect(text).toContain("shop/web 48 1 2 -48 - - -");
@@ -100,7 +103,8 @@ describe("a plan for measured use", () => {
     const spec = "{ containers: [{ name: c, image: i, resources: { requests: { cpu: 100m } } }] }";
     const agent = `      - { apiVersion: apps/v1, kind: DaemonSet, metadata: { name: agent, namespace: shop }, spec: { selector: { matchLabels: { a: b } }, template: { metadata: { labels: { a: b } }, spec: ${spec} } } }\n`;
     const { text } = await plan("--usage top.txt --percentile p95", BUDGET + agent);
-    expect(text).toContain("too few samples for a p95, which needs 20 of one pod");
+    expect(sentencesWith(text, "samples")).toEqual([expect.stringMatching(/p95.* 20 .*shop\/web/)]);
+    expect(sentencesWith(text, "samples")).toMatchSnapshot();
     expect(text).toContain("shop/web 48 1 0.25 36 1Gi 2Gi -48Gi shop/agent 12 0.1 0.05 0.6");
     expect(JSON.parse(workspace.read("out/plan.json")).usage.unknownPods).toEqual(["shop/gone-0"]);
   });

@@ -201,7 +201,7 @@ describe("the findings of a plan's runs", () => {
     [
       { conditions: [refused(null)], pods: [pod("web-0"), pod("db-0", { workload: DB })] },
       1000,
-      /because the only pod of deployment\/shop\/web/,
+      /only pod .*deployment\/shop\/web/,
       true,
     ],
     [{ conditions: [refused(null)], pods: [pod("web-0"), pod("web-1")] }, 1000, /rejects new pods$/, false],
@@ -210,6 +210,7 @@ describe("the findings of a plan's runs", () => {
     const { cause = "", isHopeless } = findingsFor({ failures: [lacking(1)], ...run }, [], [], horizon);
     expect(cause).toMatch(text);
     expect(isHopeless).toBe(expected);
+    if (cause !== "") expect(cause).toMatchSnapshot();
   });
 
   it.each<[Partly<Replication>, string[]]>([
@@ -275,14 +276,13 @@ describe("the detail of a check", () => {
     expect(objectivesText([..."abc"].map((detail) => ({ detail })))).toBe("a; b; c");
   });
 
-  it.each<[Partly<Gathering>, string]>([
-    [
-      { keeps: "spread", isDrained: true },
-      "the replicas of shop/db are in fewer racks than today during a drain",
-    ],
-    [{ keeps: "quorum" }, "shop/db can lose its quorum in the loss of a rack"],
-    [{ keeps: "copy", lost: "rack r1" }, "shop/db can lose every copy of its data in the loss of rack r1"],
-  ])("says how replicas are gathered: %j", (fields, expected) => {
-    expect(gatheringText(partly<Gathering>({ of: DB, scope: "rack", ...fields }))).toBe(expected);
+  it.each<Partly<Gathering>>([
+    { keeps: "spread", isDrained: true },
+    { keeps: "quorum" },
+    { keeps: "copy", lost: "rack r1" },
+  ])("says how replicas are gathered: %j", (fields) => {
+    const text = gatheringText(partly<Gathering>({ of: DB, scope: "rack", ...fields }));
+    expect(text).toMatch(new RegExp(`shop/db .*${fields.lost ?? "rack"}`));
+    expect(text).toMatchSnapshot();
   });
 });

@@ -130,7 +130,8 @@ describe("the sizing of a plan", () => {
     expect(overridesBetween(foreign, applyTo(modelWith({ objects: foreign })).objects)).toMatchObject([
       { schedulerName: "default-scheduler" },
     ]);
-    expect(assumptions).toEqual(["pods of the scheduler other are placed by the rules of default-scheduler"]);
+    expect(assumptions).toEqual([expect.stringMatching(/ other .* default-scheduler$/)]);
+    expect(assumptions).toMatchSnapshot();
   });
 
   it("names three of the workloads without a measurement", () => {
@@ -188,10 +189,10 @@ describe("measured use", () => {
 
   it("must belong to exactly one workload", () => {
     const objects = [...web(), ...workload("Deployment", "test/web", {})];
-    expect(() => measuredSpecs(objects, [used("web-1", 1)])).toThrow(
-      "expected a namespace for the pod web-1",
-    );
-    expect(() => measuredSpecs(objects, [used("api-1", 1)])).toThrow("api-1 and the others belong to none");
+    for (const pod of ["web-1", "api-1"]) {
+      expect(() => measuredSpecs(objects, [used(pod, 1)])).toThrow(pod);
+      expect(() => measuredSpecs(objects, [used(pod, 1)])).toThrowErrorMatchingSnapshot(pod);
+    }
     expect([...measuredSpecs(objects, [used("web-1", 1, "cpu", "test")]).specs.keys()]).toEqual([
       "Deployment/test/web",
     ]);
@@ -261,17 +262,18 @@ describe("a projection of growth", () => {
   });
 
   it.each<[PlanOptions, string]>([
-    [{ months: 1 }, "--months: expected --growth"],
+    [{ months: 1 }, "--months:"],
     [{ growth: 0, months: 0 }, "from 1 to 120, got 0"],
     [{ growth: 0, months: 121 }, "from 1 to 120, got 121"],
     [{ growth: 0, months: 1.5 }, "from 1 to 120, got 1.5"],
-    [{ growth: 0, start: "2027-01" }, "--start: expected --months too"],
-    [{ growth: 0, leadTime: "1w" }, "--lead-time: expected --months too"],
-    [{ growth: 0, months: 1, start: "January" }, "--start: expected a month such as"],
-    [{ growth: 0, months: 1, leadTime: "2m" }, "--lead-time: expected a time such as"],
-    [{ growthOf: { logs: 0.1 } }, "that is not a DaemonSet"],
+    [{ growth: 0, start: "2027-01" }, "--months"],
+    [{ growth: 0, leadTime: "1w" }, "--months"],
+    [{ growth: 0, months: 1, start: "January" }, "--start:"],
+    [{ growth: 0, months: 1, leadTime: "2m" }, "--lead-time:"],
+    [{ growthOf: { logs: 0.1 } }, "DaemonSet"],
     [{ growth: 0, growthOf: { load: 0.1 } }, "got both"],
-  ])("refuses %j", (options, message) => {
-    expect(() => projected(options)).toThrow(message);
+  ])("refuses %j", (options, value) => {
+    expect(() => projected(options)).toThrow(value);
+    expect(() => projected(options)).toThrowErrorMatchingSnapshot();
   });
 });

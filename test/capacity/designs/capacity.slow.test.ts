@@ -1,10 +1,12 @@
 /** How many nodes a design gets, and when its capacity counts as enough. The figures are worked out by hand. */
+
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
-import { findDesign } from "../../../src/capacity/designs/plan-designs.js";
-import { LAST_STAGE } from "../../../src/capacity/designs/trial-runner.js";
+import { type ChosenDesign, findDesign } from "../../../src/capacity/designs/plan-designs.js";
+import { LAST_STAGE, type TrialStage } from "../../../src/capacity/designs/trial-runner.js";
+import { PlanStopped } from "../../../src/capacity/plan-options.js";
 import { Workspace } from "../../app/cli/harness.js";
 import {
   CITY,
@@ -32,6 +34,7 @@ async function assessed(
   company: Company,
   capacity = 1,
   isWanted = ({ layout }: Design): boolean => layout !== "today",
+  last: TrialStage = "sites",
 ) {
   const { search, goal } = await searchOf(
     workspace,
@@ -42,7 +45,7 @@ async function assessed(
   return search.simulated(
     present(search.designs.find(isWanted), "there is such a design"),
     goal.objectives,
-    LAST_STAGE,
+    last,
   );
 }
 
@@ -61,7 +64,7 @@ describe("a part of the load", () => {
   it("gives up a node at home once a further remote node can take its pods", async () => {
     // Three nodes must be left for 9 pods and the database. With two remote nodes, that takes 2 + 1 at home, not 2 + 2.
     const company = { pods: 9, objectives: [rto("30m", [CITY, "anyCentre"])] };
-    const { result, nodes } = await assessed(company, 0.55);
+    const { result, nodes } = await assessed(company, 0.55, undefined, LAST_STAGE);
     expect([result, nodes?.standing]).toEqual(["passes", { "a/app": 2, "b/app": 1, "far/app": 2 }]);
   });
 
@@ -121,7 +124,7 @@ it("gives a standby no spare node for its own failures", async () => {
     objectives: [rto("30m", [CITY, "anyNode"])],
     layouts: { only: ["hotStandby"], times: TIMES },
   };
-  const { result, nodes } = await assessed(company);
+  const { result, nodes } = await assessed(company, 1, undefined, LAST_STAGE);
   expect([result, nodes?.standing["far/app"]]).toEqual(["passes", 1]);
 });
 
@@ -176,7 +179,13 @@ it.each([
     spec: { controlPlane: { etcd: { members: { far: 3 } } }, applications: undefined, data: undefined },
   };
   const file = join(workspace.folder, workspace.write("today.yaml", scenarioOfCompany(company)));
-  const { designs, goal } = await findDesign(file, { seed, out: `${file}-${seed}` }, { workers: 0 });
+  // The plan is stopped at its answer, because the comparison with other designs takes most of its time.
+  const stop = new AbortController();
+  const onChosen = vi.fn<(chosen: ChosenDesign) => void>(() => stop.abort());
+  const options = { seed, challenge: false, out: `${file}-${seed}` };
+  const plan = findDesign(file, options, { workers: 0, signal: stop.signal, onChosen });
+  await expect(plan).rejects.toThrow(PlanStopped);
+  const [{ designs, goal }] = present(onChosen.mock.lastCall, "a design passes");
   expect(goal.capacity).toBeLessThan(1);
   expect(designs[0]?.misses).toEqual([]);
 });

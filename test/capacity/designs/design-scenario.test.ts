@@ -1,10 +1,12 @@
 /** What the scenario of a design keeps of the user's, and what is refused because it would be lost. */
+
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
 import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
 import { Workspace } from "../../app/cli/harness.js";
+import { refusalOf } from "../sentences.js";
 import { CITY, type Company, PG, PORTAL, rpo, rto, searchOf, TIMES, workload } from "./support.js";
 
 const workspace = new Workspace();
@@ -18,19 +20,19 @@ describe("a scenario that the designs would not keep", () => {
     { name: "dr", centres: ["far"] },
   ];
   it.each([
+    ["an override of one cluster", { clusters, controlPlane: { price: 0.1 } }, "spec.clusters[0]:"],
     [
-      { clusters, controlPlane: { price: 0.1 } },
-      "spec.clusters[0]: for --layouts, expected the workload at its full size",
-    ],
-    [
+      "an external datastore",
       { controlPlane: { etcd: { external: true }, apiServers: { a: 1 } } },
-      "instead of an external datastore",
+      "spec.controlPlane",
     ],
-    [{ controlPlane: { nodes: ["a-app-0"] } }, "control plane machines of their own"],
-    [{ plan: { pools: { "c/app": { max: 3 } } } }, "expected one of the pools a/app, b/app, far/app"],
-    [{ objectives: [rto("5m", "anyRack")] }, "expected racks"],
-  ])("is refused: %j", async (spec, message) => {
-    await expect(searchOf(workspace, { objectives, spec, remoteNodes: 1 })).rejects.toThrow(message);
+    ["a control plane on workers", { controlPlane: { nodes: ["a-app-0"] } }, "spec.controlPlane"],
+    ["an unknown pool", { plan: { pools: { "c/app": { max: 3 } } } }, "a/app, b/app, far/app"],
+    ["an objective for racks without any", { objectives: [rto("5m", "anyRack")] }, "racks"],
+  ])("is refused: %s", async (_, spec, value) => {
+    const message = await refusalOf(searchOf(workspace, { objectives, spec, remoteNodes: 1 }));
+    expect(message).toContain(value);
+    expect(message).toMatchSnapshot();
   });
 });
 

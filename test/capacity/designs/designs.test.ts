@@ -70,7 +70,7 @@ describe("the designs", () => {
     expect(stretched[0]?.stores).toMatchObject([{ centres: ["a", "far"], replicas: 2 }]);
     expect(liftedBy(over("a+far"))).toEqual({ forbidden: [], sharesDomain: false });
     expect(liftedBy(over("a+b+far"))).toEqual({ forbidden: ["b"], sharesDomain: false });
-    const perCentre = present(search.designs.at(-1), "a cluster in each centre");
+    const perCentre = present(search.designs.at(-1), "clusterPerCentre");
     expect(liftedBy(perCentre)).toEqual({ forbidden: ["b"], sharesDomain: true });
   });
 

@@ -25,7 +25,7 @@ async function plan(atMost: string, changes: Company = {}) {
   };
   workspace.write("shop.yaml", scenarioOfCompany(company));
   const result = await workspace.inFolder(
-    ..."plan shop.yaml --layouts --replications 1 --workers 0 --out out".split(" "),
+    ..."plan shop.yaml --layouts --replications 1 --no-challenge --out out".split(" "),
   );
   return { ...result, json: JSON.parse(workspace.read("out/plan.json")) };
 }
@@ -34,7 +34,7 @@ it("keeps only the fix that a missed bound needs, in a file that passes", async 
   const { code, stdout, json } = await plan("35s");
   expect([code, stdout]).toEqual([1, expect.stringContaining("With fixes, ")]);
   expect(json.fixes.changes).toEqual(["gslb: ttl 30s -> 10s, check failures 3 -> 2"]);
-  expect((await workspace.inFolder("run", "out/improved.yaml", "--workers", "0")).code).toBe(0);
+  expect((await workspace.inFolder("run", "out/improved.yaml", "--no-challenge")).code).toBe(0);
 });
 
 it("tries no fixes for an objective that no run measures", async () => {

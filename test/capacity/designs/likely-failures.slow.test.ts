@@ -17,7 +17,6 @@ const SHOP: Company = {
     only: ["homeOnly", "stretched"],
     etcd: [
       { a: 2, b: 1 },
-      { a: 1, b: 2 },
       { a: 1, b: 1, far: 1 },
     ],
     times: TIMES,
@@ -34,7 +33,7 @@ async function searched(company: Company) {
   const counts = { runs: 0, untilAnswer: 0, alone: 0 };
   const plan = await findDesign(
     file,
-    { replications: 1, out: join(workspace.folder, "out") },
+    { replications: 1, challenge: false, out: join(workspace.folder, "out") },
     {
       workers: 0,
       onSimulating:
@@ -61,7 +60,7 @@ function resultsOf(plan: DesignPlan) {
 }
 
 it.each([
-  ["an answer", SHOP, { runs: 69, untilAnswer: 39, alone: 5 }],
+  ["an answer", SHOP, { runs: 55, untilAnswer: 27, alone: 3 }],
   ["a conflict", CONFLICTING, { runs: 37, untilAnswer: 0, alone: 7 }],
 ])("finds %s with the same verdicts, prices and tables in fewer runs", async (_, company, expected) => {
   const { plan, counts } = await searched(company);

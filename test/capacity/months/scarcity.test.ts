@@ -59,7 +59,7 @@ describe("the scarcest pool", () => {
     ["is one that grows, if none runs out", { web: [9, 9, 9], db: [1, 1, 2] }, "a/db"],
     ["is the fuller one at its peak, if both grow", { web: [4, 5, 6], db: [1, 7, 2] }, "a/db"],
     [
-      "needs no spare capacity for pods that are not replaced",
+      "needs no spare capacity for pods without replacements",
       { ...WEB_IN_MONTH_2, db: [1, 20, 20], isDbReplaced: false },
       "a/web",
     ],

@@ -15,8 +15,15 @@ async function planOf(pools: readonly object[], objects: readonly object[], opti
   const file = writeScenario(workspace, { a: pools, b: pools }, objects);
   const plan = await findPlan(
     file,
-    { simulate: false, out: `${file}-plan`, growth: 0.01, months: 1, survive: ["anyCentre"], ...options },
-    { workers: 0 },
+    {
+      simulate: false,
+      out: `${file}-plan`,
+      growth: 0.01,
+      months: 1,
+      survive: ["anyCentre"],
+      ...options,
+    },
+    { workers: 0, skipsSecondPlan: true },
   );
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const byMonth = present(plan.report.byMonth, "a plan by month");
@@ -88,7 +95,8 @@ describe("the demand and capacity of a month", () => {
       "memory (GiB) of data",
     ]);
     expect(chart?.note).not.toContain("Today");
-    expect(others[0]?.note).toContain("2 nodes are added only for the drain");
+    expect(others[0]?.note).toMatch(/2 nodes .* drain/);
+    expect(others[0]?.note).toMatchSnapshot();
   });
 
   it("count the GPUs of nodes without a taint", async () => {

@@ -49,7 +49,7 @@ function stretched(call: object, spec: object = {}, users: object = {}): Company
 
 async function run(company: Company) {
   const file = workspace.write("one.yaml", scenarioOfCompany(company));
-  const result = await workspace.observed(["run", file, "--workers", "0", "--out", "one"], () => {});
+  const result = await workspace.inFolder("run", file, "--no-challenge", "--out", "one");
   const [header = [], ...rows] = readFileSync(join(workspace.folder, "one/summary.csv"), "utf8")
     .split("\n")
     .map((line) => line.split(","));
@@ -120,7 +120,7 @@ describe("an objective on latency", () => {
     [{ ...request, under, atMost: "30ms" }, true],
   ])("gets the same result in a run and in a plan, when the far replica confirms: %o", async (objective, isMet) => {
     const company = stretched({}, { objectives: [rto("5m", under), objective], failures: [LOSE_B] });
-    expect((await run(company)).stdout).toMatch(isMet ? /^(PASS|WARN)/ : /^FAIL.*latency/);
+    expect((await run(company)).stdout).toMatch(isMet ? /^(MET|WARN)/ : /^FAIL.*latency/);
     expect(await missesToday(company)).toMatchObject(isMet ? [] : [{ objective: 1 }]);
   });
 

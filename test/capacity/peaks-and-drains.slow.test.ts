@@ -1,4 +1,5 @@
 /** A plan meets its losses at the peak of the traffic, and claims no more about a drain than it simulated. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { HOUR, MINUTE } from "../../src/base/units/time.js";
@@ -10,9 +11,11 @@ import { compileAndValidate, openScenario } from "../../src/experiments/input/op
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
 import { autoscalerOf, nodePool, serviceOf, sizedWorkload, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const POOLS = { a: [nodePool("app", 2)], b: [nodePool("app", 2)] };
 const SPIKE = {
@@ -24,7 +27,7 @@ const SPIKE = {
 const DRAINED: PlanOptions = { survive: ["anyCentre"], drained: 1 };
 const write = (name: string, text: string) => `${workspace.folder}/${workspace.write(name, text)}`;
 const planOf = (file: string, options: PlanOptions) =>
-  findPlan(file, { out: `${file}-plan`, ...options }, { workers: 0 });
+  findPlan(file, { out: `${file}-plan`, challenge: false, ...options }, { workers: 0 });
 
 async function plannedOf(input: string, options: PlanOptions) {
   const { planned } = await planOf(input, { simulate: false, ...options });
@@ -117,9 +120,9 @@ describe("a plan", () => {
       { kind: "badState", of: "statefulset/default/db", condition: "unscheduled" },
       { kind: "obstacle", of: "node/a-app-0", condition: "drain" },
     ] as const;
-    expect(planAnswer({ ...plan, report: { ...plan.report, doubts } }).confirmation).toMatch(
-      /losses, only pods that may wait lack a node.* The drain is not confirmed/,
-    );
+    const { confirmation } = planAnswer({ ...plan, report: { ...plan.report, doubts } });
+    expect(confirmation).toMatch(/may wait.* not confirmed/);
+    expect(confirmation).toMatchSnapshot();
   });
 });
 

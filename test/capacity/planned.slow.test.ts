@@ -1,19 +1,24 @@
 /** `planned.yaml` must hold what the plan was made for, so that a run of it tests the plan. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
+import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { formatProblem } from "../../src/kube/read/problems.js";
 import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "../app/cli/harness.js";
+import { simulateOneSeed } from "./one-seed.js";
+import { sentencesWith } from "./sentences.js";
 
 /** 48 pods of 1 CPU on 12 nodes of 8 CPUs in three zones. It ends with a list of inline objects. */
 const BUDGET = readFileSync(join(ROOT, "docs/examples/budget.yaml"), "utf8");
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 function plan(flags: string, scenario = BUDGET) {
   const file = workspace.write("in/scenario.yaml", scenario);
@@ -29,12 +34,14 @@ function planned() {
 
 describe("planned.yaml", () => {
   it("passes the printed command, and fails it with fewer nodes", async () => {
-    const { stdout } = await plan("--survive anyZone --load 50% --scale-fixed --no-simulate");
+    const { stdout } = await plan(
+      "--survive anyZone --load 50% --scale-fixed --no-simulate --replications 1",
+    );
     const args = present(/^ +seatrial (run) (.*planned\.yaml)$/m.exec(stdout), stdout).slice(1);
     expect(planned()).toMatchObject({ nodes: 5, sizes: [24] });
     expect(planned().model.failures).toHaveLength(3);
-    expect((await workspace.inFolder(...args)).code).toBe(0);
-    expect((await workspace.inFolder(...args, "--nodes", "a/apps=1")).code).toBe(1);
+    expect((await workspace.inFolder(...args, "--no-challenge")).code).toBe(0);
+    expect((await workspace.inFolder(...args, "--no-challenge", "--nodes", "a/apps=1")).code).toBe(1);
   });
 
   it("drains a node before each loss, says so, and fails with the nodes of a plan without a drain", async () => {
@@ -43,9 +50,10 @@ describe("planned.yaml", () => {
     );
     expect(stdout).toContain("with 1 node drained");
     expect(planned().nodes).toBe(6);
-    const run = await workspace.inFolder("run", "out/planned.yaml");
-    expect([run.code, run.stdout]).toEqual([0, expect.stringContaining("PASS")]);
-    expect((await workspace.inFolder("run", "out/planned.yaml", "--nodes", "c/apps=1")).code).toBe(1);
+    const args = ["run", "out/planned.yaml", "--no-challenge"];
+    const run = await workspace.inFolder(...args);
+    expect([run.code, run.stdout]).toEqual([0, expect.stringMatching(/^MET /)]);
+    expect((await workspace.inFolder(...args, "--nodes", "c/apps=1")).code).toBe(1);
   });
 
   it("drops the placeholder for a count that the plan chose, and keeps the others", async () => {
@@ -66,7 +74,7 @@ describe("planned.yaml", () => {
     const quota = `      - { apiVersion: v1, kind: ResourceQuota, metadata: { name: team, namespace: shop }, spec: { hard: { pods: "50" } } }\n`;
     const forecast = workspace.write("peak.csv", "month,shop\n0,48\n1,50\n2,80\n3,20\n");
     const { stdout } = await plan(`--survive anyZone --forecast ${forecast} --no-simulate`, BUDGET + quota);
-    expect(stdout).toContain("month 2, the month that needs most");
+    expect(stdout).toContain("month 2");
     expect(planned()).toMatchObject({ nodes: 15, sizes: [80] });
     expect(planned().model.objects.map(({ kind }) => kind)).not.toContain("ResourceQuota");
   });
@@ -119,7 +127,8 @@ describe("a plan that cannot be confirmed", () => {
     const objectives = "  objectives: [{ metric: nodesUsed, atLeast: 4 }]\n";
     const { code, stdout } = await plan(`${FLAGS} --max 1`, SMALL + objectives);
     expect([code, workspace.has("out/planned.yaml")]).toEqual([1, false]);
-    expect(stdout).toContain("None of the node counts tried passed the simulation.");
+    expect(JSON.parse(workspace.read("out/plan.json"))).toMatchObject({ settled: false });
+    expect(sentencesWith(stdout, "FAIL")).toMatchSnapshot();
   });
 
   it("says that it removed a node that the scenario names", async () => {
@@ -134,7 +143,10 @@ describe("a plan for one pool", () => {
   it("prints the command that sizes all pools for the widest loss of the scenario", async () => {
     const more = `  failures: [{ kind: power, scope: { zone: b }, at: 2m }]
   objectives: [{ metric: podsPendingAtEnd, atMost: 0 }]\n`;
-    const { stdout } = await plan("--pool a/apps --min 4 --max 4 --replications 1", BUDGET + more);
+    const { stdout } = await plan(
+      "--pool a/apps --min 4 --max 4 --replications 1 --no-challenge",
+      BUDGET + more,
+    );
     expect(stdout).toMatch(/seatrial plan .*scenario\.yaml.? --survive anyZone$/m);
   });
 });
@@ -161,6 +173,14 @@ describe("a doubt about the period of the prices", () => {
     const files = ["plan.json", "report.html"].map((name) =>
       readFileSync(join(workspace.folder, "out", name), "utf8"),
     );
-    for (const text of [stdout, ...files]) expect(text.includes("0.384 is read as the price")).toBe(true);
+    const { assumptions }: MultiPoolReport = JSON.parse(stdout);
+    const doubt = present(
+      assumptions.find((text) => text.includes("0.384")),
+      "the price is in doubt",
+    );
+    const sentence = doubt.slice(doubt.indexOf("0.384"));
+    const [start = ""] = sentence.split(",");
+    for (const text of files) expect(text.includes(start)).toBe(true);
+    expect(sentence).toMatchSnapshot();
   });
 });

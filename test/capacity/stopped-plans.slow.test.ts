@@ -4,11 +4,13 @@ import { planCapacity } from "../../src/app/experiments/plan.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { Workspace } from "../app/cli/harness.js";
 import { writeSmallInputs } from "../app/cli/small-inputs.js";
+import { simulateOneSeed } from "./one-seed.js";
 import { writePlanWithSecondAnswer } from "./second-answer-input.js";
 
 const workspace = new Workspace();
 beforeEach(() => writeSmallInputs(workspace));
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const pathOf = (name: string): string => join(workspace.folder, name);
 const BY_MONTH = { forecast: pathOf("forecast.csv") };

@@ -1,4 +1,5 @@
 /** Plans small clusters whose cheapest nodes would give up something that works today. */
+
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -6,10 +7,12 @@ import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
+import { simulateOneSeed } from "./one-seed.js";
 import { container, workload } from "./snapshots.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const app = (more: object = {}) => ({ containers: [container("app", 500)], ...more });
 const service = (name: string) => ({
@@ -45,11 +48,12 @@ async function planOf(objects: object[], fields: object, options: PlanOptions = 
   const all = {
     max: 3,
     simulate: false,
+    challenge: false,
     survive: ["anyCentre"],
     out: `${file}-plan`,
     ...options,
   } as const;
-  const plan = await findPlan(file, all, { workers: 0 });
+  const plan = await findPlan(file, all, { workers: 0, skipsSecondPlan: true });
   if (plan.kind !== "multiPool") throw new Error("expected a plan of all pools");
   const { report } = plan;
   const counts = report.byMonth?.months.at(-1)?.counts ?? report.plan.search.counts;
@@ -60,17 +64,17 @@ async function planOf(objects: object[], fields: object, options: PlanOptions = 
 describe("a plan by placement", () => {
   it.each([
     ["a Patroni cluster", profile("patroni"), {}, 2],
-    ["a quorum", profile("zookeeper"), {}, 3],
     ["a quorum in each month", profile("zookeeper"), { months: 3, growth: 0.01 }, 3],
     ["a StatefulSet without a profile", {}, {}, 3],
-    ["a StatefulSet under the loss of a node", {}, { survive: ["anyNode"] }, 3],
+    ["a StatefulSet that must survive anyNode", {}, { survive: ["anyNode"] }, 3],
     ["a StatefulSet without a loss", {}, { survive: [] }, 1],
   ] as const)("has as many data nodes as %s needs", async (_, fields, options, nodes) => {
     expect((await planOf([DB], fields, options)).planned).toBe(nodes);
   });
 
-  it("says which rule decides the count, and confirms nothing", async () => {
-    const { answer } = await planOf([DB], profile("zookeeper"));
+  it("has a data node for each member of a quorum, says that this rule decides, and confirms nothing", async () => {
+    const { answer, planned } = await planOf([DB], profile("zookeeper"));
+    expect(planned).toBe(3);
     expect(answer.reasons[0]?.text).toMatch(
       /fewer in a\/data, default\/db can lose its quorum in the loss of zone/,
     );
@@ -80,9 +84,9 @@ describe("a plan by placement", () => {
   it("says that the limits would gather the replicas", async () => {
     const pools = { "a/data": { max: 3 }, "b/data": { max: 3 }, "c/data": { max: 0 } };
     const { answer } = await planOf([DB], { plan: { pools } });
-    expect(answer.verdict.text).toContain(
-      "needs 3 zones that keep the replicas of default/db apart, as today",
-    );
+    expect(answer.verdict.status).toBe("fail");
+    expect(answer.verdict.text).toMatch(/3 zones .* default\/db/);
+    expect(answer.verdict.text).toMatchSnapshot();
   });
 
   it("names a quorum that today's nodes lose too", async () => {

@@ -1,24 +1,31 @@
 /** A plan that is far above its lower bound has a second answer, for changed manifests. */
+
 import { execFileSync } from "node:child_process";
 import { afterAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
+import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 let count = 0;
 
+const ONE_ZONE = ["a"];
+const THREE_ZONES = ["a", "b", "c"];
+
 /** The manifests are in a file of their own, with a comment. */
-function inputOf(objects: readonly object[], spec: object = {}, pool: object = {}) {
+function inputOf(objects: readonly object[], zones = ONE_ZONE, spec: object = {}, pool: object = {}) {
   const manifests = workspace.write(
     `apps-${++count}.yaml`,
     `# Ours.\n${objects.map((one) => stringify(one)).join("---\n")}`,
   );
   const pools = [nodePool("app", 1, { price: 1, ...pool })];
-  const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, [], {
+  const file = writeScenario(workspace, Object.fromEntries(zones.map((zone) => [zone, pools])), [], {
     workload: { manifests: [manifests] },
     ...spec,
   });
@@ -36,7 +43,7 @@ const MIXED = [sizedWorkload("web", 12, 1), sizedWorkload("big", 1, 3)];
 const term = { labelSelector: { matchLabels: { app: "api" } }, topologyKey: "kubernetes.io/hostname" };
 const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
 const APART = workloadOf("api", 8, { affinity });
-const STORE = workloadOf("api", 8, { affinity }, "StatefulSet");
+const STORE = workloadOf("api", 5, { affinity }, "StatefulSet");
 
 describe("the second answer of a plan", () => {
   it("is confirmed, and its patch gives the same plan", async () => {
@@ -135,10 +142,10 @@ describe("the second answer of a plan", () => {
   const LOSS = ["--no-simulate", "--survive", "anyCentre"];
 
   it("relaxes a rule that costs the nodes, and says what that risks", async () => {
-    const { report, text } = await inputOf([APART]).plan(...LOSS);
+    const { report, text } = await inputOf([APART], THREE_ZONES).plan(...LOSS);
     expect(report.withChanges).toMatchObject({ planned: { nodes: 12 }, alternative: { nodes: 3 } });
-    expect(text).toContain("default/api: a spread constraint instead of the required podAntiAffinity.");
-    expect(text).toContain("fail together");
+    expect(report.withChanges?.changes).toMatchObject([{ of: "deployment/default/api" }]);
+    expect([sentencesWith(text, "podAntiAffinity"), sentencesWith(text, "together")]).toMatchSnapshot();
   });
 
   const isolation = [{ name: "spread", of: "deployment/default/api", over: "node" }];
@@ -148,15 +155,19 @@ describe("the second answer of a plan", () => {
     ["a rule if no loss is checked", APART, {}, ["--no-simulate"], "podAntiAffinity"],
     ["the rule of a store", STORE, {}, LOSS, "podAntiAffinity"],
   ])("only names %s", async (_, workload, spec, flags, cause) => {
-    const { report, text } = await inputOf([workload], spec).plan(...flags);
+    const { report, text } = await inputOf([workload], flags === LOSS ? THREE_ZONES : ONE_ZONE, spec).plan(
+      ...flags,
+    );
     expect(report.withChanges).toBeUndefined();
-    expect(text).toContain(`The last node is for the ${cause} of default/api.`);
+    expect(sentencesWith(text, cause)).toContainEqual(expect.stringContaining("default/api"));
+    expect(sentencesWith(text, cause)).toMatchSnapshot();
   });
 
   it("changes the manifests that several clusters share", async () => {
-    const clusters = ["a", "b", "c"].map((name) => ({ name, centres: [name] }));
-    const { report } = await inputOf(MIXED, { clusters }).plan("--no-simulate");
-    expect(report.withChanges).toMatchObject({ planned: { nodes: 21 }, alternative: { nodes: 12 } });
+    const zones = ["a", "b"];
+    const clusters = zones.map((name) => ({ name, centres: [name] }));
+    const { report } = await inputOf(MIXED, zones, { clusters }).plan("--no-simulate");
+    expect(report.withChanges).toMatchObject({ planned: { nodes: 14 }, alternative: { nodes: 8 } });
   });
 
   it("ranks no Job above the pods that serve", async () => {
@@ -165,7 +176,11 @@ describe("the second answer of a plan", () => {
     const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "export" }, spec: { template } };
     const { report, text } = await inputOf([workloadOf("web", 12), job]).plan("--no-simulate");
     expect(report.withChanges).toBeUndefined();
-    expect(text).toContain("4 nodes would do. The last node is for the large pods of default/export.");
+    expect(report.excess).toMatchObject({
+      boundNodes: 4,
+      blockers: [{ of: "job/default/export", cause: "size" }],
+    });
+    expect(sentencesWith(text, "large pods")).toMatchSnapshot();
   });
 
   it("is not given for less than two nodes", async () => {
@@ -177,7 +192,7 @@ describe("the second answer of a plan", () => {
 
   it("says how many servers a plan by month then buys", async () => {
     const procurement = { lifetime: "5y", purchasePrice: 1000 };
-    const { report, text } = await inputOf(MIXED, {}, { procurement }).plan(
+    const { report, text } = await inputOf(MIXED, THREE_ZONES, {}, { procurement }).plan(
       "--no-simulate",
       "--months",
       "2",

@@ -17,14 +17,20 @@ import {
   workloadOf,
   writeScenario,
 } from "../small-scenario.js";
+import { simulateOneSeed } from "./one-seed.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const WEB = "deployment/default/web";
 const API = "deployment/default/api";
 const planOf = (file: string, options: PlanOptions) =>
-  findPlan(file, { out: `${file}-plan`, ...options }, { workers: 0 });
+  findPlan(
+    file,
+    { out: `${file}-plan`, challenge: false, ...options },
+    { workers: 0, skipsSecondPlan: true },
+  );
 
 async function plannedOf(file: string, options: PlanOptions) {
   const plan = await planOf(file, { simulate: false, ...options });
