@@ -18,6 +18,9 @@ import { outcomesOf } from "./trial-support.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
+/** A plan has confirmed its nodes with the seed 1 already. */
+const RUN_SEEDS = process.env.SEATRIAL_CHECK_SEEDS === undefined ? ["another"] : ["1", "another"];
+
 async function compiled(file: string, options: object = {}) {
   return (await compileWithFailures(await openScenario(file, options, "first"))).compiled;
 }
@@ -92,7 +95,7 @@ describe.each(seeds(1))("a generated cluster (seed %s)", (seed) => {
       return;
     }
     const planned = join(out, "planned.yaml");
-    for (const runSeed of ["1", "another"]) {
+    for (const runSeed of RUN_SEEDS) {
       const run = await workspace.inProcess(
         "run",
         planned,

@@ -28,22 +28,20 @@ describe("a failure that nothing covers", () => {
   it("keeps its row, and is named by the verdict if the file lists it", async () => {
     const { verdict, opening, recovery } = await answerOf({ failures: [SITE, CENTRE] });
     expect(verdict.status).toBe("pass");
-    expect(opening.sentences[1]).toBe(
-      'No objective covers "city-lost", under which web does not recover until the repair.',
-    );
+    expect(opening.sentences[1]).toMatch(/"city-lost".* web /);
     expect(
       recovery?.failures.map(({ failure, result, isUncovered }) => [failure, result, isUncovered]),
     ).toEqual([
       ["a-lost", "met", undefined],
       ["city-lost", "none", true],
     ]);
-    expect(uncoveredText(recovery)).toBe("Not covered by an objective: city-lost (outage until repair).");
+    expect(uncoveredText(recovery)).toMatch(/: city-lost \([^)]*repair\)\.$/);
   });
 
   it("has only the line below the table if --each-failure added it", async () => {
     const { verdict, recovery } = await answerOf({}, undefined, true);
     expect(verdict.status).toBe("pass");
-    expect(verdict.sentences.slice(0, 2).join()).not.toContain("No objective covers");
+    expect(verdict.sentences.slice(0, 2).join()).not.toContain("site city");
     expect(uncoveredText(recovery)).toContain("site city lost (outage until repair)");
   });
 
@@ -55,7 +53,7 @@ describe("a failure that nothing covers", () => {
   const PENDING = { metric: "podsPendingAtEnd", atMost: 9 };
   it.each([
     ["an objective for all failures", { objectives: [rto(WEB), PENDING] }, "warn"],
-    ["an objective that names it", { objectives: [rto(WEB), { ...PENDING, under: ["city-lost"] }] }, "warn"],
+    ["an objective with its name", { objectives: [rto(WEB), { ...PENDING, under: ["city-lost"] }] }, "warn"],
     ["a required recovery", { requirements: { recoverFrom: ["anySite"] } }, "fail"],
   ])("is covered by %s", async (_, more, status) => {
     const { verdict, judgement } = await answerOf({ failures: [SITE, CENTRE], ...more });
@@ -105,9 +103,9 @@ describe("pods that wait for their centre", () => {
   it("are an assumption while most of the others run", async () => {
     const { verdict, assumptions } = await answerOf({ failures: [CENTRE] });
     expect(verdict.status).toBe("pass");
-    expect(assumptions.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(["pods are less than 66 % busy", "some pods of web may wait for the repair"]),
-    );
+    const texts = assumptions.map(({ text }) => text).filter((text) => /66 %|pods of web/.test(text));
+    expect(texts).toHaveLength(2);
+    expect(texts).toMatchSnapshot();
   });
 
   it("are harm if their workload has no running pod, even without a Service", async () => {
@@ -132,11 +130,12 @@ describe("pods that wait for their centre", () => {
 
   it("are harm if the only pod of a StatefulSet is never replaced", async () => {
     const [queue = {}] = app("queue", 1, { kind: "StatefulSet", pod: { nodeSelector: { [ZONE]: "a" } } });
-    const { opening, explanation } = await answerOf({ failures: [CENTRE] }, [
+    const { opening, explanation, judgement } = await answerOf({ failures: [CENTRE] }, [
       ...app("web", 3, { pod: STRICT }),
       queue,
     ]);
-    expect(opening.sentences[1]).toBe("StatefulSet queue is left without a running pod.");
+    expect(judgement.reasons[0]).toMatchObject({ kind: "noRunningPod", of: "statefulset/default/queue" });
+    expect(opening.sentences[1]).toMatchSnapshot();
     expect(explanation.cause.join()).toContain("Terminating");
   });
 
@@ -166,8 +165,9 @@ describe("pods that wait for their centre", () => {
   it("leave a Service with less than half of its pods at risk, unless the load is simulated", async () => {
     const objectives = [rto(WEB, { under: undefined })];
     const { verdict, explanation } = await answerOf({ failures: twoLost, objectives });
-    expect(verdict).toMatchObject({ status: "warn", headline: "The objective is met, but at risk." });
-    expect(explanation.decides).toBe("In spec.workload.load, say how busy the pods are.");
+    expect(verdict.status).toBe("warn");
+    expect(explanation.decides).toContain("spec.workload.load");
+    expect([verdict.headline, explanation.decides]).toMatchSnapshot();
 
     const spec = specOf(
       app("web", 3, { pod: STRICT }),

@@ -82,7 +82,7 @@ describe("--each-failure", () => {
         horizon: 1080,
         runs: 6,
         areSeparate: true,
-        warning: ["ends the runs at 18m instead of 2m (--horizon)"],
+        warning: [expect.stringMatching(/ 18m .* 2m \(--horizon\)$/)],
       },
     ],
     [
@@ -126,9 +126,7 @@ describe("--each-failure", () => {
         at: [180],
         horizon: 3780,
         areSeparate: true,
-        warning: [
-          "cannot use the rates of forever without timeToRepair, and ends the runs at 1h 03m instead of 2h (--horizon)",
-        ],
+        warning: [expect.stringMatching(/ forever .*timeToRepair.* 1h 03m .* 2h \(--horizon\)$/)],
       },
     ],
     [
@@ -138,7 +136,9 @@ describe("--each-failure", () => {
       { names: STANDARD.map((name) => `${name} (rates)`) },
     ],
   ])("%s", async (_, spec, options, expected) => {
-    expect(await eachFailure(spec, options)).toMatchObject(expected);
+    const setup = await eachFailure(spec, options);
+    expect(setup).toMatchObject(expected);
+    expect(setup.warning).toMatchSnapshot();
   });
 
   it.each<[ScenarioOptions, string]>([

@@ -46,19 +46,15 @@ describe("the harms of a run", () => {
       },
       [],
     ],
-    [
-      { rows: [{ of: SERVICE, rto: { course: "untilRepair", replication: 0 } }] },
-      ["requests to shop/web fail until the repair"],
-    ],
-    [
-      { rows: [{ of: SERVICE, rto: { course: "unknown", replication: 0 } }] },
-      ["shop/web had not recovered when the run ended"],
-    ],
-    [{ rows: [{ of: SERVICE, wasDown: true }] }, ["shop/web is down, and no failure is to blame"]],
-    [{ stores: [{ store: DB, rpo: { censored: true } }] }, ["no copy of shop/db is left"]],
+    [{ rows: [{ of: SERVICE, rto: { course: "untilRepair", replication: 0 } }] }, ["service"]],
+    [{ rows: [{ of: SERVICE, rto: { course: "unknown", replication: 0 } }] }, ["open service"]],
+    [{ rows: [{ of: SERVICE, wasDown: true }] }, ["down"]],
+    [{ stores: [{ store: DB, rpo: { censored: true } }] }, ["data"]],
     [{ didNotOccur: true, rows: [{ of: SERVICE, wasDown: true }] }, []],
   ])("follow from %j", (measured, expected) => {
-    expect(harmsOf({}, measured).map(harmText)).toEqual(expected);
+    const harms = harmsOf({}, measured);
+    expect(harms.map(({ kind, isOpen }) => (isOpen ? `open ${kind}` : kind))).toEqual(expected);
+    for (const harm of harms) expect(harmText(harm)).toMatchSnapshot();
   });
 
   it("include Pending pods, except those of work that ends", () => {

@@ -140,7 +140,7 @@ describe("the judgement", () => {
       (candidate): Reason => ({ kind: "lastingOutage", of: WEB.of, candidate }),
     );
     expect(doubtSentences({ result, reasons }, ["best"])).toEqual([
-      "With best, shop/web does not recover until the repair.",
+      expect.stringMatching(/^With best, shop\/web /),
     ]);
   });
 

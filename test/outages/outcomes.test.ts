@@ -69,8 +69,8 @@ describe("what ended an outage that lasted from 100s to 150s", () => {
 
   it.each<[string, string, Partial<FailureRow>, Partial<OutageRun>]>([
     ["automatic", "a timer, whatever an operator did", through("noticed"), helpedAt(120)],
-    ["automatic", "no outage, even at the end of the run", { ...LASTING, rtoAtLeastUs: 0 }, {}],
-    ["none", "the end of the run", LASTING, {}],
+    ["automatic", "no outage, even at the horizon", { ...LASTING, rtoAtLeastUs: 0 }, {}],
+    ["none", "the horizon", LASTING, {}],
     ["repair", "the repair", { ...repairedAt(140), ...through("repaired") }, {}],
     [
       "automatic",

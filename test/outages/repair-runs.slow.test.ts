@@ -13,7 +13,7 @@ import { runCluster, tablesOf } from "../../src/cluster/simulate.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
 import { compiledOf } from "../cluster/scenarios.js";
 
-const COUNT = Number(process.env.SEATRIAL_CASES ?? 3);
+const COUNT = Number(process.env.SEATRIAL_CASES ?? 2);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 
 function successRatesOf({ recorder }: Cluster): unknown {

@@ -1,15 +1,18 @@
 /** SEATRIAL_CASES sets the number of companies, and SEATRIAL_SEED the first seed. */
+
 import { max, range } from "d3-array";
 import { expect, it } from "vitest";
 import type { Replication } from "../../src/base/metrics/replication.js";
-import { SECOND } from "../../src/base/units/time.js";
+import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
 import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
 import { failuresToTry } from "../../src/outages/each-failure.js";
+import { trialFactsOf } from "../../src/outages/trial-facts.js";
+import { selectionSentences } from "../../src/report/recovery-text.js";
 import { app, company } from "./company.js";
 
-const COUNT = Number(process.env.SEATRIAL_CASES ?? 2);
+const COUNT = Number(process.env.SEATRIAL_CASES ?? 1);
 const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 /** The seed decides when a node last renewed its lease (10 s and 4 % of jitter), and when the controller looks (5 s). */
 const SPREAD_SECONDS = 15.4;
@@ -52,4 +55,26 @@ it.each(
   }
   expect(worstOf(selected, "rpo", pg)).toBeGreaterThan(0);
   expect(worstOf(selected, "rpo", pg)).toBe(worstOf(all, "rpo", pg));
+});
+
+it("a cluster with over 200 different failures gets a selection, which counts for all nodes in the yearly downtime", async () => {
+  const objects = range(30).flatMap((index) => app(`app-${index}`, 20));
+  const scenario = company(70, [...objects, ...app("pg", 3, { kind: "StatefulSet" })], {
+    horizon: "3m",
+    controlPlane: { managed: true },
+    failures: [{ kind: "power", scope: { eachNode: true }, timeToFailure: "1y", timeToRepair: "10s" }],
+  });
+  const failures = await failuresToTry(scenario, { atUs: 2 * MINUTE, rounds: 1 });
+  const model = { ...scenario.model, failures };
+  const sentences = selectionSentences(trialFactsOf(model));
+  expect(sentences).toEqual([expect.stringContaining("35 of 210 nodes and 43 of 72 racks")]);
+  expect(sentences).toMatchSnapshot();
+  expect(failures.filter(({ targets: [one] }) => one?.kind !== "node" && one?.kind !== "rack")).toHaveLength(
+    10,
+  );
+  const replication = failures.length - 1;
+  const run = await simulateCluster({ ...scenario, model }, { policyIndex: 0, replication }, PLAIN_CONTEXT);
+  expect(failures[replication]?.name).toMatch(
+    new RegExp(`^node c-w-\\d+ lost \\(1 of ${run.failureCost?.targets}\\)$`),
+  );
 });

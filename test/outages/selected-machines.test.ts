@@ -5,15 +5,10 @@ import { MINUTE } from "../../src/base/units/time.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { simulatedUntil } from "../../src/cluster/simulate.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { simulateCluster } from "../../src/experiments/runner/simulate-cluster.js";
-import { PLAIN_CONTEXT } from "../../src/experiments/runner/worker-messages.js";
-import { failuresToTry } from "../../src/outages/each-failure.js";
 import type { NodeOrRack } from "../../src/outages/equivalent-machines.js";
 import { lossScreening, type ScreenedHarm } from "../../src/outages/loss-screening.js";
 import { type RunBeforeFailure, selectMachines } from "../../src/outages/selected-machines.js";
-import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { selectionSentences } from "../../src/report/recovery-text.js";
 import { app, company } from "./company.js";
 
 const NODES = range(100).map(
@@ -184,28 +179,4 @@ describe("the screening of a loss", () => {
     const keys = [0, 1, 2].flatMap((node) => [...screen([node]).amounts.keys()]);
     expect(new Set(keys.filter((key) => key.startsWith("lost "))).size).toBe(places);
   });
-});
-
-it("a cluster with over 200 different failures gets a selection, which counts for all nodes in the yearly downtime", async () => {
-  const objects = range(30).flatMap((index) => app(`app-${index}`, 20));
-  const scenario = company(70, [...objects, ...app("pg", 3, { kind: "StatefulSet" })], {
-    horizon: "3m",
-    controlPlane: { managed: true },
-    failures: [{ kind: "power", scope: { eachNode: true }, timeToFailure: "1y", timeToRepair: "10s" }],
-  });
-  const failures = await failuresToTry(scenario, { atUs: 2 * MINUTE, rounds: 1 });
-  const model = { ...scenario.model, failures };
-  expect(selectionSentences(trialFactsOf(model))).toMatchInlineSnapshot(`
-    [
-      "Tried 35 of 210 nodes and 43 of 72 racks; the others were only screened, and looked no worse.",
-    ]
-  `);
-  expect(failures.filter(({ targets: [one] }) => one?.kind !== "node" && one?.kind !== "rack")).toHaveLength(
-    10,
-  );
-  const replication = failures.length - 1;
-  const run = await simulateCluster({ ...scenario, model }, { policyIndex: 0, replication }, PLAIN_CONTEXT);
-  expect(failures[replication]?.name).toMatch(
-    new RegExp(`^node c-w-\\d+ lost \\(1 of ${run.failureCost?.targets}\\)$`),
-  );
 });

@@ -112,7 +112,7 @@ describe("a store", () => {
   it.each<[string, number, Partly<StoreFacts>]>([
     ["every partition", 2, { profile: "cassandra" }],
     ["have 3 replicas", 1, kafka({ assumed: ["default.replication.factor"] })],
-    ["accept writes with one replica", 2, kafka({ assumed: ["min.insync.replicas"] })],
+    ["one replica", 2, kafka({ assumed: ["min.insync.replicas"] })],
     ["are its zones", 2, kafka({ rackLabel: "zone", assumed: ["rackLabel"] })],
     ["racks of different sizes", 3, kafka({ rackLabel: "zone", factor: 4 }, "kafka-zookeeper")],
   ])("assumes %j once %d of five members are lost", (text, least, store) => {
@@ -123,6 +123,7 @@ describe("a store", () => {
         { stores: [{ of: DB, holders: [DB], ...store }] },
       ).map((use) => use.text);
     expect([least - 1, least].map(textsAfter)).toEqual([[], [expect.stringContaining(text)]]);
+    expect(textsAfter(least)).toMatchSnapshot();
   });
 
   it.each([

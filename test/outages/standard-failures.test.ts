@@ -84,7 +84,7 @@ describe("the choice among equivalent nodes", () => {
 
   it.each<[string, Partly<Model>, number]>([
     ["their centre, but not their rack", {}, 3],
-    ["a part of the control plane", { controlPlane: { hosts: [{ node: 0 }] } }, 4],
+    ["a control plane process", { controlPlane: { hosts: [{ node: 0 }] } }, 4],
     ["an entry point", { network: { entryPoints: [{ hosts: [{ node: 2 }] }] } }, 4],
     [
       "a manual action",

@@ -21,6 +21,6 @@ it.each([
 ])("Pending replicas are harm only below half of a Service's pods: %s", async (_, objects, centres, own, warns) => {
   const failures = centres.map((centre) => ({ kind: "power", scope: { centre }, at: "3m" }));
   const spec = specOf(objects, { horizon: "12m", failures, objectives: own }, {}, { a: 1, b: 1, c: 1 });
-  const { answer } = await resultOf(spec, { replications: 1 });
+  const { answer } = await resultOf(spec, { replications: 1, challenge: false });
   expect(answer.judgement.reasons.some(({ kind }) => kind === "badState")).toBe(warns);
 });

@@ -162,41 +162,35 @@ describe("the remedy for a Pending pod", () => {
   });
 
   it.each<[string, Partial<Binding>, RegExp]>([
-    ["cpu memory", {}, /^add more or larger nodes, or lower the request$/],
-    ["cpu tooLarge", {}, /^add nodes that are large enough/],
+    ["cpu memory", {}, /larger nodes.* request$/],
+    ["cpu tooLarge", {}, /large enough/],
     ["cpu nodeDown", {}, /^$/],
     ["cpu cordon", { immediateClass: "fast" }, /; and run kubectl uncordon; or recreate StorageClass fast /],
     ["volumeZone", { immediateClass: "fast" }, /^recreate StorageClass fast [^;]*$/],
     ["volumeZone", { ownNodes: "down" }, /^replicate the data/],
-    ["volumeZone", { ownNodes: "gone" }, /^add a node where the volume is/],
+    ["volumeZone", { ownNodes: "gone" }, /^add a node .* volume/],
     ["volumeZone", {}, /^free some capacity/],
     ["spread", {}, /^raise maxSkew/],
     ["spread", { countsTaintedNodes: true }, /^set nodeTaintsPolicy: Honor/],
     ["spread", { minDomains: 3 }, /^lower or remove minDomains/],
-    ["nodeSelector", {}, /^relax the rule, or add nodes that match$/],
-    [
-      "nodeSelector",
-      { rules: ["nodeAffinity"], ownNodes: "down" },
-      /^relax its nodeAffinity, or add nodes elsewhere that match$/,
-    ],
+    ["nodeSelector", {}, /^relax .* add nodes/],
+    ["nodeSelector", { rules: ["nodeAffinity"], ownNodes: "down" }, /nodeAffinity.* elsewhere/],
     ["nodeSelector", { rules: ["nodeSelector"], isByLocation: true }, /^relax its nodeSelector$/],
     ["taint", {}, /^tolerate the taint gpu,/],
     ["controlPlane", {}, /^add a worker node$/],
-  ])("for %s with %j is %s", (words, fields, expected) => {
-    expect(pendingAdvice(obstacleOf(`1 ${words}`, fields))).toMatch(expected);
+  ])("for %s with %j names its remedy", (words, fields, terms) => {
+    const advice = pendingAdvice(obstacleOf(`1 ${words}`, fields));
+    expect(advice).toMatch(terms);
+    expect(advice).toMatchSnapshot();
   });
 
   it.each<[string, Partial<Binding>, RegExp]>([
     ["nodeSelector", {}, /^no node matches/],
-    ["nodeSelector", { rules: ["nodeSelector"] }, /^its nodeSelector allows no node$/],
-    [
-      "nodeSelector",
-      { rules: ["nodeSelector", "nodeAffinity"], ownNodes: "down" },
-      /affinity allow only nodes that are down$/,
-    ],
-    ["volumeZone", { ownNodes: "gone", immediateClass: "fast" }, /has no node that can mount its volume$/],
-    ["volumeZone", {}, /cannot be mounted on the available nodes$/],
-    ["taint", { ownNodes: "cordoned" }, /^its tolerations allow only nodes that are cordoned$/],
+    ["nodeSelector", { rules: ["nodeSelector"] }, /nodeSelector .*no node$/],
+    ["nodeSelector", { rules: ["nodeSelector", "nodeAffinity"], ownNodes: "down" }, /affinity .* down$/],
+    ["volumeZone", { ownNodes: "gone", immediateClass: "fast" }, /no node .* volume$/],
+    ["volumeZone", {}, /mounted .* available nodes$/],
+    ["taint", { ownNodes: "cordoned" }, /tolerations .* cordoned$/],
     ["taint", { ownNodes: "gone" }, /does not tolerate \({gpu: yes}\)$/],
     ["spread", { countsTaintedNodes: true }, /cordoned nodes still count\)$/],
     ["spread", { rules: ["nodeSelector"], ownNodes: "down" }, /rejects the available nodes$/],
@@ -205,7 +199,9 @@ describe("the remedy for a Pending pod", () => {
       { immediateClass: "fast" },
       /free cpu, and .* pod limit where StorageClass fast created its volume$/,
     ],
-  ])("follows from the problem of %s with %j: %s", (words, fields, expected) => {
-    expect(rootText({ kind: "rejected", ...obstacleOf(`1 ${words}`, fields) })).toMatch(expected);
+  ])("follows from the problem of %s with %j", (words, fields, terms) => {
+    const text = rootText({ kind: "rejected", ...obstacleOf(`1 ${words}`, fields) });
+    expect(text).toMatch(terms);
+    expect(text).toMatchSnapshot();
   });
 });

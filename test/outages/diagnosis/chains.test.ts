@@ -217,8 +217,8 @@ describe("the words for a root cause", () => {
     [{ kind: "pinned", rules: ["resources.requests"] }, /requests allow no/],
     [apart, /^its pod anti-affinity did not/],
     [{ ...apart, rule: "topologySpreadConstraints" }, /^its topologySpreadConstraints did not/],
-    [{ ...apart, state: "selectsOthers" }, /does not match its own pods$/],
-    [{ ...apart, topologyKey: "kubernetes.io/hostname" }, /over nodes, but not over zones$/],
+    [{ ...apart, state: "selectsOthers" }, /labelSelector/],
+    [{ ...apart, topologyKey: "kubernetes.io/hostname" }, /nodes.* zones$/],
     [{ ...apart, topologyKey: "rack" }, /only by rack$/],
     [{ kind: "tooFewMembers", members: 2, quorum: 2 }, /cannot lose any/],
     [
@@ -237,8 +237,9 @@ describe("the words for a root cause", () => {
     [descheduled, /enables the plugin Low$/],
     [{ ...descheduled, threshold: THRESHOLD }, /above 50 ?% .* node was at 80 ?%$/],
     [{ ...descheduled, threshold: { ...THRESHOLD, podRequests: 60 } }, /alone requests 60 ?%$/],
-  ])("%j match %s", (root, expected) => {
-    expect(rootText(root)).toMatch(expected);
+  ])("name the facts of %j", (root, terms) => {
+    expect(rootText(root)).toMatch(terms);
+    expect(rootText(root)).toMatchSnapshot();
   });
 
   it("join the links of a chain with 'because', except for those that only prolong the outage", () => {
@@ -264,15 +265,15 @@ describe("the advice for an outage that needs a step of a runbook", () => {
   });
 
   it.each([
-    ["the run ended before the runbook was done", true, [runbook(null)]],
-    ["check the runbook's trigger", true, []],
-    ["it did not reach promoteReplica", true, [runbook(0, "fence")]],
-    ["reach promoteReplica sooner", false, [runbook(0, "promoteReplica")]],
-  ])("says '%s'", (advice, ongoing, runbooks) => {
+    ["is still running", "run ended", true, [runbook(null)]],
+    ["was not triggered", "trigger", true, []],
+    ["ended before the step", "not reach promoteReplica", true, [runbook(0, "fence")]],
+    ["took the step", "promoteReplica sooner", false, [runbook(0, "promoteReplica")]],
+  ])("says that the runbook %s", (_, term, ongoing, runbooks) => {
     const facts = { outage: "notPromoted", runbookSteps: ["promoteReplica"] } as const;
-    expect(adviceFor(diagnose({ runbooks }, causeRow("noPrimary", 0, 900, { facts, ongoing })))).toContain(
-      advice,
-    );
+    const advice = adviceFor(diagnose({ runbooks }, causeRow("noPrimary", 0, 900, { facts, ongoing })));
+    expect(advice).toContain(term);
+    expect(advice).toMatchSnapshot();
   });
 
   const placement = {
@@ -286,12 +287,14 @@ describe("the advice for an outage that needs a step of a runbook", () => {
     [{}, /^add a runbook step .*\(forceQuorum\)$/],
     [{ recoveries: { quorum: "promoteReplica" } }, /\(promoteReplica\)$/],
     [{ recoveries: { quorum: "restoreData" } }, /three sites, or add .* from a backup .*\(restoreData\)$/],
-    [{ recoveries: {} }, /in at least three sites$/],
-    [{ recoveries: { cluster: "promoteReplica" } }, /three sites, or give it a standby cluster$/],
+    [{ recoveries: {} }, /three sites$/],
+    [{ recoveries: { cluster: "promoteReplica" } }, /three sites.* standby cluster$/],
     [{ recoveries: {}, runbookSteps: ["forceQuorum"] }, /^let the runbook reach forceQuorum sooner/],
-  ])("for a lost quorum with %j is %s", (own, advice) => {
-    const facts = { outage: "tooFewMembers", placement, ...own } as const;
-    expect(adviceFor(diagnose({}, causeRow("noQuorum", 0, 900, { facts })))).toMatch(advice);
+  ])("for a lost quorum with %j names the ways to recover", (recoveries, terms) => {
+    const facts = { outage: "tooFewMembers", placement, ...recoveries } as const;
+    const advice = adviceFor(diagnose({}, causeRow("noQuorum", 0, 900, { facts })));
+    expect(advice).toMatch(terms);
+    expect(advice).toMatchSnapshot();
   });
 });
 

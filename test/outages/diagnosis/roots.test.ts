@@ -18,13 +18,13 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
   [
     "a nodeSelector beside a harmless affinity",
     "nodeSelector",
-    /its nodeSelector allows no node elsewhere.* can run elsewhere\.$/,
+    /nodeSelector .* elsewhere/,
     { nodes: [2, 2], objects: app("web", { pod: `${IN_A}, ${LINUX}` }), spec: [LOSE_A] },
   ],
   [
     "a resource that only one zone has",
     "resources.requests",
-    /Add nodes elsewhere that can hold the pods/,
+    /Add nodes/,
     {
       nodes: [1, 1],
       objects: [
@@ -37,7 +37,7 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
   [
     "a spread constraint that selects other pods",
     "topologySpreadConstraints",
-    /labelSelector of its spread constraint does not match its own pods/,
+    /labelSelector/,
     {
       nodes: [2, 1],
       objects: app("web", { pod: spread("wbe") }),
@@ -48,7 +48,7 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
   [
     "an affinity to a pinned workload, although there is one replica",
     "podAffinity",
-    /Remove the pod affinity of Deployment web; then run at least 2 replicas/,
+    /pod affinity .*; then .* 2 replicas/,
     {
       nodes: [2, 2],
       objects: [
@@ -73,7 +73,7 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
     },
   ],
   [
-    "a taint on the only nodes that are large enough",
+    "a taint on the only nodes with a GPU",
     "tolerations",
     /Tolerate the taint gpu/,
     {
@@ -86,7 +86,7 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
   [
     "a quota that rejects every pod, although the workload was also scaled down",
     "spec.hard",
-    /ResourceQuota none rejects its new pods/,
+    /ResourceQuota none/,
     {
       objects: [
         '{ apiVersion: v1, kind: ResourceQuota, metadata: { name: none }, spec: { hard: { pods: "0" } } }',
@@ -98,7 +98,7 @@ const CASES: readonly [title: string, setting: string, words: RegExp, parts: Par
   [
     "a single worker beside a control plane node",
     "",
-    /no worker node outside the failure/,
+    /no worker node/,
     {
       nodes: [1],
       objects: [node("master", "a", { taint: "node-role.kubernetes.io/control-plane" }), ...app("web")],
@@ -112,6 +112,7 @@ describe("the diagnosis", () => {
     const [cause] = rankCauses([run(parts)]);
     expect(`${cause?.sentence} ${cause?.remedy}`).toMatch(words);
     expect(cause?.setting).toBe(setting);
+    expect([cause?.sentence, cause?.remedy]).toMatchSnapshot();
   });
 
   it("names minDomains if the cluster has too few zones", () => {

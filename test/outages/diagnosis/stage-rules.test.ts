@@ -273,23 +273,24 @@ describe("the stages that are shown", () => {
   const FULL: Root = { kind: "cordoned", nodes: 2 };
 
   it.each<[OutageStage, CauseRow["kind"], string, Root[], RegExp]>([
-    ["scheduled", "unschedulable", WEB, [FULL], /^The new pods stay Pending: every node/],
-    ["created", "notCreated", WEB, [], /^No new pod is created\.$/],
+    ["scheduled", "unschedulable", WEB, [FULL], /Pending: .*cordoned/],
+    ["created", "notCreated", WEB, [], /created\.$/],
     ["created", "nodeFailure", WEB, [{ kind: "webhook", webhook: "w" }], /webhook w does not respond\.$/],
     ["attached", "volume", WEB, [], /^The volume stays attached/],
     ["noticed", "nodeFailure", WEB, [], /never marks/],
     ["tainted", "nodeFailure", WEB, [], /does not taint/],
     ["evicted", "nodeFailure", WEB, [], /tolerate the unreachable node/],
-    ["created", "nodeFailure", WEB, [], /^No new pod is created\.$/],
-    ["created", "nodeFailure", DB, [], /^A StatefulSet does not replace/],
+    ["created", "nodeFailure", WEB, [], /created\.$/],
+    ["created", "nodeFailure", DB, [], /StatefulSet/],
     ["created", "nodeFailure", "pod/shop/web", [], /bare pod/],
     ["serving", "oomKill", WEB, [], /^At the end, /],
     ["serving", "oomKill", WEB, [FULL], /^$/],
-  ])("say what an outage still waits for: %s after %s of %s", (stage, kind, object, chain, expected) => {
+  ])("say what an outage still waits for: %s after %s of %s, with the chain %j", (stage, kind, object, chain, expected) => {
     const atEnd: Diagnosis = { cause: causeRow(kind, 0, 1, { object }), object, chain, field: undefined };
-    expect(outageText({ ...atEnd, atEnd, stages: [{ stage, durationUs: 1, isOpen: true }] })).toMatch(
-      expected,
-    );
+    const text = outageText({ ...atEnd, atEnd, stages: [{ stage, durationUs: 1, isOpen: true }] });
+    expect(text).toMatch(expected);
+    // The hand-made row of an OOM kill has no limit to name.
+    if (kind !== "oomKill") expect(text).toMatchSnapshot();
   });
 
   it("do not repeat the reason that the reader already knows, and say nothing without a named stage", () => {
@@ -297,7 +298,7 @@ describe("the stages that are shown", () => {
     const atEnd: Diagnosis = { cause: causeRow("unschedulable", 0, 1), object: WEB, chain: [FULL], field };
     const textFor = (...stages: TimedStage[]) => outageText({ ...atEnd, atEnd, stages });
     const recovered: TimedStage = { stage: "recovered", durationUs: seconds(20) };
-    expect(textFor({ stage: "scheduled", durationUs: 1, isOpen: true })).toBe("The new pods stay Pending.");
+    expect(textFor({ stage: "scheduled", durationUs: 1, isOpen: true })).toMatch(/^[^:]*Pending\.$/);
     expect(textFor(recovered)).toBe("");
     expect(textFor({ stage: "created", durationUs: seconds(10) }, recovered)).toMatch(
       /^The outage lasts 10s until new pods are created, then 20s/,

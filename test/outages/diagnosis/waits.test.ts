@@ -104,11 +104,8 @@ describe("a pod that is Pending without failures too", () => {
     const [ended, lasting] = [run({ ...parts, spec: [MANAGED, LOST_NODE, deletion] }), run(parts)];
     const anyway = { failures: [], alsoWithoutFailures: true };
     expect(stateIn(ended, lasting)).toMatchObject({ state: "scheduledLate", ...anyway });
-    expect(stateIn(lasting, ended)).toMatchObject({
-      state: "unscheduled",
-      ...anyway,
-      reason: expect.stringContaining("without any failure too, but then ends at"),
-    });
+    expect(stateIn(lasting, ended)).toMatchObject({ state: "unscheduled", ...anyway });
+    expect(stateIn(lasting, ended)?.reason).toMatchSnapshot();
   });
 });
 
@@ -143,7 +140,7 @@ describe("the summary of a missed bound", () => {
       ],
       horizon: "12m",
     });
-    expect(expiryOf(result, metric, 120)).toMatch(/^When the 2m for web .* until the lost pods are evicted/);
+    expect(expiryOf(result, metric, 120)).toMatch(/ 2m for web .* evicted/);
     expect(expiryOf(result, metric, 390)).toMatch(/had Pending pods because .* cpu/);
     expect(expiryOf(result, metric, 600)).toMatch(/had Pending pods because .* cordoned/);
   });
@@ -155,7 +152,7 @@ describe("the summary of a missed bound", () => {
       spec: [MANAGED, `failures: [{ kind: power, scope: { nodeOf: ${WEB} }, at: 3m }]`],
       horizon: "12m",
     });
-    expect(expiryOf(result, "rto", 120)).toContain("until the lost pods are evicted");
+    expect(expiryOf(result, "rto", 120)).toContain("evicted");
   });
 
   it("does not repeat the main cause", () => {
@@ -183,7 +180,8 @@ describe("the summary of a missed bound", () => {
   it("names a restart back-off that outlasts the crash", () => {
     const crash = `failures: [{ kind: crash, scope: { containersOf: ${WEB} }, at: 70s, for: 100s }]`;
     const result = run({ spec: [MANAGED, crash], horizon: "12m" });
-    expect(expiryOf(result, "rto", 120)).toContain("Deployment web was in a restart back-off");
+    expect(expiryOf(result, "rto", 120)).toMatch(/Deployment web .* back-off/);
+    expect(expiryOf(result, "rto", 120)).toMatchSnapshot();
     expect(expiryOf(result, "rto", 600)).toBeUndefined();
   });
 });

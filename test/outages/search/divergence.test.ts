@@ -58,6 +58,6 @@ describe("two policies", () => {
   it("that agree never part", async () => {
     const found = await firstDivergence(study("BestFit, { name: again, plugin: BestFit }"), 0);
     expect(found).toBeUndefined();
-    expect(divergenceLines(found, ["a", "b"])).toEqual(["a and b place every pod on the same node."]);
+    expect(divergenceLines(found, ["a", "b"])).toMatchSnapshot();
   });
 });

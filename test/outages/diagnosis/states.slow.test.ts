@@ -69,14 +69,14 @@ const CASES: readonly Case[] = [
   [
     "a worker without a Service that exceeds its memory limit",
     { of: "deployment/default/worker", state: "restarts", setting: "resources.limits.memory", warns: true },
-    /each of its pods needs 600Mi, and its limit is 512Mi/,
+    /600Mi.* 512Mi/,
     withWorker({ resources: "limits: { memory: 512Mi }" }, "memory: 600Mi"),
     withWorker({ resources: "limits: { memory: 640Mi }" }, "memory: 600Mi"),
   ],
   [
     "a liveness probe that kills slow starters",
     { state: "restarts", cause: "slowStartKilled", setting: "startupProbe", warns: true },
-    /The livenessProbe of Deployment web killed its containers before they had started/,
+    /livenessProbe of Deployment web/,
     {
       ...web({ container: "livenessProbe: { tcpSocket: { port: 80 } }" }),
       spec: ["kubelet: { readiness: 50s }"],
@@ -111,7 +111,7 @@ const CASES: readonly Case[] = [
   [
     "a surge pod that does not fit",
     { state: "rollOut", cause: "zeroMaxUnavailable", setting: "strategy", warns: true },
-    /new pods are Pending: no single node has enough free cpu, and maxUnavailable is 0 \(25% of 2, rounded down\)/,
+    /Pending: .* cpu.* maxUnavailable is 0 \(25% of 2/,
     { ...web({}), nodes: [1], workload: [ROLLOUT] },
     {
       ...web({ deployment: "strategy: { rollingUpdate: { maxUnavailable: 1 } }" }),
@@ -124,7 +124,7 @@ const CASES: readonly Case[] = [
     {
       state: "rollOut",
       cause: "brokenRevision",
-      remedy: "Roll Deployment web back with kubectl rollout undo.",
+      remedy: expect.stringContaining("kubectl rollout undo"),
     },
     /ran a broken version/,
     {
@@ -154,7 +154,7 @@ const CASES: readonly Case[] = [
   [
     "work that is too slow even on an idle pod",
     { state: "slowResponses", setting: "" },
-    /takes 200ms on average even without a queue/,
+    /takes 200ms/,
     loaded({}, "cpu: 200ms", 1),
   ],
   [
@@ -174,7 +174,7 @@ const CASES: readonly Case[] = [
   [
     "an autoscaler whose pods request no CPU",
     { state: "cannotScale", cause: "noRequest", setting: "resources.requests", warns: true },
-    /measures cpu against the requests, and a container of Deployment web requests none/,
+    /cpu .* Deployment web/,
     autoscaled("", 4),
     autoscaled("requests: { cpu: 500m }", 4),
   ],
@@ -193,7 +193,7 @@ const CASES: readonly Case[] = [
   [
     "pods that wait for new nodes",
     { state: "scheduledLate", cause: "newNodes", warns: false },
-    /the nodes that the Cluster Autoscaler requested in a\/w had to start first/,
+    /Cluster Autoscaler .* a\/w/,
     {
       nodes: [1],
       pool: "min: 1, max: 3",
@@ -206,10 +206,10 @@ const CASES: readonly Case[] = [
     {
       state: "restarts",
       setting: "resources.limits.memory",
-      remedy: "Stop the memory growth of Deployment worker, or raise the limit if the growth ends by itself.",
+      remedy: expect.stringMatching(/growth .*Deployment worker/),
       warns: true,
     },
-    /the memory of its pods grows with their age, up to the limit of 512Mi/,
+    /grows .* 512Mi/,
     withWorker({ resources: "limits: { memory: 512Mi }" }, "memory: 400Mi, memoryGrowth: 3Gi/h"),
   ],
   [
@@ -220,7 +220,7 @@ const CASES: readonly Case[] = [
       object: "deployment/default/worker",
       setting: "volumes",
     },
-    /the nodes are under disk pressure, because the pods of Deployment worker fill the disk through a hostPath/,
+    /disk pressure.* Deployment worker .* hostPath/,
     {
       objects: [
         ...app("web", { resources: SMALL }),
@@ -251,25 +251,25 @@ const CASES: readonly Case[] = [
   [
     "a queue that outweighs work that would be too slow by itself",
     { state: "slowResponses", setting: "resources.limits.cpu" },
-    /requests wait for the CPU limit/,
+    /CPU limit/,
     loaded({}, "cpu: 120ms", 8),
   ],
   [
     "a pod that no node is large enough for",
     { state: "restarts", remedy: expect.stringMatching(/nodes with more than 100Gi of memory/) },
-    /needs 100Gi, which is more than its node has/,
+    /100Gi.* its node/,
     withWorker({ resources: SMALL }, "memory: 100Gi"),
   ],
   [
     "disks that are full from the start",
     { state: "unscheduled", cause: "shortage", setting: "" },
-    /data that belongs to no pod fills the disk/,
+    /no pod .* disk/,
     { disks: '[{ size: 10Gi, used: "90%" }]' },
   ],
   [
     "a disk to which a pod adds only the last bytes",
     { of: "deployment/default/web", cause: "shortage", object: "" },
-    /data that belongs to no pod fills the disk/,
+    /no pod .* disk/,
     {
       disks: '[{ size: 100Gi, used: "84.99%" }]',
       workload: ["diskWrites: [{ of: deployment/default/web, rate: 1Mi/s, to: logs }]"],
@@ -278,7 +278,7 @@ const CASES: readonly Case[] = [
   [
     "a time-out that is shorter than the start of a node",
     { state: "unscheduled", setting: "max-node-provision-time", remedy: expect.stringMatching(/^Raise/) },
-    /were cancelled, as they took longer than max-node-provision-time/,
+    /max-node-provision-time/,
     {
       nodes: [1],
       pool: "min: 1, max: 3",
@@ -289,7 +289,7 @@ const CASES: readonly Case[] = [
   [
     "a DaemonSet pod whose node is full",
     { of: "daemonset/default/agent", cause: "daemonPod", setting: "priorityClassName" },
-    /the pod of a DaemonSet cannot use another node/,
+    /DaemonSet/,
     {
       nodes: [1],
       objects: [...app("web"), daemonSet("1", "")],
@@ -322,13 +322,13 @@ const CASES: readonly Case[] = [
   [
     "a rollout that a full etcd refused",
     { state: "rollOut", cause: "databaseFull" },
-    /cannot finish its rollout because .* of live data fill/,
+    /live data/,
     { workload: [ROLLOUT], spec: [fillingEtcd("12Gi/h")] },
   ],
   [
     "the rollout of a DaemonSet that is in back-off after evictions",
     { state: "rollOut", cause: "shortage" },
-    /cannot finish its rollout because .*disk/,
+    /disk/,
     {
       ...agentRollout(""),
       disks: "[{ size: 100Gi, used: 65% }, { nodes: a-w-1, growth: 30Gi/min }]",
@@ -336,7 +336,7 @@ const CASES: readonly Case[] = [
     },
   ],
   [
-    "the OOM kills of a deleted pod whose kubelet is cut off from the API",
+    "the OOM kills of a deleted pod whose kubelet reaches no API server",
     { of: "deployment/default/worker", state: "restarts", setting: "resources.limits.memory" },
     /memory of its pods grows/,
     {
@@ -353,7 +353,7 @@ const CASES: readonly Case[] = [
   [
     "a rollout that reached no API server",
     { state: "rollOut", cause: "rolloutWait", warns: true },
-    /cannot finish its rollout because no API server has accepted the change/,
+    /no API server/,
     {
       workload: [ROLLOUT],
       spec: [
@@ -378,7 +378,7 @@ const CASES: readonly Case[] = [
   [
     "the loss of etcd's quorum",
     { of: "etcd", state: "noLeader", cause: "leaderless", failures: ["lost"], warns: true },
-    /too few etcd members are running/,
+    /etcd members/,
     {
       nodes: [2, 2],
       spec: [
@@ -395,9 +395,11 @@ function statesOf(result: Replication): ExplainedState[] {
 
 describe("the diagnosis of a bad state", () => {
   it.each(CASES)("explains %s", (_, expected, reason, bad, remedied) => {
-    expect(statesOf(run(bad))).toContainEqual(
-      expect.objectContaining({ ...expected, reason: expect.stringMatching(reason) }),
-    );
+    const wanted = expect.objectContaining({ ...expected, reason: expect.stringMatching(reason) });
+    const states = statesOf(run(bad));
+    expect(states).toContainEqual(wanted);
+    const state = states.find((candidate) => wanted.asymmetricMatch(candidate));
+    expect([state?.reason, state?.remedy]).toMatchSnapshot();
     if (remedied !== undefined) expect(statesOf(run(remedied))).toEqual([]);
   });
 
@@ -520,7 +522,7 @@ describe("the diagnosis of a bad state", () => {
     ];
     const workload = ["rollouts: [{ at: 1m, deployment: default/web, change: { replicas: 1 } }]"];
     expect(statesOf(run({ objects, workload })).map(({ reason }) => reason)).toEqual([
-      "Deployment web has Pending pods because no single node has enough free cpu.",
+      expect.stringMatching(/^Deployment web [^(]* cpu\.$/),
     ]);
   });
 

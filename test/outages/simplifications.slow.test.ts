@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { SIMPLIFICATION_NAMES } from "../../src/base/simplification-names.js";
+import type { Model } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
 import { recoveryTable } from "../../src/outages/recovery-table.js";
 import { reliancesIn, SIMPLIFICATIONS } from "../../src/outages/simplifications/table.js";
@@ -45,15 +46,26 @@ function compiled(setup: Setup) {
   return company(1, [], specOf(setup));
 }
 
-function reliances(
-  setup: Setup,
-  stored = (facts: TrialFacts): TrialFacts => JSON.parse(JSON.stringify(facts)),
-) {
+const runs = new Map<string, ReturnType<typeof runOf>>();
+
+function runOf(setup: Setup) {
   const { model, policies } = compiled(setup);
-  const { pods, nodes, events, series, ...run } = simulate(model, present(policies[0], "a policy"), 0, {
-    audit: false,
-  });
-  const facts = stored(trialFactsOf(model));
+  const options = { audit: false };
+  const { pods, nodes, events, series, ...run } = simulate(
+    model,
+    present(policies[0], "a policy"),
+    0,
+    options,
+  );
+  return { run, model };
+}
+
+/** Several tests read the same run. `factsOf` gives the facts that are stored beside it. */
+function reliances(setup: Setup, factsOf: (model: Model) => TrialFacts = trialFactsOf) {
+  const key = JSON.stringify(setup);
+  const { run, model } = runs.get(key) ?? runOf(setup);
+  runs.set(key, { run, model });
+  const facts: TrialFacts = JSON.parse(JSON.stringify(factsOf(model)));
   return reliancesIn(
     [run],
     recoveryTable({ ...facts, runs: [run], verdicts: [] }, run.policy)?.failures[0],
@@ -83,8 +95,11 @@ describe.each(
   });
 
   it("is settled by its field", () => {
-    const accepted = { assumptions: [{ accepts: name, text: "a drill has shown it" }] };
-    expect(found(SIMPLIFICATIONS[name].remedy ? settled : accepted)).toEqual([]);
+    const assumptions = [{ accepts: name, text: "a drill has shown it" }];
+    // An assumption changes only the stored facts, and not the run.
+    const accepting = () => trialFactsOf(compiled({ ...fires, assumptions }).model);
+    const left = SIMPLIFICATIONS[name].remedy ? found(settled) : reliances(fires, accepting);
+    expect(left.map((reliance) => reliance.name)).not.toContain(name);
   });
 });
 
@@ -297,7 +312,10 @@ describe("the table of simplifications", () => {
   });
 
   it("works without the facts that older versions did not store", () => {
-    const older = ({ simplifications, ...facts }: TrialFacts) => facts;
+    const older = (model: Model): TrialFacts => {
+      const { simplifications, ...facts } = trialFactsOf(model);
+      return facts;
+    };
     expect(reliances(CASES.unlimitedPods.fires, older)).toMatchObject([{ name: "unlimitedPods" }]);
   });
 

@@ -1,10 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
+import { simulateOneSeed } from "../capacity/one-seed.js";
+import { sentencesWith } from "../capacity/sentences.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 const ZONE = "topology.kubernetes.io/zone";
 const podsOf = (name: string, replicas: number, cpu: string, spec = {}) =>
@@ -69,7 +72,7 @@ function fileWith(requirements: object | undefined, fields = {}): string {
 }
 
 async function outputOf(...args: string[]): Promise<string> {
-  const { stdout, stderr } = await workspace.inFolder(...args);
+  const { stdout, stderr } = await workspace.inFolder(...args, "--no-challenge");
   return (stdout + stderr).replace(/\s+/g, " ");
 }
 
@@ -90,14 +93,8 @@ it.each<[string, object, object, RegExp]>([
     {},
     /FAIL .*only 50 %/,
   ],
-  [
-    "a site that is not lost",
-    { capacity: 0.5, capacityWithout: { remote: 0.9 } },
-    {},
-    /WARN .*not tested by the loss of site remote/,
-  ],
   ["a capacity without a loss", { capacity: "100%" }, { failures: [] }, /WARN .*capacity was not tested/],
-  ["the requirements of a plan without a loss", { recoverFrom: [] }, { failures: [] }, /PASS/],
+  ["the requirements of a plan without a loss", { recoverFrom: [] }, { failures: [] }, /MET /],
   [
     "pods that may wait",
     { capacity: "100%", allowPending: ["default/batch-*"] },
@@ -109,13 +106,22 @@ it.each<[string, object, object, RegExp]>([
   expect(await outputOf("run", fileWith(requirements, fields))).toMatch(expected);
 });
 
+it("a run names the site whose capacity it has not tested", async () => {
+  const text = await outputOf("run", fileWith({ capacity: 0.5, capacityWithout: { remote: 0.9 } }));
+  expect(text).toMatch(/WARN .*not tested .* site remote/);
+  expect(sentencesWith(text, "site remote")).toMatchSnapshot();
+});
+
 it.each([
   [{}, { workload: { objects: [web] }, ...lost({ for: "15m" }) }],
   [{ allowPending: ["default/web-*"] }, {}],
 ])("the full capacity is no looser than a part in case %#", async (requirements, fields) => {
   const codes = [];
   for (const capacity of ["50%", "99%", "100%"])
-    codes.push((await workspace.inFolder("run", fileWith({ ...requirements, capacity }, fields))).code);
+    codes.push(
+      (await workspace.inFolder("run", fileWith({ ...requirements, capacity }, fields), "--no-challenge"))
+        .code,
+    );
   expect(codes).toEqual([0, 1, 1]);
 });
 
