@@ -71,7 +71,9 @@ describe("a drain", () => {
     const items = running(PIN);
     const { code, stdout } = await schedule(items, "--drain", "n");
     expect(code).toBe(1);
-    expect(stdout).toContain("0 placed, 0 pending, 1 back on a drained node");
+    const totals = /^.*0 placed, 0 pending, 1 .*$/m.exec(stdout)?.[0];
+    expect(totals).toBeDefined();
+    expect(totals).toMatchSnapshot();
     const explained = await workspace.inProcess("explain", ...snapshot(items), "--drain", "n");
     expect(explained.stdout).toContain("not empty: spec.nodeName bypasses the cordon");
   });

@@ -1,48 +1,16 @@
 /** Tests the sampling of placements on clusters of a few nodes with 8 CPUs each. Only their start is simulated. */
+
 import { describe, expect, it } from "vitest";
-import { present } from "../../src/base/assert.js";
 import { settleDescheduler } from "../../src/placement/sampling/descheduling.js";
-import { Rehearsal } from "../../src/placement/sampling/rehearsal.js";
-import {
-  actualPlacement,
-  type SampleOptions,
-  samplingSteps,
-  simplestFirst,
-  startedIn,
-} from "../../src/placement/sampling/samples.js";
+import { actualPlacement, samplingSteps, simplestFirst } from "../../src/placement/sampling/samples.js";
 import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.js";
-import { registryWith } from "../../src/policies/registry.js";
-import { HOST, specOf, spread, textOf, ZONE } from "../challenges/support.js";
-import { compiledOf } from "../cluster/scenarios.js";
-import { modelWith, seconds } from "../hand-made.js";
+import { HOST, spread, ZONE } from "../challenges/support.js";
+import { modelWith } from "../hand-made.js";
 import { app } from "../outages/company.js";
+import { start } from "./started.js";
 
 const [WEB, DB] = ["deployment/default/web", "statefulset/default/db"];
 const THREE_ZONES = { a: 1, b: 1, c: 1 };
-
-function start(objects: object[], nodes: Record<string, number>, spec: object = {}, workload: object = {}) {
-  const { model, policies } = compiledOf(
-    textOf(specOf(objects, spec, { defaultTraffic: undefined, ...workload }, nodes)),
-  );
-  const policy = present(policies[0], "there is a policy");
-  const options: SampleOptions = {
-    model,
-    policy,
-    registry: registryWith(),
-    atUs: seconds(90),
-    hasHistory: false,
-    countsPods: false,
-  };
-  const started = present(startedIn(options, 0)[0], "there is a cluster");
-  /** Binds the replicas to these nodes, in the order of their workloads' names. */
-  const placedOn = (...names: string[]): Rehearsal => {
-    const rehearsal = Rehearsal.of(started, { profiles: policy.profiles });
-    for (const [index, replica] of started.workloads.flatMap(({ replicas }) => replicas).entries())
-      rehearsal.create(replica, undefined, names[index]);
-    return rehearsal;
-  };
-  return { started, options, placedOn };
-}
 
 function withSpec([workload, ...others]: object[], fields: object): object[] {
   return [{ ...workload, spec: { ...(workload as { spec: object }).spec, ...fields } }, ...others];
@@ -154,51 +122,6 @@ describe("the samples", () => {
       .flatMap((step) => step())
       .flatMap(({ clusters }) => clusters[0]?.layout.map(({ node }) => node));
     expect(nodes).toEqual(Array(count).fill("a-w-1"));
-  });
-});
-
-describe("a new cluster whose policy packs pods", () => {
-  const BEST_FIT = { policies: [{ name: "best-fit", plugin: "BestFit" }] };
-  const layoutsOf = (objects: object[], nodes: Record<string, number>) => {
-    const { started, options } = start(objects, nodes, BEST_FIT);
-    const samples = samplingSteps([started], options).flatMap((step) => step());
-    return samples.map(({ clusters }) => present(clusters[0], "there is a cluster").layout);
-  };
-  const agent = (cpu: number): object => {
-    const { spec, ...head } = app("agent", 1, { kind: "DaemonSet", cpu })[0] as { spec: object };
-    return { ...head, spec: { ...spec, replicas: undefined } };
-  };
-
-  it("can follow a DaemonSet into the first zone", () => {
-    // Four nodes that are chosen at random are all in zone a once in 130 times.
-    const layouts = layoutsOf([...app("web", 8, { cpu: 3 }), agent(1)], { a: 10, b: 10, c: 10 });
-    const gathered = layouts.filter((layout) => layout.every(({ node }) => node.startsWith("a-")));
-    expect(gathered.length).toBeGreaterThan(10);
-    expect(gathered.length).toBeLessThan(60);
-  });
-
-  it("leaves each node the capacity for a DaemonSet's pod that comes late", () => {
-    for (const layout of layoutsOf([...app("web", 9, { cpu: 2 }), agent(1)], THREE_ZONES))
-      expect(layout.map(({ node }) => node[0]).sort()).toEqual([..."aaabbbccc"]);
-  });
-
-  it("can schedule a pod before one of a higher priority", () => {
-    const urgent = {
-      apiVersion: "scheduling.k8s.io/v1",
-      kind: "PriorityClass",
-      metadata: { name: "urgent" },
-      value: 9,
-    };
-    const objects = [
-      urgent,
-      ...app("big", 1, { cpu: 6 }),
-      ...app("web", 2, { cpu: 2, pod: { priorityClassName: "urgent" } }),
-    ];
-    // If web comes first, its pods share a node. Otherwise one fills that of big.
-    const sizes = layoutsOf(objects, THREE_ZONES).map(
-      (layout) => new Set(layout.flatMap(({ workload, node }) => (workload === WEB ? node : []))).size,
-    );
-    expect(new Set(sizes)).toEqual(new Set([1, 2]));
   });
 });
 

@@ -8,6 +8,9 @@ import { pendingPods, schedulePending } from "../../src/placement/schedule.js";
 import { smallLosses } from "../../src/placement/small-losses.js";
 import { clusterOf, type Json, nodeJson, objectsOf, type PodJson, podJson } from "../snapshot/support.js";
 
+/** Seed 20 is the first with harmless losses both with and without a copy. `npm run nightly` sets SEATRIAL_CASES. */
+const SEEDS = process.env.SEATRIAL_CASES ? range(Number(process.env.SEATRIAL_CASES)) : range(20, 25);
+
 const keysOf = (pods: readonly PlacedPod[]): string[] => pods.map(({ key }) => key).sort();
 const ownedBy = (name: string, kind = "ReplicaSet") => ({ owner: { kind, name } });
 const HOSTNAME = "kubernetes.io/hostname";
@@ -76,7 +79,7 @@ describe("the rehearsal of small losses", () => {
       return [{ nodes: [node] }, { nodes: [node, next] }, { nodes: [node], drained: [next] }];
     });
     const seen = new Set<string>();
-    for (const seed of range(40)) {
+    for (const seed of SEEDS) {
       const placement = seededCluster(seed);
       const rehearse = smallLosses(placement);
       const copy = vi.spyOn(placement, "copy");
