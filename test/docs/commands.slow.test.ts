@@ -1,6 +1,6 @@
 /**
  * Runs the commands in the manual and checks that they print the output that the pages quote. To update the
- * quoted output, run `npx vitest run test/docs/commands.slow.test.ts -u`.
+ * quoted output, run `npm run wording -- test/docs`.
  */
 import { describe, it } from "vitest";
 import { isOnPath } from "../real-api-server.js";

@@ -20,7 +20,7 @@ const BLOCK = /^(?: *<!-- ([^\n]*) -->\n)?( *)```(\w+)\n(.*?)^\2```$/gms;
 
 /**
  * Runs the commands on a page of the manual. Fails if a command has an unexpected exit code or its output
- * differs from what the page quotes. `vitest run FILE -u` updates the quoted output.
+ * differs from what the page quotes. `npm run wording` updates the quoted output.
  */
 export async function expectPageToMatchCommands(page: string): Promise<void> {
   const file = join(ROOT, page);

@@ -6,7 +6,7 @@
  * `seatrial`, without any shell syntax, therefore runs in this process.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect, vi } from "vitest";
 import { type CommandResult, Workspace } from "../app/cli/harness.js";
@@ -47,7 +47,7 @@ exec '${join(ROOT, "dist/cli/main.js")}' "$@"
 
   /** Like `run`, but a command that another page has quoted is not repeated, and then writes no files. */
   async outputOf(command: string, exitCode: number): Promise<string> {
-    if (command === "npm start") return this.outputOf(startCommand(), exitCode);
+    if (command === "npm start") return startOutputOfCi() ?? this.outputOf(startCommand(), exitCode);
     if (!this.#readsOnlyRepository(command)) return this.run(command, exitCode);
     const result = quotedResults.get(command) ?? (await this.#execute(command));
     quotedResults.set(command, result);
@@ -97,6 +97,12 @@ exec '${join(ROOT, "dist/cli/main.js")}' "$@"
     });
     return { code: status ?? -1, stdout, stderr };
   }
+}
+
+/** `.ci/run` has already run the main job, which is among the longest commands of the manual. */
+function startOutputOfCi(): string | undefined {
+  const file = process.env.SEATRIAL_START_OUTPUT;
+  return file === undefined ? undefined : readFileSync(file, "utf8").trimEnd();
 }
 
 /** The page's folder is not a package, so the command behind `npm start` runs without npm. */
