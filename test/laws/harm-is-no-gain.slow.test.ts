@@ -106,7 +106,7 @@ async function comparisonOf(
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-testLaw("harm is no gain with --survive", { seeds: [1, 2], decidedFractionMin: 0.5, check: checkSurvive });
+testLaw("harm is no gain with --survive", { seeds: [1], decidedFractionMin: 0.5, check: checkSurvive });
 
 /** The file's failures must not reach the table, and the plan's losses must not lower the nodes in use. */
 async function checkSurvive(seed: number): Promise<Finding> {

@@ -13,7 +13,10 @@ export interface Finding {
 }
 
 export interface Law {
-  /** The seeds to use unless the environment selects others. The first must have something to decide, and should be cheap. */
+  /**
+   * The seeds to use unless the environment selects others. The first must have something to decide, and should be cheap.
+   * A seed that has failed stays in the list. `npm run nightly` tries further ones.
+   */
   readonly seeds: readonly number[];
   /** The test fails if the law had something to decide for a smaller fraction of the seeds, rounded down. */
   readonly decidedFractionMin: number;
@@ -41,7 +44,11 @@ export function testLaw(title: string, law: Law): void {
     }
     const count = `${decided} of ${seeds.length} inputs had something to decide`;
     expect(failed.length, [count, ...failed].join("\n")).toBe(0);
-    const decidedMin = IS_ONE_SEED ? 1 : Math.floor(law.decidedFractionMin * seeds.length);
+    // A law that lists only one or two seeds must still decide something.
+    const decidedMin = Math.max(
+      seeds[0] === law.seeds[0] ? 1 : 0,
+      Math.floor(law.decidedFractionMin * seeds.length),
+    );
     expect(decided, count).toBeGreaterThanOrEqual(decidedMin);
   });
 }

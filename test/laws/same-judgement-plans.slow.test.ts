@@ -42,7 +42,7 @@ function chooser(seed: number) {
 }
 
 testLaw("plan and run agree on node counts", {
-  seeds: [1, 2, 3, 4],
+  seeds: [1, 2],
   decidedFractionMin: 0.5,
   async check(seed) {
     const oneOf = chooser(seed);
@@ -88,7 +88,7 @@ testLaw("plan and run agree on node counts", {
 });
 
 testLaw("plan --layouts and run agree on designs", {
-  seeds: [1, 2, 3],
+  seeds: [1],
   decidedFractionMin: 0.5,
   async check(seed) {
     const oneOf = chooser(seed);

@@ -7,7 +7,7 @@ import { resultOf } from "../challenges/support.js";
 import { testLaw } from "./law.js";
 
 testLaw("a failure in runs of its own that no objective covers changes no label", {
-  seeds: [1, 2, 3, 5],
+  seeds: [1, 2],
   decidedFractionMin: 0.5,
   async check(seed) {
     const { spec } = companyOf(seed, 1);

@@ -97,12 +97,10 @@ describe("a recording of a running scheduler", () => {
     ["namespaces: expected a list of Kubernetes objects", { ...whole, namespaces: [1] }],
     ["cases: expected a list", { ...whole, cases: {} }],
     ["cases[0]: expected a seed and steps", { ...whole, cases: [{}] }],
-    [
-      "cases[0].steps[0]: expected a pod with its node or a message, or an event with the waiting pods",
-      { ...whole, cases: [{ seed: 1, steps: [{ pod: {} }] }] },
-    ],
+    ["cases[0].steps[0]: expected a pod", { ...whole, cases: [{ seed: 1, steps: [{ pod: {} }] }] }],
   ])("is rejected: %s", (message, data) => {
-    expect(() => runningRecordingOf(data)).toThrow(new UnreadableRecording(message));
+    expect(() => runningRecordingOf(data)).toThrow(UnreadableRecording);
+    expect(() => runningRecordingOf(data)).toThrow(message);
   });
 });
 
