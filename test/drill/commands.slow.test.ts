@@ -64,9 +64,15 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
   const env = () => ({ KUBECONFIG: server.kubeconfig, KUBECACHEDIR: `${workspace.folder}/cache` });
   const run = (printed: string) => execute(["sh", "-c", typed(printed)], env());
   const succeeds = async (printed: string) => expect(await run(printed)).toMatchObject({ ok: true });
-  const read = async (object: string, path: string) =>
-    (await server.kubectl(["get", object, "-o", `jsonpath={${path}}`])).stdout;
-  const podsOn = async (node: string) => read("pods", `.items[?(@.spec.nodeName=="${node}")].metadata.name`);
+  // A start of kubectl costs far more than a request, so only the commands under test use it.
+  const specOf = async (path: string) => ((await server.call("GET", path)) as { spec: object }).spec;
+  const nodeSpec = async (node: string) => JSON.stringify(await specOf(`/api/v1/nodes/${node}`));
+  const podsOn = async (node: string) => {
+    const list = await server.call("GET", `/api/v1/pods?fieldSelector=spec.nodeName=${node}`);
+    return (list as { items: { metadata: { name: string } }[] }).items
+      .map(({ metadata }) => metadata.name)
+      .join();
+  };
   const containers = [{ name: "main", image: "app" }];
 
   /** No kubelet runs, so the pod has no grace period to wait for. */
@@ -97,7 +103,7 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
     ["cordon", "uncordon", "unschedulable"],
     ["taint", "untaint", "out-of-service"],
   ] as const)("%s changes only its nodes, and %s restores them", async (step, undo, mark) => {
-    const specs = async () => Promise.all(["n1", "n2", "n3"].map((node) => read(`node/${node}`, ".spec")));
+    const specs = async () => Promise.all(["n1", "n2", "n3"].map(nodeSpec));
     const before = await specs();
     await succeeds(command(step, ["n1", "n2"]));
     expect((await specs()).map((spec) => spec.includes(mark))).toEqual([true, true, false]);
@@ -108,11 +114,11 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
   it("drain evicts the pods, after a trial that changes nothing", async () => {
     await addPod("web", "n1");
     await succeeds(command("tryDrain", ["n1"], false));
-    expect([await podsOn("n1"), await read("node/n1", ".spec")]).toEqual(["web", "{}"]);
+    expect([await podsOn("n1"), await nodeSpec("n1")]).toEqual(["web", "{}"]);
     await succeeds(command("drain", ["n1"], false, 60 * SECOND));
     expect(await podsOn("n1")).toBe("");
     await succeeds(command("uncordon", ["n1"]));
-    expect(await read("node/n1", ".spec")).toBe("{}");
+    expect(await nodeSpec("n1")).toBe("{}");
   });
 
   it("drain deletes a pod without a controller only if it is forced, and the trial shows that", async () => {
@@ -122,10 +128,10 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
       output: expect.stringContaining("default/bare"),
     });
     await succeeds(command("tryDrain", ["n2"], true));
-    expect([await podsOn("n2"), await read("node/n2", ".spec")]).toEqual(["bare", "{}"]);
+    expect([await podsOn("n2"), await nodeSpec("n2")]).toEqual(["bare", "{}"]);
     await succeeds(command("drain", ["n2"], true, 60 * SECOND));
     await succeeds(command("uncordon", ["n2"]));
-    expect([await podsOn("n2"), await read("node/n2", ".spec")]).toEqual(["", "{}"]);
+    expect([await podsOn("n2"), await nodeSpec("n2")]).toEqual(["", "{}"]);
   });
 
   it("drain gives up if a PodDisruptionBudget blocks it", async () => {
@@ -148,7 +154,7 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
       output: expect.stringContaining("timeout"),
     });
     await succeeds(command("uncordon", ["n3"]));
-    expect([await podsOn("n3"), await read("node/n3", ".spec")]).toEqual(["db", "{}"]);
+    expect([await podsOn("n3"), await nodeSpec("n3")]).toEqual(["db", "{}"]);
   });
 
   it.each([
@@ -160,13 +166,14 @@ describe.skipIf(!hasApiServer)("the commands for kubectl", () => {
     const labels = { app: kind };
     const [api, selector] =
       kind === "replicationcontroller" ? ["api", labels] : ["apis/apps", { matchLabels: labels }];
-    await server.call("POST", `/${api}/v1/namespaces/default/${kind}s`, {
+    const collection = `/${api}/v1/namespaces/default/${kind}s`;
+    await server.call("POST", collection, {
       metadata: { name: "shop" },
       spec: { replicas: 2, selector, template: { metadata: { labels }, spec: { containers } } },
     });
     for (const replicas of [5, 2]) {
       await succeeds(command("scale", `${kind}/shop`, "default", replicas));
-      expect(await read(`${kind}/shop`, ".spec.replicas")).toBe(`${replicas}`);
+      expect(await specOf(`${collection}/shop`)).toMatchObject({ replicas });
     }
   });
 

@@ -50,7 +50,14 @@ spec:
             spec: { containers: [{ name: main, image: "web:1" }], ${pod} }
 `,
   );
-  const { stdout } = await workspace.inProcess("run", "shop.yaml", "--json", "--out", "out");
+  const { stdout } = await workspace.inProcess(
+    "run",
+    "shop.yaml",
+    "--json",
+    "--no-challenge",
+    "--out",
+    "out",
+  );
   return (JSON.parse(stdout) as { answer: Summary }).answer.assumptions;
 }
 

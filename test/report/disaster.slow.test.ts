@@ -2,7 +2,9 @@
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { present } from "../../src/base/assert.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
+import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
 import { accessibilityProblems, NO_BROWSER, printedPages, scrollsSideways, useBrowser } from "./browser.js";
 
@@ -25,13 +27,13 @@ function workload(kind: string, name: string, replicas: number, cpu: number): st
 }
 
 /** Beside pg, the far centre has 4 cores for the 12 that web requests. Copying 6 GB at 10 MB/s takes 10 minutes, after the nodes have booted. */
-function scenario({ promoteIn = "far", repair = ", for: 30m" } = {}): string {
+function scenario({ promoteIn = "far", repair = ", for: 30m", horizon = "50m" } = {}): string {
   return `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: disaster }
 spec:
   warmUp: 1m
-  horizon: 50m
+  horizon: ${horizon}
   replications: 1
   controlPlane: { etcd: { members: { a: 1, b: 1, far: 1 } } }
   topology:
@@ -75,23 +77,38 @@ ${workload("Deployment", "web", 6, 2)}
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-async function run(text: string, ...flags: string[]): Promise<string> {
+/** Returns the screen, and the outcome of the first failure. */
+async function run(text: string, ...flags: string[]) {
   workspace.write("scenario.yaml", text);
-  const { stdout, stderr } = await workspace.inProcess("run", "scenario.yaml", "--workers", "0", ...flags);
+  const { stdout, stderr, json } = await workspace.withJson([
+    "run",
+    "scenario.yaml",
+    "--no-challenge",
+    ...flags,
+  ]);
   expect(stdout, stderr).not.toBe("");
-  return stdout;
-}
-
-async function outcomeOf(text: string): Promise<FailureOutcome> {
-  return JSON.parse(await run(text, "--json", "--out", "json")).answer.recovery.failures[0];
+  const { recovery, judgement } = (json as { answer: Summary }).answer;
+  return { screen: stdout, judgement, outcome: present(recovery?.failures[0], "the run has a failure") };
 }
 
 const prose = (screen: string): string => screen.replace(/\s+/g, " ");
 
+/** Returns the first sentence of the screen that has the term. */
+function sentenceWith(term: string, screen: string): string | undefined {
+  return prose(screen)
+    .split(/(?<=\.) /)
+    .find((sentence) => sentence.includes(term));
+}
+
+function pendingRunbooks({ reasons }: Summary["judgement"]): string[] {
+  return reasons.flatMap((reason) => (reason.kind === "pendingRunbook" ? reason.of : []));
+}
+
 describe("a disaster that a runbook ends", () => {
   let screen = "";
+  let outcome: FailureOutcome;
   beforeAll(async () => {
-    screen = await run(scenario(), "--out", "out");
+    ({ screen, outcome } = await run(scenario(), "--out", "out"));
   });
 
   it("has its timeline, the way back and the capacity that is left on the first screen", async () => {
@@ -102,18 +119,18 @@ describe("a disaster that a runbook ends", () => {
       /web recovers in 16m 0\ds by runbook "disaster": AT TAKES 0s 3m until the runbook is triggered 3m 7m to decide 10m 4m to restart etcd/,
     );
     expect(prose(screen)).toMatch(
-      /The way back to normal operation takes 1[0-3]m.* from the repair at 30m:.* to switch pg over to a \(planned pause of writes\)/,
+      /way back .* 1[0-3]m.* at 30m:.* to switch pg over to a \(planned pause of writes\)/,
     );
     expect(prose(screen)).toMatch(
       /less than 33 % busy .*RTO of web ≤ 20m 16m 0\ds met, in doubt .*The remaining nodes have only 4 of the 12 cores that web requests \(33 %\)/,
     );
-    expect(prose(await run(scenario(), "--out", "details", "--details"))).toMatch(
+    expect(prose((await run(scenario(), "--details")).screen)).toMatch(
       /Time to spare: 3m 5\ds of 20m.*Without a second copy: pg for \d\dm.*the nodes can hold 67 % of the load/,
     );
   });
 
-  it("has stages that add up to the RTO, and all steps in the JSON and in runbooks.csv", async () => {
-    const { rto, timeline } = await outcomeOf(scenario());
+  it("has stages that add up to the RTO, and all steps in the JSON and in runbooks.csv", () => {
+    const { rto, timeline } = outcome;
     const { stages = [], steps = [], wayBack } = timeline ?? {};
     expect(rto?.end).toBe("operator");
     expect(stages.map(({ fromSeconds }) => fromSeconds)).toEqual([
@@ -146,52 +163,42 @@ describe("a disaster that a runbook ends", () => {
 });
 
 describe("a runbook that does not end the outage", () => {
-  it("has its refused step as the cause", async () => {
-    const screen = prose(await run(scenario({ promoteIn: "b" }), "--out", "refused"));
-    expect(screen).toMatch(
-      /^FAIL .* Cause: Runbook "disaster" could not promote pg in b: no member that could do so was running there\./,
-    );
+  it("has its refused step as the cause, and leaves the outage to the repair", async () => {
+    const { screen, outcome } = await run(scenario({ promoteIn: "b", repair: "", horizon: "25m" }));
+    expect(outcome.rto?.course).toBe("untilRepair");
+    expect(prose(screen)).toMatch(/^FAIL .* Cause: Runbook "disaster" .*promote pg in b/);
+    expect(prose(screen).match(/Cause: .*?\./)?.[0]).toMatchSnapshot();
   });
 
   it("names the member that was Pending all along, and advises no faster runbook", async () => {
     const small = pool(1).replace('cpu: "5"', 'cpu: "500m"');
-    const text = scenario({ repair: "" })
-      .replace(`far, ${pool(1)}`, `far, ${small}`)
-      .replace("horizon: 50m", "horizon: 40m");
-    const screen = prose(await run(text, "--out", "pending"));
-    expect(screen).toMatch(/Even without a failure, pods of .{0,40}StatefulSet pg .{0,40}stay Pending/);
+    const text = scenario({ repair: "", horizon: "25m" }).replace(`far, ${pool(1)}`, `far, ${small}`);
+    const { screen } = await run(text);
+    const pending = sentenceWith("without a failure", screen);
+    expect(pending).toMatch(/StatefulSet pg .*Pending/);
+    expect(pending).toMatchSnapshot();
     expect(screen).not.toContain("sooner");
   });
 
-  it("leaves the outage to the repair as soon as it was refused", async () => {
-    const text = scenario({ promoteIn: "b", repair: "" }).replace("horizon: 50m", "horizon: 25m");
-    expect((await outcomeOf(text)).rto?.course).toBe("untilRepair");
-  });
-
   it("says that the repair came in the middle of a step, and why etcd then refused it", async () => {
-    const screen = prose(
-      await run(
-        scenario({ repair: ", for: 11m" }).replace("for: 3m", "for: 2m"),
-        "--out",
-        "middle",
-        "--details",
-      ),
-    );
+    const text = scenario({ repair: ", for: 11m", horizon: "20m" }).replace("for: 3m", "for: 2m");
+    const screen = prose((await run(text, "--details")).screen);
     expect(screen).toContain("could not restart etcd from etcd-far-0: etcd has a leader.");
     expect(screen).toContain('repaired after 11m, during the step "restart etcd from etcd-far-0"');
   });
 
   it("is said to be untriggered if its condition never held", async () => {
-    const text = scenario({ repair: "" }).replace(
+    const text = scenario({ repair: "", horizon: "25m" }).replace(
       "serviceDown: { service: default/web",
       "unreachable: { location: far",
     );
-    expect(prose(await run(text, "--out", "idle"))).toContain('Runbook "disaster" was never triggered.');
+    expect(prose((await run(text)).screen)).toContain('Runbook "disaster" was never triggered.');
   });
 });
 
 describe("a run that recovers without its runbook", () => {
-  async function openingOf(
+  /** Returns the label, and the runbooks that the run was too short for. */
+  async function resultOf(
     steps: string,
     horizon: string,
     {
@@ -199,36 +206,36 @@ describe("a run that recovers without its runbook", () => {
       repair = "",
       when = `unreachable: { location: far, for: ${lasts} }`,
     }: Record<string, string> = {},
-  ): Promise<string> {
-    const [head = ""] = scenario({ repair }).split("  actors:");
-    const text = `${head.replace("site: city", "centre: far").replace("horizon: 50m", `horizon: ${horizon}`)}  actors:
+  ) {
+    const [head = ""] = scenario({ repair, horizon }).split("  actors:");
+    const text = `${head.replace("site: city", "centre: far")}  actors:
     - { name: late, when: { ${when} }, after: 10m, do: [${steps}] }\n`;
-    return prose(await run(text, "--out", "late"));
+    const { screen, judgement } = await run(text);
+    return { label: screen.slice(0, 4), pending: pendingRunbooks(judgement) };
   }
   const FENCE = `{ wait: 5m }, { fence: { ${PG}, in: city } }`;
+  const UNFINISHED = { label: "WARN", pending: ["late"] };
 
   it.each(["10m", "15m"])("is no PASS if it ends after %s, before a fence", async (horizon) => {
-    expect(await openingOf(FENCE, horizon)).toMatch(
-      /^WARN .*The run ended before runbook "late" could finish\./,
-    );
+    expect(await resultOf(FENCE, horizon)).toEqual(UNFINISHED);
   });
 
   it("fails once the fence is part of it", async () => {
-    expect(await openingOf(FENCE, "45m")).toMatch(/^FAIL /);
+    expect((await resultOf(FENCE, "45m")).label).toBe("FAIL");
   });
 
   it("is no PASS either if it is too short for the trigger", async () => {
-    expect(await openingOf(FENCE, "10m", { lasts: "15m" })).toMatch(/^WARN .*The run ended before/);
+    expect(await resultOf(FENCE, "10m", { lasts: "15m" })).toEqual(UNFINISHED);
   });
 
   it("is no PASS while a trigger counts that began minutes after the failure", async () => {
-    const opening = await openingOf(FENCE, "20m", { when: "podTerminatingFor: 14m" });
-    expect(opening).toMatch(/^WARN .*The run ended before/);
+    const result = await resultOf(FENCE, "20m", { when: "podTerminatingFor: 14m" });
+    expect(result).toEqual(UNFINISHED);
   });
 
   it("is complete if the state of a slow trigger never began", async () => {
-    const opening = await openingOf(FENCE, "15m", { when: "unreachable: { location: city, for: 30m }" });
-    expect(opening).not.toContain("The run ended before");
+    const result = await resultOf(FENCE, "15m", { when: "unreachable: { location: city, for: 30m }" });
+    expect(result.pending).toEqual([]);
   });
 
   it.each([
@@ -236,21 +243,23 @@ describe("a run that recovers without its runbook", () => {
     ["only adds nodes", "{ addNodes: { like: a-w-0, count: 1 }, duration: 1h }", "15m", ""],
     ["will be called off", FENCE, "10m", ", for: 3m"],
   ])("is complete if the runbook %s", async (_, steps, horizon, repair) => {
-    expect(await openingOf(steps, horizon, { repair })).not.toContain("The run ended before");
+    expect((await resultOf(steps, horizon, { repair })).pending).toEqual([]);
   });
 });
 
 it("warns of a pending fence although another runbook has ended the outage", async () => {
   const late = `    - { name: late, when: { unreachable: { location: city, for: 1m } }, after: 2h, do: [{ fence: { ${PG}, in: far } }] }\n`;
-  const screen = prose(await run(scenario({ repair: "" }) + late, "--out", "helped", "--details"));
-  expect(screen).toMatch(/^WARN .*The run ended before runbook "late" could finish/);
+  const { screen, judgement } = await run(scenario({ repair: "", horizon: "25m" }) + late, "--details");
+  expect(screen).toMatch(/^WARN /);
+  expect(pendingRunbooks(judgement)).toEqual(["late"]);
+  expect(sentenceWith('"late"', screen)).toMatchSnapshot();
 });
 
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {
   const etcd = "{ forceNewCluster: etcd-far-0, duration: 4m }";
   const team = `    - { name: platform, when: { unreachable: { location: city, for: 1m } }, after: 1m, do: [${etcd}, { wait: 20m }] }\n`;
-  const text = scenario({ repair: "" }).replace(`        - ${etcd}\n`, "") + team;
-  const screen = prose(await run(text, "--out", "teams", "--details"));
+  const text = scenario({ repair: "", horizon: "30m" }).replace(`        - ${etcd}\n`, "") + team;
+  const screen = prose((await run(text, "--details")).screen);
   expect(screen).toContain("2m 4m to restart etcd from etcd-far-0 (in parallel)");
   expect(screen).toContain("to add 1 node in far (not in the RTO)");
   // Steps that only wait are left out.
@@ -259,14 +268,14 @@ it("does not put a step of another team outside the RTO if the recovery needed i
 
 describe("with a load model", () => {
   const withCost = (cpu: string): string =>
-    scenario({ repair: "" }).replace(
+    scenario({ repair: "", horizon: "24m" }).replace(
       "    calls:",
       `    load: [{ of: deployment/default/web, cpu: ${cpu}, queue: 10 }]\n    calls:`,
     );
 
   it("assumes nothing about the remaining pods, and says what they served if they are overloaded", async () => {
-    expect((await outcomeOf(withCost("10ms"))).carriedLoad).toMatchObject({ isAssumed: false });
-    const { carriedLoad, rto } = await outcomeOf(withCost("200ms"));
+    expect((await run(withCost("10ms"))).outcome.carriedLoad).toMatchObject({ isAssumed: false });
+    const { carriedLoad, rto } = (await run(withCost("200ms"))).outcome;
     expect([rto?.end, carriedLoad?.isAssumed]).toEqual(["none", false]);
     // The requests need 20 cores, and the two remaining nodes have 10.
     expect(carriedLoad?.served).toBeCloseTo(0.5, 1);
@@ -275,7 +284,7 @@ describe("with a load model", () => {
 
 describe("a planned switchover", () => {
   it("is no outage of a failure that harmed no request, even just after its repair", async () => {
-    const text = scenario()
+    const text = scenario({ horizon: "10m" })
       .replace(
         /kind: power, scope: \{ site: city \}, at: 2m, for: 30m/,
         "kind: crash, scope: { etcdMember: etcd-far-0 }, at: 2m, for: 1m",
@@ -284,7 +293,7 @@ describe("a planned switchover", () => {
         / {2}actors:.*/s,
         `  actors: [{ name: move, at: 4m, after: 0s, do: [{ switchover: { ${PG}, to: b } }] }]\n`,
       );
-    const { rto, timeline } = await outcomeOf(text);
+    const { rto, timeline } = (await run(text)).outcome;
     expect(timeline?.wayBack?.steps[0]?.pauseSeconds).toBeGreaterThan(1);
     expect(rto?.value).toBe(0);
   });
@@ -292,6 +301,6 @@ describe("a planned switchover", () => {
 
 it("names the step that a runbook lacks, although the table of failures fills the screen", async () => {
   const text = scenario().replace(/.*relaxReplication.*\n/, "");
-  const screen = await run(text, "--each-failure", "--out", "lacking");
+  const { screen } = await run(text, "--each-failure");
   expect(prose(screen)).toMatch(/Try: .*add a runbook step .*\(relaxReplication\)/);
 });

@@ -42,10 +42,10 @@ describe("the runs that would settle a tie", () => {
 
   it("are not estimated for equal runs, or for a difference that is negligible or next to none", () => {
     const rankings = [
-      { a: BASE, b: BASE, c: BASE },
-      { a: BASE, b: [20, 20.001, 20.003] },
-      { a: BASE, b: shifted(0.01) },
-    ].map(rankingOf);
+      rankingOf({ a: BASE, b: BASE, c: BASE }),
+      rankingOf({ a: BASE, b: [20, 20.001, 20.003] }),
+      rankingOf({ a: BASE, b: shifted(0.01) }),
+    ];
     const sentences = rankings.flatMap((ranking) => tieSentences(ranking));
     expect(sentences.map((sentence) => sentence.match(/\d+( %)?/g))).toEqual([null, ["1 %"], null]);
     expect(sentences).toMatchSnapshot();

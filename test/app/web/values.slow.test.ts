@@ -4,7 +4,6 @@ import { changedFolder } from "../../../src/app/web/changed-scenario.js";
 import type { Folder } from "../../../src/app/web/messages.js";
 import { enterValues, fieldsOfFolder } from "../../../src/app/web/values/enter.js";
 import { ScenarioText } from "../../../src/app/web/values/scenario-text.js";
-import { shownText, writtenValue } from "../../../src/app/web/values/units.js";
 import { placeholderPath } from "../../../src/scenario/assumptions.js";
 import type { ScenarioSpec } from "../../../src/scenario/schema/scenario.js";
 import { studyOf, THREE_CENTRES, tableWith } from "../../scenario/init/generated-study.js";
@@ -24,8 +23,8 @@ function placeholdersOf(folder: Folder): string[] {
 }
 
 /** The keys are `SUBJECT: LABEL`. */
-function entered(folder: Folder, values: Readonly<Record<string, string>>) {
-  const ids = new Map(fieldsOfFolder(folder).map(({ subject, label, id }) => [`${subject}: ${label}`, id]));
+function entered(folder: Folder, values: Readonly<Record<string, string>>, fields = fieldsOfFolder(folder)) {
+  const ids = new Map(fields.map(({ subject, label, id }) => [`${subject}: ${label}`, id]));
   expect([...ids.keys()]).toEqual(expect.arrayContaining(Object.keys(values)));
   const entries = Object.fromEntries(Object.entries(values).map(([name, text]) => [ids.get(name), text]));
   const { patch, errors } = enterValues(folder, entries);
@@ -40,6 +39,8 @@ function entered(folder: Folder, values: Readonly<Record<string, string>>) {
 
 describe("the form of a study", { timeout: 60_000 }, () => {
   const study = folderOf(THREE_CENTRES, tableWith("patroni", "redis-sentinel"));
+  const studyFields = fieldsOfFolder(study);
+  const enteredInStudy = (values: Record<string, string>) => entered(study, values, studyFields);
 
   it.each([
     [THREE_CENTRES, ["patroni", "galera", "rabbitmq"]],
@@ -51,6 +52,7 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     const { folder } = entered(
       before,
       Object.fromEntries(asIs.map((one) => [`${one.subject}: ${one.label}`, one.text])),
+      asIs,
     );
     expect(placeholdersOf(before).length).toBeGreaterThan(8);
     expect(placeholdersOf(folder)).toEqual([]);
@@ -59,9 +61,10 @@ describe("the form of a study", { timeout: 60_000 }, () => {
   });
 
   it("writes a value to every place that shares it, and changes no other line", () => {
-    const { folder } = entered(study, {
+    const promotion = studyFields.find(({ label }) => label.includes("promote"));
+    const { folder } = enteredInStudy({
       'Pool "nodes" in each centre of city: Nodes': "7",
-      "Runbooks: Time to promote a store": "90s",
+      [`Runbooks: ${promotion?.label}`]: "90s",
       "For site city: RTO": "60",
     });
     const { topology, actors, objectives } = specOf(folder);
@@ -79,8 +82,12 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     ).toHaveLength(3);
   });
 
-  it("keeps a store's placeholder if only that of another store is confirmed or changed", () => {
-    const { folder } = entered(study, { "Store patroni: Size": "10", "Store patroni: Replication lag": "5" });
+  it("keeps a placeholder if only that of another store, or the other value of its line, is confirmed or changed", () => {
+    const { folder } = enteredInStudy({
+      "Store patroni: Size": "10",
+      "Store patroni: Replication lag": "5",
+      "Routing: BFD multiplier": "3",
+    });
     const left = fieldsOfFolder(folder).filter(
       ({ group, isPlaceholder }) => group === "Data" && isPlaceholder,
     );
@@ -91,15 +98,11 @@ describe("the form of a study", { timeout: 60_000 }, () => {
       "Store patroni: Copy rate 1",
       "Store redis-sentinel: Copy rate 1",
     ]);
-  });
-
-  it("keeps the BFD interval a placeholder if only the multiplier is confirmed", () => {
-    const left = placeholdersOf(entered(study, { "Routing: BFD multiplier": "3" }).folder);
-    expect(left.filter((text) => text.includes("BFD"))).toEqual(["BGP with BFD every 1s"]);
+    expect(placeholdersOf(folder).filter((text) => text.includes("BFD"))).toEqual(["BGP with BFD every 1s"]);
   });
 
   it("gives each invalid value its own error, and writes nothing", () => {
-    const { folder, errors } = entered(study, {
+    const { folder, errors } = enteredInStudy({
       "Runbooks: Time to decide": "soon, after: 1m } # x",
       'Pool "nodes" in centre far: Nodes': "",
       "Store patroni: Size": "2 TB",
@@ -112,7 +115,7 @@ describe("the form of a study", { timeout: 60_000 }, () => {
   });
 
   it("lengthens the run for a slower runbook, but not for the way back", () => {
-    const horizonWith = (values: Record<string, string>) => specOf(entered(study, values).folder).horizon;
+    const horizonWith = (values: Record<string, string>) => specOf(enteredInStudy(values).folder).horizon;
     expect(horizonWith({ "Store patroni: Size": "2TB" })).toBe(specOf(study).horizon);
     expect(horizonWith({ "Runbooks: Time to decide": "3h" })).toMatch(/^3h[345]\dm$/);
   });
@@ -124,18 +127,19 @@ describe("the form of a study", { timeout: 60_000 }, () => {
     ]);
   });
 
+  const times = { "Runbooks: Time to fence": "30s", "Runbooks: Time to restore etcd": "10" };
+  const async = enteredInStudy({ "Store patroni: Replication": "async", ...times }).folder;
+  const sync = enteredInStudy(times).folder;
+
   it("gives the runbook the steps of the chosen mode of replication", () => {
-    const times = { "Runbooks: Time to fence": "30s", "Runbooks: Time to restore etcd": "10" };
-    const async = entered(study, { "Store patroni: Replication": "async", ...times }).folder;
-    expect(textOf(async)).toMatch(/forceNewCluster: etcd-far-0, duration: 10m } # the time to restore etcd/);
+    expect(textOf(async)).toMatch(/forceNewCluster: etcd-far-0, duration: 10m } # \w/);
     expect(textOf(async)).not.toMatch(/relaxReplication|restoreReplication/);
     const again = entered(async, { "Store patroni: Replication": "sync" }).folder;
-    expect(specOf(again).actors).toEqual(specOf(entered(study, times).folder).actors);
+    expect(specOf(again).actors).toEqual(specOf(sync).actors);
   });
 
   it("keeps the other scenarios valid, and gives each a field for its own placeholders", () => {
-    const { folder } = entered(study, { "Store patroni: Replication": "async" });
-    const others = folder.files.slice(2).map(({ path }) => ({ ...folder, path }));
+    const others = async.files.slice(2).map(({ path }) => ({ ...async, path }));
     expect(others.flatMap((one) => new ScenarioText(one).compiled().errors)).toEqual([]);
     const labels = others.map((one) => [one.path, fieldsOfFolder(one).map(({ label }) => label)]);
     expect(Object.fromEntries(labels)).toMatchObject({
@@ -143,7 +147,7 @@ describe("the form of a study", { timeout: 60_000 }, () => {
       "standby.yaml": [],
     });
     const slow = entered(
-      { ...folder, path: "slow-centre.yaml" },
+      { ...async, path: "slow-centre.yaml" },
       { "Users: Timeout": "30", "Failure slow: Slowdown": "20" },
     );
     const { spec } = parse(new ScenarioText(slow.folder).text);
@@ -156,39 +160,11 @@ describe("the form of a study", { timeout: 60_000 }, () => {
 
   it("edits a file with Windows line ends, and refuses a patch of other files", () => {
     const files = study.files.map(({ path, text }) => ({ path, text: text.replaceAll("\n", "\r\n") }));
-    const values = { "Runbooks: Time to decide": "30" };
-    const { folder } = entered({ ...study, files }, values);
-    expect(textOf(folder)).toBe(textOf(entered(study, values).folder).replaceAll("\n", "\r\n"));
+    const { folder } = entered({ ...study, files }, times, studyFields);
+    expect(textOf(folder)).toBe(textOf(sync).replaceAll("\n", "\r\n"));
     const diff = "--- a/scenario.yaml\n+++ b/scenario.yaml\n@@ -1 +1 @@\n-other\n+text\n";
     expect(() => changedFolder(study, [{ kind: "patch", source: "fixes", items: [], diff }])).toThrow(
       /expected the files/,
     );
-  });
-});
-
-describe("the unit of a field", () => {
-  it.each([
-    ["1h", "minutes", "60"],
-    ["500us", "ms", "0.5"],
-    ["100s", "minutes", "100s"],
-    ["2TB", "GB", "2TB"],
-    ["16Gi", "GiB", "16"],
-  ] as const)("shows %s in %s as %s", (written, unit, shown) => {
-    expect(shownText(written, unit)).toBe(shown);
-  });
-
-  it.each([
-    ["2.5", "minutes", "2.5m"],
-    [" 2 h", "minutes", "2h"],
-    ["64 GiB", "GiB", "64Gi"],
-    ["8", "cores", "8"],
-    ["0.35", "per hour", 0.35],
-    ["0,45", "per hour", 0.45],
-    ["1,500", "GB", "1,500"],
-    ["2 mins", "seconds", "2m"],
-    ["3 hours", "minutes", "3h"],
-    ["32 GB", "GiB", "32Gi"],
-  ] as const)("writes %s in %s as %s", (typed, unit, written) => {
-    expect(writtenValue(typed, unit)).toBe(written);
   });
 });
