@@ -1,4 +1,4 @@
-/** Opens pages from disk in a real browser that is offline. The tests of one file share the browser. */
+/** Opens pages from disk in a real browser that is offline. The tests of one file share the browser and its tab. */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -17,6 +17,9 @@ const browserFile = BROWSERS.flatMap((name) => folders.map((folder) => join(fold
 export const NO_BROWSER = browserFile === undefined;
 if (NO_BROWSER) console.warn("The pages are not opened: no Chromium on the PATH");
 
+/** The pages use no WebGL, so a process that emulates a GPU would only cost time. */
+const WITHOUT_GPU = ["--disable-gpu", "--disable-software-rasterizer", "--in-process-gpu"];
+
 /** The timeout is generous because the machine may be busy. */
 const TIMEOUT_MS = 120_000;
 
@@ -24,42 +27,49 @@ interface PageOptions {
   readonly width?: number;
   readonly height?: number;
   readonly colorScheme?: "light" | "dark";
-  readonly javaScriptEnabled?: boolean;
   /** The fragment of the address, with its `#`. */
   readonly hash?: string;
 }
 
 /**
- * Call this once in a test file or a `describe` block. It returns a function that opens an HTML file, by default
- * at 1440 x 900. A test fails if one of its pages throws, writes to the console or makes a network request.
+ * Call this once in a test file or a `describe` block. It returns a function that loads an HTML file anew, by default
+ * at 1440 x 900, in place of the previous one. A test fails if a page throws, writes to the console or makes a network
+ * request.
  */
 export function useBrowser(): (file: string, options?: PageOptions) => Promise<Page> {
   let browser: Browser | undefined;
+  let page: Page | undefined;
   const problems: string[] = [];
-  afterEach(async () => {
-    for (const context of browser?.contexts() ?? []) await context.close();
-    expect(problems.splice(0)).toEqual([]);
-  });
+  afterEach(() => expect(problems.splice(0)).toEqual([]));
   afterAll(() => browser?.close());
-  return async (file, { width = 1440, height = 900, hash = "", ...options } = {}) => {
-    browser ??= await chromium.launch({ executablePath: browserFile ?? "" });
-    const page = await browser.newPage({ offline: true, viewport: { width, height }, ...options });
-    page.setDefaultTimeout(TIMEOUT_MS);
-    page.on("pageerror", (error) => problems.push(String(error)));
-    page.on("console", (message) => problems.push(message.text()));
-    page.on("request", (request) => {
-      if (!/^(?:file|blob|data):/.test(request.url())) problems.push(`request ${request.url()}`);
-    });
+  return async (file, { width = 1440, height = 900, colorScheme = "light", hash = "" } = {}) => {
+    browser ??= await chromium.launch({ executablePath: browserFile ?? "", args: WITHOUT_GPU });
+    page ??= await watchedPage(browser, problems);
+    // An address that differs only in its fragment would keep the document.
+    await page.goto("about:blank");
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ media: null, colorScheme });
     await page.goto(pathToFileURL(file).href + hash);
     return page;
   };
+}
+
+async function watchedPage(browser: Browser, problems: string[]): Promise<Page> {
+  const page = await browser.newPage({ offline: true });
+  page.setDefaultTimeout(TIMEOUT_MS);
+  page.on("pageerror", (error) => problems.push(String(error)));
+  page.on("console", (message) => problems.push(message.text()));
+  page.on("request", (request) => {
+    if (!/^(?:file|blob|data):/.test(request.url())) problems.push(`request ${request.url()}`);
+  });
+  return page;
 }
 
 /** Returns the serious and critical accessibility violations that axe-core finds in the selected element. */
 export async function accessibilityProblems(page: Page, selector = "html"): Promise<string[]> {
   if (await page.evaluate("window.axe === undefined")) await page.evaluate(axe.source);
   const { violations } = await page.evaluate<axe.AxeResults>(
-    `axe.run(${JSON.stringify(selector)}, { resultTypes: ['violations'] })`,
+    `axe.run(${JSON.stringify(selector)}, { resultTypes: ['violations'], selectors: false })`,
   );
   return violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
@@ -108,4 +118,17 @@ export async function cutTables(page: Page): Promise<string[]> {
 
 export async function printedPages(page: Page, format = "A4"): Promise<number | undefined> {
   return (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)?.length;
+}
+
+/** Returns all that is visible on paper, at the width of A4 within its margins. */
+export async function printedText(page: Page): Promise<string> {
+  await page.setViewportSize({ width: 672, height: 900 });
+  await page.emulateMedia({ media: "print" });
+  await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+  await page.waitForSelector(".printed");
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(672);
+  const text = await page.innerText("body");
+  await page.evaluate("dispatchEvent(new Event('afterprint'))");
+  await page.emulateMedia({ media: null });
+  return text.replace(/\s+/g, " ").trim();
 }

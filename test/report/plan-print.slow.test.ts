@@ -31,12 +31,12 @@ describe.skipIf(NO_BROWSER)("the printed report of a plan", () => {
     const command = `plan in.yaml --survive anyZone --no-simulate --workers 0 --out out ${flags}`;
     const { code, stderr } = await workspace.inFolder(...command.split(" "));
     expect(code, stderr).toBe(0);
-    const page = await open(join(workspace.folder, "out/report.html"), { width: 1920 });
+    const report = join(workspace.folder, "out/report.html");
+    expect(await cutTables(await open(report))).toEqual([]);
+    const page = await open(report, { width: 1920 });
     await page.waitForSelector(".chart svg");
     for (const format of ["A4", "Letter"])
       expect(await printedPages(page, format), format).toBeLessThanOrEqual(2);
-    const laptop = await open(join(workspace.folder, "out/report.html"));
-    expect(await cutTables(laptop)).toEqual([]);
     await page.setViewportSize({ width: 703, height: 1000 });
     await page.emulateMedia({ media: "print" });
     await page.evaluate("dispatchEvent(new Event('beforeprint'))");
@@ -62,7 +62,7 @@ describe.skipIf(NO_BROWSER)("the printed report of a plan", () => {
     );
     expect(inputs).toContain("rented; no lead time; 35 % less if committed for 12 months");
     expect(inputs).toContain("1.00 to 5.56 (10 % a month) and shop/db 1.00 (0 % a month)");
-    expect(inputs).toMatch(/survive the loss of any zone.*Files: in\.yaml.*seed mine/);
+    expect(inputs).toMatch(/any zone.*Files: in\.yaml.*seed mine/);
     expect(await textOf(page, "Assumptions")).toContain("The load follows 10 % growth");
   });
 

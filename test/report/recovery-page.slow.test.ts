@@ -44,8 +44,7 @@ beforeAll(async () => {
   const { code, stderr } = await workspace.inProcess(
     "run",
     "scenario.yaml",
-    "--workers",
-    "0",
+    "--no-challenge",
     "--out",
     "out",
   );

@@ -38,7 +38,7 @@ const REPORT = join(workspace.folder, "out/report.html");
 beforeAll(async () => {
   workspace.write("scenario.yaml", SCENARIO);
   workspace.write("web.yaml", deployment(6, "500m"));
-  const options = ["--replications", "3", "--seed", "a b", "--workers", "0", "--out", "out"];
+  const options = ["--replications", "3", "--seed", "a b", "--no-challenge", "--out", "out"];
   const { code, stderr } = await workspace.inProcess("run", "scenario.yaml", ...options);
   expect({ code, stderr: stderr.replace(/^So far.*\n/, "") }).toEqual({ code: 1, stderr: "" });
 });
@@ -62,7 +62,7 @@ describe("report.html", () => {
       /"Replay the worst run","command":"([^"]+ --replication (\d))"/.exec(
         workspace.read("out/report.html"),
       ) ?? [];
-    await workspace.runPrinted(`${command} --workers 0 --out again`);
+    await workspace.runPrinted(`${command} --no-challenge --workers 0 --out again`);
     const rowsOf = (folder: string): string[] =>
       workspace
         .read(`${folder}/replications.csv`)
@@ -99,24 +99,11 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     await page.getByRole("button", { name: "Map ↓" }).click();
     await page.getByText("Details: findings").click();
     await page.waitForSelector(".run-facts");
-    expect(await page.locator(".card-head h2").allTextContents()).toEqual([
-      "What to change",
-      "Inputs that decided it",
-      "Objectives in detail",
-      "Findings",
-      "Services",
-      "Why requests failed",
-      "Recovery time by stage",
-      "Time to full capacity by stage",
-      "Allocation",
-      "Node pools",
-      "Metrics",
-      "Reproduce these results",
-    ]);
+    expect(await page.locator(".card-head h2").allTextContents()).toMatchSnapshot();
     expect(await accessibilityProblems(page)).toEqual([]);
   });
 
-  it("opens during the failure, inspects what is clicked, and follows the time", async () => {
+  it("opens during the failure, inspects a clicked Service or centre, and follows the time", async () => {
     const page = await open(REPORT, { hash: "#replay" });
     const panel = page.getByRole("region", { name: "Inspector", exact: true });
     expect(await panel.textContent()).toContain("Slowest recovery: web");
@@ -128,10 +115,7 @@ describe.skipIf(NO_BROWSER)("report.html in a browser", () => {
     await expect.poll(() => panel.textContent()).not.toBe(during);
     await panel.getByRole("button", { name: "Result" }).click();
     expect(await panel.textContent()).toContain("Slowest recovery: web");
-  });
 
-  it("selects a centre by a click on its empty area", async () => {
-    const page = await open(REPORT, { hash: "#replay" });
     await page.click(".topology-centre", { position: { x: 4, y: 60 } });
     expect(await page.getAttribute(".topology-centre", "data-selected")).toBe("true");
   });

@@ -53,7 +53,7 @@ beforeAll(async () => {
     ["scenario.yaml", "out"],
     ["study.yaml", "etcd"],
   ] as const) {
-    const { code, stderr } = await workspace.inProcess("run", file, "--workers", "0", "--out", out);
+    const { code, stderr } = await workspace.inProcess("run", file, "--out", out);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   }
 });

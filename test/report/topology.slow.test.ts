@@ -19,7 +19,7 @@ describe.skipIf(NO_BROWSER)("the topology of a report in which two of three zone
     );
     const objects = workload("Deployment", "huge", 2, "cpu: 9");
     workspace.write("scenario.yaml", scenarioText({ failures: failures.join(", "), objects }));
-    const options = ["--replications", "1", "--workers", "0", "--out", "out"];
+    const options = ["--replications", "1", "--out", "out"];
     const { code } = await workspace.inProcess("run", "scenario.yaml", ...options);
     expect(code).toBe(0);
   });

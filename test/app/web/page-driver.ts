@@ -1,7 +1,10 @@
 /** Operates seatrial.html as a user does. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { strFromU8, unzipSync } from "fflate";
 import type { Page } from "playwright-core";
-import { ROOT } from "../cli/harness.js";
+import { expect } from "vitest";
+import { ROOT, type Workspace } from "../cli/harness.js";
 
 export const PAGE = join(ROOT, "dist/seatrial.html");
 /** With files that have not been opened, the page starts no simulation. */
@@ -36,4 +39,30 @@ export async function navigating(page: Page, action: () => Promise<unknown>): Pr
 
 export async function settled(page: Page): Promise<void> {
   await page.waitForSelector(":is(#reproduce, .failure, .sites):not([inert] *)", { timeout: 300_000 });
+}
+
+/** Unpacks the archive that a button downloads into a folder of the workspace. */
+export async function saveFiles(
+  page: Page,
+  name: string,
+  workspace: Workspace,
+  folder: string,
+): Promise<void> {
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
+  for (const [path, bytes] of Object.entries(unzipSync(readFileSync(await download.path()))))
+    workspace.write(`${folder}/${path}`, strFromU8(bytes));
+}
+
+/** The parts of the `--json` output of `run`, `compare` and `check` that the tests read. */
+interface Output {
+  readonly answer?: { readonly verdict: { readonly status: string; readonly headline: string } };
+  readonly findings?: readonly object[];
+}
+
+/** Runs the command that the page prints in a folder of the workspace. Its results go to `out` in that folder. */
+export async function runShownCommand(page: Page, workspace: Workspace, folder: string) {
+  const command = await page.innerText("#reproduce pre");
+  const { json, stderr } = await workspace.withJson([...command.split(" ").slice(1), "--out", "out"], folder);
+  expect(json, stderr).toBeDefined();
+  return { command, output: json as Output };
 }

@@ -1,12 +1,25 @@
 /** Takes a spreadsheet of services to a PASS in a real browser, without the editor. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { strFromU8, unzipSync } from "fflate";
 import type { Page } from "playwright-core";
-import { afterAll, describe, expect, it } from "vitest";
-import { accessibilityProblems, NO_BROWSER, scrollsSideways, useBrowser } from "../../report/browser.js";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import {
+  accessibilityProblems,
+  NO_BROWSER,
+  polled,
+  scrollsSideways,
+  useBrowser,
+} from "../../report/browser.js";
 import { Workspace } from "../cli/harness.js";
-import { button, dropFile, IDLE, navigating, PAGE, press } from "./page-driver.js";
+import {
+  button,
+  dropFile,
+  IDLE,
+  navigating,
+  PAGE,
+  press,
+  runShownCommand,
+  saveFiles,
+} from "./page-driver.js";
 
 const TICKETS = `name,replicas,cpu,memory,CPU utilisation,calls,profile,pool
 shop,6,1,2Gi,35%,booking cache,,
@@ -17,58 +30,77 @@ db,3,4,16Gi,20%,,patroni,data
 cache,3,1,4Gi,10%,,redis-sentinel,data
 `;
 
+/** The only replica needs about 6m to move. */
+const SMALL_STUDY = {
+  hasRemoteSite: false,
+  table: "name,replicas,cpu,memory\nshop,1,500m,1Gi\n",
+  values: [],
+  mistyped: { field: /any node.*: RTO$/, correction: "5", written: /atMost: 5m/ },
+  verdict: /^FAIL\s.*shop/,
+  fixes: /PASS/,
+  changes: /proposed changes.*replicas 1 -> 2.*shop \(2\)/,
+};
+const LARGE_STUDY = {
+  hasRemoteSite: true,
+  table: TICKETS,
+  values: [
+    { field: /centre far: Nodes$/, text: "3" },
+    { field: /db: Size$/, text: "2 TB" },
+  ],
+  mistyped: { field: /Time to decide$/, correction: "30", written: /after: 30m #/ },
+  verdict: /^FAIL\s+shop .*city-lost/,
+  fixes: /PASS.* [\d,]+ a month/,
+  changes: /proposed changes.*centre far: 3 -> \d+ nodes.*shop \(6\)/,
+};
+/** `npm run nightly` sets SEATRIAL_SCENARIOS=all. */
+const STUDY = process.env.SEATRIAL_SCENARIOS === "all" ? LARGE_STUDY : SMALL_STUDY;
+
 describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, () => {
   const open = useBrowser();
   const workspace = new Workspace();
   afterAll(() => workspace.remove());
+  let page: Page;
+  beforeAll(async () => {
+    page = await open(PAGE, { hash: IDLE });
+  });
 
   it("goes from a table through the form and a FAIL to a PASS, which the command line repeats", async () => {
-    workspace.write("services.csv", TICKETS);
-    const page = await open(PAGE, { hash: IDLE });
-    page.setDefaultTimeout(600_000);
+    workspace.write("services.csv", STUDY.table);
     await dropFile(page, join(workspace.folder, "services.csv"));
+    if (!STUDY.hasRemoteSite) await keepOneSite(page, "a");
     await press(page, "Run the study");
     await fillByKeyboard(page);
-    expect(await verdict(page)).toMatch(/^FAIL\s+shop does not recover under city-lost/);
+    expect(await verdict(page)).toMatch(STUDY.verdict);
     expect(await page.innerText(".view")).not.toMatch(/unchanged placeholder|--try-fixes|in the folder/);
 
+    await page.evaluate(STOP_AFTER_FIRST_RUN);
     await button(page, "Find fixes").click();
-    await page.locator(".progress", { hasText: /Searching for fixes: \d+ runs? finished/ }).waitFor();
-    await press(page, "Stop");
+    await polled(page, "window.wasStopped").toBe(true);
+    await button(page, "Find fixes").and(page.locator(":not([inert] *)")).waitFor();
     expect(await verdict(page)).toMatch(/^FAIL/);
     await expect.poll(() => page.workers().length, { timeout: 30_000 }).toBe(0);
 
     await press(page, "Find fixes");
-    expect(await page.innerText(".next-steps")).toMatch(/gives? a PASS, for [\d,]+ a month more/);
+    expect(await page.innerText(".next-steps")).toMatch(STUDY.fixes);
     await press(page, "Apply the fixes");
     const passed = await verdict(page);
     expect(passed).toMatch(/^PASS/);
     await page.evaluate("dispatchEvent(new Event('beforeprint'))");
-    expect(await page.textContent(".printed")).toMatch(
-      /proposed changes.*centre far: 3 -> \d+ nodes.*shop \(6\)/,
-    );
+    expect(await page.textContent(".printed")).toMatch(STUDY.changes);
     await page.evaluate("dispatchEvent(new Event('afterprint'))");
 
-    const [download] = await Promise.all([
-      page.waitForEvent("download"),
-      button(page, "Download the study").click(),
-    ]);
-    for (const [path, bytes] of Object.entries(unzipSync(readFileSync(await download.path()))))
-      workspace.write(`saved/${path}`, strFromU8(bytes));
-    expect(workspace.read("saved/scenario.yaml")).toMatch(/after: 30m #/);
-    const { stdout } = await workspace.runPrinted(
-      `${await page.innerText("#reproduce pre")} --json`,
-      "saved",
+    await saveFiles(page, "Download the study", workspace, "saved");
+    expect(workspace.read("saved/scenario.yaml")).toMatch(STUDY.mistyped.written);
+    const { answer } = (await runShownCommand(page, workspace, "saved")).output;
+    expect(passed.replace(/\s+/g, " ")).toBe(
+      `${answer?.verdict.status.toUpperCase()} ${answer?.verdict.headline}`,
     );
-    const { status, headline } = JSON.parse(stdout).answer.verdict;
-    expect(passed.replace(/\s+/g, " ")).toBe(`${status.toUpperCase()} ${headline}`);
   });
 
   it("runs another scenario of the study with the user's values", async () => {
     workspace.write("two/services.csv", "name,replicas,cpu,memory\nweb,4,500m,1Gi\n");
-    const page = await open(PAGE, { hash: IDLE });
     await dropFile(page, join(workspace.folder, "two/services.csv"));
-    await page.getByLabel("Centres").first().fill("a");
+    await keepOneSite(page, "a, b");
     await press(page, "Run the study");
     await button(page, "Enter your own values").click();
     await page.getByRole("group", { name: "For any node" }).getByLabel("RTO", { exact: true }).fill("7");
@@ -78,13 +110,21 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
     expect(await page.innerText(".view")).toContain("at most 7m");
   });
 
-  it("finds the margins of a small study", async () => {
-    workspace.write("small/services.csv", "name,replicas,cpu,memory\nweb,4,500m,1Gi\n");
-    const page = await open(PAGE, { hash: IDLE, width: 390 });
-    await dropFile(page, join(workspace.folder, "small/services.csv"));
-    await button(page, "Remove").click();
+  it("asks for the sites of a table, runs the study that init writes, and finds its margins", async () => {
+    workspace.write("table/services.csv", "Service;Replicas;CPU;Memory\r\nweb;2;500m;1Gi\r\n");
+    await page.setViewportSize({ width: 390, height: 900 });
+    await dropFile(page, join(workspace.folder, "table/services.csv"));
+    await keepOneSite(page, "north, north");
+    await button(page, "Run the study").click();
+    expect(await page.innerText(".sites [role=alert]")).toContain('"north"');
+    expect(await accessibilityProblems(page, ".sites")).toEqual([]);
     await page.getByLabel("Centres").fill("north");
     await press(page, "Run the study");
+    expect(await page.innerText(".next-steps")).toMatch(/\d+ placeholders/);
+    await saveFiles(page, "Save the files", workspace, "from-table");
+    await workspace.withJson(["init", "services.csv", "--sites", "city=north"], "table");
+    expect(workspace.read("from-table/scenario.yaml")).toBe(workspace.read("table/scenario.yaml"));
+
     await press(page, "Find margins");
     expect(await page.innerText(".next-steps + *")).toMatch(/NotReady|nodeMonitorGracePeriod/);
     expect(await page.innerText("#reproduce pre")).toBe("seatrial run ./scenario.yaml --margins");
@@ -93,14 +133,15 @@ describe.skipIf(NO_BROWSER)("a study on the web page", { timeout: 1_200_000 }, (
   });
 });
 
-/** Goes through the form with Tab, types three values of which one is invalid, and confirms the other placeholders. */
+async function keepOneSite(page: Page, centres: string): Promise<void> {
+  await button(page, "Remove").click();
+  await page.getByLabel("Centres").fill(centres);
+}
+
+/** Goes through the form with Tab, types the values and an invalid one, and confirms the other placeholders. */
 async function fillByKeyboard(page: Page): Promise<void> {
   const hostile = "<img src=x onerror='window.ran = 1'>";
-  const typed: Record<string, string> = {
-    'Pool "nodes" in centre far: Nodes': "3",
-    "Store db: Size": "2 TB",
-    "Runbooks: Time to decide": hostile,
-  };
+  const typed = [...STUDY.values, { field: STUDY.mistyped.field, text: hostile }];
   const { keyboard } = page;
   await button(page, "Enter your own values").focus();
   await keyboard.press("Enter");
@@ -109,18 +150,26 @@ async function fillByKeyboard(page: Page): Promise<void> {
     await keyboard.press("Tab");
     name = await page.evaluate<string>(FOCUSED);
     if (name === "Confirm") await keyboard.press("Space");
-    else await keyboard.type(typed[name] ?? "");
+    else await keyboard.type(typed.find(({ field }) => field.test(name))?.text ?? "");
   }
   await keyboard.press("Enter");
   await page.waitForSelector("[aria-invalid=true]:focus");
-  expect(await page.evaluate(FOCUSED)).toBe("Runbooks: Time to decide");
+  expect(await page.evaluate(FOCUSED)).toMatch(STUDY.mistyped.field);
   expect(await page.innerText(".values-field:focus-within [role=alert]")).toContain(hostile);
   expect(await page.evaluate("window.ran ?? document.querySelector('dialog img')")).toBeNull();
   expect(await accessibilityProblems(page, "dialog")).toEqual([]);
   await keyboard.press("Control+A");
-  await keyboard.type("30");
+  await keyboard.type(STUDY.mistyped.correction);
   await navigating(page, () => keyboard.press("Enter"));
 }
+
+/** A small search could end before a click from outside arrives, so the page itself presses Stop. */
+const STOP_AFTER_FIRST_RUN = `new MutationObserver((_, observer) => {
+  if (!/fixes: \\d+ run/.test(document.querySelector(".progress")?.textContent ?? "")) return;
+  observer.disconnect();
+  [...document.querySelectorAll("button")].find(({ textContent }) => textContent === "Stop").click();
+  window.wasStopped = true;
+}).observe(document.body, { childList: true, characterData: true, subtree: true })`;
 
 const FOCUSED = `(({ type, labels, textContent }) => type === "checkbox" ? "Confirm" : labels?.length
   ? labels[0].closest("fieldset").querySelector("legend").textContent + ": " + labels[0].textContent
