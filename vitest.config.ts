@@ -52,7 +52,7 @@ const COMMON: ProjectConfig = {
   // These limits catch a test that hangs. They leave room for a machine that is shared with other jobs.
   testTimeout: 180_000,
   hookTimeout: 180_000,
-  setupFiles: "test/record-time.ts",
+  setupFiles: ["test/record-time.ts", "test/property-seed.ts"],
   // No folder can be made there, so a test never reads the results of the user or of another test.
   env: { SEATRIAL_CACHE_DIR: devNull },
 };
