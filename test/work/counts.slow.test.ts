@@ -1,6 +1,10 @@
-/** Holds the cost of whole commands by counts, which do not depend on the machine. `npm run counts` rewrites them. */
-import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, expect, it } from "vitest";
+/**
+ * Holds the cost of whole commands by counts, which do not depend on the machine. `npm run counts` rewrites them. The same
+ * commands give the jobs of their challenges, margins and checks of node counts to workers, which must change no result.
+ */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
 import { textOf } from "../challenges/support.js";
 import { countWork, type Work } from "./count-work.js";
@@ -19,22 +23,33 @@ afterAll(() => {
   if (IS_WRITING) writeFileSync(FILE, `${JSON.stringify(recorded, undefined, 2)}\n`);
 });
 
-it.each(Object.entries(JOBS))("%s takes no more work than recorded", async (name, {
-  spec,
-  command,
-  flags,
-}) => {
-  const file = workspace.write(`${name}.yaml`, textOf(spec));
-  const { result, ...work } = await countWork(() =>
-    workspace.inProcess(command, file, ...flags, "--out", name),
-  );
-  // A job that ends early would look cheap.
-  expect(result, result.stderr).toMatchObject({ code: 0 });
-  if (IS_WRITING) recorded[name] = work;
-  const changes = Object.entries(work).flatMap(([key, count]) => {
-    const before = recorded[name]?.[key as keyof Work];
-    const isHeld = before !== undefined && count <= before && count >= (1 - FALL_MAX) * before;
-    return isHeld ? [] : `${key} changed from ${before} to ${count}`;
+describe.each(Object.entries(JOBS))("%s", (name, { spec, command, flags }) => {
+  const resultsWith = async (workers: number) => {
+    rmSync(join(workspace.folder, name), { recursive: true, force: true });
+    const file = workspace.write(`${name}.yaml`, textOf(spec));
+    const args = [command, file, ...flags, "--out", name, `--workers=${workers}`];
+    const { code, stdout, stderr } = await workspace.inProcess(...args);
+    // A job that ends early would look cheap.
+    expect(code, stderr).toBe(0);
+    return { stdout, files: workspace.allTexts(name) };
+  };
+  let withoutWorkers: Work & { result: object };
+  beforeAll(async () => {
+    withoutWorkers = await countWork(() => resultsWith(0));
   });
-  expect(changes, "run `npm run counts`; if a count has risen, the commit must say why").toEqual([]);
+
+  it("takes no more work than recorded", () => {
+    const { result: _, ...work } = withoutWorkers;
+    if (IS_WRITING) recorded[name] = work;
+    const changes = Object.entries(work).flatMap(([key, count]) => {
+      const before = recorded[name]?.[key as keyof Work];
+      const isHeld = before !== undefined && count <= before && count >= (1 - FALL_MAX) * before;
+      return isHeld ? [] : `${key} changed from ${before} to ${count}`;
+    });
+    expect(changes, "run `npm run counts`; if a count has risen, the commit must say why").toEqual([]);
+  });
+
+  it("has the same results with workers", async () => {
+    expect(await resultsWith(2)).toEqual(withoutWorkers.result);
+  });
 });
