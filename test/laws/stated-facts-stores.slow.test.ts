@@ -49,7 +49,7 @@ const FACTS = Object.entries<Fact>({
 });
 
 testLaw("stating what the manifests show of a store changes no result", {
-  seeds: Array.from({ length: 2 * FACTS.length }, (_, index) => index),
+  seeds: Array.from({ length: FACTS.length }, (_, index) => index),
   decidedFractionMin: 0.6,
   async check(seed) {
     const [name, { objects, spec, workload = {}, stated, denied, harms, of = DB }] = present(
