@@ -23,7 +23,7 @@ describe("a policy", () => {
   ])("gets a warning for a field without effect (%#)", (fields, warning) => {
     const { warnings } = created(fields);
     expect(warnings).toEqual([expect.stringMatching(warning)]);
-    expect(warnings[0]).toMatchSnapshot();
+    expect(warnings?.[0]).toMatchSnapshot();
   });
 
   it("gets no warning for state beside its functions", () => {

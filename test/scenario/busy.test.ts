@@ -57,7 +57,7 @@ it("keeps the cost of a request in a derived scenario, and in its file", () => {
   expect(costOf(JSON.stringify(withExplicitLoad(derived, from)))?.cpuUs).toBe(24_000);
 });
 
-it.each<[string, object, ExpectedProblem]>([
+it.each<[string, Record<string, unknown>, ExpectedProblem]>([
   [
     "a cost that contradicts busy",
     { load: [{ of: WEB, busy: "60%", cpu: "10ms" }] },

@@ -6,12 +6,12 @@ import type { Outcome } from "./right-answer.js";
 const WIDTH = 120;
 /** Enough to show a millisecond in a minute, and few enough to hide the order of floating-point additions. */
 const SIGNIFICANT_DIGITS = 6;
-/** What a user applies or edits next: a patch, and the scenario that `init` writes. */
-const RECORDED_FILES = ["fixes.patch", "scenario.yaml"];
 
 export function transcript(args: readonly string[], outcome: Outcome, parts: Parts): string {
   const json = Object.entries(parts).flatMap(([path, keys]) => partLines(outcome.json, path, keys));
-  const files = outcome.written.filter(({ name }) => RECORDED_FILES.includes(name));
+  // This is what a user edits or applies next.
+  const recordedFile = args[0] === "init" ? "scenario.yaml" : "fixes.patch";
+  const files = outcome.written.filter(({ name }) => name === recordedFile);
   const sections = [
     { name: "stderr", text: outcome.stderr },
     { name: "stdout", text: outcome.stdout },

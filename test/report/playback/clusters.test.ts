@@ -101,7 +101,7 @@ describe("the playback of two clusters", () => {
     expect([0, 1].map((cluster) => clusterFailure(at(410), cluster)?.text)).toEqual(["down", undefined]);
     expect(mapCentres(at(410)).map(({ failure }) => failure)).toEqual([undefined, undefined, undefined]);
     const { explanation } = inspect(at(410), { kind: "cluster", name: "main" });
-    expect(explanation[0]).toMatch(/main .* 4m/);
+    expect(explanation?.[0]).toMatch(/main .* 4m/);
     expect(explanation).toMatchSnapshot();
     expect([65, 410].map((seconds) => listed(playback, seconds, undefined, "Clusters"))).toEqual([
       ["main: healthy; 100 % of traffic", "dr: healthy; no traffic"],
