@@ -20,7 +20,7 @@ const METRICS = ["rto", "rpo", "writesStopped"];
 testLaw(
   "a sheet with its own expected times agrees in every stage, and meets the objectives that its runs meet",
   {
-    seeds: [6, 1],
+    seeds: [6, 2, 3],
     decidedFractionMin: 0.5,
     async check(seed) {
       const random = new RandomStreams(`${seed}`).stream("drill");
