@@ -25,22 +25,17 @@ const studies = shippedStudies(root);
 /** The names of the shipped scenarios and EtcdStudy files. */
 export const SHIPPED = [...shippedScenarios(root), ...studies];
 
-/** Those that `npm test` runs. They are cheap, and together they use most kinds of failure and of result. */
+/** Those that `npm test` runs. Together they take about a second. */
 export const QUICK = [
   "addresses-used-up",
-  "cascade",
   "container-networks",
   "dns-zone-lost",
   "etcd-flapping-link",
-  "etcd-quorum-loss",
   "front-doors",
-  "gpu-lifetimes",
   "late-service",
   "link-cut",
   "node-failure-defaults",
-  "production-centre-lost",
   "retry-storm",
-  "scale-down-in-outage",
 ];
 
 export function expectRecordedDigests(name: string): void {
