@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
-import { sampleNoHistory } from "../challenges/no-history.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import { HOST, rto, spread, ZONE } from "../challenges/support.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
@@ -12,7 +12,7 @@ import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
-sampleNoHistory();
+limitSamples(20);
 
 const WEB = "deployment/default/web";
 const traffic = [{ service: "default/web", from: { metro: "5/s" } }];

@@ -10,7 +10,7 @@ import { challengePlanned } from "../../src/capacity/risks.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
-import { sampleNoHistory } from "../challenges/no-history.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
 import { sentencesWith } from "./sentences.js";
@@ -56,7 +56,7 @@ function planPool(nodes: number, ...flags: string[]) {
 }
 
 describe("the risks of a plan", () => {
-  sampleNoHistory();
+  limitSamples(20);
 
   it("does not confirm nodes that passed by a lucky placement, and writes a witness that fails", async () => {
     const { code, stdout } = await planPool(2);

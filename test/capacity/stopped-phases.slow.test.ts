@@ -9,7 +9,7 @@ import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacit
 import { PHASE_TEXTS, type PlanPhase } from "../../src/capacity/plan-phases.js";
 import { Workspace } from "../app/cli/harness.js";
 import { writeSmallInputs } from "../app/cli/small-inputs.js";
-import { sampleNoHistory } from "../challenges/no-history.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import { CITY, rpo, scenarioOfCompany } from "./designs/support.js";
 import { simulateOneSeed } from "./one-seed.js";
 import { writePlanWithSecondAnswer } from "./second-answer-input.js";
@@ -44,7 +44,7 @@ const PLANS: readonly [name: string, file: string, options: PlanOptions, phases:
 
 describe("a plan", () => {
   simulateOneSeed();
-  sampleNoHistory();
+  limitSamples(2);
 
   it.each(PLANS)("of %s can be stopped in each phase", async (name, file, given, phases) => {
     const out = name.replace(" ", "-");
@@ -105,7 +105,7 @@ process.stderr.write = (text, ...rest) => {
 };`,
   );
   // With 13 runs, the plan tries no other seed.
-  const args = ["plan", MIXED, "--replications=13", "--workers=0", "--out", "signal"];
+  const args = ["plan", MIXED, "--replications=13", "--no-challenge", "--workers=0", "--out", "signal"];
   await workspace.inFolder(...args);
   const before = workspace.allTexts("signal");
   expect(before).toHaveProperty(["fixes.patch"]);

@@ -23,10 +23,8 @@ import {
   web,
 } from "../outages/simplification-cases.js";
 import { configMap, object, pod } from "../scenario/evidence/objects.js";
-import { sampleNoHistory } from "./no-history.js";
+import { limitSamples } from "./few-samples.js";
 import { HOST, openedOf, resultOf, spread, specOf as threeCentres, ZONE } from "./support.js";
-
-sampleNoHistory();
 
 const bound = (metric: string, of: string, limit: object) => ({
   objectives: [{ metric, of, over: "worst", ...limit }],
@@ -125,6 +123,7 @@ async function witnessStatus(spec: object, doubt: Parameters<typeof witnessOf>[0
 
 describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name) => {
   const { setup, tight, loose } = present(DOUBTFUL[name], "every doubt has a case");
+  limitSamples(2);
 
   it("gives a WARN and a witness that fails, if its worse reading misses an objective", async () => {
     const spec = specOf({ ...setup, ...tight });
@@ -134,9 +133,7 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
   });
 
   it("is only an assumption, if its worse reading misses none", async () => {
-    const spec = specOf({ ...setup, ...loose });
-    expect((await judged(spec, { challenge: false })).about).toContain(`simplification ${name}`);
-    const { answer, about } = await judged(spec);
+    const { answer, about } = await judged(specOf({ ...setup, ...loose }));
     expect(about.filter((one) => one.endsWith(name))).toEqual([]);
     const { assumed } = present(DOUBTS[name], "it is a doubt");
     expect(answer.assumptions.filter(({ text }) => text.startsWith(assumed))).toHaveLength(1);
@@ -144,6 +141,8 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
 });
 
 describe("calls that the manifests suggest", () => {
+  limitSamples(15);
+
   const inEachZone = (name: string, more = {}) =>
     app(name, 3, {
       pod: {

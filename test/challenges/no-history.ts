@@ -1,18 +1,6 @@
-import { beforeAll } from "vitest";
-import { HISTORIES } from "../../src/placement/sampling/histories.js";
+import { limitSamples } from "./few-samples.js";
 
-/**
- * Lets the challenges of a test file, or of a `describe`, sample only the placements of a new cluster. Upgrades and
- * outages take most of the time of a sampling, and challenge.slow.test.ts tests them.
- */
+/** Lets the challenges of a test file, or of a `describe`, take all samples of a new cluster, and none after history. */
 export function sampleNoHistory(): void {
-  beforeAll(() => {
-    // A spy would keep the cluster of each sample in memory.
-    const original = { ...HISTORIES };
-    for (const history of Object.keys(original))
-      if (history !== "new") Object.assign(HISTORIES, { [history]: () => {} });
-    return () => {
-      Object.assign(HISTORIES, original);
-    };
-  });
+  limitSamples(Number.POSITIVE_INFINITY);
 }

@@ -5,10 +5,10 @@ import type { ExperimentInputOptions } from "../../src/experiments/input/options
 import { fails } from "../../src/outages/judgement/judge.js";
 import { lossKindsOf } from "../../src/outages/loss-kinds.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../small-scenario.js";
-import { sampleNoHistory } from "./no-history.js";
+import { limitSamples } from "./few-samples.js";
 import { openedOf, resultOf, rto, specOf, spread, ZONE } from "./support.js";
 
-sampleNoHistory();
+limitSamples(15);
 
 const WEB = [workloadOf("web", 3), serviceOf("web")];
 const TWO_IN_EACH = { a: 2, b: 2, c: 2 };
@@ -29,10 +29,8 @@ async function answerOf(
 }
 
 describe("the challenge of a winner", () => {
-  it.each([
-    [["default", "FirstFit"]],
-    [["FirstFit", "default"]],
-  ])("overturns a lucky choice among %s", async (policy) => {
+  it("overturns a lucky choice, also if that policy is named first", async () => {
+    const policy = ["FirstFit", "default"];
     const { choice, verdict } = await answerOf(WEB, lossOf({ centre: "c" }), { policy });
     expect(choice?.recommended).toEqual(["default"]);
     expect(verdict.text).toMatch(

@@ -3,10 +3,12 @@ import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import type { InputKind, Margin, Margins } from "../../src/remedies/margins/types.js";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import { expectNear } from "./near.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(2);
 
 function scenario(spec: string, { replicas = 2, workload = "", cpu = 4 } = {}): string {
   return `apiVersion: seatrial.dev/v1alpha1

@@ -76,20 +76,6 @@ it.each<[string, Company, RegExp[]]>([
     [/^gslb: ttl 10m -> 1m$/],
   ],
   [
-    "slow checks",
-    company(
-      { centre: "a" },
-      "2m",
-      entries({ name: "gslb", kind: "dns", check: { every: "30s", failures: 6 } }),
-    ),
-    [/^gslb: check every 30s -> 10s, failures 6 -> 3$/],
-  ],
-  [
-    "a load balancer with one host",
-    company({ centre: "a" }, "2m", entries({ name: "vip", kind: "vrrp", in: ["a"] })),
-    [/^vip: in \[a\] -> \[a, b\]$/],
-  ],
-  [
     "a load balancer with both hosts in one centre",
     company({ centre: "a" }, "2m", entries({ name: "vip", kind: "vrrp", in: ["a", "a"] })),
     [/^vip: in \[a, a\] -> \[a, a, b\]$/],

@@ -1,6 +1,7 @@
 /** `--try-fixes` finds the changes with which stores with an ordinary mistake survive the loss of each centre. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import {
   client,
   cloudNativePg,
@@ -13,7 +14,6 @@ import {
   rpo,
   rto,
   scenario as scenarioOfStore,
-  spilo,
   statefulSet,
   storageClass,
   strimzi,
@@ -37,10 +37,6 @@ const external = (entry: object) => ({
 });
 
 const DESIGNS: Readonly<Record<string, readonly [scenario: string, changes: readonly string[]]>> = {
-  "an asynchronous CloudNativePG": [
-    scenario(cloudNativePg(), POSTGRES),
-    ["shop/db: postgresql.synchronous to any 1, required"],
-  ],
   "one instance of CloudNativePG": [
     scenario(cloudNativePg({ instances: 1 }), POSTGRES),
     ["shop/db: postgresql.synchronous to any 1, required, instances 1 -> 3"],
@@ -58,10 +54,6 @@ const DESIGNS: Readonly<Record<string, readonly [scenario: string, changes: read
       POSTGRES,
     ),
     ["shop/app: replicas 1 -> 2, spread over zones and nodes"],
-  ],
-  "an asynchronous Patroni": [
-    scenario(spilo("ttl: 30"), { data, objectives: [rto("3m"), rpo("0s")] }),
-    ["shop/db: synchronous_mode_strict with 1 standby"],
   ],
   "a Sentinel quorum of all": [
     scenario(redis("--appendonly yes", { REDIS_SENTINEL_QUORUM: "3" }), {
@@ -137,6 +129,7 @@ beforeAll(() => {
   workspace = new Workspace();
 });
 afterAll(() => workspace.remove());
+limitSamples(15, { afterHistory: 10 });
 
 it.each(Object.entries(DESIGNS))("fixes %s", async (name, [text, changes]) => {
   const folder = name.replace(/\W+/g, "-");

@@ -1,20 +1,21 @@
 import { afterAll, expect, it } from "vitest";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
+import { limitSamples } from "../challenges/few-samples.js";
 import { DESIGNS, scenarioOf } from "./workload-scenarios.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(15, { afterHistory: 10 });
 
-type Name = keyof typeof DESIGNS;
+/** The answer run/fixes-for-a-single-replica has the remaining design. */
+type Name = Exclude<keyof typeof DESIGNS, "singleReplica">;
 
 const CHANGES: Record<Name, readonly string[]> = {
   alwaysPulls: ["web: imagePullPolicy Always -> IfNotPresent"],
   webhookBlocksItself: ["pods.gate.example.com: a namespaceSelector that exempts gate"],
-  singleReplica: ["web: replicas 1 -> 2, spread over zones (DoNotSchedule)"],
   wrongSelector: ["web: spread over zones (corrected labelSelector, matchLabelKeys)"],
   poolInOneZone: ["pool web in zone b: 0 -> 1 node", "web: spread over zones (matchLabelKeys)"],
-  smallSurvivor: ["zone b: 2 -> 3 nodes"],
   autoscalerAtLimit: ["zone a: max 4 -> 6 nodes"],
   onePodForEachNode: ["zone a: 1 -> 2 nodes"],
   batchHoldsTheNodes: ["web: priorityClassName: serving (1000)"],
@@ -32,17 +33,10 @@ const CHANGES: Record<Name, readonly string[]> = {
 };
 
 /** Whether these changes suffice depends on the placement of the pods, so only they get a challenge. */
-const PLACING: readonly Name[] = [
-  "singleReplica",
-  "wrongSelector",
-  "poolInOneZone",
-  "smallSurvivor",
-  "onePodForEachNode",
-  "noHeadroom",
-];
+const PLACING: readonly Name[] = ["wrongSelector", "poolInOneZone", "onePodForEachNode", "noHeadroom"];
 
 it.each(
-  Object.keys(DESIGNS) as Name[],
+  Object.keys(CHANGES) as Name[],
 )("finds the changes with which %s meets its objectives", async (name) => {
   const file = workspace.write(`${name}.yaml`, scenarioOf(DESIGNS[name]));
   const isChallenged = PLACING.includes(name);

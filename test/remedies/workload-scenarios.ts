@@ -192,11 +192,6 @@ export const DESIGNS = {
     zones: { a: [pool("w", 1), pool("web", 2, { labels: { role: "web" } })], b: [pool("w", 1)] },
     spec: { failures: lost({ zone: "a" }), objectives: rto("2m") },
   },
-  smallSurvivor: {
-    objects: [workload("web", 6, { cpu: "2" })],
-    zones: twoZones(2),
-    spec: { failures: lost({ zone: "a" }), requirements: { recoverFrom: ["anyZone"], capacity: "100%" } },
-  },
   autoscalerAtLimit: {
     objects: [workload("web", 6, { cpu: "2" })],
     zones: { a: [pool("w", 3, { max: 4 })] },

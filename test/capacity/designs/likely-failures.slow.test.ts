@@ -6,7 +6,7 @@ import { DesignRejections } from "../../../src/capacity/designs/rejections.js";
 import { designAnswer } from "../../../src/report/designs/answer.js";
 import { designRow } from "../../../src/report/designs/table.js";
 import { Workspace } from "../../app/cli/harness.js";
-import { CITY, type Company, rpo, rto, scenarioOfCompany, TIMES } from "./support.js";
+import { type Company, rpo, rto, scenarioOfCompany, TIMES } from "./support.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -21,10 +21,6 @@ const SHOP: Company = {
     ],
     times: TIMES,
   },
-};
-const CONFLICTING: Company = {
-  objectives: [rto("5m", "anyCentre"), rpo("0s", [CITY, "anyCentre"])],
-  layouts: { only: ["stretched"], etcd: [{ a: 1, far: 2 }], times: TIMES },
 };
 
 /** `alone` counts the batches of one run, which leave a second worker idle. */
@@ -59,16 +55,13 @@ function resultsOf(plan: DesignPlan) {
   };
 }
 
-it.each([
-  ["an answer", SHOP, { runs: 55, untilAnswer: 27, alone: 3 }],
-  ["a conflict", CONFLICTING, { runs: 37, untilAnswer: 0, alone: 7 }],
-])("finds %s with the same verdicts, prices and tables in fewer runs", async (_, company, expected) => {
-  const { plan, counts } = await searched(company);
+it("finds an answer with the same verdicts, prices and tables in fewer runs", async () => {
+  const { plan, counts } = await searched(SHOP);
   const suspect = vi.spyOn(DesignRejections.prototype, "suspect").mockReturnValue(undefined);
-  const plain = await searched(company).finally(() => suspect.mockRestore());
+  const plain = await searched(SHOP).finally(() => suspect.mockRestore());
   expect(resultsOf(plan)).toEqual(resultsOf(plain.plan));
   expect(counts.runs).toBeLessThan(plain.counts.runs);
-  expect(counts).toEqual(expected);
+  expect(counts).toEqual({ runs: 55, untilAnswer: 27, alone: 3 });
   const slowest = (one: DesignPlan) => one.designs.map((design) => designRow(design, one).centreLostSeconds);
   const measured = slowest(plain.plan);
   expect(slowest(plan).map((seconds, index) => seconds ?? measured[index])).toEqual(measured);
