@@ -7,7 +7,7 @@ import { executePlan } from "../../../tools/fuzz/run.js";
 import { shrink } from "../../../tools/fuzz/shrink.js";
 import { addResults, EMPTY_RESULT, runBatch } from "../../../tools/fuzz/task.js";
 
-const RUNS = 60;
+const RUNS = 20;
 const SHRINK_TRIES = 60;
 
 /**

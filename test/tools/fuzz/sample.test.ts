@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runBatch } from "../../../tools/fuzz/task.js";
 
-// The slow tests run the seeds before these.
+// The slow tests run other seeds.
 it("the etcd fuzzer finds no violation in eight runs", () => {
   const result = runBatch({}, { from: 61, to: 69 });
   expect(result.findings).toEqual([]);
