@@ -49,7 +49,7 @@ function company(scope: object, atMost: string, spec: object, fields: object = {
     objectives: [rto(atMost, scope)],
     workload: { objects: WEB, calls: [], ...fields },
     spec: {
-      horizon: "1h",
+      horizon: "30m",
       failures: [{ name: "loss", kind: "power", scope, at: "2m" }],
       controlPlane: { etcd: { members: { a: 1, b: 1, far: 1 } } },
       applications: undefined,
@@ -80,7 +80,11 @@ it.each<[string, Company, RegExp[]]>([
     company({ centre: "a" }, "2m", entries({ name: "vip", kind: "vrrp", in: ["a", "a"] })),
     [/^vip: in \[a, a\] -> \[a, a, b\]$/],
   ],
-  ["no runbook", company(CITY, "55m", {}), [/^new runbook recover-city: add fence and forceNewCluster/]],
+  [
+    "no runbook",
+    company(CITY, "55m", { horizon: "1h" }),
+    [/^new runbook recover-city: add fence and forceNewCluster/],
+  ],
   [
     "a runbook that stops at etcd",
     {

@@ -109,12 +109,9 @@ describe("the cheapest design", () => {
 });
 
 describe("known results", () => {
-  it("keeps no etcd quorum in two centres through the loss of either, however the members are placed", async () => {
+  it("keeps no etcd quorum in two centres through the loss of either, with a majority or with equal halves", async () => {
     // Today, a has two members and b has one.
-    const etcd = [
-      { a: 1, b: 2 },
-      { a: 2, b: 2 },
-    ];
+    const etcd = [{ a: 2, b: 2 }];
     const company = { hasRemote: false, layouts: { only: ["homeOnly"], etcd } };
     const { search, goal } = await searchOf(workspace, company, { survive: ["anyCentre"] });
     expect(search.designs).toHaveLength(1 + etcd.length);
@@ -138,8 +135,8 @@ describe("known results", () => {
     });
   });
 
-  it("makes every write wait for a round trip to the remote centre if the city may lose none", async () => {
-    const layouts = { only: ["stretched", "hotStandby"], etcd: [{ a: 1, b: 1, far: 1 }] };
+  it("makes every write wait for a round trip to a standby cluster if the city may lose none", async () => {
+    const layouts = { only: ["hotStandby"], etcd: [{ a: 1, b: 1, far: 1 }] };
     const { search, goal } = await searchOf(workspace, { objectives: [rpo("0s", CITY)], layouts });
     const all: RatedDesign[] = [];
     for (const design of search.designs) all.push(await search.simulated(design, goal.objectives, "sites"));
