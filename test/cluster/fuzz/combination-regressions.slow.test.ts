@@ -2,16 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { faultOf } from "./combinations/faults.js";
 import { combinationOf } from "./combinations/features.js";
+import { REGRESSIONS } from "./combinations/regressions.js";
 
 describe("combinations of features", () => {
-  it.each([
-    ["a replica's transfer has nothing left to fetch", 1798701406],
-    ["a former primary brings lost writes back", 1798681779],
-    ["an autoscaler removes the last node behind a NodePort", 1798710272],
-    ["a rollout is in back-off after a quota refused its pod", 1798711987],
-    ["a promotion at a fixed time ends an outage from before the failure", 93200627],
-    ["a quorum is lost while there is no scheduler", 1798701139],
-  ])("break no property when %s", (_, seed) => {
+  it.each(REGRESSIONS)("break no property when %s", (_, seed) => {
     expect(faultOf(combinationOf(seed))).toBeUndefined();
   });
 });

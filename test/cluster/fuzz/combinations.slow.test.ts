@@ -13,6 +13,7 @@ import { describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import { faultOf } from "./combinations/faults.js";
 import { combinationOf, FEATURES } from "./combinations/features.js";
+import { REGRESSIONS } from "./combinations/regressions.js";
 
 const COUNT = Number(process.env.SEATRIAL_COMBINATIONS ?? 200);
 /** By default, only enough seeds run for every feature to occur. */
@@ -21,17 +22,31 @@ const FIRST_SEED = Number(process.env.SEATRIAL_SEED ?? 1);
 /** A reduction takes one run per feature, which can be minutes, so a search over many seeds leaves it out. */
 const REDUCES = COUNT === 1;
 
+interface Case {
+  readonly seed: number;
+  readonly without?: readonly string[];
+}
+
+/** A combination takes between 0.1 s and 12 s. These are cheap, and with the regressions they have every feature. */
+const CHEAP_CASES: readonly Case[] = [
+  ...[6, 9, 10, 12, 14, 23, 30, 40, 44, 52, 76, 79, 90, 93, 136, 180].map((seed) => ({ seed })),
+  // Each seed with externalRunbook takes at least 6 s as it is.
+  { seed: 42, without: ["busy", "mesh", "nodeAutoscaler", "descheduler", "loadBalancer"] },
+];
+
 describe("random combinations of features", () => {
   it(
     `break no property in up to ${COUNT} scenarios from seed ${FIRST_SEED} on`,
     async () => {
       const failed: string[] = [];
       const all = range(FIRST_SEED, FIRST_SEED + COUNT);
-      for (const seed of RUNS_EVERY_SEED ? all : coveringSeeds(all)) {
-        const combination = combinationOf(seed);
-        const fault = faultOf(combination);
+      const cases: Case[] = RUNS_EVERY_SEED ? all.map((seed) => ({ seed })) : coveringCases(all);
+      for (const { seed, without = [] } of cases) {
+        const fault = faultOf(combinationOf(seed, without));
         if (fault !== undefined) {
-          failed.push(`seed ${seed}: ${fault} (${save(seed, REDUCES ? needlessFeatures(seed, fault) : [])})`);
+          failed.push(
+            `seed ${seed}: ${fault} (${save(seed, REDUCES ? needlessFeatures(seed, fault) : without)})`,
+          );
           // A timeout must not lose what was found before it.
           console.error(failed.at(-1));
         }
@@ -60,16 +75,19 @@ describe("random combinations of features", () => {
   });
 });
 
-/** Repeatedly takes the seed with the most features that have not occurred yet. */
-function coveringSeeds(seeds: readonly number[]): number[] {
+/** Starts with the cheap cases, and repeatedly adds the seed with the most features that have not occurred yet. */
+function coveringCases(seeds: readonly number[]): Case[] {
   const candidates = seeds.map((seed) => ({ seed, features: combinationOf(seed).features }));
   const missing = new Set(candidates.flatMap(({ features }) => features));
-  const chosen: number[] = [];
+  const chosen = [...CHEAP_CASES];
+  const regressions = REGRESSIONS.map(([, seed]): Case => ({ seed }));
+  for (const { seed, without } of [...chosen, ...regressions])
+    for (const name of combinationOf(seed, without).features) missing.delete(name);
   while (missing.size > 0) {
     const best = greatest(candidates, ({ features }) => features.filter((name) => missing.has(name)).length);
     const { seed, features } = present(best, "a missing feature has a seed");
     for (const name of features) missing.delete(name);
-    chosen.push(seed);
+    chosen.push({ seed });
   }
   return chosen;
 }
