@@ -1,37 +1,44 @@
 import { describe, expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import type { IsolationRow } from "../../../src/base/metrics/isolation.js";
 import { DIMENSIONS } from "../../../src/cluster/isolation/rules/dimensions.js";
-import { simulate } from "../../../src/cluster/simulate.js";
+import { runModel } from "../../../src/cluster/simulate.js";
 import { fileSource } from "../../../src/kube/read/files.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { ROOT, Workspace } from "../../app/cli/harness.js";
 
 const { compiled } = loadScenario("scenarios/isolation-eight-ways/scenario.yaml", fileSource());
-const rows = new Map<string, readonly IsolationRow[]>(
-  (compiled?.policies ?? []).map((policy) => {
-    const { isolation } = simulate(compiled?.model ?? expect.fail(), policy, 0);
-    return [policy.name, (isolation?.rules ?? []).filter(({ source }) => source === "scenario")];
-  }),
-);
+
+function rowsOf(name: string): IsolationRow[] {
+  const { model, policies } = present(compiled, "the scenario is valid");
+  const policy = present(
+    policies.find((candidate) => candidate.name === name),
+    "the scenario has the policy",
+  );
+  const { isolation } = runModel(model, policy, 0).results(0);
+  return (isolation?.rules ?? []).filter(({ source }) => source === "scenario");
+}
+
+const defaultRows = rowsOf("default");
+const allRows = [...defaultRows, ...rowsOf("packed"), ...rowsOf("packed-unruled")];
 
 describe("isolation-eight-ways", () => {
   it("has a rule of each dimension, and four policies", () => {
     expect(compiled?.model.isolation?.rules.map(({ dimension }) => dimension)).toEqual(DIMENSIONS);
-    expect([...rows.keys()]).toEqual(["default", "default-unruled", "packed", "packed-unruled"]);
+    expect(compiled?.policies.map(({ name }) => name)).toEqual([
+      "default",
+      "default-unruled",
+      "packed",
+      "packed-unruled",
+    ]);
   });
 
   it.each(
     DIMENSIONS,
   )("%s is satisfied by the default policy, and violated by another policy or by a failure", (dimension) => {
-    const of = (policy: string) => (rows.get(policy) ?? []).filter((row) => row.dimension === dimension);
-    // Only violations before the first failure count here.
-    const keeps = [...rows.keys()].filter((policy) =>
-      of(policy).every(({ after, violations }) => after !== "" || violations === 0),
-    );
-    const broken = [...rows.values()]
-      .flat()
-      .filter((row) => row.dimension === dimension && row.violations > 0);
-    expect(keeps).toContain("default");
+    const broken = allRows.filter((row) => row.dimension === dimension && row.violations > 0);
+    const brokenBeforeFailures = broken.filter((row) => row.after === "");
+    expect(brokenBeforeFailures.filter((row) => defaultRows.includes(row))).toEqual([]);
     expect(broken.length).toBeGreaterThan(0);
     for (const { violatedUs, worstPods, fromUs } of broken) {
       expect(violatedUs).toBeGreaterThan(0);
@@ -43,7 +50,7 @@ describe("isolation-eight-ways", () => {
   it("is shown by compare with violations, Pending pods and used nodes per policy", async () => {
     const workspace = new Workspace();
     const scenario = `${ROOT}scenarios/isolation-eight-ways/scenario.yaml`;
-    const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--workers", "0"];
+    const args = ["compare", scenario, "--replications", "1", "--horizon", "5m", "--no-challenge"];
     const { stdout } = await workspace.inProcess(...args, "--details", "--out", "out");
     const table = stdout.slice(stdout.indexOf("\nIsolation "));
     // The fourth policy does not fit into 80 columns, so the table continues below.

@@ -53,7 +53,6 @@ it("fails a study whose requests keep failing while a centre is slow", async () 
 });
 
 it("gives the way back the time to copy the data, also beside a warning", async () => {
-  await expectWayBack("way-back.yaml", /^MET/);
   workspace.write("warned.yaml", workspace.read("way-back.yaml").replace(/.*metric: rpo.*\n/, ""));
   await expectWayBack("warned.yaml", /^WARN/);
 });

@@ -1,6 +1,8 @@
 /** Performs the generated runbook of every profile, from the failure to the end of the way back. */
 import { expect, it } from "vitest";
+import { present } from "../../../src/base/assert.js";
 import { MINUTE } from "../../../src/base/units/time.js";
+import { runModel } from "../../../src/cluster/simulate.js";
 import { BUILT_IN_PROFILES } from "../../../src/scenario/applications/registry.js";
 import { studyOf, THREE_CENTRES, tableWith } from "./generated-study.js";
 
@@ -10,7 +12,7 @@ it.each(
   BUILT_IN_PROFILES.map(({ name }) => name),
 )("The runbook for %s has only steps that work, and recovers unless init has warned", (profile) => {
   const { text, edited, warnings } = studyOf(THREE_CENTRES, tableWith(profile));
-  const { run, messages } = edited(
+  const { model, policies, messages } = edited(
     text
       .replace(/^ {2}failures:\n( {4}.*\n)+/m, FAILURE)
       .replace(/^ {2}objectives:\n( {4}.*\n)+/m, "")
@@ -22,7 +24,8 @@ it.each(
       .replace("restore: 30m", "restore: 3m")
       .replace(/horizon: \S+/, "horizon: 28m"),
   );
-  const { runbooks = [], conditions = [], failures } = run(0);
+  const policy = present(policies[0], "a scenario has a policy");
+  const { runbooks = [], conditions = [], failures } = runModel(model, policy, 0).results(0);
   expect(messages).toEqual([]);
   expect(runbooks.flatMap(({ steps }) => steps.filter(({ refusal }) => refusal))).toEqual([]);
   expect(runbooks.map(({ endUs }) => endUs !== null)).toEqual([true]);
