@@ -5,7 +5,12 @@ import type { TrialResults } from "../../src/check/trials/types.js";
 import { fileSource } from "../../src/kube/read/files.js";
 import { isOnPath } from "../real-api-server.js";
 import { ZONE } from "./fixes/applications.js";
-import { type Files, repository, shareProgramRuns } from "./repository/render/support.js";
+import {
+  type Files,
+  repository,
+  shareProgramRuns,
+  skipGarbageCollection,
+} from "./repository/render/support.js";
 
 /** Its only weakness is that it has no preStop hook. */
 const application = (replicas: string): string => `apiVersion: apps/v1
@@ -34,6 +39,7 @@ spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}
 `;
 
 shareProgramRuns();
+skipGarbageCollection();
 
 const known = new Map<string, readonly TrialResults[]>();
 const lookups = vi.spyOn(known, "get");

@@ -7,7 +7,7 @@ import { fileSource } from "../../../src/kube/read/files.js";
 import { isOnPath } from "../../real-api-server.js";
 import { assess } from "../harness.js";
 import { app, chart, type Files, object, opened } from "./in-memory.js";
-import { repository } from "./render/support.js";
+import { repository, skipGarbageCollection } from "./render/support.js";
 
 const OWN = { kind: "GitRepository", name: "flux-system" };
 const REMOTE = "https://git.example/other/proxy//deploy?ref=v1";
@@ -85,6 +85,8 @@ async function rendered(files: Files) {
       .join("\n"),
   };
 }
+
+skipGarbageCollection();
 
 const lacksPrograms = !isOnPath("helm") || !isOnPath("kustomize");
 

@@ -10,7 +10,7 @@ import { fileSource } from "../../../../src/kube/read/files.js";
 import { isOnPath } from "../../../real-api-server.js";
 import { ZONE } from "../../fixes/applications.js";
 import { sharedResults } from "../../harness.js";
-import { type Files, repository, shareProgramRuns } from "../render/support.js";
+import { type Files, repository, shareProgramRuns, skipGarbageCollection } from "../render/support.js";
 
 const HOOK = "lifecycle: {preStop: {sleep: {seconds: 15}}}";
 
@@ -75,6 +75,8 @@ function chart(template: string, values = "retries: 1\nsize: 1 # for now\n"): Fi
 }
 
 shareProgramRuns();
+skipGarbageCollection();
+
 function checker(files: Files) {
   const root = repository({ ".git/config": "", ...files });
   const from = { ...fileSource(root), folder: root };

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { beforeAll, onTestFinished, vi } from "vitest";
 import { valueAt } from "../../../../src/base/units/plain-data.js";
 import { type ProgramResult, Programs } from "../../../../src/check/repository/render/programs.js";
@@ -44,6 +44,25 @@ export function shareProgramRuns(): void {
   beforeAll(() => {
     const spy = vi.spyOn(Programs.prototype, "run").mockImplementation(sharedRun);
     return () => spy.mockRestore();
+  });
+}
+
+/** Puts scripts on the PATH that run helm and kustomize without Go's garbage collector, which takes 30 % of a short run. */
+export function skipGarbageCollection(): void {
+  beforeAll(() => {
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-programs-")));
+    const { PATH = "" } = process.env;
+    const programs = new Programs(process.cwd(), 1);
+    for (const program of ["helm", "kustomize"] as const) {
+      const file = programs.find(program);
+      if (file === undefined) continue;
+      writeFileSync(join(folder, program), `#!/bin/sh\nGOGC=off exec "${file}" "$@"\n`, { mode: 0o755 });
+    }
+    process.env.PATH = `${folder}${delimiter}${PATH}`;
+    return () => {
+      process.env.PATH = PATH;
+      rmSync(folder, { recursive: true });
+    };
   });
 }
 
