@@ -1,33 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
-import { SECOND } from "../../src/base/units/time.js";
-import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { app, company } from "../outages/company.js";
-import { DB, run, service, withVolumes, workload } from "./applications/harness.js";
+import { DB, service, withVolumes, workload } from "./applications/harness.js";
 import { problemsOf, runOf, WEB } from "./cluster-set/support.js";
-import { clusterOf } from "./scenarios.js";
+import { A, B, C, exact, lost, ruled, SPREAD, SYNC, stateAt } from "./exact-placement-support.js";
 import { expectSameRun, warmUpOf } from "./warm-up-support.js";
-
-const [A, B, C] = ["a-w-0", "b-w-0", "c-w-0"];
-const SPREAD = workload("db", ["a", "b", "c"]);
-const exact = (of: string, nodes: string[], more = {}) => ({ of, nodes, exact: true, ...more });
-const lost = (centre: string) => ({ failures: [{ kind: "power", scope: { centre }, at: "200s" }] });
-const ruled = (profile: string, more = {}) => ({ applications: { rules: [{ of: DB, profile, ...more }] } });
-const SYNC = { replication: { mode: "sync" } };
-
-function stateAt(seconds: number, compiled: ScenarioModel) {
-  const { cluster } = clusterOf(compiled);
-  cluster.sim.run(seconds * SECOND);
-  const nameOf = (pod?: { node: number }) => compiled.model.topology.nodes[pod?.node ?? -1]?.name;
-  const [application] = cluster.applications?.all ?? [];
-  const ready = [...cluster.store.livePods].filter((pod) => pod.ready && pod.deletingUs < 0);
-  return {
-    nodes: (of: string) => ready.filter((pod) => pod.workload === of).map(nameOf),
-    roles: application?.officeHolders.map(nameOf),
-    endpoints: cluster.store.services[0]?.endpoints.map((id) => nameOf(cluster.store.pod(id))),
-    warnings: [...cluster.scheduler.warnings, ...(application?.warnings ?? [])],
-  };
-}
 
 /** The running pods of `db`, of which the first is the primary. */
 function snapshotOf({ spec: { template } }: typeof SPREAD, nodes: string[]): object[] {
@@ -136,70 +113,6 @@ describe("an exact placement", () => {
     const { model, policies } = company(1, [...withVolumes(SPREAD), ...app("web", 2)], spec, { placement });
     const policy = present(policies[0], "a scenario has a policy");
     expectSameRun(model, policy, warmUpOf(model, policy));
-  });
-});
-
-describe.each(["0s", "2m"])("the first roles, with a warm-up of %s,", (warmUp) => {
-  it.each([
-    "patroni",
-    "cloudnativepg",
-    "etcd",
-    "mongodb",
-    "postgresql-replication",
-  ])("override primaryIn for %s", (profile) => {
-    const spec = { warmUp, ...ruled(profile, { primaryIn: ["b"] }) };
-    const placement = [exact(DB, [A, B, C], { primaryOn: [C] })];
-    expect(stateAt(150, company(1, [SPREAD], spec, { placement })).roles).toEqual([C]);
-  });
-
-  it.each([
-    [A, C],
-    [C, A],
-    [C, B],
-  ])("make %s the primary and %s its standby, which takes over", (primary, standby) => {
-    const spec = { warmUp, ...ruled("patroni", SYNC), ...lost(primary.charAt(0)) };
-    const placement = [exact(DB, [A, B, C], { primaryOn: [primary], synchronousOn: [standby] })];
-    const compiled = company(1, [SPREAD], spec, { placement });
-    expect(stateAt(199, compiled).roles).toEqual([primary, standby]);
-    expect(stateAt(400, compiled).roles?.[0]).toBe(standby);
-  });
-
-  it.each(["patroni", "cloudnativepg"])("lose no data in %s", (profile) => {
-    const placement = [exact(DB, [A, B, C], { primaryOn: [C] })];
-    const data = [{ of: DB, writes: "10/s", writeSize: "1Ki", size: "100Gi" }];
-    const { metric } = run([], {
-      warmUp,
-      data,
-      ...ruled(profile),
-      workload: { objects: withVolumes(SPREAD), placement },
-    });
-    expect(metric("writesLost").value).toBe(0);
-  });
-
-  it("name the master of each shard", () => {
-    const placement = [exact(DB, [A, A, A, B, B, B], { primaryOn: [B, A, B] })];
-    const compiled = company(
-      1,
-      app("db", 6, { kind: "StatefulSet" }),
-      { warmUp, ...ruled("redis-cluster") },
-      { placement },
-    );
-    expect(stateAt(150, compiled).roles).toEqual([B, A, B]);
-  });
-
-  it("warn of a node without a standby", () => {
-    const placement = [exact(DB, [A, A, B], { primaryOn: [B], synchronousOn: [B] })];
-    const { warnings } = stateAt(
-      60,
-      company(1, [SPREAD], { warmUp, ...ruled("patroni", SYNC) }, { placement }),
-    );
-    expect(warnings).toEqual([expect.stringMatching(/no member on b-w-0 .* synchronous standby/)]);
-  });
-
-  it("warn of a node without a member", () => {
-    const placement = [exact(DB, [A, A, B], { primaryOn: [C] })];
-    const { warnings } = stateAt(60, company(1, [SPREAD], { warmUp, ...ruled("etcd") }, { placement }));
-    expect(warnings).toEqual([expect.stringContaining("no member on c-w-0")]);
   });
 });
 

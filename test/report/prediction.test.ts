@@ -1,19 +1,15 @@
-/** The data of the printed prediction. */
+/** The hash that identifies the inputs of a printed prediction. */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runReport } from "../../src/app/experiments/scenario.js";
+import { afterAll, describe, expect, it } from "vitest";
 import { openScenarioExperiment } from "../../src/app/experiments/scenario-experiment.js";
-import { evaluateInMemory } from "../../src/experiments/execution/in-memory.js";
 import type { ExperimentInputOptions } from "../../src/experiments/input/options.js";
 import { inputsHash } from "../../src/experiments/input/provenance.js";
-import type { Prediction } from "../../src/report/print/prediction.js";
 import { Workspace } from "../app/cli/harness.js";
-import { MARKUP, writeStudy } from "./printed-study.js";
+import { writeStudy } from "./printed-study.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
-const study = writeStudy(workspace, "one");
 
 function open(file: string, options: ExperimentInputOptions = {}) {
   return openScenarioExperiment(join(workspace.folder, file), { challenge: false, ...options }, "first");
@@ -23,49 +19,9 @@ async function hashOf(file: string, options?: ExperimentInputOptions): Promise<s
   return inputsHash((await open(file, options)).setup.inputs);
 }
 
-describe("the prediction", () => {
-  let printed: Prediction;
-  beforeAll(async () => {
-    printed = runReport((await evaluateInMemory(await open(study), { workers: 0 })).details).printed;
-  });
-
-  it("marks defaults and unchanged placeholders as assumed, and other values as stated", () => {
-    expect(printed.inputs).toEqual(
-      expect.arrayContaining([
-        ["Time to decide", "2m", "assumed"],
-        ["Time to fence db in city", "30s", "stated"],
-        ["Replication", "db: asynchronous", "stated"],
-        [expect.stringMatching(/^Lag/), "db: 3s", "stated"],
-        ["Interval of the backups", "db: 5m", "stated"],
-        ["DNS TTL", "dns: 20s", "stated"],
-        [expect.stringContaining("NotReady"), "50s", "assumed"],
-        ["Number of nodes", "a/app, b/app and c/app: 2", "stated"],
-      ]),
-    );
-    expect(printed.assumptions).toContain(MARKUP);
-    expect(printed.assumptions).not.toContain("2m to decide");
-  });
-
-  it("compares the work with the cores that the store's member leaves", () => {
-    expect(printed.load.map((row) => row.slice(0, 4)).sort()).toEqual([
-      ["b-lost", "2.4", "14", "6"],
-      ["city-lost", "2.4", "7", "6"],
-    ]);
-  });
-
-  it("has the timeline of the disaster, the places of the data, and the failures that were left out", () => {
-    expect(printed.courses.map(({ failure }) => failure)).toContain("city-lost");
-    expect(printed.system.sites[1]?.centres[0]?.lines).toEqual([
-      "2 nodes, 8 cores",
-      "■ db: 1 member, backup",
-    ]);
-    expect(printed.untried.join(" ")).toMatch(/a node;.* centre a or c;.* site far;.* link/);
-    expect(printed.untried).toMatchSnapshot();
-  });
-});
-
 describe("the hash of the inputs", () => {
   it("is that of the list of checksums, in any folder and with any seed", async () => {
+    writeStudy(workspace, "one");
     const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
     const list = ["apps.yaml", "scenario.yaml"].map(
       (name) => `${sha256(workspace.read(`one/${name}`))}  ${name}\n`,
