@@ -86,6 +86,7 @@ export const PARTS = {
   compare: EXPERIMENT,
   etcd: EXPERIMENT,
   init: {},
+  worst: {},
   plan: PLAN,
   drill: {
     "verdict.status": "",

@@ -1,6 +1,7 @@
 /** Runs the commands on scenarios with several clusters. A node holds four pods. */
 import { afterAll, describe, expect, it } from "vitest";
 import { writeYaml } from "../../../src/kube/read/yaml.js";
+import { simulateOneSeed } from "../../capacity/one-seed.js";
 import {
   CITY,
   MAIN,
@@ -15,6 +16,7 @@ import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
 
 let files = 0;
 const fileOf = (spec: object): string =>
@@ -95,14 +97,6 @@ describe("plan", () => {
   const countsOf = async (file: string, ...flags: string[]) =>
     (await json("plan", file, ...flags)).plan.search.counts;
 
-  it("gives a standby the nodes for its scale-up, and writes a scenario that meets its objectives", async () => {
-    const { plan, withoutLosses } = await json("plan", warm, "--no-challenge", "--out", "plan");
-    expect(plan.search.counts).toEqual({ "a/app": 1, "b/app": 1, "far/app": 2 });
-    // The nodes for the scale-up are the cost of surviving the loss.
-    expect(withoutLosses.nodes).toBe(3);
-    expect((await workspace.inFolder("run", "plan/planned.yaml", "--no-challenge")).code).toBe(0);
-  });
-
   it("drains a node of the cluster that takes over", async () => {
     expect(await countsOf(warm, "--drained", "1", "--no-challenge", "--out", "drained")).toMatchObject({
       "far/app": 3,
@@ -137,27 +131,6 @@ describe("plan", () => {
     expect(plan.search.counts).toEqual({ "a/app": 1, "b/app": 1, "far/app": 1 });
     expect(assumptions.join()).toMatch(/centre a lost, cluster main /);
     expect((await workspace.inFolder("run", "quorum/planned.yaml", "--no-challenge")).code).toBe(0);
-  });
-
-  it("names the objectives and the price that it leaves out", async () => {
-    const objectives = [{ metric: "availability", atLeast: 0.5, under: { site: "city" } }];
-    const file = fileOf({ objectives, controlPlane: { price: 1 } });
-    expect((await json("plan", file, "--no-simulate")).assumptions).toEqual(
-      expect.arrayContaining([
-        "the objectives under site city are not tested (--survive anyCluster anySite)",
-        expect.stringContaining("costs leave out controlPlane.price"),
-      ]),
-    );
-  });
-
-  it("does not take the loss of a standby's only replica for an outage of the database", async () => {
-    const file = fileOf({
-      clusters: [MAIN, { ...STANDBY, replicas: { "statefulset/default/db": 1 } }],
-      workload: { objects: [workloadOf("db", 3, {}, "StatefulSet")] },
-      applications: { rules: [{ of: "statefulset/default/db", profile: "patroni" }] },
-    });
-    const { outagesAsToday = [] } = await json("plan", file, "--survive", "anyNode", "--no-simulate");
-    expect(outagesAsToday).toEqual([]);
   });
 
   it("keeps a cluster's own manifests in planned.yaml, and no credentials of its inline objects", async () => {

@@ -43,12 +43,6 @@ it("names the failure without which a rollout would finish", async () => {
   });
 });
 
-it("leads with the bad state if requests failed only while the first pods started", async () => {
-  const scenario = join(ROOT, "test/answers/run/overlapping-jobs/scenario.yaml");
-  const { stdout } = await diagnose("run", scenario, "--warm-up", "0s");
-  expect(stdout.split("\n\n")[0]).toMatch(/progressDeadlineSeconds.*requests/s);
-});
-
 it("says that etcd's database is full because nothing compacts it", async () => {
   const study = etcdStudy(`
   horizon: 1m

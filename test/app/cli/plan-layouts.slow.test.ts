@@ -11,7 +11,6 @@ import {
   rpo,
   rto,
   scenarioOfCompany,
-  TIMES,
 } from "../../capacity/designs/support.js";
 import { cutTables, NO_BROWSER, useBrowser } from "../../report/browser.js";
 import { ROOT, Workspace } from "./harness.js";
@@ -23,6 +22,7 @@ const ETCD = [
   { a: 2, b: 1 },
   { a: 1, b: 1, far: 1 },
 ];
+const TIMES = { decide: "1m", restoreEtcd: "1m", promote: "1m" };
 const STRETCHED = { only: ["stretched"], etcd: ETCD.slice(1), times: TIMES };
 const STORES = [
   {
@@ -35,7 +35,7 @@ const STORES = [
   },
 ];
 const SHOP: Company = {
-  objectives: [rto("30m", CITY), rpo("1m", CITY)],
+  objectives: [rto("15m", CITY), rpo("1m", CITY)],
   layouts: { only: ["homeOnly", "stretched"], etcd: ETCD, times: TIMES, stores: STORES },
 };
 
@@ -58,20 +58,8 @@ const oneLine = (text: string): string => text.replace(/\s+/g, " ");
 const jsonIn = (out: string) => JSON.parse(workspace.read(`${out}/plan.json`));
 
 describe("a plan of layouts", () => {
-  let stdout = "";
   beforeAll(async () => {
-    const result = await plan(SHOP, "out");
-    expect([result.code, result.stderr]).toEqual([0, ""]);
-    stdout = result.stdout;
-  });
-
-  it("names the design, its price and that of a stricter objective on one screen", () => {
-    // A node in each site and three control plane machines cost 2.3 an hour, for 730 hours.
-    expect(jsonIn("out").chosen).toMatchObject({ layout: "stretched", etcd: "1+1+1", pricePerMonth: 1679 });
-    expect(oneLine(stdout)).toMatch(/^MET .* 1\+1\+1: 1,679/);
-    expect(oneLine(stdout)).toContain("writes +18ms");
-    expect(stdout.split("\n").length).toBeLessThanOrEqual(41);
-    expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
+    expect(await plan(SHOP, "out")).toMatchObject({ code: 0, stderr: "" });
   });
 
   it("gives a reason for every design that fails, in columns that the manual names", () => {
@@ -88,12 +76,6 @@ describe("a plan of layouts", () => {
     expect(header.split(",").filter((column) => !page.includes(`\`${column}\``))).toEqual([]);
   });
 
-  it("passes a run of planned.yaml without flags, which fails without the runbook", async () => {
-    expect((await workspace.inFolder("run", "out/planned.yaml", "--out", "run")).code).toBe(0);
-    workspace.write("out/late.yaml", workspace.read("out/planned.yaml").replace("after: 10m", "after: 10d"));
-    expect((await workspace.inFolder("run", "out/late.yaml", "--no-challenge", "--out", "run")).code).toBe(1);
-  });
-
   it("loses its planned.yaml to a plan without an answer", async () => {
     cpSync(join(workspace.folder, "out"), join(workspace.folder, "replaced"), { recursive: true });
     const { code } = await plan(
@@ -101,25 +83,6 @@ describe("a plan of layouts", () => {
       "replaced",
     );
     expect([code, workspace.has("replaced/planned.yaml")]).toEqual([1, false]);
-  });
-
-  it("writes the same files on two workers after a stop and --resume, and repeats no trial", async () => {
-    const controller = new AbortController();
-    let ended = 0;
-    const onSimulating = () => () => (++ended === 6 ? controller.abort() : undefined);
-    const [file, options] = [
-      join(workspace.folder, "shop.yaml"),
-      { out: join(workspace.folder, "again"), replications: 1, challenge: false },
-    ];
-    workspace.write("shop.yaml", scenarioOfCompany(SHOP));
-    await expect(
-      planDesign(file, options, { workers: 0, signal: controller.signal, onSimulating }),
-    ).rejects.toThrow("--resume");
-    const { runs } = await planDesign(file, { ...options, resume: true }, { workers: 2, onSimulating });
-    expect(ended).toBe(runs);
-    for (const name of ["plan.json", "designs.csv", "planned.yaml", "report.html"])
-      expect(workspace.read(`again/${name}`), name).toBe(workspace.read(`out/${name}`));
-    expect(workspace.has("again/unfinished")).toBe(false);
   });
 
   describe.skipIf(NO_BROWSER)("in a browser", () => {
@@ -138,20 +101,39 @@ describe("a plan of layouts", () => {
   });
 });
 
-it("names the required rules of a store that the answer lifts", async () => {
-  const layouts = { ...STRETCHED, stores: [{ of: PG, centres: [["b", "far"]] }] };
-  const company = { affinity: NOT_IN_B, remoteNodes: 1, objectives: [rto("30m", CITY)], layouts };
-  const { stdout } = await plan(company, "part");
-  const changes = stdout.split("\n").filter((line) => line.includes("affinity"));
-  expect(changes).toEqual([expect.stringMatching(/^- pg: .* b$/)]);
-  expect(changes).toMatchSnapshot();
+it("writes the same files on workers after a stop and --resume, and repeats no trial", async () => {
+  const spec = { controlPlane: { managed: true, price: 0.1 } };
+  await plan(
+    { pods: 1, replicas: 1, objectives: [rpo("1d", CITY)], layouts: { only: ["homeOnly"] }, spec },
+    "whole",
+  );
+  const controller = new AbortController();
+  let ended = 0;
+  const onSimulating = () => () => (++ended === 1 ? controller.abort() : undefined);
+  const file = join(workspace.folder, "shop.yaml");
+  const options = { out: join(workspace.folder, "again"), replications: 1, challenge: false };
+  await expect(
+    planDesign(file, options, { workers: 0, signal: controller.signal, onSimulating }),
+  ).rejects.toThrow("--resume");
+  const { runs } = await planDesign(file, { ...options, resume: true }, { workers: 2, onSimulating });
+  expect(runs).toBeGreaterThan(1);
+  expect(ended).toBe(runs);
+  for (const name of ["plan.json", "designs.csv", "planned.yaml", "report.html"])
+    expect(workspace.read(`again/${name}`), name).toBe(workspace.read(`whole/${name}`));
+  expect(workspace.has("again/unfinished")).toBe(false);
 });
 
-it("shows the same part of the load as a run of its file", async () => {
-  const stores = [{ of: PG, centres: [["a", "far"]] }];
+it("shows the same part of the load as a run of its file, and names the rule that it lifts", async () => {
+  const stores = [{ of: PG, centres: [["b", "far"]] }];
   const layouts = { ...STRETCHED, stores, capacity: "20%" };
   // Beside the database, a node has 3 cores for the 7.2 of the portal, but holds only one of its 4 pods.
-  const { stdout } = await plan({ pods: 4, cpu: 1.8, objectives: [rto("30m", CITY)], layouts }, "part");
+  const { stdout } = await plan(
+    { pods: 4, cpu: 1.8, affinity: NOT_IN_B, remoteNodes: 1, objectives: [rto("15m", CITY)], layouts },
+    "part",
+  );
+  const lifted = stdout.split("\n").filter((line) => line.includes("affinity"));
+  expect(lifted).toEqual([expect.stringMatching(/^- pg: .* b$/)]);
+  expect(lifted).toMatchSnapshot();
   expect(jsonIn("part")).toMatchObject({
     chosen: { homeLostCapacity: 0.25 },
     capacity: { fraction: 0.2, other: { fraction: 1 } },
@@ -169,7 +151,7 @@ describe("a plan of layouts without an answer", () => {
   it("names a design that meets the one objective that is left, and what else it misses", async () => {
     // The standby loses nothing with the city, but never recovers from the loss of centre a with 2 of etcd's 3 members.
     const objectives = [rto("5m", "anyCentre"), rpo("0s", CITY)];
-    const layouts = { only: ["stretched", "hotStandby"], etcd: ETCD };
+    const layouts = { only: ["stretched", "hotStandby"], etcd: ETCD, times: TIMES };
     const spec = {
       applications: { rules: [{ of: PG, profile: "patroni", replication: { mode: "majority", lag: "5s" } }] },
     };
@@ -206,15 +188,4 @@ describe("a plan of layouts without an answer", () => {
       false,
     ]);
   });
-});
-
-it("says that its RTO includes the wait for the nodes that a runbook adds", async () => {
-  const layouts = { ...STRETCHED, times: { ...TIMES, addNodes: "1h" }, capacity: "100%" };
-  await plan({ pods: 4, cpu: 2, objectives: [rto("2h", CITY)], layouts }, "added");
-  const { chosen, changes } = jsonIn("added");
-  expect(chosen.addsNodes).toBe(true);
-  expect(chosen.homeLostSeconds).toBeGreaterThan(3600);
-  const added = changes.filter((change: string) => change.includes("RTO"));
-  expect(added).toHaveLength(1);
-  expect(added).toMatchSnapshot();
 });

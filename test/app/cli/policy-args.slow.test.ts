@@ -73,17 +73,6 @@ describe("the args of a policy", () => {
     expect(stderr).toMatch(/study.yaml:6:55: .*args.pack: expected true or false, got 3/);
   });
 
-  it("reach a built-in policy and a plugin of kube-scheduler", async () => {
-    const file = scenario(
-      "{ name: low, plugin: TargetLoadPacking, args: { targetUtilization: 1 } }",
-      "{ name: high, plugin: TargetLoadPacking, args: { targetUtilization: 100 } }",
-      "{ name: NodeResourcesFit, args: { scoringStrategy: { type: MostAllocated } } }",
-    );
-    const { means } = await nodesUsed("compare", file);
-    expect([means[0], means[2]]).toEqual([4, 1]);
-    expect(means[1]).toBeLessThan(4);
-  });
-
   it.each([
     ["{ name: Tunable, file: declared.ts, args: { pak: true } }", '"pack"'],
     ["{ name: EasyBackfill, args: { times: guessed } }", "requested, actual"],

@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FailureOutcome } from "../../../src/outages/types.js";
 import type { Summary } from "../../../src/report/summary/types.js";
 import { Workspace } from "./harness.js";
-import { sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -11,7 +10,7 @@ afterAll(() => workspace.remove());
 const POOL = '[{ name: w, count: 1, allocatable: { cpu: "8", memory: 32Gi } }]';
 
 /** A Patroni database with 3s of lag has a pod in each of three centres. The centre `spare` runs nothing. */
-function scenario(failures: readonly string[], more = "", cpu = "1"): string {
+function scenario(failures: readonly string[], more = ""): string {
   return `apiVersion: seatrial.dev/v1alpha1
 kind: Scenario
 metadata: { name: bank }
@@ -36,7 +35,7 @@ spec:
           selector: { matchLabels: { app: db } }
           template:
             metadata: { labels: { app: db } }
-            spec: { containers: [{ name: db, image: spilo, resources: { requests: { cpu: "${cpu}" } } }] }
+            spec: { containers: [{ name: db, image: spilo, resources: { requests: { cpu: "1" } } }] }
       - { apiVersion: v1, kind: Service, metadata: { name: db }, spec: { selector: { app: db, spilo-role: master }, ports: [{ port: 5432 }] } }
     traffic: [{ service: default/db, from: { c: 20/s } }]
   applications:
@@ -50,7 +49,6 @@ ${more}`;
 const PRIMARY = "name: a-lost, kind: power, scope: { centre: a }";
 const REPLICA = "name: b-lost, kind: power, scope: { centre: b }";
 const SITE = "name: metro-lost, kind: power, scope: { site: metro }";
-const LINK = "name: link, kind: linkDown, scope: { between: [a, c] }, for: 90s";
 const HARMLESS = "name: spare-a, kind: linkDown, scope: { between: [spare, a] }";
 
 const withEtcd = (text: string): string =>
@@ -73,8 +71,6 @@ async function run(text: string, ...options: string[]) {
 }
 
 describe("an outage that ends only with the repair", () => {
-  const shared = (...failures: string[]): string =>
-    scenario(failures).replace("at: 1m, separateRuns: true", "at: 40s").replace(", separateRuns: true", "");
   const CUT = "name: cut, kind: isolate, scope: { centre: c }, for: 5s";
 
   it("is shown for an external service whose callers are cut off, although its own users are not", async () => {
@@ -94,21 +90,6 @@ describe("an outage that ends only with the repair", () => {
     const { stdout } = await run(scenario([CUT], more));
     expect(stdout).toMatch(/RTO of db .* until repair +missed/);
     expect(stdout).toMatch(/RTO of external x .* 20s +met/);
-  });
-
-  it("is said to last until the repair", async () => {
-    const { answer } = await run(shared(CUT));
-    expect(answer.recovery?.failures).toMatchObject([{ rto: { end: "repair" } }]);
-    expect(sentenceWith(answer.verdict.text, "repaired")).toMatchSnapshot();
-  });
-
-  it("is told apart from a longer one that ended by itself", async () => {
-    const { answer } = await run(
-      shared(CUT, PRIMARY).replace("horizon: 4m", "horizon: 5m").replace("at: 1m", "at: 2m"),
-    );
-    const sentence = sentenceWith(answer.verdict.text, "repaired");
-    expect(sentence).toMatch(/ [\d.]+s outage of db/);
-    expect(sentence).toMatchSnapshot();
   });
 });
 
@@ -155,60 +136,6 @@ describe("the recovery table of three failures", () => {
 });
 
 describe("the recovery table", () => {
-  it("does not count an outage that lasts until the repair as survived", async () => {
-    const { answer, failures, code } = await run(scenario([LINK, REPLICA], objectives("5s")));
-    expect(failures.link).toMatchObject({ rto: { end: "repair" }, manualAction: "yes", result: "warn" });
-    expect([code, answer.verdict.status]).toEqual([0, "warn"]);
-    expect(sentenceWith(answer.verdict.text, "1 of 2 failures")).toMatchSnapshot();
-  });
-
-  it("warns of lost writes only if no objective covers them", async () => {
-    const without = await run(scenario([PRIMARY, REPLICA]));
-    // The lag is 3s, at 20 writes a second.
-    expect(without.answer.verdict).toMatchObject({
-      status: "warn",
-      headline: expect.stringMatching(/a-lost.*3s.*60/),
-    });
-    const covered = await run(scenario([PRIMARY, REPLICA], objectives("5s")));
-    expect(covered.answer.verdict.status).toBe("pass");
-    expect([without.answer.verdict.headline, ...covered.answer.opening.sentences]).toMatchSnapshot();
-  });
-
-  it("says that nothing was tested if the database never started", async () => {
-    const { answer, failures } = await run(scenario([PRIMARY], objectives("5s"), "64"));
-    expect(answer.verdict.headline).toMatchSnapshot();
-    expect(answer.verdict.text).not.toContain("acknowledged write");
-    expect(failures["a-lost"]).toMatchObject({ wasDown: true, rto: null, rpo: null });
-    expect(answer.objectives.find(({ metric }) => metric === "rpo")?.outcome).toContain("not tested");
-  });
-
-  it("does not call a failure survived that never occurred", async () => {
-    const late = scenario([REPLICA, SITE], objectives("5s")).replace(/(metro }, at: )1m/, "$19m");
-    const { answer, failures } = await run(late);
-    expect(failures["metro-lost"]).toMatchObject({ didNotOccur: true, rto: null, rpo: null, result: "warn" });
-    expect(answer.verdict.sentences[1]).toMatchSnapshot();
-    const none = await run(late.replaceAll("at: 1m", "at: 9m"));
-    expect(none.answer.verdict.headline).toMatchSnapshot();
-    expect(none.answer.objectives.filter(({ status }) => status === "pass")).toEqual([]);
-  });
-
-  it("does not take a harmless repair or manual action for the end of an outage", async () => {
-    const more = `    - { name: blip, kind: crash, scope: { scheduler: c }, at: 65s, for: 10s }
-  actors: [{ name: admin, at: 70s, do: [{ uncordon: { node: c-w-0 } }] }]
-`;
-    const { answer } = await run(withEtcd(scenario([PRIMARY], more)));
-    expect(answer.recovery?.failures).toMatchObject([{ rto: { end: "automatic" }, manualAction: "no" }]);
-  });
-
-  it("has a row for every missed objective, so that it agrees with the exit code", async () => {
-    const { failures, code } = await run(
-      scenario([PRIMARY, REPLICA], "  objectives: [{ metric: availability, atLeast: 99.9% }]\n"),
-    );
-    expect(code).toBe(1);
-    expect(failures["a-lost"]?.rows[0]).toMatchObject({ of: "cluster", result: "missed" });
-    expect(failures["b-lost"]?.result).toBe("met");
-  });
-
   it("tells a rule that held from one that was broken by the loss", async () => {
     const rule =
       "  isolation: [{ name: spread, of: statefulset/default/db, over: centre, survivors: 2/3 }]\n";

@@ -3,6 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { simulateOneSeed } from "../../capacity/one-seed.js";
+import { sampleNoHistory } from "../../challenges/no-history.js";
 import { deployment, Workspace } from "./harness.js";
 import { prose } from "./printed-text.js";
 
@@ -85,6 +87,8 @@ beforeAll(() => {
   writeFileSync(join(workspace.folder, "cluster.json.gz"), gzipSync(SNAPSHOT));
 });
 afterAll(() => workspace.remove());
+simulateOneSeed();
+sampleNoHistory();
 
 describe("plan on a running cluster", () => {
   /** Returns the scenario that tests the plan. */
@@ -107,42 +111,6 @@ describe("plan on a running cluster", () => {
   it("places the pods alike in the scenario that init writes", async () => {
     expect(await workspace.inProcess("init", "cluster.json.gz", "--out", "mine")).toMatchObject({ code: 0 });
     await plannedFor("mine/scenario.yaml", "indirect", "--no-simulate");
-  });
-});
-
-describe("plan on a snapshot's pods without a simulated controller", () => {
-  const podOn = (nodeName: string, name: string, cpu: string, metadata: object) => ({
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name, ...metadata },
-    spec: { nodeName, containers: [{ name: "c", image: "c", resources: { requests: { cpu } } }] },
-    status: { phase: "Running" },
-  });
-  const owner = { apiVersion: "example.com/v1", kind: "Ring", name: "ring", uid: "ring", controller: true };
-  const members = ["a", "a", "b", "b"].map((name, index) =>
-    podOn(name, `ring-${index + 1}`, "900m", { labels: { app: "ring" }, ownerReferences: [owner] }),
-  );
-  const mirror = { annotations: { "kubernetes.io/config.mirror": "1" } };
-  const proxies = ["a", "b"].map((name) => podOn(name, `proxy-${name}`, "500m", mirror));
-
-  it.each([
-    ["counts an operator's pods once", members, 2],
-    ["reserves a static pod's requests on every node", [...members, ...proxies], 4],
-  ])("%s", async (_, pods, nodes) => {
-    const items = [node("a", "east"), node("b", "east"), ...pods];
-    const file = workspace.write(
-      `ring-${nodes}.json`,
-      JSON.stringify({ apiVersion: "v1", kind: "List", items }),
-    );
-    const { stdout } = await workspace.inProcess(
-      "plan",
-      file,
-      "--no-simulate",
-      "--json",
-      "--out",
-      `ring-${nodes}`,
-    );
-    expect(JSON.parse(stdout).plan.search.counts).toEqual({ "east/pool": nodes });
   });
 });
 

@@ -39,7 +39,7 @@ spec:
 
   plan:
     layouts:
-      only: [stretched, warmStandby]
+      only: [stretched]
       etcd: [{ a: 1, b: 1, far: 1 }]
       times: { decide: 4m, restoreEtcd: 1m, promote: 1m }
       stores: [{ of: statefulset/shop/pg, centres: [[a, b], [a, far]], replication: [nearest, remote] }]

@@ -1,0 +1,3 @@
+import { testAnswers } from "./harness/answers.js";
+
+testAnswers("worst");
