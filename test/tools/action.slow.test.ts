@@ -69,14 +69,22 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     expect(ACTION.runs.steps.filter(({ run }) => run?.includes("${{"))).toEqual([]);
   });
 
-  it("fails on a finding, with a job summary and SARIF without the accepted findings", () => {
+  it("restores and saves the folder that the check uses as its cache", () => {
+    const folders = ACTION.runs.steps.flatMap(
+      (step) => step.with?.path ?? step.env?.SEATRIAL_CACHE_DIR ?? [],
+    );
+    expect(folders).toEqual(Array(3).fill(folders[0]));
+  });
+
+  it("fails on a finding, with a job summary and SARIF without the accepted findings, and saves only new trials", () => {
     const folder = "-my $HOME; shop";
     cpSync(join(ROOT, "docs/examples/webshop"), join(workspace.folder, folder), { recursive: true });
     workspace.write(
       "seatrial.yaml",
       configText("  accepted: [{ rule: drain-blocked, subject: '*', reason: No drains. }]"),
     );
-    const { codes, log, outputs, summary } = runAction({ paths: `${folder}\n`, fixes: "false" });
+    const inputs = { paths: `${folder}\n`, fixes: "false" };
+    const { codes, log, outputs, summary } = runAction(inputs);
     expect(codes, log).toEqual([0, 1]);
     expect(Object.keys(outputs).sort()).toEqual([...Object.keys(ACTION.outputs), "cache-id"].sort());
     expect(summary).toMatch(/^## Seatrial check of .*: FAIL\n[\s\S]*### Accepted/);
@@ -85,23 +93,11 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
     expect(results[0].locations[0].physicalLocation.artifactLocation.uri).toBe(
       `${encodeURIComponent(folder)}/cart.yaml`,
     );
-  });
-
-  it("fills the folder that it restores and saves, and asks for a save only if there are new results", () => {
-    const folders = ACTION.runs.steps.flatMap(
-      (step) => step.with?.path ?? step.env?.SEATRIAL_CACHE_DIR ?? [],
-    );
-    expect(folders).toEqual(Array(3).fill(folders[0]));
-    rmSync(join(workspace.folder, "seatrial-cache"), { recursive: true, force: true });
-    const inputs = { paths: workspace.write("cached.yaml", weakApplication("cached")), fixes: "false" };
-    expect(runAction({ ...inputs, cache: "false" }).outputs).not.toHaveProperty("cache-id");
-    expect(workspace.has("seatrial-cache")).toBe(false);
-    expect(runAction(inputs).outputs).toHaveProperty("cache-id");
-    expect(workspace.list("seatrial-cache/trials")).toHaveLength(1);
+    expect(workspace.list("seatrial-cache/trials")).not.toEqual([]);
     expect(runAction(inputs).outputs).not.toHaveProperty("cache-id");
   });
 
-  it("compares a pull request with its target, which it fetches into a shallow clone", () => {
+  it("compares a pull request with its target, which it fetches into a shallow clone, without a cache", () => {
     const origin = join(workspace.folder, "origin");
     workspace.write("origin/cart.yaml", weakApplication("cart"));
     git(origin, "init", "--initial-branch=main");
@@ -116,8 +112,13 @@ describe.skipIf(process.platform === "win32")("the GitHub Action", () => {
       GITHUB_EVENT_PATH: workspace.write("event.json", JSON.stringify({ pull_request: { base: { sha } } })),
       GITHUB_SHA: git(origin, "rev-parse", "HEAD"),
     };
-    const { codes, log, summary } = runAction({ paths: "clone", fixes: "false" }, event);
+    rmSync(join(workspace.folder, "seatrial-cache"), { recursive: true, force: true });
+    const { codes, log, outputs, summary } = runAction(
+      { paths: "clone", fixes: "false", cache: "false" },
+      event,
+    );
     expect(codes, log).toEqual([0, 0]);
+    expect([outputs["cache-id"], workspace.has("seatrial-cache")]).toEqual([undefined, false]);
     expect(summary).toContain(`The baseline is commit ${sha.slice(0, 8)}`);
     const outside = runAction({ paths: "missing" }, event).log;
     expect(outside).toContain("::warning::Seatrial does not compare with the target branch");

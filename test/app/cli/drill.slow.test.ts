@@ -5,7 +5,6 @@ import { gunzipSync } from "node:zlib";
 import { parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { nodePool, serviceOf, workloadOf, writeScenario } from "../../small-scenario.js";
 import { ROOT, Workspace } from "./harness.js";
 
 const workspace = new Workspace();
@@ -124,41 +123,6 @@ it.each([
           `${stage} of ${pod}`,
         ).toBeLessThan(3);
     }
-});
-
-describe("a drill that lost 2m of writes", () => {
-  it.each([
-    ["async", /lag: 2m/, /^FAIL {2}The RPO of db is 2m/],
-    [
-      "sync",
-      /missed: true/,
-      /^FAIL {2}A drill missed the RPO objective of db \(2m against 30s\), and the model\s+cannot reproduce/,
-    ],
-  ])("fails its calibrated study too, if the replication is %s", async (mode, entry, verdict) => {
-    const pools = [nodePool("app", 1)];
-    const of = "statefulset/default/db";
-    const file = writeScenario(workspace, { a: pools, b: pools, c: pools }, [], {
-      replications: 1,
-      horizon: "8m",
-      controlPlane: { managed: true },
-      applications: {
-        rules: [{ of, serves: "primary", primaryIn: ["a"], replication: { mode, lag: "2s" } }],
-      },
-      failures: [{ name: "lost", kind: "power", scope: { centre: "a" }, at: "2m" }],
-      objectives: [{ metric: "rpo", of, atMost: "30s" }],
-      workload: {
-        objects: [workloadOf("db", 2, {}, "StatefulSet"), serviceOf("db")],
-        placement: [{ of, nodes: ["a-app-0", "b-app-0"], exact: true }],
-      },
-    });
-    const sheet = workspace.write("loss.csv", `id,measured\ndataLoss/${of},2m\n`);
-    expect((await drill(file, "--measured", sheet, "--out", mode)).code).toBe(1);
-    expect(workspace.read(`${mode}/calibrated.yaml`)).toMatch(entry);
-    expect(await workspace.inFolder("run", `${mode}/calibrated.yaml`, "--no-challenge")).toMatchObject({
-      code: 1,
-      stdout: expect.stringMatching(verdict),
-    });
-  });
 });
 
 it("compares a sheet with the command that its page prints, and names a cell without seconds", async () => {

@@ -1,12 +1,14 @@
 /** Tests `run --failure` against the run of all failures. */
 import { afterAll, describe, expect, it } from "vitest";
 import type { Summary } from "../../../src/report/summary/types.js";
+import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { app } from "../../outages/company.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(10, { afterHistory: 10 });
 
 const WEB = "deployment/default/web";
 const APART = app("web", 2, { pod: spread("web", ZONE, "DoNotSchedule") });

@@ -10,7 +10,11 @@ import { Workspace } from "./harness.js";
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
 
-const COMPANY = { objectives: [rpo("1d", CITY)], layouts: { only: ["homeOnly"] } };
+const COMPANY = {
+  objectives: [rpo("1d", CITY)],
+  layouts: { only: ["homeOnly"] },
+  spec: { controlPlane: { managed: true, price: 0.1 } },
+};
 const FILE = join(workspace.folder, workspace.write("shop.yaml", scenarioOfCompany(COMPANY)));
 
 /** Returns the standard output before and after the start of a phase. */
@@ -29,7 +33,7 @@ async function outputAround(phase: string, flags: string) {
   return { before: lines.slice(0, count).join("\n"), after: lines.slice(count).join("\n"), lines };
 }
 
-const LAYOUTS = "--layouts --replications 1";
+const LAYOUTS = "--layouts --replications 1 --no-challenge";
 const RANGE = "--growth 20% --months 2 --range 25% --no-simulate";
 
 it.each([

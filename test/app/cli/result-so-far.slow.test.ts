@@ -2,12 +2,14 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
+import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { app } from "../../outages/company.js";
 import { Workspace } from "./harness.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(10, { afterHistory: 10 });
 
 const WEB = "deployment/default/web";
 const LOSS = { name: "loss", kind: "power", scope: { centre: "a" }, at: "70s" };

@@ -1,6 +1,7 @@
 /** Tests that no command passes by a lucky placement, and how each shows what the challenge found. */
 import { afterAll, describe, expect, it } from "vitest";
 import type { Summary } from "../../../src/report/summary/types.js";
+import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { app } from "../../outages/company.js";
 import { Workspace } from "./harness.js";
@@ -8,6 +9,7 @@ import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(Number.POSITIVE_INFINITY, { afterHistory: 10 });
 
 const WEB = "deployment/default/web";
 const LOSS = { name: "loss", kind: "power", scope: { eachCentre: true } };

@@ -1,6 +1,8 @@
 /** The commands that choose a policy under a failure, as a user types them. */
 import { parse } from "csv-parse/sync";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
+import { simulateOneSeed } from "../../capacity/one-seed.js";
+import { limitSamples } from "../../challenges/few-samples.js";
 import { rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
@@ -8,6 +10,8 @@ import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+simulateOneSeed();
+limitSamples(10, { afterHistory: 10 });
 
 const LOSS = {
   warmUp: "1m",
@@ -20,62 +24,67 @@ const WEB = [workloadOf("web", 6), serviceOf("web")];
 const rowsOf = (file: string) => parse<Record<string, string>>(workspace.read(file), { columns: true });
 const seatrial = (line: string) => workspace.inFolder(...line.split(" "));
 
-it("gives the nodes and the price of each policy", async () => {
-  const policies = ["default", { name: "lean", without: ["deployment/default/spare"] }];
-  const objects = [sizedWorkload("web", 1, 8), sizedWorkload("spare", 1, 8)];
-  const spec = specOf(objects, { ...LOSS, replications: 1, policies }, {}, { a: 1, c: 1 });
-  for (const { nodePools } of spec.topology.sites[0]?.centres ?? [])
-    Object.assign(nodePools[0] ?? {}, { price: 1 });
-  workspace.write("needs.yaml", textOf(spec));
-  const { stdout: out } = await seatrial("compare needs.yaml --survive anyZone --out needs");
-  // Each pod fills a node, and either centre alone must hold all pods.
-  expect(rowsOf("needs/needs.csv")).toMatchObject([
-    { nodes: "4", price: "4" },
-    { nodes: "2", pricePerMonth: "1460" },
-  ]);
-  expect(sentenceWith(out, "Choose lean")).toMatchSnapshot();
-  expect(workspace.has("needs/plans/1-lean/planned.yaml")).toBe(true);
-  expect(await seatrial("compare needs.yaml --policy lean --survive anyZone")).toMatchObject({ code: 2 });
-});
+describe("compare --survive", () => {
+  it("gives the nodes and the price of each policy", async () => {
+    const policies = ["default", { name: "lean", without: ["deployment/default/spare"] }];
+    const objects = [sizedWorkload("web", 1, 8), sizedWorkload("spare", 1, 8)];
+    const spec = specOf(objects, { ...LOSS, replications: 1, policies }, {}, { a: 1, c: 1 });
+    for (const { nodePools } of spec.topology.sites[0]?.centres ?? [])
+      Object.assign(nodePools[0] ?? {}, { price: 1 });
+    workspace.write("needs.yaml", textOf(spec));
+    const { stdout: out } = await seatrial("compare needs.yaml --survive anyZone --out needs");
+    // Each pod fills a node, and either centre alone must hold all pods.
+    expect(rowsOf("needs/needs.csv")).toMatchObject([
+      { nodes: "4", price: "4" },
+      { nodes: "2", pricePerMonth: "1460" },
+    ]);
+    expect(sentenceWith(out, "Choose lean")).toMatchSnapshot();
+    expect(workspace.has("needs/plans/1-lean/planned.yaml")).toBe(true);
+    expect(await seatrial("compare needs.yaml --policy lean --survive anyZone")).toMatchObject({ code: 2 });
+  });
 
-it("takes the table from the planned clusters, and the exit code from the file's own", async () => {
-  // After the file's failure, its nodes are too few for the pods.
-  const objects = [sizedWorkload("web", 2, 8), serviceOf("web")];
-  const objectives = [{ metric: "podsPendingAtEnd", atMost: 0 }];
-  const spec = specOf(
-    objects,
-    { ...LOSS, replications: 1, objectives, policies: ["default", "FirstFit"] },
-    {},
-    { a: 1, c: 1 },
-  );
-  workspace.write("small.yaml", textOf(spec));
-  const { code, stdout } = await seatrial("compare small.yaml --survive anyCentre --out planned");
-  expect(code).toBe(1);
-  expect(stdout).toMatch(/^FAIL /);
-  expect(sentenceWith(stdout, "FAIL")).toMatchSnapshot();
-  for (const row of rowsOf("planned/policies.csv")) {
-    expect(row).toMatchObject({ missedObjectives: "0", "podsPendingAtEnd.meanPods": "0" });
-    expect(Number(row["availability.meanShare"])).toBeLessThan(1);
-  }
-  const pending = rowsOf("planned/summary.csv").filter(({ metric }) => metric === "podsPendingAtEnd");
-  expect(pending.map(({ mean }) => mean)).toEqual(["1", "1"]);
-});
+  it("takes the table from the planned clusters, and the exit code from the file's own", async () => {
+    // After the file's failure, its nodes are too few for the pods.
+    const objects = [sizedWorkload("web", 2, 8), serviceOf("web")];
+    const objectives = [{ metric: "podsPendingAtEnd", atMost: 0 }];
+    const spec = specOf(
+      objects,
+      { ...LOSS, replications: 1, objectives, policies: ["default", "FirstFit"] },
+      {},
+      { a: 1, c: 1 },
+    );
+    workspace.write("small.yaml", textOf(spec));
+    const { code, stdout } = await seatrial("compare small.yaml --survive anyCentre --out planned");
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/^FAIL /);
+    expect(sentenceWith(stdout, "FAIL")).toMatchSnapshot();
+    for (const row of rowsOf("planned/policies.csv")) {
+      expect(row).toMatchObject({ missedObjectives: "0", "podsPendingAtEnd.meanPods": "0" });
+      expect(Number(row["availability.meanShare"])).toBeLessThan(1);
+    }
+    const pending = rowsOf("planned/summary.csv").filter(({ metric }) => metric === "podsPendingAtEnd");
+    expect(pending.map(({ mean }) => mean)).toEqual(["1", "1"]);
+  });
 
-it("names the risk that a policy's plan has found", async () => {
-  const objects = [sizedWorkload("web", 3, 2), serviceOf("web")];
-  const spec = specOf(
-    objects,
-    { replications: 1, objectives: [rto("deployment/default/web")] },
-    {},
-    { a: 1, b: 1 },
-  );
-  workspace.write("risky.yaml", textOf(spec));
-  const { stdout } = await seatrial(
-    "compare risky.yaml --policy default --policy WorstFit --survive anyCentre --out risky",
-  );
-  expect(prose(stdout)).toMatch(/after a node upgrade, all 3 pods of web can be in centre/);
-  expect(rowsOf("risky/policies.csv")[0]).toMatchObject({ result: "warn", atRisk: "deployment/default/web" });
-  expect(workspace.has(/See it fail:\s+seatrial run (\S+)/.exec(stdout)?.[1] ?? "none")).toBe(true);
+  it("names the risk that a policy's plan has found", async () => {
+    const objects = [sizedWorkload("web", 3, 2), serviceOf("web")];
+    const spec = specOf(
+      objects,
+      { replications: 1, objectives: [rto("deployment/default/web")] },
+      {},
+      { a: 1, b: 1 },
+    );
+    workspace.write("risky.yaml", textOf(spec));
+    const { stdout } = await seatrial(
+      "compare risky.yaml --policy default --policy WorstFit --survive anyCentre --out risky",
+    );
+    expect(prose(stdout)).toMatch(/after a node upgrade, all 3 pods of web can be in centre/);
+    expect(rowsOf("risky/policies.csv")[0]).toMatchObject({
+      result: "warn",
+      atRisk: "deployment/default/web",
+    });
+    expect(workspace.has(/See it fail:\s+seatrial run (\S+)/.exec(stdout)?.[1] ?? "none")).toBe(true);
+  });
 });
 
 it("gives the same challenge from shards, and has each asterisk in differences.csv", async () => {

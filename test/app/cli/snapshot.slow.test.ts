@@ -87,6 +87,14 @@ describe.skipIf(!hasApiServer)("seatrial snapshot with a real API server", () =>
     const config = JSON.parse((await server.kubectl(["config", "view", "--raw", "-o", "json"])).stdout);
     config.users[0].user.as = "reader";
     workspace.write("reader.json", JSON.stringify(config));
+    // Each kind costs a process of kubectl, so this wrapper offers only three.
+    const wrapper = `#!/bin/sh
+case "$*" in *api-resources*) printf '%s\\n' pods nodes deployments.apps; exit ;; esac
+PATH=\${PATH#*:} exec kubectl "$@"
+`;
+    chmodSync(join(workspace.folder, workspace.write("bin/kubectl", wrapper)), 0o755);
+    vi.stubEnv("PATH", `${join(workspace.folder, "bin")}${delimiter}${process.env.PATH}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
     const { code, stderr } = await workspace.inFolder(
       "snapshot",
       "--kubeconfig",

@@ -7,10 +7,12 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { addCommands } from "../../../src/app/cli/program.js";
+import { sampleNoHistory } from "../../challenges/no-history.js";
 import { PLACEMENT, Workspace } from "./harness.js";
 import { writeSmallInputs } from "./small-inputs.js";
 
 const workspace = new Workspace();
+sampleNoHistory();
 
 /** test/capacity/stopped-phases.slow.test.ts stops every phase of a plan, also with --range and --layouts. */
 const COMMANDS = [

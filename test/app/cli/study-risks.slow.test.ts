@@ -2,6 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { serviceOf, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
@@ -9,6 +10,7 @@ import { prose } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
+limitSamples(10, { afterHistory: 10 });
 
 const WEB = "deployment/default/web";
 const run = (...args: string[]) => workspace.inProcess("run", ...args);

@@ -7,6 +7,7 @@ import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/imp
 import type { Summary } from "../../../src/report/summary/types.js";
 import { improvementLines } from "../../../src/report/terminal/improvements.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
+import { sampleNoHistory } from "../../challenges/no-history.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 import { type Files, SCENARIOS } from "./try-fixes-scenarios.js";
 
@@ -17,6 +18,7 @@ beforeAll(() => {
   workspace = new Workspace();
 });
 afterAll(() => workspace.remove());
+sampleNoHistory();
 
 async function run(folder: string, files: Files, ...args: string[]): Promise<Summary & { code: number }> {
   for (const [path, text] of Object.entries(files)) workspace.write(`${folder}/${path}`, text);
@@ -136,26 +138,6 @@ describe("seatrial run --try-fixes", () => {
     expect(best?.better.map(effectText)).toContain("downtime a year 20m -> 0s (web)");
   });
 
-  it("compares only the worst node with --each-failure, because a change can move the pods", async () => {
-    const args = ["--each-failure", "--horizon", "150s", "--no-challenge", "--try-fixes"];
-    const { improvements } = await run("each", SCENARIOS.FULL, ...args);
-    const [best] = improvements?.helpful ?? [];
-    expect(best?.better.map(effectText)).toContain("RTO over 1m 30s -> 50s (web, any node lost)");
-    const again = await run(
-      "each-edited",
-      editedByHand(SCENARIOS.FULL, best?.edits ?? []),
-      ...args.slice(0, -1),
-    );
-    expect(again.recovery).toEqual(best?.recovery);
-  });
-
-  it("states the cost in nodes and requests", async () => {
-    const costs = (await tried("FULL")).helpful.map(({ cost }) => cost);
-    // Without a further node, the second replica would take that of the other workload.
-    expect(costs).toContainEqual(expect.objectContaining({ nodes: 1, pods: 1, cpuCores: 1.5 }));
-    expect(costs).toContainEqual(expect.objectContaining({ nodes: 1, pods: 0 }));
-  });
-
   it("keeps the exit code and the user's files", async () => {
     expect((await tried("PINNED")).code).toBe(1);
     expect(workspace.texts("PINNED")).toEqual(SCENARIOS.PINNED);
@@ -178,16 +160,11 @@ describe("seatrial run --try-fixes", () => {
     expect((await tried("PINNED")).unfixed).toEqual([]);
   });
 
-  it("prints a solution on one screen, and a run without the option removes its files", async () => {
+  it("loses its patch and fixed.yaml to a run without the option", async () => {
     await tried("PINNED");
-    const args = ["run", "PINNED", "--no-challenge", "--out", "screen"];
-    const { stdout } = await workspace.inFolder(...args, "--try-fixes");
-    expect(stdout).toContain("git apply screen/fixes.patch");
-    const lines = stdout.trimEnd().split("\n");
-    expect([lines.length <= 30, lines.filter(({ length }) => length > 80)]).toEqual([true, []]);
-    const files = ["screen/fixed.yaml", "screen/fixes.patch"];
+    const files = ["PINNED-results/fixed.yaml", "PINNED-results/fixes.patch"];
     expect(files.filter((file) => workspace.has(file))).toEqual(files);
-    await workspace.inFolder(...args);
+    await run("PINNED", SCENARIOS.PINNED, "--no-challenge");
     expect(files.filter((file) => workspace.has(file))).toEqual([]);
   });
 

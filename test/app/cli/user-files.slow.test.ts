@@ -3,11 +3,15 @@ import { appendFileSync, chmodSync, readdirSync, readFileSync, rmSync, writeFile
 import { basename, delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
+import { simulateOneSeed } from "../../capacity/one-seed.js";
+import { sampleNoHistory } from "../../challenges/no-history.js";
 import { ROOT, Workspace } from "./harness.js";
 import { writeSmallInputs } from "./small-inputs.js";
 
 const workspace = new Workspace();
 const OUT = "out";
+simulateOneSeed();
+sampleNoHistory();
 
 /** Commands whose files are results, which the next command may replace. */
 const WITH_RESULTS: Readonly<Record<string, string>> = {
