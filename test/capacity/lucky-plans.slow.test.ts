@@ -66,7 +66,7 @@ describe("a plan whose trials have one seed", () => {
       { workers: 0, skipsSecondPlan: true },
     );
     expect(found.planned?.text).toContain("count: 4");
-    expect(JSON.stringify(planAnswer(found))).not.toContain("current nodes are enough");
+    expect(JSON.stringify(planAnswer(found))).not.toMatch(/\benough\b/);
   });
 
   it("adds it before the peak month", async () => {

@@ -136,7 +136,8 @@ describe.each(Object.keys(DOUBTS) as SimplificationName[])("the doubt %s", (name
     const { answer, about } = await judged(specOf({ ...setup, ...loose }));
     expect(about.filter((one) => one.endsWith(name))).toEqual([]);
     const { assumed } = present(DOUBTS[name], "it is a doubt");
-    expect(answer.assumptions.filter(({ text }) => text.startsWith(assumed))).toHaveLength(1);
+    const stated = answer.assumptions.filter(({ text }) => text.startsWith(assumed));
+    expect(stated.map(({ decidesResult }) => decidesResult ?? false)).toEqual([false]);
   });
 });
 

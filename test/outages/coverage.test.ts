@@ -28,7 +28,7 @@ describe("a failure that nothing covers", () => {
   it("keeps its row, and is named by the verdict if the file lists it", async () => {
     const { verdict, opening, recovery } = await answerOf({ failures: [SITE, CENTRE] });
     expect(verdict.status).toBe("pass");
-    expect(opening.sentences[1]).toMatch(/"city-lost".* web /);
+    expect(opening.sentences[1]).toMatch(/"city-lost".* web .*repair/);
     expect(
       recovery?.failures.map(({ failure, result, isUncovered }) => [failure, result, isUncovered]),
     ).toEqual([

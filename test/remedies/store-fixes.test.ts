@@ -106,6 +106,8 @@ describe("replication", () => {
       { failsafe: true },
       { lock: { ttlUs: 20 * SECOND, loopUs: 5 * SECOND } },
     ]);
+    // Patroni requires loop_wait + 2 × retry_timeout ≤ ttl.
+    expect(JSON.stringify(all[2]?.fields)).toMatch(/retry_timeout\W+7\b/);
   });
 
   it("sets quorum commit, except in Zalando's resource", async () => {

@@ -81,6 +81,7 @@ export function nightlySteps(seed) {
       "capacity/breakdown.slow",
       "cluster/cluster-set/strategies.slow",
     ),
+    suggestions: tests({ SEATRIAL_CASES: "40" }, "snapshot/suggestions.slow"),
     "large-snapshot": tests({ SEATRIAL_CASES: "5000" }, "snapshot/large.slow"),
     "quick-properties": { ...script("test"), env: { SEATRIAL_SEED: seed } },
     "yearly-availability": tests({ SEATRIAL_CASES: "16" }, "outages/yearly-long-runs.slow"),
