@@ -39,6 +39,12 @@ it("every file of recorded wording belongs to a test", () => {
   expect(tests.filter((path) => !existsSync(join(ROOT, "test", path)))).toEqual([]);
 });
 
+it("no recorded wording is missing, as it is after a rewrite if the test did not find its sentence", () => {
+  const isMissing = (path: string): boolean =>
+    /= `(?:undefined|null)`;$/m.test(readFileSync(join(ROOT, "test/answers/wording", path), "utf8"));
+  expect(filesIn("test/answers/wording", /\.snap$/).filter(isMissing)).toEqual([]);
+});
+
 it.each([
   ['expect(text).toContain("a b c d e");', ["a b c d e"]],
   ["const rows = [[1, /^a b, c d e f/]];", ["a b, c d e", "b, c d e f"]],

@@ -9,9 +9,9 @@ import { planAnswer } from "../../src/report/plan/answer.js";
 import { libraryVerdict } from "../../src/report/plan/opening.js";
 import { Workspace } from "../app/cli/harness.js";
 import { sampleNoHistory } from "../challenges/no-history.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -69,9 +69,8 @@ describe("the answer of a plan", () => {
     const options = { forecast: forecastOf([4, 4, load, 12]), range: 0.25, leadTime: "2mo" };
     const { range } = await answerOf({ a: [nodePool("web", 2)] }, 4, options);
     const { text } = present(range, "a range was asked for");
-    expect(sentencesWith(text, "late").map((sentence) => /month \d+/.exec(sentence)?.[0])).toEqual(
-      month ? [month] : [],
-    );
+    if (month) expect(sentencesWith(text, "late")).toEqual([expect.stringContaining(month)]);
+    else expect(text).not.toContain("late");
     expect(text).toMatchSnapshot();
   });
 

@@ -8,8 +8,8 @@ import { planReport } from "../../src/report/data/plan.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { mainPlanLines, rangeLines } from "../../src/report/terminal/plan.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -164,7 +164,7 @@ describe("a request under a utilisation target of 50 %", () => {
     const { plan, warnings } = await planOf(8, { usage: top(8, use) });
     expect(plan.report.usage?.workloads[0]?.cpu?.planned).toBe(planned);
     expect(warnings.includes("HPA")).toBe(planned <= 1);
-    expect(sentencesWith(warnings, "HPA")).toMatchSnapshot();
+    if (planned <= 1) expect(sentencesWith(warnings, "HPA")).toMatchSnapshot();
   });
 });
 

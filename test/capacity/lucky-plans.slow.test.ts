@@ -6,9 +6,9 @@ import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
 import { limitSamples } from "../challenges/few-samples.js";
 import { HOST, rto, spread, ZONE } from "../challenges/support.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -5,8 +5,8 @@ import { type Proof, Verifier } from "../../src/capacity/verifier.js";
 import { PlanCluster } from "../../src/placement/pools/plan-cluster.js";
 import { Workspace } from "../app/cli/harness.js";
 import { partly } from "../hand-made.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => {

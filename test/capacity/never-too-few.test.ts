@@ -7,7 +7,7 @@ import { planLines } from "../../src/report/terminal/plan.js";
 import { plainText } from "../../src/report/terminal/styles.js";
 import { withMachineType } from "../../src/scenario/compile/machines.js";
 import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "./sentences.js";
+import { sentencesWith } from "../printed-text.js";
 import { container, listOf, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
 
 const workspace = new Workspace();

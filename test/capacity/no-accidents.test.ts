@@ -4,9 +4,9 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { MultiPoolReport } from "../../src/capacity/multi-pool-report.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { Workspace } from "../app/cli/harness.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, sizedWorkload, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

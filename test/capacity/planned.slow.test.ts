@@ -10,8 +10,8 @@ import { formatProblem } from "../../src/kube/read/problems.js";
 import { isWorkload, podSpecOf, workloadSize } from "../../src/kube/rules/workload-kinds.js";
 import { loadScenario } from "../../src/scenario/compile/compile.js";
 import { deployment, PLACEMENT, ROOT, Workspace } from "../app/cli/harness.js";
+import { sentencesWith } from "../printed-text.js";
 import { simulateOneSeed } from "./one-seed.js";
-import { sentencesWith } from "./sentences.js";
 
 /** 48 pods of 1 CPU on 12 nodes of 8 CPUs in three zones. It ends with a list of inline objects. */
 const BUDGET = readFileSync(join(ROOT, "docs/examples/budget.yaml"), "utf8");

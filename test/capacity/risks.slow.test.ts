@@ -11,9 +11,9 @@ import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
 import { limitSamples } from "../challenges/few-samples.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
-import { sentencesWith } from "./sentences.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

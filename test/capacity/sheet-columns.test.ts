@@ -5,7 +5,7 @@ import { generalColumn } from "../../src/capacity/months/forecast-columns.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import { Workspace } from "../app/cli/harness.js";
 import { workloadOf, writeScenario } from "../small-scenario.js";
-import { refusalOf } from "./sentences.js";
+import { refusalOf } from "./refusal.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -7,7 +7,7 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 import { AUTOSCALER, EIGHT_PODS, type Pools, placementPlansIn, THREE_NODES } from "./placement-plans.js";
-import { refusalOf } from "./sentences.js";
+import { refusalOf } from "./refusal.js";
 import { listOf, node } from "./snapshots.js";
 
 const workspace = new Workspace();

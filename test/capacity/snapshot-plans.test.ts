@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "./sentences.js";
+import { sentencesWith } from "../printed-text.js";
 import { container, node, ownerOf, planOf, pod, workload } from "./snapshots.js";
 
 const workspace = new Workspace();

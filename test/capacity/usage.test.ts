@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { measuredUse, samplesNeeded } from "../../src/capacity/percentile.js";
 import type { PodUsage } from "../../src/kube/read/usage.js";
 import { ROOT, Workspace } from "../app/cli/harness.js";
-import { sentencesWith } from "./sentences.js";
+import { sentencesWith } from "../printed-text.js";
 
 function pod(name: string, samples: readonly number[]): PodUsage {
   return {

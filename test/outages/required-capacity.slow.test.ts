@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
 import { simulateOneSeed } from "../capacity/one-seed.js";
-import { sentencesWith } from "../capacity/sentences.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
 const workspace = new Workspace();

@@ -7,7 +7,7 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { Workspace } from "../app/cli/harness.js";
 import { simulateOneSeed } from "../capacity/one-seed.js";
-import { sentencesWith } from "../capacity/sentences.js";
+import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 
 describe("spec.requirements", () => {
@@ -58,7 +58,9 @@ describe("spec.requirements", () => {
   ])("%j gives a run the exit code %d", async (requirements, expected, text) => {
     const { code, stdout, stderr } = await run(fileWith(requirements));
     expect([code, (stdout + stderr).replace(/\s+/g, " ")]).toEqual([expected, expect.stringContaining(text)]);
-    expect(sentencesWith(stdout, text)).toMatchSnapshot();
+    expect(
+      sentencesWith((stdout + stderr).replaceAll(/\S*seatrial-cli-\S+?\.yaml/g, "FILE"), text),
+    ).toMatchSnapshot();
   });
 
   const rollouts = [{ at: "10m", deployment: "default/web", change: { ready: false } }];

@@ -1,4 +1,5 @@
 /** Runs a disaster and the way back as a user does, and compares the timeline with a calculation by hand. */
+
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -6,6 +7,7 @@ import { present } from "../../src/base/assert.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
+import { prose, sentenceWith } from "../printed-text.js";
 import { accessibilityProblems, NO_BROWSER, printedPages, scrollsSideways, useBrowser } from "./browser.js";
 
 const pool = (count: number): string =>
@@ -91,15 +93,6 @@ async function run(text: string, ...flags: string[]) {
   return { screen: stdout, judgement, outcome: present(recovery?.failures[0], "the run has a failure") };
 }
 
-const prose = (screen: string): string => screen.replace(/\s+/g, " ");
-
-/** Returns the first sentence of the screen that has the term. */
-function sentenceWith(term: string, screen: string): string | undefined {
-  return prose(screen)
-    .split(/(?<=\.) /)
-    .find((sentence) => sentence.includes(term));
-}
-
 function pendingRunbooks({ reasons }: Summary["judgement"]): string[] {
   return reasons.flatMap((reason) => (reason.kind === "pendingRunbook" ? reason.of : []));
 }
@@ -174,7 +167,7 @@ describe("a runbook that does not end the outage", () => {
     const small = pool(1).replace('cpu: "5"', 'cpu: "500m"');
     const text = scenario({ repair: "", horizon: "25m" }).replace(`far, ${pool(1)}`, `far, ${small}`);
     const { screen } = await run(text);
-    const pending = sentenceWith("without a failure", screen);
+    const pending = sentenceWith(screen, "without a failure");
     expect(pending).toMatch(/StatefulSet pg .*Pending/);
     expect(pending).toMatchSnapshot();
     expect(screen).not.toContain("sooner");
@@ -252,7 +245,7 @@ it("warns of a pending fence although another runbook has ended the outage", asy
   const { screen, judgement } = await run(scenario({ repair: "", horizon: "25m" }) + late, "--details");
   expect(screen).toMatch(/^WARN /);
   expect(pendingRunbooks(judgement)).toEqual(["late"]);
-  expect(sentenceWith('"late"', screen)).toMatchSnapshot();
+  expect(sentenceWith(screen, '"late"')).toMatchSnapshot();
 });
 
 it("does not put a step of another team outside the RTO if the recovery needed it", async () => {

@@ -45,7 +45,11 @@ describe("the right answer", () => {
     ["figures:\n  rows.length: { from: 3, to: 4 }", 'rows.length: expected {"from":3,"to":4}, got 2'],
     ["figures:\n  rows[1].missed: { contains: rto }", 'rows[1].missed: expected {"contains":"rto"}, got []'],
   ])("reports a mismatch of %j", (text, mismatch) => {
-    expect(mismatchesOf(text)).toEqual([mismatch]);
+    expect(mismatchesOf(text.startsWith("label") ? text : `label: FAIL\n${text}`)).toEqual([mismatch]);
+  });
+
+  it("must state the label that is printed", () => {
+    expect(mismatchesOf("figures: { rows.length: 2 }")).toEqual(["label: expected none, got FAIL"]);
   });
 
   it("reports another exit code", () => {

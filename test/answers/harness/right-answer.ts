@@ -46,12 +46,13 @@ export function readRightAnswer(text: string): RightAnswer {
 
 /** Returns a sentence for each way in which the outcome is wrong. */
 export function mismatches(right: RightAnswer, outcome: Outcome): string[] {
-  const { exitCode, label, figures, absent, error } = right;
+  const { exitCode, label = "none", figures, absent, error } = right;
   const found: string[] = [];
   if (outcome.code !== exitCode) found.push(`exit code: expected ${exitCode}, got ${outcome.code}`);
   // A comparison counts its failed candidates in the label, as in "1 OF 2 FAIL".
   const printed = /^(?:\d+ OF \d+ )?(PASS|MET|WARN|FAIL)\b/.exec(outcome.stdout)?.[1] ?? "none";
-  if (label !== undefined && printed !== label) found.push(`label: expected ${label}, got ${printed}`);
+  // Otherwise a rewrite of the output could turn a WARN into a PASS, which have the same exit code.
+  if (printed !== label) found.push(`label: expected ${label}, got ${printed}`);
   if (error !== undefined && !outcome.stderr.includes(error)) found.push(`error: expected "${error}"`);
   const valuesOf = (path: string): unknown[] =>
     valuesAt(/^written\b/.test(path) ? outcome : outcome.json, path);

@@ -11,8 +11,8 @@ import { monthsCsv } from "../../../src/report/data/plan-months.js";
 import { ordersCsv } from "../../../src/report/data/plan-orders.js";
 import { planLines, rangeLines } from "../../../src/report/terminal/plan.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
+import { prose, sentenceWith } from "../../printed-text.js";
 import { Workspace } from "./harness.js";
-import { prose, sentenceWith } from "./printed-text.js";
 import { type Changes, writeTwelveNodes } from "./twelve-nodes.js";
 
 const workspace = new Workspace();
@@ -81,12 +81,13 @@ describe("owned pools", () => {
 
 describe("rented pools", () => {
   it.each([
-    ["a provider", { spec: "provider: gke" }],
-    ["a machine type", { pool: "price: 0.4, instanceType: m6i.2xlarge" }],
-    ["the file", { topology: "procurement: { ownership: rented }" }],
-  ])("follow the load because of %s, which the plan states", async (_, changes) => {
-    const { nodes, text } = await planOf([80, 32], changes);
+    ["a provider", { spec: "provider: gke" }, "cloud"],
+    ["a machine type", { pool: "price: 0.4, instanceType: m6i.2xlarge" }, "cloud"],
+    ["the file", { topology: "procurement: { ownership: rented }" }, "file"],
+  ])("follow the load because of %s, which the plan states", async (_, changes, basis) => {
+    const { nodes, text, byMonth } = await planOf([80, 32], changes);
     expect(nodes).toEqual([15, 6]);
+    expect(byMonth.procurement?.["a/apps"]?.basis).toBe(basis);
     expect(sentenceWith(text, "are rented")).toMatchSnapshot();
   });
 

@@ -5,8 +5,8 @@ import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.js
 import { compile, evaluateObjectives, fileSource, parseScenario, runExperiment } from "../../../src/index.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
 import { sampleNoHistory } from "../../challenges/no-history.js";
+import { argumentsOf } from "../../printed-text.js";
 import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
-import { argumentsOf } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

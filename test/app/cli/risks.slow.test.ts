@@ -4,8 +4,8 @@ import type { Summary } from "../../../src/report/summary/types.js";
 import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { app } from "../../outages/company.js";
+import { prose, sentenceWith } from "../../printed-text.js";
 import { Workspace } from "./harness.js";
-import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -5,8 +5,8 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
 import { sampleNoHistory } from "../../challenges/no-history.js";
+import { prose } from "../../printed-text.js";
 import { deployment, Workspace } from "./harness.js";
-import { prose } from "./printed-text.js";
 
 const node = (name: string, zone: string, labels = {}) => ({
   apiVersion: "v1",

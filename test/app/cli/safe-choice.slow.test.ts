@@ -4,9 +4,9 @@ import { afterAll, describe, expect, it } from "vitest";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
 import { limitSamples } from "../../challenges/few-samples.js";
 import { rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { prose, sentenceWith } from "../../printed-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
-import { prose, sentenceWith } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { limitSamples } from "../../challenges/few-samples.js";
 import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { prose } from "../../printed-text.js";
 import { serviceOf, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";
-import { prose } from "./printed-text.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

@@ -44,7 +44,7 @@ const WITH_USER_FILES: Readonly<Record<string, string>> = {
   ui: "ui --out out/seatrial.html",
 };
 
-/** A sheet is replaced only while it is blank; drill.slow.test.ts has one that is filled in. */
+/** A sheet is replaced only while it is blank; test/app/experiments/drill.test.ts has one that is filled in. */
 const WITH_SHEET: Readonly<Record<string, string>> = {
   drill: "drill outage.yaml --replications 2 --out out",
 };

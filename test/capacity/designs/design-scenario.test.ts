@@ -6,7 +6,7 @@ import { present } from "../../../src/base/assert.js";
 import type { Design } from "../../../src/capacity/designs/design.js";
 import { scenarioOf } from "../../../src/capacity/designs/design-scenario.js";
 import { Workspace } from "../../app/cli/harness.js";
-import { refusalOf } from "../sentences.js";
+import { refusalOf } from "../refusal.js";
 import { CITY, type Company, PG, PORTAL, rpo, rto, searchOf, TIMES, workload } from "./support.js";
 
 const workspace = new Workspace();

@@ -5,9 +5,9 @@ import { Replication } from "../../../src/cluster/applications/replication.js";
 import { type Copy, WriteLog } from "../../../src/cluster/applications/write-log.js";
 import { recoveryTimeOf } from "../../../src/outages/recovery-time.js";
 import { Workspace } from "../../app/cli/harness.js";
+import { sentenceWith } from "../../printed-text.js";
 import { miscountedWrites } from "../fuzz/combinations/acknowledged-writes.js";
 import { compiledOf } from "../scenarios.js";
-import { sentenceWith } from "../sentences.js";
 import {
   cityCutOff,
   cityLost,

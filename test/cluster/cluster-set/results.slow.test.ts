@@ -5,9 +5,9 @@ import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { pricePerHour } from "../../../src/cluster/model/prices.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { outcomesOf } from "../../outages/trial-support.js";
+import { sentenceWith } from "../../printed-text.js";
 import { nodePool, workloadOf } from "../../small-scenario.js";
 import { compiledOf } from "../scenarios.js";
-import { sentenceWith } from "../sentences.js";
 import { DB, MAIN_LOST, PLAIN, specOf, step } from "./data-support.js";
 import {
   MAIN,

@@ -4,6 +4,7 @@ calculation: >
   s and 55 s until NotReady. With two members in a, the loss of a lasts until the repair. Without --objectives, that
   miss does not change the exit code.
 exitCode: 0
+label: WARN
 figures:
   answer.choice.chosen: [three-centres]
   answer.choice.passes: true

@@ -4,3 +4,5 @@ calculation: >
   cannot be compared with those of the default policy.
 exitCode: 0
 label: WARN
+figures:
+  answer.judgement.reasons[*].kind: doubtfulChoice

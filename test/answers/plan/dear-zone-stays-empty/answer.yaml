@@ -4,6 +4,7 @@ calculation: >
   because a node in c costs 3. The remaining nodes are full, and a and b are at their maximum, so another replica
   needs a node in c.
 exitCode: 0
+label: WARN
 figures:
   plan.search.counts.a/apps: 6
   plan.search.counts.b/apps: 6

@@ -4,6 +4,7 @@ calculation: >
   ms = 6 cores. Six nodes at 0.4 and three control plane machines at 0.1 cost 2.7 x 730 = 1,971 a month. The runbook
   takes 3m and 1m to fence, and the users move within 2m more.
 exitCode: 0
+label: PASS
 figures:
   chosen.layout: stretched
   chosen.pricePerMonth: 1971

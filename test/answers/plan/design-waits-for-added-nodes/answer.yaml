@@ -5,6 +5,7 @@ calculation: >
   month. Requests succeed again on the standing node, but the plan requires all pods, so its RTO includes the 15m and it
   must say so.
 exitCode: 0
+label: WARN
 figures:
   chosen.addsNodes: true
   chosen.pricePerMonth: 2409

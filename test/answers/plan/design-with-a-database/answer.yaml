@@ -4,6 +4,7 @@ calculation: >
   With three control plane machines, that is (2 x 0.5 + 3 x 0.2) x 730 = 1,168 a month. Without the city,
   people take 4m to decide and 1m for etcd, and at most 5m more pass until users are served.
 exitCode: 0
+label: WARN
 figures:
   chosen.layout: stretched
   chosen.pricePerMonth: 1168

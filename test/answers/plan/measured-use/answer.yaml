@@ -3,6 +3,7 @@ calculation: >
   The 95th percentile of a pod is 0.3 CPUs, so 48 pods use 14.4. That is 2 nodes in any two zones, or 3 in all. Their
   requests of 48 CPUs would take 9.
 exitCode: 0
+label: WARN
 figures:
   plan.search.counts.a/apps: 1
   plan.search.counts.b/apps: 1

@@ -7,3 +7,5 @@ label: WARN
 figures:
   byMonth.months[month=1].missing.a/apps: 1
   byMonth.orders: []
+absent:
+  - written[name=planned.yaml]

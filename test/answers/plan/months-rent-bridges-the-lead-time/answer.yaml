@@ -3,6 +3,7 @@ calculation: >
   80 CPUs need 5 nodes in each zone. The fifth is rented in January, and owned from February. March needs 8, and
   renting 3 for one month costs less than owning them for three. That is 12 rented node-months of 438, or 5,256.
 exitCode: 0
+label: WARN
 figures:
   byMonth.months[month=1].counts.a/other: 1
   byMonth.months[month=2].counts.a/other: 0

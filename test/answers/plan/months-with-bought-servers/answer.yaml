@@ -4,6 +4,7 @@ calculation: >
   nodes, which takes 6, 8 and 9 in all. With a lead time of two months, two servers are ordered in February, and one
   in April.
 exitCode: 0
+label: WARN
 figures:
   byMonth.lasts: 3
   byMonth.orders.length: 3

@@ -4,3 +4,7 @@ calculation: >
   no Service, so the users stay in main. More nodes change neither.
 exitCode: 1
 label: FAIL
+figures:
+  isFeasible: false
+  proofs[met=false].lost: centre a
+  proofs[met=false].left.length: 0

@@ -1,19 +1,24 @@
 /** Takes sentences and commands out of what a command has printed. */
 import { execFileSync } from "node:child_process";
-import { present } from "../../../src/base/assert.js";
+import { present } from "../src/base/assert.js";
 
 /** Undoes the wrapping of lines. */
 export function prose(text: string): string {
   return text.replace(/\s+/g, " ").trim();
 }
 
-/** Returns the first sentence, or item of a list, that has this value or term. */
-export function sentenceWith(text: string, value: string): string {
+/**
+ * Returns the sentences, or items of a list, that have this value or term. There must be one, because a rewrite of the wording
+ * would accept an empty list.
+ */
+export function sentencesWith(text: string, term: string): [string, ...string[]] {
   const sentences = text.split(/\n\n|\n- |(?<=\.)\s+/).map(prose);
-  return present(
-    sentences.find((sentence) => sentence.includes(value)),
-    `"${value}" is in:\n${text}`,
-  );
+  const [first, ...others] = sentences.filter((sentence) => sentence.includes(term));
+  return [present(first, `"${term}" is in:\n${text}`), ...others];
+}
+
+export function sentenceWith(text: string, term: string): string {
+  return sentencesWith(text, term)[0];
 }
 
 /** Lets a shell split a printed `seatrial` command, which costs far less than starting Seatrial in it. */
