@@ -3,8 +3,9 @@
  * lines that test/record-time.ts wrote, and REFERENCE those of reference-job.mjs in the same run. A budget is a multiple
  * of that job's CPU time, so it depends little on the speed of the machine, and not on the other tests.
  *
- * A total has a budget of about 1.5 times its usual cost. The time of one file varies more, because the first file of a
- * process also compiles the simulator.
+ * A budget is a limit, at 1.2 times the measured cost. Raise a total only by the measured cost of tests that an issue
+ * demands. The limit of one file comes from the most expensive file of its kind. For a quick file, that is the first one of a
+ * process, which also compiles the simulator.
  */
 import { readFileSync } from "node:fs";
 
@@ -47,7 +48,7 @@ function checkKind(kind, budget) {
 }
 
 function kindOf(path) {
-  if (path.startsWith("test/answers/")) return "answers";
+  if (path.endsWith(".answers.ts")) return "answers";
   return path.endsWith(".slow.test.ts") ? "slow" : "quick";
 }
 

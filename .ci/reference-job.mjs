@@ -8,7 +8,7 @@
  */
 import { setTimeout } from "node:timers/promises";
 
-const PAUSE_MS = 20_000;
+const PAUSE_MS = 10_000;
 
 // The first repetition includes the compiler's work.
 job();

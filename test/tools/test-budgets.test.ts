@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function checked(
   text: string,
   reference = "0.5\n1.5\n",
-  others = ["x.test.ts", "x.slow.test.ts", "test/answers/x.test.ts"],
+  others = ["x.test.ts", "x.slow.test.ts", "x.answers.ts"],
 ) {
   const files = {
     times: `cpuSeconds\twallSeconds\tfile\n${others.map((file) => line(1, file)).join("")}${text}`,
@@ -43,7 +43,7 @@ it("fails if many cheap files exceed the total", () => {
 
 it("fails if a time is missing", () => {
   expect(checked("", "")).toEqual([1, "the reference job"]);
-  expect(checked("", "1\n", ["x.test.ts", "test/answers/x.test.ts"])).toEqual([
+  expect(checked("", "1\n", ["x.test.ts", "x.answers.ts"])).toEqual([
     1,
     "no file of the project slow",
   ]);
