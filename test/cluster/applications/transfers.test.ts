@@ -58,3 +58,9 @@ it.each([
   expect(transfers.carriedFraction(leader, replica)).toBe(0.4);
   expect(transfers.inStep(leader, [replica], awaited)).toEqual(awaited);
 });
+
+it("a replica falls behind on a link that is narrower than the writes, even if they wait for it", () => {
+  const { transfers, leader, replica } = storeWith({ link: 4 }, seconds(100));
+  expect(transfers.carriedFraction(leader, replica)).toBe(1);
+  expect(transfers.inStep(leader, [replica], [replica])).toEqual([]);
+});
