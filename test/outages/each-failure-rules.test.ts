@@ -3,14 +3,17 @@ import { afterAll, describe, expect, it } from "vitest";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import type { ScenarioOptions } from "../../src/experiments/input/options.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
+import { failuresToTry } from "../../src/outages/each-failure.js";
 import {
   type FailureTargets,
   findWorst,
   type ScheduledFailure,
 } from "../../src/outages/search/failure-schedules.js";
+import type { Survival } from "../../src/outages/survivals.js";
 import { Workspace } from "../app/cli/harness.js";
 import { seconds } from "../hand-made.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
+import { company } from "./company.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -146,6 +149,24 @@ describe("--each-failure", () => {
     [{ eachFailure: false, publishedRates: true }, "--published-rates: expected --each-failure as well"],
   ])("refuses %j", async (options, message) => {
     await expect(eachFailure({}, options)).rejects.toThrow(message);
+  });
+});
+
+describe("the losses that a plan must survive", () => {
+  // Each of the three centres has two racks of two nodes. Idle machines of one centre are equivalent.
+  const RACKS = Array(3).fill({ targets: [{ kind: "rack" }], standsFor: 2 });
+  const NODES = Array(3).fill({ targets: [{ kind: "node" }], standsFor: 4 });
+
+  it.each<[Survival[], object[]]>([
+    [["anyRack"], RACKS],
+    [["anyNode"], NODES],
+    [
+      ["anySite", "anyRack"],
+      [{ targets: [{ kind: "site" }] }, ...RACKS],
+    ],
+  ])("cover all machines for %j", async (survive, expected) => {
+    const scenario = company(4, [], { controlPlane: { managed: true } });
+    expect(await failuresToTry(scenario, { atUs: seconds(1), rounds: 1, survive })).toMatchObject(expected);
   });
 });
 

@@ -343,6 +343,13 @@ describe("the aftermath of a failure", () => {
     });
     expect(capacityLeft([runOf(missing(0))], factsOf())).toMatchObject({ course: "recovers", workloads: [] });
   });
+
+  it("has missing pods that wait for the repair only if the failure still lasts", () => {
+    const capacity = { lostPods: 1, missingPods: 1, fullUs: null, spans: [] };
+    const courseOf = (row: Partial<FailureRow>) =>
+      capacityLeft([runOf({ capacity, ...row })], factsOf(100)).course;
+    expect([courseOf({}), courseOf(repairedAt(300))]).toEqual(["untilRepair", "unknown"]);
+  });
 });
 
 type RowVerdict = RecoverySources["verdicts"][number];

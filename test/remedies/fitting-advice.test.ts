@@ -8,6 +8,7 @@ import { safeguardsOf } from "../../src/cluster/results/safeguards.js";
 import { subjectOf } from "../../src/kube/rules/workload-kinds.js";
 import { externalAdvice } from "../../src/remedies/list/external.js";
 import { textOf } from "../../src/remedies/list/remedy.js";
+import { leaveCluster } from "../../src/remedies/list/requests.js";
 import { rankCauses } from "../../src/report/causes.js";
 import { adviceOf } from "../../src/report/data/advice.js";
 import { resultsByFailure } from "../../src/report/data/run-failures.js";
@@ -70,6 +71,13 @@ describe("a remedy", () => {
     expect(remedy()).toMatch(change);
     expect(remedy(safeguard)).not.toMatch(change);
     expect(remedy(safeguard)).not.toBe("");
+  });
+
+  it("moves users to another cluster only if the outage lasts for the two minutes that this takes", () => {
+    const remedyAfter = (seconds: number) =>
+      leaveCluster(cause("noQuorum", 0, seconds, { facts: { worksElsewhere: true } }));
+    expect(remedyAfter(119)).toBe("");
+    expect(remedyAfter(120)).toMatchObject({ fix: "serviceCheck" });
   });
 
   it("knows the safeguards of the Service that was called", () => {

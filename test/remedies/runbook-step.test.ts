@@ -68,6 +68,18 @@ it.each<[string, Omit<Asked, "fix">, object[], object[]]>([
   expect(change).toMatchObject({ of: "runbook dr-city", caveats: [expect.any(String)] });
 });
 
+it("adds a step to the runbook that acts on the store, if two teams react to the loss", async () => {
+  const databaseTeam = (steps: readonly object[]) => ({ ...runbook(steps), name: "database" });
+  const { actors } = await fixed(of(PG, { outage: "noSyncReplica" }), [
+    runbook([fence("etcd"), ETCD]),
+    databaseTeam([fence(PG), PROMOTE, SHIFT]),
+  ]);
+  expect(actors).toEqual([
+    runbook([fence("etcd"), ETCD]),
+    databaseTeam([fence(PG), PROMOTE, timed(RELAX), SHIFT]),
+  ]);
+});
+
 it("writes the runbook of init for a site that has none, and states its times", async () => {
   const { actors, change } = await fixed(of("etcd"), []);
   expect(actors).toEqual([

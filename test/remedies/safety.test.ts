@@ -16,6 +16,7 @@ import {
   HOSTNAME,
   ownTerms,
   type Parts,
+  stepOf,
   targetOf,
   zoneSpread,
 } from "../check/fixes/applications.js";
@@ -106,6 +107,21 @@ it.each<[string, Safety, Remedy, Parts, string?]>([
   ["a restart of a database without a volume", "unsafe", higherPriority, image("mysql:8")],
 ])("%s is %s", (_, expected, remedy, parts, others) => {
   expect(safetyIn(remedy, parts, others)).toBe(expected);
+});
+
+it("IfNotPresent is given only to the containers that always pull", () => {
+  const containers = [
+    { name: "preloaded", image: "a:1", imagePullPolicy: "Never" },
+    { name: "explicit", image: "a:1", imagePullPolicy: "Always" },
+    { name: "release", image: "a:1" },
+    { name: "latest", image: "a:latest" },
+  ];
+  expect(stepOf(pullIfNotPresent, application("a", { pod: { containers } })).edits).toMatchObject(
+    [1, 3].map((index) => ({
+      path: ["spec", "template", "spec", "containers", index, "imagePullPolicy"],
+      value: "IfNotPresent",
+    })),
+  );
 });
 
 it.each([
