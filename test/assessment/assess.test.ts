@@ -80,6 +80,14 @@ describe("a candidate of a comparison", () => {
     expect(await assess({ opened, ...version }, "candidate", options)).toBeUndefined();
   });
 
+  it("has none after an interrupt even if there is nothing to challenge", async () => {
+    const { opened, version } = await openedOf(specOf([], {}, { defaultTraffic: undefined }), false);
+    const assessWith = (signal: AbortSignal) =>
+      assess({ opened, ...version }, "candidate", { workers: 0, signal });
+    expect(await assessWith(new AbortController().signal)).toMatchObject({ findings: { samples: 0 } });
+    expect(await assessWith(AbortSignal.abort())).toBeUndefined();
+  });
+
   it("shares no witness file with another", () => {
     const findings = partly<PlacementFindings>({
       risks: [{ witness: { file: "risks/web-in-a.yaml" } }],

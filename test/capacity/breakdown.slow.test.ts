@@ -98,20 +98,6 @@ describe("the steps from the requests to the plan", () => {
     expect(why.sentences?.[2]).toContain("2.5 cores (3 nodes of web) and 2.1 cores (1 node of data)");
   });
 
-  it("separate the capacity that a loss takes from the gaps that spreading leaves", async () => {
-    // 3 nodes hold the 11 cores. Of 4 or 5 nodes, each has a small pod, so none has 4 free cores for the large one.
-    const large = workloadOf("large", 1, { ...requesting({ cpu: "4" }), priorityClassName: "first" });
-    const first = {
-      apiVersion: "scheduling.k8s.io/v1",
-      kind: "PriorityClass",
-      metadata: { name: "first" },
-      value: 1,
-      preemptionPolicy: "Never",
-    };
-    const why = await whyOf(ONE_ZONE, [first, large, workloadOf("small", 5)], { survive: ["anyNode"] });
-    expect(why.steps).toEqual([{ requests: 3, loss: 1, lossPacking: 3 }]);
-  });
-
   it.each([
     ["anti-affinity", APART],
     [

@@ -112,6 +112,17 @@ describe("the scenario of a design", () => {
     expect(clusters?.[1]?.workload?.overrides).toEqual([{ of: PG, centres: ["far"], replicas: 2 }]);
   });
 
+  it("has no item in spec.data for a store about which it states nothing", async () => {
+    const company = { spec: { data: [] }, objectives: [rto("5m", "anyCentre")] };
+    expect((await specOf(company, layout("homeOnly"))).data).toEqual([]);
+  });
+
+  it("keeps an item of spec.data that states a single field", async () => {
+    const data = [{ of: PG, writes: "10/s" }];
+    const company = { spec: { data }, objectives: [rto("5m", "anyCentre")] };
+    expect((await specOf(company, layout("homeOnly"))).data).toEqual(data);
+  });
+
   it("does not tie a store that is a Deployment to centres", async () => {
     const applications = { rules: [{ of: "deployment/shop/cache", serves: "primary", cache: true }] };
     const company = {

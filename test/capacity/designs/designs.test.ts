@@ -50,6 +50,11 @@ describe("the designs", () => {
     ]);
   });
 
+  it("give the primary of several clusters the only etcd that the user has fixed", async () => {
+    const { designs } = (await open({ layouts: { only: ["hotStandby"], etcd: [{ b: 3 }] } })).search;
+    expect(designs.at(-1)?.etcd).toEqual({ b: 3 });
+  });
+
   it("include etcd's majority outside the home site, and all replicas in one centre of each site", async () => {
     const { designs } = (await open({ replicas: 3 })).search;
     expect(designs.map(({ etcd }) => etcd)).toContainEqual({ a: 1, far: 2 });
@@ -106,6 +111,17 @@ describe("the failures", () => {
       "anyIsolation",
       "anySite",
     ]);
+  });
+
+  it("include the standard ones for an RTO that names none, although another objective names some", async () => {
+    const standard = ["anyNode", "anyLink", "anyCentre", "anyIsolation", "anySite"];
+    const { goal } = await open({ objectives: [rto("5m", undefined), rpo("1h", CITY)] });
+    expect([goal.tested, goal.recovered]).toEqual([[...standard, CITY], standard]);
+  });
+
+  it("do not include them for a metric that needs no failure", async () => {
+    const objectives = [rto("5m", "anyCentre"), { metric: "podsPendingAtEnd", atMost: 0 }];
+    expect((await open({ objectives })).goal.tested).toEqual(["anyCentre"]);
   });
 
   it("need no recovery if only an RPO names them", async () => {

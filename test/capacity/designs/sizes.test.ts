@@ -5,7 +5,7 @@ import { Sizer } from "../../../src/capacity/designs/sizes.js";
 import type { DesignTrial } from "../../../src/capacity/designs/trial.js";
 import { Workspace } from "../../app/cli/harness.js";
 import { type Partly, partly } from "../../hand-made.js";
-import { CITY, rto, searchOf } from "./support.js";
+import { CITY, PG, PORTAL, rto, searchOf, workload } from "./support.js";
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());
@@ -80,5 +80,38 @@ describe("a stretched cluster", () => {
     expect(
       await sizer.raised(stretched(true), HALF, { ...nodes, added: { "far/app": 1 } }, trial, 0),
     ).toEqual({ ...nodes, added: { "far/app": 2 } });
+  });
+});
+
+describe("today's design with a large pod that fits only if it is replaced first", () => {
+  /** The three nodes of one centre have 12 cores for 11, but eight small pods leave at most 2 on each. */
+  async function unluckyWith(spec: object) {
+    const company = await searchOf(workspace, {
+      pods: 6,
+      objects: [workload("Deployment", "big", 1, 3)],
+      objectives: [rto("30m", "anyCentre")],
+      spec,
+    });
+    const nodes = { standing: { "a/app": 3, "b/app": 3, "far/app": 0 }, added: {} };
+    return new Sizer(company.basis, async () => true).unluckyToday(company.goal, nodes);
+  }
+
+  it("is rejected", async () => {
+    expect((await unluckyWith({}))?.left).toMatchObject([{ pod: expect.stringContaining("shop/big") }]);
+  });
+
+  it.each([
+    { capacity: "80%" },
+    { except: [{ of: PG, harms: ["data"] }, { of: "deployment/shop/big" }] },
+  ])("is left to the trials with the requirements %j", async (requirements) => {
+    expect(
+      await unluckyWith({ requirements: { recoverFrom: ["anyCentre"], ...requirements } }),
+    ).toBeUndefined();
+  });
+
+  it("is left to the trials if a runbook changes the replicas", async () => {
+    const when = { unreachable: { location: "a", for: "1m" } };
+    const actors = [{ name: "shed-load", when, after: "1m", do: [{ scale: { of: PORTAL, replicas: 2 } }] }];
+    expect(await unluckyWith({ actors })).toBeUndefined();
   });
 });
