@@ -43,8 +43,5 @@ it("fails if many cheap files exceed the total", () => {
 
 it("fails if a time is missing", () => {
   expect(checked("", "")).toEqual([1, "the reference job"]);
-  expect(checked("", "1\n", ["x.test.ts", "x.answers.ts"])).toEqual([
-    1,
-    "no file of the project slow",
-  ]);
+  expect(checked("", "1\n", ["x.test.ts", "x.answers.ts"])).toEqual([1, "no file of the project slow"]);
 });
