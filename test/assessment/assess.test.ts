@@ -9,6 +9,7 @@ import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import { FailedTrial } from "../../src/challenges/errors.js";
 import { stepFamilies } from "../../src/challenges/step-families.js";
 import type { PolicyModel } from "../../src/cluster/model/model.js";
+import { storedRun } from "../../src/experiments/runner/runs.js";
 import type { PlacementFindings } from "../../src/outages/risks.js";
 import { omissionSentence } from "../../src/report/summary/omissions.js";
 import type { Scenario } from "../../src/scenario/schema/scenario.js";
@@ -72,6 +73,19 @@ describe("a candidate of a comparison", () => {
 
     const { scenario } = witnessOf(risk, present(found.bases.default, "the risk has a scenario"));
     expect([opened.parsed.scenario, scenario].map(isWitness)).toEqual([false, true]);
+  });
+
+  it("reuses the finished runs of its own policy, and not those of another", async () => {
+    const { opened, version } = await openedOf(luckyWith({}), false);
+    // The first read ends the assessment, which saves the simulations.
+    const outcomes = [0, 1].map((policyIndex) =>
+      storedRun({ variant: 0, policyIndex, replication: 0 }, (): never => {
+        throw new Error(`policy ${policyIndex}`);
+      }),
+    );
+    await expect(assess({ opened, ...version, outcomes }, "candidate", { workers: 0 })).rejects.toThrow(
+      "policy 0",
+    );
   });
 
   it("has no assessment after an interrupt", async () => {

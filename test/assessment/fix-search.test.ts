@@ -120,6 +120,15 @@ describe("the search for a PASS", () => {
     expect(changes).toEqual(expected);
   });
 
+  it("tries the next remedy after one that shortens an outage, but lengthens another", async () => {
+    const needs = ["spread db", "members db"];
+    const { changes, left } = await searchWith((count) => [
+      !count("members db") && { key: "a", size: count("spread db") ? 80 : 360, needs },
+      { key: "b", size: count("spread db") ? 300 : 50, needs: [] },
+    ]);
+    expect([changes, left]).toEqual([["db: members"], ["b"]]);
+  });
+
   it("takes back a change that breaks another failure", async () => {
     const { changes, left } = await searchWith((count) => [
       !count("spread db") && !count("members db") && { key: "a", needs: ["spread db", "members db"] },

@@ -1,4 +1,4 @@
-import { OrdinaryOperation } from "../../src/assessment/fixes/ordinary-operation.js";
+import { type OperationHarm, OrdinaryOperation } from "../../src/assessment/fixes/ordinary-operation.js";
 import { present } from "../../src/base/assert.js";
 import type { BlockedOperation } from "../../src/base/operations.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
@@ -18,10 +18,13 @@ export async function blockedBetween(
   before: ScenarioModel,
   after: ScenarioModel,
 ): Promise<BlockedOperation[]> {
+  return (await harmsBetween(before, after)).map(({ operation }) => operation);
+}
+
+export async function harmsBetween(before: ScenarioModel, after: ScenarioModel): Promise<OperationHarm[]> {
   const [original, changed] = [
     new OrdinaryOperation(before, { workers: 0 }),
     new OrdinaryOperation(after, { workers: 0 }),
   ];
-  const harms = present(await changed.harmsAgainst(original), "nothing interrupts it");
-  return harms.map(({ operation }) => operation);
+  return present(await changed.harmsAgainst(original), "nothing interrupts it");
 }

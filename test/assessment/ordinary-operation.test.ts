@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { spread, ZONE } from "../challenges/support.js";
 import { app } from "../outages/company.js";
 import { autoscaler, budget, surging, zonesOf } from "../remedies/operated-clusters.js";
-import { blockedBetween, clusterWith } from "./operation-designs.js";
+import { blockedBetween, clusterWith, harmsBetween } from "./operation-designs.js";
 
 const of = "deployment/default/web";
 const QUOTA = "resourcequota/default/team";
@@ -40,6 +40,12 @@ it.each([
 ])("a required spread beside a budget %s", async (_, replicas, others, expected) => {
   const web = (pod: object) => [...app("web", replicas, { cpu: 0.25, pod }), budget("web"), ...others];
   expect(await blocked([1, 1], web({}), web(REQUIRED))).toEqual(expected);
+});
+
+it("asks to unblock the drain of the workload whose budget holds the node", async () => {
+  const web = (fields: object) => clusterWith(zonesOf([2]), [...app("web", 1), budget("web", fields)]);
+  const [harm] = await harmsBetween(web({ maxUnavailable: 1 }), web({ maxUnavailable: 0 }));
+  expect(harm?.needs().map(({ fix, subject }) => [fix, subject])).toContainEqual(["unblockDrain", of]);
 });
 
 it("does not blame a change for a drain that never finished", async () => {

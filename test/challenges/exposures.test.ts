@@ -11,12 +11,14 @@ interface Setting extends Partly<ClusterPlacement> {
   readonly model?: Partly<Model>;
   readonly metric?: string;
   readonly cutOff?: string[];
+  /** The only node that fails. */
+  readonly only?: string;
 }
 
 /** `pods` has a letter for each pod of a workload, or `-` if it is Pending. Only `batch` has no Service. */
 function exposuresOf(
   pods: Record<string, string>,
-  { model, metric = "rto", cutOff = [], ...placement }: Setting = {},
+  { model, metric = "rto", cutOff = [], only, ...placement }: Setting = {},
 ) {
   const workloads = Object.entries(pods).map(([name, nodes]) => ({
     name,
@@ -33,6 +35,7 @@ function exposuresOf(
     isInterchangeable: false,
     cutOff,
     topologyKey: "zone",
+    ...(only !== undefined && { nodeIn: () => only }),
   };
   const screening = new Screening(modelWith(model), [partly({ metric, of: "web" })], [partly({ workloads })]);
   const found = screening.of(partly({ clusters: [{ layout, roles: [], ...placement }] }), division);
@@ -63,6 +66,12 @@ describe("the exposure of a workload", () => {
     ["-", [["a: batch pending 1/1", 1, partial]]],
   ])("that nothing uses is never fatal (%s)", (batch, expected) => {
     expect(exposuresOf({ batch })).toEqual(expected);
+  });
+
+  it("counts only the pods of one node, if the failure takes no other", () => {
+    expect(exposuresOf({ web: "abbc" }, { metric: "availability", only: "a" })).toEqual([
+      ["a: web pods 1/4", 0.25, partial],
+    ]);
   });
 
   it("includes a cut-off centre without its pods, if requests stay in their centre", () => {

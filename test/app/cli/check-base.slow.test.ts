@@ -143,13 +143,17 @@ describe.skipIf(process.platform === "win32")("check --base", () => {
     const chart = (version: string) => `dependencies:
   - { name: redis, version: 1.0.0, repository: "https://example.com" }
   - { name: redis-ha, version: ${version}, repository: "https://example.com" }
+  - { name: missing, version: 1.0.0, repository: "https://example.com" }
+  - { name: vendored, version: 1.0.0, repository: "https://example.com" }
   - { name: local, version: 1.0.0, repository: "file://../local" }`;
     write("Chart.yaml", chart("1.0.0"));
+    write("charts/vendored/values.yaml", "");
     commit(repo);
     write("Chart.yaml", chart("2.0.0"));
-    for (const name of ["redis-1.0.0", "redis-ha-2.0.0", "local-1.0.0"]) write(`charts/${name}.tgz`, "");
+    for (const name of ["redis-1.0.0", "redis-ha-2.0.0", "local-1.0.0", "vendored-1.0.0"])
+      write(`charts/${name}.tgz`, "");
     await exported(repo, "HEAD", (copy) =>
-      expect(readdirSync(join(copy, "charts"))).toEqual(["redis-1.0.0.tgz"]),
+      expect(readdirSync(join(copy, "charts")).sort()).toEqual(["redis-1.0.0.tgz", "vendored"]),
     );
   });
 });
