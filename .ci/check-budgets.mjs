@@ -10,15 +10,14 @@
 import { readFileSync } from "node:fs";
 
 const BUDGETS = {
-  answers: { total: 1_500, file: 1_000 },
-  quick: { total: 5_000, file: 450 },
-  slow: { total: 25_000, file: 1_100 },
+  answers: { total: 1_250, file: 480 },
+  quick: { total: 1_720, file: 45 },
+  slow: { total: 15_600, file: 370 },
 };
 const OWN_BUDGETS = {
-  "test/docs/commands.slow.test.ts": 3_200,
-  "test/laws/same-judgement.slow.test.ts": 3_200,
-  "test/app/web/page.slow.test.ts": 2_200,
-  "test/check/repository/fixes/at-source.slow.test.ts": 1_500,
+  "test/docs/commands.slow.test.ts": 1_300,
+  "test/laws/same-judgement.slow.test.ts": 860,
+  "test/laws/fixes-do-no-harm.slow.test.ts": 470,
 };
 
 const [timesText, referenceText] = process.argv.slice(2).map((file) => readFileSync(file, "utf8"));

@@ -28,17 +28,17 @@ const line = (seconds: number, file: string): string => `${seconds}\t90000\t${fi
 
 it("names each file that exceeds the budget of its kind, unless the machine is that much slower", () => {
   const files = [
-    line(900, "a.test.ts"),
-    line(900, "b.slow.test.ts"),
-    line(2000, "c.slow.test.ts"),
-    line(2000, "test/docs/commands.slow.test.ts"),
+    line(100, "a.test.ts"),
+    line(100, "b.slow.test.ts"),
+    line(1000, "c.slow.test.ts"),
+    line(1000, "test/docs/commands.slow.test.ts"),
   ].join("");
   expect(checked(files)).toEqual([1, "a.test.ts", "c.slow.test.ts"]);
   expect(checked(files, "10\n")).toEqual([0]);
 });
 
 it("fails if many cheap files exceed the total", () => {
-  expect(checked(line(100, "a.test.ts").repeat(100))).toEqual([1, "the project quick"]);
+  expect(checked(line(20, "a.test.ts").repeat(100))).toEqual([1, "the project quick"]);
 });
 
 it("fails if a time is missing", () => {
