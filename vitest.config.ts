@@ -25,7 +25,7 @@ const SLOW_MOCKING = [
 ];
 /** A mock takes effect only if vitest loads every module between the test and the mocked one. */
 const ABOVE_SLOW_MOCKS = [
-  /\/build\/src\/(?:capacity\/|assessment\/|challenges\/)/,
+  /\/build\/src\/(?:capacity\/|assessment\/)/,
   /\/build\/src\/raft\//,
   /\/build\/src\/cluster\/(?:simulate\.js|cluster\.js|load\/)/,
 ];

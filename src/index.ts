@@ -12,6 +12,7 @@ export type { EtcdExperimentOptions } from "./app/experiments/etcd.js";
 export { type OpenExperimentOptions, openExperiment } from "./app/experiments/open.js";
 export type { WriteOptions } from "./app/experiments/scenario-files.js";
 export { type ValidatedFile, validateFiles } from "./app/experiments/validate.js";
+export type { WorstCaseOptions } from "./assessment/worst-case/worst.js";
 export type { Finding, Fix } from "./base/check/result.js";
 export type { CheckReview } from "./base/check/review.js";
 export type {
@@ -107,8 +108,7 @@ export {
   writeResult,
 } from "./library/calls.js";
 export { compareDrill, type DrillOptions, planDesign, writeDrillSheet } from "./library/decisions.js";
-export type { Divergence } from "./outages/search/divergence.js";
-export type { WorstCaseOptions } from "./outages/search/worst.js";
+export type { Divergence } from "./outages/divergence.js";
 export type { ClusterOptions, PlacedPod } from "./placement/cluster.js";
 export { PlacementCluster } from "./placement/cluster.js";
 export type { Outcome, Placement, ScheduleResult } from "./placement/schedule.js";

@@ -1,207 +1,71 @@
 /**
- * The only way from a scenario to the evidence that a PASS needs. A command names a candidate and a depth, and this module
- * decides what to challenge.
+ * The way from a scenario to its label: run it, challenge what the runs have met, and judge both together.
  *
- * An assessment depends only on the files, and not on which runs the process has. A shard can therefore store it, and
- * `seatrial merge` judges it with the runs of all shards (outages/challenged-results.ts) without simulating anything.
+ * A scenario's own runs show only a few placements of its pods, in a cluster that has just been built, with every guess in
+ * its favour. A PASS must not rest on that luck. A command therefore names a scenario and a depth (depth.ts), and this
+ * module decides what to simulate.
+ *
+ * For example, two replicas with `ScheduleAnyway` must recover within a minute from the loss of a centre:
+ * 1. The own runs (own-runs.ts) have the replicas in different centres, and recover in 50 seconds.
+ * 2. The challenge (challenge/) finds that an upgrade can leave both in one centre. A run on that placement takes six minutes.
+ * 3. The judgement (assessment.ts) has no missed objective, but the reason `atRisk`. The label (label.ts) is WARN.
+ *
+ * The challenge depends only on the files, and is plain data. A shard, which has only some of the runs, stores it, and
+ * `seatrial merge` makes the same {@link Assessment} from the runs of all shards without simulating anything.
  */
 
-import { present } from "../base/assert.js";
+import { assert } from "../base/assert.js";
 import type { CompactRun } from "../base/metrics/replication.js";
-import type { ChallengeOptions } from "../challenges/challenge.js";
-import { failureFamilies } from "../challenges/failure-families.js";
-import { firstFailureUs, turnsOf } from "../challenges/failure-runs.js";
-import { stepFamilies } from "../challenges/step-families.js";
-import type { FailureModel } from "../cluster/model/failures.js";
-import type { FollowUpOptions } from "../experiments/execution/kind.js";
-import type { Version } from "../experiments/input/derived-scenario.js";
-import type { OpenedScenario } from "../experiments/input/open-scenario.js";
-import type { ExperimentInputOptions } from "../experiments/input/options.js";
-import type { RunOutcome } from "../experiments/runner/runs.js";
-import type { TriedPolicy } from "../outages/choices/loss-trials.js";
-import { coversAny } from "../outages/judgement/coverage.js";
-import { requirementsOf } from "../outages/judgement/requirements.js";
-import type { LossKind } from "../outages/loss-kinds.js";
-import type { ChallengeOmission, ChosenRun, PlacementFindings } from "../outages/risks.js";
-import { doubtsAbout } from "../outages/simplifications/readings.js";
-import { trialFactsOf } from "../outages/trial-facts.js";
-import { classifyFailure } from "../scenario/failure-classes.js";
-import type { ScenarioSpec } from "../scenario/schema/scenario.js";
-import { policyErrorOf } from "./policy-errors.js";
-import { type WitnessBases, witnessBases } from "./witnesses.js";
+import { Assessment } from "./assessment.js";
+import {
+  type AssessedScenario,
+  type AssessOptions,
+  type ChallengeRecord,
+  challengeScenario,
+} from "./challenge/challenge.js";
+import type { ChallengeDepth, Depth } from "./depth.js";
+import { ownRunsOf, type RunnableScenario } from "./own-runs.js";
 
-/** What is assessed: the files, compiled with their failures, under one of their policies. */
-export interface AssessedScenario extends Version {
-  readonly opened: OpenedScenario<ExperimentInputOptions>;
-  /** The default is the first. */
-  readonly policy?: string;
-  /** The scenario's own runs that this process has. They save time, and change no result. */
-  readonly outcomes?: readonly RunOutcome<CompactRun>[];
-}
+export type { AssessedScenario, AssessOptions, ChallengeRecord };
 
-/** It is plain data, which a shard stores. */
-export interface Assessment {
-  readonly policy: string;
-  readonly findings: PlacementFindings;
-  readonly chosenRuns: readonly ChosenRun[];
-  readonly bases: WitnessBases;
-  /** Set if some of the challenge was not possible. */
-  readonly omission?: ChallengeOmission;
-}
-
-const DEPTHS = {
-  /** One scenario. An objective that it misses already needs no other placement. */
-  scenario: { skipsMissedObjectives: true },
-  /** One of several. A comparison reports each Service, so a miss of one does not end the search for the others. */
-  candidate: {},
-  /** The files with changes that are being tried. It has the verdict of `scenario`. */
-  change: { skipsMissedObjectives: true, skipsFixes: true },
-  /** A plan, whose own trials have been judged. It reads only the risks. */
-  plan: { skipsChosenRuns: true },
-  /** The same for a month that is no extreme. History takes most of the time, and adds no nodes. */
-  planWhenNew: { skipsChosenRuns: true, skipsHistory: true },
-  /** A planned cluster in a comparison. Its plan has the risks and the doubts, so it reads only the chosen runs. */
-  planned: { skipsHistory: true, skipsFixes: true, skipsDoubts: true },
-  /** It can only discard a candidate. Nothing else has judged its own runs, so their misses count too. */
-  screening: {
-    skipsChosenRuns: true,
-    skipsHistory: true,
-    skipsFixes: true,
-    skipsDoubts: true,
-    countsOwnMisses: true,
-  },
-} as const satisfies Record<string, Omit<ChallengeOptions, "workers">>;
-
-export type Depth = keyof typeof DEPTHS;
-
-export type AssessOptions = FollowUpOptions &
-  Pick<ChallengeOptions, "isWanted" | "unoptimised" | "onSampling">;
-
-/** Returns undefined if it was interrupted. An error of ours is thrown, because no verdict may rest on it. */
-export async function assess(
-  subject: AssessedScenario,
+/**
+ * Returns undefined if it was interrupted. A run that ends in an error is listed in the assessment's `ownRuns`. An error of
+ * ours in the challenge is thrown, because no verdict may rest on it.
+ */
+export function assess<Run extends CompactRun>(
+  subject: RunnableScenario<Run>,
+  depth: "runs",
+  options: AssessOptions,
+): Promise<Assessment<Run> | undefined>;
+export function assess<Run extends CompactRun>(
+  subject: RunnableScenario<Run> & AssessedScenario,
   depth: Depth,
-  { progressOf, ...runner }: AssessOptions,
-): Promise<Assessment | undefined> {
-  if (runner.signal?.aborted === true) return undefined;
-  const { opened, version, policy, known } = underPolicy(subject);
-  const empty: Assessment = {
-    policy: policy.name,
-    findings: { samples: 0, simulations: 0, risks: [], untried: [], searches: [{ policy: policy.name }] },
-    chosenRuns: [],
-    bases: {},
-    ...(lacksFixedTimes(version) && { omission: { kind: "randomTimes" } }),
-  };
-  const hasDoubts = doubtsAbout(opened.parsed.scenario.spec, version.compiled.model).length > 0;
-  if (!canChallenge(version) && !hasDoubts) return empty;
-  // This module loads the simulator, which the main thread otherwise does not need.
-  const { challengeWithDoubts } = await import("../challenges/doubts.js");
-  const isOneOfSeveral = subject.compiled.policies.length > 1;
-  const onProgress = progressOf?.(isOneOfSeveral ? `${policy.name} on other placements` : "other placements");
-  try {
-    const covers = coverageOf(version);
-    const isWanted = (one: FailureModel): boolean => covers(one) && (runner.isWanted?.(one) ?? true);
-    const options = {
-      ...runner,
-      ...DEPTHS[depth],
-      isWanted,
-      known,
-      ...(onProgress && { onProgress }),
-    };
-    const challenge = await challengeWithDoubts(opened, version, options);
-    if (challenge === undefined) return undefined;
-    const { chosenRuns, ...findings } = challenge;
-    const hasWitness = findings.risks.length > 0 || (findings.deciding ?? []).length > 0;
-    const bases = hasWitness ? witnessBases(opened, version.compiled.model.terms) : {};
-    return { ...empty, findings, chosenRuns, bases };
-  } catch (error) {
-    // A plan has no results of its own runs to keep.
-    if ("skipsChosenRuns" in DEPTHS[depth]) throw error;
-    const omission = {
-      kind: "policyError",
-      policy: policy.name,
-      error: policyErrorOf(error, policy),
-    } as const;
-    return { ...empty, findings: { ...empty.findings, searches: [] }, omission };
-  }
+  options: AssessOptions,
+): Promise<Assessment<Run> | undefined>;
+export async function assess<Run extends CompactRun>(
+  subject: RunnableScenario<Run> & Partial<AssessedScenario>,
+  depth: Depth,
+  options: AssessOptions,
+): Promise<Assessment<Run> | undefined> {
+  const { opened, objectives, purpose } = subject;
+  const ownRuns = await ownRunsOf<Run>(subject, options);
+  if (ownRuns === undefined) return undefined;
+  const { compiled, ended, readResult } = ownRuns;
+  if (depth === "runs") return new Assessment({ compiled, objectives, purpose }, readResult);
+
+  assert(opened !== undefined, "a challenge changes the scenario's files");
+  const challenge = await challengeScenario({ ...subject, opened, outcomes: ended }, depth, options);
+  return challenge && new Assessment({ compiled, objectives, purpose }, readResult, challenge);
 }
 
-/** Moves the scenario's failures to every other place of their kinds. Returns undefined if it was interrupted. */
-export async function assessUnderOtherLosses(
+/**
+ * The second step of {@link assess}, for a scenario whose own runs are judged elsewhere: in the tables of a study, which
+ * keep too little of a run for an {@link Assessment}, or as the trials of a plan.
+ */
+export function challengeAlone(
   subject: AssessedScenario,
-  kinds: readonly LossKind[],
-  { progressOf, ...runner }: AssessOptions,
-  name?: string,
-): Promise<TriedPolicy | undefined> {
-  if (runner.signal?.aborted === true) return undefined;
-  const { opened, version, policy, known } = underPolicy(subject);
-  const candidate = name ?? policy.name;
-  if (kinds.length === 0) return { policy: candidate, trials: [] };
-  const { tryOtherLosses } = await import("../challenges/other-losses.js");
-  const onProgress = progressOf?.(`${candidate} under other losses`);
-  try {
-    const options = { ...runner, known, ...(onProgress && { onProgress }) };
-    const trials = await tryOtherLosses(opened, version, kinds, options);
-    return trials && { policy: candidate, trials };
-  } catch (error) {
-    return { policy: candidate, trials: [], error: policyErrorOf(error, policy) };
-  }
-}
-
-/** Whether a placement or a doubt can change the answer. With `--each-failure`, the worst figures are an answer even without objectives. */
-export function needsAssessment(version: Version, isEachFailure = false, spec?: ScenarioSpec): boolean {
-  const { failures, actors, requirements } = version.compiled.model;
-  const isRequired = version.objectives.length > 0 || requirements !== undefined;
-  const hasDoubtfulSteps = (): boolean =>
-    actors.length > 0 && spec !== undefined && doubtsAbout(spec, version.compiled.model).length > 0;
-  return (
-    (isRequired || isEachFailure) && (failures.length > 0 || canChallenge(version) || hasDoubtfulSteps())
-  );
-}
-
-/** Whether a placement can decide the harm of a failure or a step that has a fixed time. */
-export function canChallenge(version: Version): boolean {
-  const { model } = version.compiled;
-  const fixed = turnsOf(model).filter((one) => firstFailureUs(one, model) !== undefined);
-  return failureFamilies(fixed, model, false).length + stepFamilies(version).length > 0;
-}
-
-/** On a chosen placement, a run with random failures would not show whether the placement or the failures caused a miss. */
-export function lacksFixedTimes(version: Version): boolean {
-  const { model } = version.compiled;
-  const random = turnsOf(model).filter((one) => firstFailureUs(one, model) === undefined);
-  return random.length > 0 && failureFamilies(random.filter(coverageOf(version)), model, false).length > 0;
-}
-
-/** No placement can change the label under a failure that nothing covers. */
-export function coverageOf({ compiled: { model }, objectives }: Version): (failure: FailureModel) => boolean {
-  const requirements = requirementsOf(objectives, trialFactsOf(model));
-  const hasTurns = turnsOf(model).length > 1;
-  const shared = model.failures.filter(({ separateRuns }) => !separateRuns);
-  return (failure) =>
-    !(hasTurns && failure.separateRuns) ||
-    coversAny(
-      [failure, ...shared].map((one) => classifyFailure(one, model.topology)),
-      requirements,
-    );
-}
-
-function underPolicy({ opened, compiled, objectives, outcomes = [], policy: name }: AssessedScenario) {
-  const index = compiled.policies.findIndex((one) => one.name === (name ?? one.name));
-  const policy = present(compiled.policies[index], "a subject names one of its policies");
-  const own = new Map(outcomes.flatMap((one) => (one.policyIndex === index ? [[one.replication, one]] : [])));
-  return {
-    policy,
-    opened: {
-      ...opened,
-      policies: opened.policies.filter((one) => one.name === policy.name),
-      // A witness must name its policy, unless that is the file's first.
-      options: { ...opened.options, ...(opened.policies.length > 1 && { policy: [policy.name] }) },
-    },
-    version: { compiled: { ...compiled, policies: [policy] }, objectives },
-    known: (replication: number): CompactRun | undefined => {
-      const outcome = own.get(replication);
-      return outcome?.status === "done" ? outcome.read() : undefined;
-    },
-  };
+  depth: ChallengeDepth,
+  options: AssessOptions,
+): Promise<ChallengeRecord | undefined> {
+  return challengeScenario(subject, depth, options);
 }

@@ -1,8 +1,8 @@
 /** Makes the label of every answer about a scenario or a plan. Only one that had its whole challenge is a PASS. */
 
-import { type Judgement, statusOf, type VerdictStatus } from "../outages/judgement/judge.js";
-import type { ReasonKind } from "../outages/judgement/reasons.js";
-import type { ChallengeOmission } from "../outages/risks.js";
+import type { ChallengeOmission } from "./challenge/risks.js";
+import { type Judgement, statusOf, type VerdictStatus } from "./judgement/judge.js";
+import type { ReasonKind } from "./judgement/reasons.js";
 
 export interface Label {
   /** Without the challenge, it is that of the scenario's own runs. */

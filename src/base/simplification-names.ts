@@ -1,4 +1,4 @@
-/** The rows of outages/simplifications/table.ts. A scenario can accept each by its name. */
+/** The rows of assessment/simplifications/table.ts. A scenario can accept each by its name. */
 export const SIMPLIFICATION_NAMES = [
   "survivingVolume",
   "emptyVolume",

@@ -1,5 +1,7 @@
 /** Simulates and evaluates node counts for both searches, and adds replications while the result is undecided. */
 
+import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
+import { undecidedOf } from "../assessment/judgement/certainty.js";
 import { assert } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
@@ -17,7 +19,6 @@ import { planRuns } from "../experiments/runner/runs.js";
 import { rowsByFailure, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
 import { replicationsFor } from "../scenario/compile/failures.js";
 import type { Objective } from "../scenario/objectives.js";
-import { type FailureSummaryRow, type Undecided, undecidedOf } from "./certainty.js";
 import type { PlanJournal } from "./plan-journal.js";
 import { isAborted, type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
 

@@ -1,7 +1,8 @@
 /** Writes the `planned.yaml` of a plan for several pools, and challenges its placements. */
+
+import { placementOf, type RiskPlacement } from "../assessment/challenge/risks.js";
 import { present } from "../base/assert.js";
 import type { Model } from "../cluster/model/model.js";
-import { placementOf, type RiskPlacement } from "../outages/risks.js";
 import { challengeContextIn, monthlyRisks } from "./months/month-risks.js";
 import type { MonthlyPlan } from "./months/plan-months.js";
 import type { Timeline } from "./months/timeline.js";

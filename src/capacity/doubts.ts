@@ -1,12 +1,12 @@
 /** Finds what keeps a plan that passed its trials from a plain PASS. Doubts never change which nodes are chosen. */
 
+import { fails, type PolicyOutcome } from "../assessment/judgement/judge.js";
+import { judgeOutcomes } from "../assessment/judgement/outcomes.js";
+import { REASONS, type Reason, ranked } from "../assessment/judgement/reasons.js";
 import { present } from "../base/assert.js";
 import { groupedBy } from "../base/units/lists.js";
 import { NO_CONTEXT } from "../experiments/runner/objective-context.js";
 import { untestedVerdicts } from "../experiments/runner/objectives.js";
-import { fails, type PolicyOutcome } from "../outages/judgement/judge.js";
-import { judgeOutcomes } from "../outages/judgement/outcomes.js";
-import { REASONS, type Reason, ranked } from "../outages/judgement/reasons.js";
 import type { RequiredRecovery } from "../outages/trial-facts.js";
 import { objectiveKey } from "./set-aside.js";
 

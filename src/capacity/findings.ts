@@ -1,3 +1,14 @@
+import {
+  abandonedClustersIn,
+  isOutage,
+  type JudgedHarm,
+  lostClustersIn,
+} from "../assessment/judgement/harms.js";
+import { fails, type Judgement, judge, type PolicyOutcome } from "../assessment/judgement/judge.js";
+import { outcomesOf } from "../assessment/judgement/outcomes.js";
+import { requirementsOf } from "../assessment/judgement/requirements.js";
+import { unmodelledDoubts } from "../assessment/judgement/results.js";
+import { failsRequirement } from "../assessment/judgement/shortfalls.js";
 import { assert, present } from "../base/assert.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
@@ -6,21 +17,10 @@ import { groupedBy, sortTexts } from "../base/units/lists.js";
 import type { Model, ScenarioModel } from "../cluster/model/model.js";
 import type { Verdict } from "../experiments/runner/objectives.js";
 import { scaleTargetOf } from "../kube/rules/workload-kinds.js";
-import { harmText } from "../outages/judgement/harm-text.js";
-import {
-  abandonedClustersIn,
-  isOutage,
-  type JudgedHarm,
-  lostClustersIn,
-} from "../outages/judgement/harms.js";
-import { fails, type Judgement, judge, type PolicyOutcome } from "../outages/judgement/judge.js";
-import { outcomesOf } from "../outages/judgement/outcomes.js";
-import { requirementsOf } from "../outages/judgement/requirements.js";
-import { unmodelledDoubts } from "../outages/judgement/results.js";
-import { failsRequirement } from "../outages/judgement/shortfalls.js";
 import type { LastingOutage } from "../outages/survivals.js";
 import { type RequiredRecovery, trialFactsOf } from "../outages/trial-facts.js";
 import type { PodLayout } from "../placement/sampling/placer.js";
+import { harmText } from "../report/phrases/harms.js";
 import type { EvaluatedRuns } from "./adaptive-runs.js";
 import { blockingWebhook } from "./blocking-webhook.js";
 import { objectivesText, webhookText } from "./detail-text.js";

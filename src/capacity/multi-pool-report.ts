@@ -1,7 +1,7 @@
 /** The result of a plan for several pools. The report is the content of plan.json. */
 
-import type { Reason } from "../outages/judgement/reasons.js";
-import type { RiskPlacement } from "../outages/risks.js";
+import type { RiskPlacement } from "../assessment/challenge/risks.js";
+import type { Reason } from "../assessment/judgement/reasons.js";
 import type { KnownOutage, Survival } from "../outages/survivals.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
 import type { ReplicaBottleneck } from "./bottlenecks.js";

@@ -1,11 +1,11 @@
 /** The options of `planCapacity`, and the callbacks through which it reports progress. */
 
+import type { ChallengeOmission } from "../assessment/challenge/risks.js";
 import type { TopologyTerms } from "../base/topology-terms.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import type { ScenarioOptions } from "../experiments/input/options.js";
 import type { ExperimentOptions, FailedScenarioRun } from "../experiments/runner/experiment.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
-import type { ChallengeOmission } from "../outages/risks.js";
 import type { Survival } from "../outages/survivals.js";
 import type { PlanRange } from "../scenario/compile/compile.js";
 import type { Evaluation } from "./bisection.js";

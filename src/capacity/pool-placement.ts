@@ -1,8 +1,9 @@
 /** Lets the search for one pool place the pods that the scenario's failures displace, as a plan for all pools does. */
+
+import { mustRecover } from "../assessment/judgement/shortfalls.js";
 import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";
-import { mustRecover } from "../outages/judgement/shortfalls.js";
 import { lossName } from "../outages/survivals.js";
 import { PlanCluster } from "../placement/pools/plan-cluster.js";
 import { loadPolicy } from "../policies/load.js";

@@ -1,8 +1,8 @@
 /** Challenges a plan for several pools. As in `baseline.ts`, it may keep a weakness of today that nodes do not cure. */
 
+import type { Risk, SubjectMiss } from "../assessment/challenge/risks.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { BadInput } from "../experiments/input/bad-input.js";
-import type { Risk, SubjectMiss } from "../outages/risks.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { ampleCounts } from "./baseline.js";
 import { type PlannedCounts, type PlanPromise, plannedPools } from "./planned.js";

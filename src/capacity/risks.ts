@@ -1,8 +1,10 @@
 /** Assesses the placements of a plan's `planned.yaml`, because its own trials have had only a few. */
 
 import { join, resolve } from "node:path";
-import { assess, type Depth } from "../assessment/assess.js";
-import { type WitnessBases, witnessOf } from "../assessment/witnesses.js";
+import { challengeAlone } from "../assessment/assess.js";
+import type { PlacementFindings, Risk, SubjectMiss } from "../assessment/challenge/risks.js";
+import { type WitnessBases, witnessOf } from "../assessment/challenge/witness-scenario.js";
+import type { ChallengeDepth } from "../assessment/depth.js";
 import { present } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { type OpenedScenario, openScenario } from "../experiments/input/open-scenario.js";
@@ -10,7 +12,6 @@ import type { ScenarioOptions } from "../experiments/input/options.js";
 import { withWholeObjects } from "../experiments/input/scenario-file.js";
 import { portableText } from "../experiments/results/portable-scenario.js";
 import { compileWithFailures } from "../outages/compile-failures.js";
-import type { PlacementFindings, Risk, SubjectMiss } from "../outages/risks.js";
 import { pathFrom } from "../scenario/paths.js";
 import { PLAN_FILES, type PlanFolder } from "./plan-folder.js";
 import { type PlanHooks, PlanStopped, poolOf } from "./plan-options.js";
@@ -37,8 +38,8 @@ export interface ChallengeContext {
   readonly opened: OpenedScenario;
   readonly folder: PlanFolder;
   readonly execution: PlanHooks;
-  /** The default is `plan`. */
-  readonly depth?: Extract<Depth, "plan" | "planWhenNew" | "screening">;
+  /** The default is `full`. */
+  readonly depth?: ChallengeDepth;
 }
 
 export const REFUTED_TEXT = "the simulation fails on a placement that a new cluster can get";
@@ -46,7 +47,7 @@ export const REFUTED_TEXT = "the simulation fails on a placement that a new clus
 /** Returns undefined with `--no-challenge`. Throws {@link PlanStopped} if it is aborted. */
 export async function challengePlanned(
   { text, options }: RunnableText,
-  { opened: given, folder, execution, depth = "plan" }: ChallengeContext,
+  { opened: given, folder, execution, depth = "full" }: ChallengeContext,
 ): Promise<PlanRisks | undefined> {
   if (given.options.challenge === false) return undefined;
   const key = JSON.stringify([text, options, depth]);
@@ -58,7 +59,8 @@ export async function challengePlanned(
     given,
   );
   execution.onSimulating?.("other placements");
-  const assessed = await assess({ opened, ...(await compileWithFailures(opened)) }, depth, poolOf(execution));
+  const version = await compileWithFailures(opened);
+  const assessed = await challengeAlone({ opened, ...version, purpose: "plan" }, depth, poolOf(execution));
   if (assessed === undefined) throw new PlanStopped(folder.path);
   const { findings, bases } = assessed;
   const found: PlanRisks = {
@@ -84,7 +86,7 @@ export async function refutingRisks(
 ): Promise<Risk[]> {
   // The search chooses the placements, so more runs of the file itself would add nothing.
   const file = { text, options: { ...options, replications: 1 } };
-  const found = await challengePlanned(file, { ...context, depth: "screening" });
+  const found = await challengePlanned(file, { ...context, depth: "placements" });
   return found?.risks.filter((risk) => decidingMisses(risk).length > 0) ?? [];
 }
 

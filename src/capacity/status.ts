@@ -1,9 +1,9 @@
 /** Judges a plan. Its label is never better than that of the trials which confirmed it. */
 
-import type { Judgement } from "../outages/judgement/judge.js";
-import { type PlanReasonKind, REASONS, type Reason, ranked } from "../outages/judgement/reasons.js";
-import { placementOf } from "../outages/risks.js";
-import { withTriedDoubts } from "../outages/tried-doubts.js";
+import { placementOf } from "../assessment/challenge/risks.js";
+import { withTriedDoubts } from "../assessment/doubts/findings.js";
+import type { Judgement } from "../assessment/judgement/judge.js";
+import { type PlanReasonKind, REASONS, type Reason, ranked } from "../assessment/judgement/reasons.js";
 import { doubtsAt } from "./certainty.js";
 import type { DesignPlan } from "./designs/plan-designs.js";
 import type { MultiPoolPlan } from "./multi-pool-report.js";

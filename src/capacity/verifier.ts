@@ -1,17 +1,17 @@
 /** Decides by simulation whether one set of node counts is enough. */
 
+import type { Reason } from "../assessment/judgement/reasons.js";
+import { mustRecover, untriedRecoveries } from "../assessment/judgement/shortfalls.js";
 import { assert } from "../base/assert.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import type { Model } from "../cluster/model/model.js";
-import { harmText, outagesText } from "../outages/judgement/harm-text.js";
-import type { Reason } from "../outages/judgement/reasons.js";
-import { mustRecover, untriedRecoveries } from "../outages/judgement/shortfalls.js";
 import type { KnownOutage, LastingOutage } from "../outages/survivals.js";
 import type { Counts } from "../placement/pools/counts.js";
 import { type Gathering, gatheringOf } from "../placement/pools/gathering.js";
 import type { PendingPod } from "../placement/pools/pending-pods.js";
 import type { FitResult } from "../placement/pools/plan-cluster.js";
+import { harmText, outagesText } from "../report/phrases/harms.js";
 import type { RequirementsInput } from "../scenario/schema/requirements.js";
 import { ampleCounts, PlanBaseline } from "./baseline.js";
 import { bottlenecksOf, type ReplicaBottleneck } from "./bottlenecks.js";

@@ -1,4 +1,9 @@
 /** Compares the records of a drill with the model, calibrates the model, and compares them again. */
+
+import { fails, isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
+import type { Reason } from "../assessment/judgement/reasons.js";
+import { judgeResults } from "../assessment/judgement/results.js";
+import { areObjectivesAssumed } from "../assessment/scenario-results.js";
 import { durationText } from "../base/units/duration-text.js";
 import { MINUTE, type Micros } from "../base/units/time.js";
 import { listText } from "../base/words.js";
@@ -7,10 +12,6 @@ import { mean } from "../engine/variates.js";
 import { stopOnErrors } from "../experiments/input/bad-input.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
 import { chooseExercise, type Exercise, repairedAfter } from "../outages/exercises.js";
-import { fails, isMissed, type ObjectiveMeasurement } from "../outages/judgement/judge.js";
-import type { Reason } from "../outages/judgement/reasons.js";
-import { judgeResults } from "../outages/judgement/results.js";
-import { areObjectivesAssumed } from "../outages/scenario-results.js";
 import type { ScenarioSpec } from "../scenario/schema/scenario.js";
 import { type Calibration, calibrationsOf, confirmationsOf } from "./calibrate.js";
 import { type ComparedStage, compareStages, differences } from "./compare.js";

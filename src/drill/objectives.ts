@@ -3,6 +3,10 @@
  * not measured meets none.
  */
 
+import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.js";
+import { judgeOutcomes } from "../assessment/judgement/outcomes.js";
+import type { Reason } from "../assessment/judgement/reasons.js";
+import type { Requirements } from "../assessment/judgement/requirements.js";
 import { measurement } from "../base/metrics/metric-table.js";
 import { namePattern } from "../base/name-pattern.js";
 import { groupedBy } from "../base/units/lists.js";
@@ -12,10 +16,6 @@ import type { Model } from "../cluster/model/model.js";
 import { NO_CONTEXT } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../experiments/runner/objectives.js";
 import { summarise } from "../experiments/statistics/summary.js";
-import type { Judgement, ObjectiveMeasurement } from "../outages/judgement/judge.js";
-import { judgeOutcomes } from "../outages/judgement/outcomes.js";
-import type { Reason } from "../outages/judgement/reasons.js";
-import type { Requirements } from "../outages/judgement/requirements.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { Incident } from "./evidence/incident.js";
 import { type Expectation, latestBeginUs } from "./expected.js";

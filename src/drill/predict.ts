@@ -1,5 +1,7 @@
 /** Simulates a scenario under one failure or drain. */
 
+import { isMissed, type ObjectiveMeasurement } from "../assessment/judgement/judge.js";
+import { scenarioResultsOf } from "../assessment/scenario-results.js";
 import { present } from "../base/assert.js";
 import { selects } from "../base/failures/failure-selectors.js";
 import type { ValidatedScenario } from "../experiments/input/open-scenario.js";
@@ -8,8 +10,6 @@ import { objectiveContext } from "../experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../experiments/runner/objectives.js";
 import type { PoolOptions } from "../experiments/runner/pool.js";
 import { classified, type Exercise, modelFor } from "../outages/exercises.js";
-import { isMissed, type ObjectiveMeasurement } from "../outages/judgement/judge.js";
-import { scenarioResultsOf } from "../outages/scenario-results.js";
 import { type Expectation, expectationOf, expectedEndUs } from "./expected.js";
 import { measuredVerdicts } from "./objectives.js";
 import { counterpartId, isAmount, type Stage } from "./stages.js";

@@ -1,8 +1,8 @@
+import type { Judgement, ObjectiveMeasurement } from "../assessment/judgement/judge.js";
+import type { ScenarioResults } from "../assessment/scenario-results.js";
 import type { Micros } from "../base/units/time.js";
 import type { Model } from "../cluster/model/model.js";
 import type { Exercise } from "../outages/exercises.js";
-import type { Judgement, ObjectiveMeasurement } from "../outages/judgement/judge.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
 import type { Objective } from "../scenario/objectives.js";
 import type { Calibration } from "./calibrate.js";
 import type { ComparedStage } from "./compare.js";

@@ -24,7 +24,7 @@ import { isWorkload, managedBy, subjectOf } from "../kube/rules/workload-kinds.j
 import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
 import { classifyFailure } from "../scenario/failure-classes.js";
 import { getsHelp, settlingUs, withoutRunbooks } from "./settling.js";
-import { type SimplificationFacts, simplificationFactsOf } from "./simplifications/facts.js";
+import { type SimplificationFacts, simplificationFactsOf } from "./simplification-facts.js";
 import type { MachinesTried } from "./types.js";
 
 export interface TrialFacts {

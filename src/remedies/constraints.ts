@@ -5,7 +5,7 @@ import type { Setting } from "../base/metrics/settings.js";
 import { bindingOf, type ConstraintKind, kindOfReason } from "../outages/diagnosis/binding.js";
 import { diagnosePending } from "../outages/diagnosis/diagnose.js";
 import { moreNodesHelp } from "../outages/diagnosis/pending-remedies.js";
-import { chainText } from "../outages/diagnosis/root-text.js";
+import { chainText } from "../report/phrases/roots.js";
 import { adviceFor } from "./list/list.js";
 
 /** The constraint that keeps a number of pods Pending. */

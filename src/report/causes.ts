@@ -1,5 +1,6 @@
 /** Ranks the causes of failed requests over a set of runs, and puts them into words. */
 
+import { isChosen } from "../assessment/challenge/risks.js";
 import { present } from "../base/assert.js";
 import type { CauseFacts, CpuShortage } from "../base/metrics/cause-facts.js";
 import { type CauseKindName, causeKind } from "../base/metrics/cause-kinds.js";
@@ -14,10 +15,9 @@ import { capitalised, listText, subjectText } from "../base/words.js";
 import { diagnose } from "../outages/diagnosis/diagnose.js";
 import type { Expiry } from "../outages/diagnosis/expiry.js";
 import { largestFirst, mainCause } from "../outages/diagnosis/main-cause.js";
-import { chainText, withCluster } from "../outages/diagnosis/root-text.js";
 import type { BlamedField, Diagnosis, Root } from "../outages/diagnosis/types.js";
-import { isChosen } from "../outages/risks.js";
 import { adviceFor } from "../remedies/list/list.js";
+import { chainText, withCluster } from "./phrases/roots.js";
 
 /** A cause matters if it explains at least this fraction of the failed requests, and one request in some run. */
 const MATTERS_MIN_FRACTION = 0.1;

@@ -4,6 +4,8 @@
  * the cause, and the number of affected runs if not all were affected.
  */
 
+import { isChosen } from "../assessment/challenge/risks.js";
+import type { ScenarioResults } from "../assessment/scenario-results.js";
 import { ownerOf } from "../base/metrics/bad-states.js";
 import {
   CAUSES,
@@ -26,15 +28,13 @@ import {
   rangeText,
   subjectText,
 } from "../base/words.js";
-import { causeText } from "../outages/diagnosis/root-text.js";
-import { isChosen } from "../outages/risks.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
 import {
   type ConditionGroup,
   type ConditionRun,
   conditionGroups,
   launchOutcomeOf,
 } from "./condition-groups.js";
+import { causeText } from "./phrases/roots.js";
 
 export interface DescribedCondition extends ConditionGroup {
   readonly sentence: string;

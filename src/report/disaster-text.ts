@@ -1,12 +1,12 @@
 /** What a disaster leaves behind, as sentences: too few nodes, single copies of data, and runbooks that did not finish. */
 
+import { CAPACITY_MIN } from "../assessment/simplifications/busy-limit.js";
 import { CAUSES } from "../base/metrics/conditions.js";
 import { isDown } from "../base/metrics/down.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { type Bottleneck, fractionText } from "../base/metrics/remaining-capacity.js";
 import { secondsText } from "../base/units/duration-text.js";
 import { capitalised, inClustersText, listText, nameText } from "../base/words.js";
-import { CAPACITY_MIN } from "../outages/simplifications/busy-limit.js";
 import type { CarriedLoad } from "../outages/timeline-types.js";
 import type { FailureOutcome } from "../outages/types.js";
 import { whenText } from "./summary/objective-text.js";

@@ -1,10 +1,10 @@
 /** Puts a doubt that decides a result into words. */
 
+import type { ReportedDoubt } from "../assessment/doubts/findings.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import { boundText } from "../base/metrics/metric-text.js";
 import { nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type { ReportedDoubt } from "../outages/tried-doubts.js";
 import { METRIC_NAMES } from "./recovery-text.js";
 import { riskClause } from "./risk-text.js";
 import { whenText } from "./summary/objective-text.js";

@@ -1,4 +1,6 @@
 /** The results of the experiments that have variants, with their answers. Their reports are made from these. */
+
+import type { LayoutsView } from "../assessment/choice/layouts-view.js";
 import type { VariantVerdict } from "../experiments/execution/kind.js";
 import type { EtcdExperimentResult } from "../experiments/results/etcd-result.js";
 import type { RunRow } from "../experiments/results/study-runs.js";
@@ -6,7 +8,6 @@ import type { StudyHead } from "../experiments/results/study-tables.js";
 import type { Tuning } from "../experiments/results/tuning.js";
 import type { Recovery } from "../experiments/statistics/slower-recovery.js";
 import type { StudySummary } from "../experiments/statistics/study-summary.js";
-import type { LayoutsView } from "../outages/choices/layouts-view.js";
 import type { EtcdCause } from "./etcd-causes.js";
 import type { Answer } from "./summary/types.js";
 

@@ -1,10 +1,11 @@
 /** Condenses a recovery table for the first screen, on which every kind of failure has a row. */
+
+import { decidingRow, importantStoreFirst, slowerRowFirst } from "../assessment/judgement/recovery-table.js";
 import { present } from "../base/assert.js";
 import type { FailureClass } from "../base/failures/failure-selectors.js";
 import { isDown } from "../base/metrics/down.js";
 import { type TopologyTerms, termFor } from "../base/topology-terms.js";
 import { groupedBy } from "../base/units/lists.js";
-import { decidingRow, importantStoreFirst, slowerRowFirst } from "../outages/recovery-table.js";
 import type { FailureOutcome, StoreOutcome, YearlyDowntime } from "../outages/types.js";
 import { resultCell, rpoCell } from "./recovery-text.js";
 

@@ -1,5 +1,6 @@
 /** Describes the failures of a scenario in one sentence, from the failure rows of its runs. */
 
+import type { ScenarioResults } from "../assessment/scenario-results.js";
 import type { FailureSubject } from "../base/failures/failure-kind.js";
 import {
   FAILURE_KINDS,
@@ -15,7 +16,6 @@ import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import type { Micros } from "../base/units/time.js";
 import { capitalised, countText, listText, subjectText } from "../base/words.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
 import { at } from "./condition-sentences.js";
 
 /** One failure, as it occurred in the first run that had it. */

@@ -1,4 +1,6 @@
 /** Describes where a layout has its clusters, its nodes, its etcd members and the copies of its data. */
+
+import type { LayoutSketch, SketchCentre, SketchCluster } from "../assessment/choice/layouts-view.js";
 import { durationText } from "../base/units/duration-text.js";
 import { countText, nameText } from "../base/words.js";
 import {
@@ -11,7 +13,6 @@ import { type ClusterModel, clustersOf } from "../cluster/model/clusters.js";
 import type { Model } from "../cluster/model/model.js";
 import { hasUnpricedControlPlane, pricePerHour } from "../cluster/model/prices.js";
 import { centreAt } from "../cluster/network/rules/locations.js";
-import type { LayoutSketch, SketchCentre, SketchCluster } from "../outages/choices/layouts-view.js";
 import type { Centre } from "../topology/topology.js";
 
 export function sketchOf(model: Model): LayoutSketch {

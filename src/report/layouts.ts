@@ -3,13 +3,6 @@
  * the table that compares layouts and for its details.
  */
 
-import { amountText } from "../base/metrics/metric-text.js";
-import { parseSubject } from "../base/metrics/subject.js";
-import { durationText } from "../base/units/duration-text.js";
-import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
-import { boundsText, countText, listText } from "../base/words.js";
-import type { CommitLatency } from "../cluster/etcd/commit-latency.js";
-import { currencyPrefix } from "../kube/machines/currencies.js";
 import {
   awaitsPromotion,
   cellOf,
@@ -18,10 +11,17 @@ import {
   lossesOf,
   outcomeOf,
   shortfallOf,
-} from "../outages/choices/layout-outcomes.js";
-import type { RatedLayout } from "../outages/choices/layout-ranking.js";
-import type { LayoutsView, LayoutView, SketchCentre } from "../outages/choices/layouts-view.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
+} from "../assessment/choice/layout-outcomes.js";
+import type { RatedLayout } from "../assessment/choice/layout-ranking.js";
+import type { LayoutsView, LayoutView, SketchCentre } from "../assessment/choice/layouts-view.js";
+import type { ScenarioResults } from "../assessment/scenario-results.js";
+import { amountText } from "../base/metrics/metric-text.js";
+import { parseSubject } from "../base/metrics/subject.js";
+import { durationText } from "../base/units/duration-text.js";
+import { HOURS_PER_MONTH, SECOND } from "../base/units/time.js";
+import { boundsText, countText, listText } from "../base/words.js";
+import type { CommitLatency } from "../cluster/etcd/commit-latency.js";
+import { currencyPrefix } from "../kube/machines/currencies.js";
 import type { FailureOutcome, StoreOutcome } from "../outages/types.js";
 import { type AddedLatency, addedLatencyText, slowestService } from "./added-latency.js";
 import { type MeanBreakdown, meanBreakdowns } from "./mean-breakdowns.js";

@@ -1,9 +1,10 @@
 /** Puts the result of `--margins` into words, for the terminal and the report. */
+
+import type { InputKind, InputValue, Margin } from "../assessment/margins/types.js";
 import { durationText, secondsText } from "../base/units/duration-text.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { MILLISECOND, SECOND } from "../base/units/time.js";
 import { nameText } from "../base/words.js";
-import type { InputKind, InputValue, Margin } from "../remedies/margins/types.js";
 import type { ObjectiveResult, Summary } from "./summary/types.js";
 
 /** Each completes "The objective holds while". */

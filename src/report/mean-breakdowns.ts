@@ -3,11 +3,12 @@
  * failure into consecutive stages. There is one for the request success rate (`users`) and one for the
  * replica count (`capacity`).
  */
+
+import { isChosen } from "../assessment/challenge/risks.js";
+import type { ScenarioResults } from "../assessment/scenario-results.js";
 import type { StageSpan } from "../base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../base/metrics/replication.js";
 import type { Micros } from "../base/units/time.js";
-import { isChosen } from "../outages/risks.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
 
 export type BreakdownKind = "users" | "capacity";
 

@@ -1,12 +1,12 @@
 /** The text of each cell of the recovery table, for the terminal and the pages. */
 
+import type { ScenarioResults } from "../assessment/scenario-results.js";
 import { failureNameOf } from "../base/failures/occurrence-names.js";
 import { amountText, percentText } from "../base/metrics/metric-text.js";
 import { parseSubject } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";
 import { durationText, secondsText } from "../base/units/duration-text.js";
 import { listText, nameText } from "../base/words.js";
-import type { ScenarioResults } from "../outages/scenario-results.js";
 import {
   type FailureOutcome,
   type Measured,

@@ -1,5 +1,12 @@
 /** Puts the risks of placements into words. */
 
+import type {
+  ReportedFindings,
+  ReportedRisk,
+  RiskFix,
+  RiskPlacement,
+  WitnessFile,
+} from "../assessment/challenge/risks.js";
 import { unreachable } from "../base/assert.js";
 import { commandLine } from "../base/command-line.js";
 import { counted } from "../base/text-table.js";
@@ -7,14 +14,7 @@ import { groupedBy } from "../base/units/lists.js";
 import { isDeepEqual } from "../base/units/plain-data.js";
 import { capitalised, listText, nameText } from "../base/words.js";
 import { DATA_METRICS } from "../experiments/runner/objectives.js";
-import type {
-  PlacementHistory,
-  ReportedFindings,
-  ReportedRisk,
-  RiskFix,
-  RiskPlacement,
-  WitnessFile,
-} from "../outages/risks.js";
+import type { PlacementHistory } from "../outages/placement-kinds.js";
 import type { Explanation } from "./summary/types.js";
 
 const HISTORIES: Readonly<Record<PlacementHistory, string>> = {

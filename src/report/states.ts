@@ -1,18 +1,18 @@
 /** Puts the diagnoses of bad states into words, for the summary and for diagnoses.csv. */
 
+import { needsAttention } from "../assessment/judgement/states.js";
 import { type BadState, impliesFailure, isAboutRollout } from "../base/metrics/bad-states.js";
 import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import type { ObjectLines } from "../base/metrics/settings.js";
 import { durationText } from "../base/units/duration-text.js";
 import type { Micros } from "../base/units/time.js";
 import { capitalised, countText, subjectText } from "../base/words.js";
-import { causeText, chainText } from "../outages/diagnosis/root-text.js";
 import { diagnoseStates, rootCauseOf } from "../outages/diagnosis/states.js";
 import type { DiagnosedRun, Root, StateDiagnosis } from "../outages/diagnosis/types.js";
-import { needsAttention } from "../outages/judgement/states.js";
 import { adviceFor } from "../remedies/list/list.js";
 import { locationText } from "./causes.js";
 import { inCluster } from "./condition-sentences.js";
+import { causeText, chainText } from "./phrases/roots.js";
 
 /** A bad state with its cause. The texts are full sentences, or "". */
 export interface ExplainedState {

@@ -42,12 +42,15 @@ const ANALYSES = [
   "remedies",
   "placement",
   "snapshot",
-  "challenges",
   "assessment",
   "capacity",
   "check",
   "drill",
 ];
+/** The words for a diagnosis. */
+const PHRASES = "report/phrases";
+/** The released formats of these folders hold sentences, such as the message of a finding. */
+const STORE_TEXT = ["remedies", "assessment", "capacity", "check"];
 const LIBRARY = [...MODEL, "scenario", ...ANALYSES, "report", "app/experiments"];
 
 /**
@@ -93,7 +96,10 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   "scenario/init": [...MODEL, "scenario", "outages/settling.ts"],
   ...Object.fromEntries(
-    ANALYSES.map((folder, index) => [folder, [...MODEL, "scenario", ...ANALYSES.slice(0, index)]]),
+    ANALYSES.map((folder, index) => [
+      folder,
+      [...MODEL, "scenario", ...ANALYSES.slice(0, index), ...(STORE_TEXT.includes(folder) ? [PHRASES] : [])],
+    ]),
   ),
   // The screening of losses places pods without time. These files import no analysis, so they close no cycle.
   outages: [...MODEL, "scenario", "experiments", "placement/cluster.ts", "placement/small-losses.ts"],
@@ -121,7 +127,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ]),
   ),
   report: [...MODEL, "scenario", ...ANALYSES],
-  "report/ui": [WORKLOAD_KINDS, "base", "report", "outages/choices/layouts-view.ts"],
+  "report/ui": [WORKLOAD_KINDS, "base", "report", "assessment/choice/layouts-view.ts"],
   "app/experiments": [...MODEL, "scenario", ...ANALYSES, "report"],
   "app/web": LIBRARY,
   "app/cli": LIBRARY,
@@ -133,8 +139,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ["engine/random.ts"],
   "d3-array": [
-    "remedies/improvements/needs.ts",
-    "challenges",
+    "assessment/fixes/needs.ts",
+    "assessment/challenge",
     "placement/sampling",
     "placement/pools/spare-slots.ts",
     "cluster/applications/commit.ts",
@@ -146,9 +152,9 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "scenario/applications/settings/databases.ts",
     "scenario/applications/settings/row.ts",
     "scenario/applications/settings/table.ts",
-    "outages/simplifications/store-settings.ts",
+    "assessment/simplifications/store-settings.ts",
     "cluster/results/skew.ts",
-    "outages/choices/planned-results.ts",
+    "assessment/choice/planned-results.ts",
     "outages/loss-screening.ts",
     "outages/selected-machines.ts",
     "experiments/statistics/statistics.ts",
@@ -200,7 +206,7 @@ const IMPORTERS: Readonly<Record<string, readonly string[]>> = {
     "experiments/results",
     "experiments/execution",
     "app/experiments",
-    "outages/search/worst.ts",
+    "assessment/worst-case/worst.ts",
     "experiments/runner/journal.ts",
     "experiments/runner/journal-folder.ts",
     "kube/read/files.ts",
@@ -332,10 +338,10 @@ describe("the architecture", () => {
   });
 
   it("lets only the assessment start a challenge", () => {
-    const importers = SOURCES.filter(
-      (file) =>
-        !isWithin(file.path, "challenges") && localImports(file).some((path) => isWithin(path, "challenges")),
+    const simulating = ["placements", "other-losses", "trials", "search"].map(
+      (name) => `assessment/challenge/${name}.ts`,
     );
+    const importers = SOURCES.filter((file) => localImports(file).some((path) => simulating.includes(path)));
     expect(new Set(importers.map(({ path }) => path.split("/")[0]))).toEqual(new Set(["assessment"]));
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { HOST, resultOf, rto, specOf, spread } from "../challenges/support.js";
 import { app } from "../outages/company.js";
+import { HOST, resultOf, rto, specOf, spread } from "./challenge/support.js";
 import { atRiskOf, LOSS, luckyWith, WEB } from "./lucky-placement.js";
 
 describe("a run with the file's own failures", () => {

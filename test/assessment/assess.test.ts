@@ -1,20 +1,20 @@
 import { describe, expect, it } from "vitest";
 import { runReport } from "../../src/app/experiments/scenario.js";
-import { assess } from "../../src/assessment/assess.js";
-import { joinedFindings } from "../../src/assessment/candidates.js";
-import { policyErrorOf } from "../../src/assessment/policy-errors.js";
-import { isWitness, witnessOf } from "../../src/assessment/witnesses.js";
+import { challengeAlone } from "../../src/assessment/assess.js";
+import { FailedTrial } from "../../src/assessment/challenge/errors.js";
+import { policyErrorOf } from "../../src/assessment/challenge/policy-errors.js";
+import type { PlacementFindings } from "../../src/assessment/challenge/risks.js";
+import { stepFamilies } from "../../src/assessment/challenge/step-families.js";
+import { isWitness, witnessOf } from "../../src/assessment/challenge/witness-scenario.js";
+import { joinedFindings } from "../../src/assessment/choice/candidates.js";
 import { present } from "../../src/base/assert.js";
 import { PolicyRunError } from "../../src/base/policy-run-error.js";
-import { FailedTrial } from "../../src/challenges/errors.js";
-import { stepFamilies } from "../../src/challenges/step-families.js";
 import type { PolicyModel } from "../../src/cluster/model/model.js";
 import { storedRun } from "../../src/experiments/runner/runs.js";
-import type { PlacementFindings } from "../../src/outages/risks.js";
 import { omissionSentence } from "../../src/report/summary/omissions.js";
 import type { Scenario } from "../../src/scenario/schema/scenario.js";
-import { openedOf, resultOf, rto, specOf } from "../challenges/support.js";
 import { partly } from "../hand-made.js";
+import { openedOf, resultOf, rto, specOf } from "./challenge/support.js";
 import { atRiskOf, LOSS, luckyWith, PODS, WEB } from "./lucky-placement.js";
 
 describe("a run with the file's own failures", () => {
@@ -65,7 +65,7 @@ describe("a candidate of a comparison", () => {
   it("is challenged for every Service, even if another one misses the same objective", async () => {
     const { opened, version } = await openedOf(luckyWith({ objectives: [rto("*")] }), false);
     const found = present(
-      await assess({ opened, ...version }, "candidate", { workers: 0 }),
+      await challengeAlone({ opened, ...version, purpose: "comparison" }, "full", { workers: 0 }),
       "nothing stops it",
     );
     const risk = present(found.findings.risks[0], "web has a risk");
@@ -83,21 +83,23 @@ describe("a candidate of a comparison", () => {
         throw new Error(`policy ${policyIndex}`);
       }),
     );
-    await expect(assess({ opened, ...version, outcomes }, "candidate", { workers: 0 })).rejects.toThrow(
-      "policy 0",
-    );
+    await expect(
+      challengeAlone({ opened, ...version, outcomes, purpose: "comparison" }, "full", { workers: 0 }),
+    ).rejects.toThrow("policy 0");
   });
 
   it("has no assessment after an interrupt", async () => {
     const { opened, version } = await openedOf(luckyWith({}), false);
     const options = { workers: 0, signal: AbortSignal.abort() };
-    expect(await assess({ opened, ...version }, "candidate", options)).toBeUndefined();
+    expect(
+      await challengeAlone({ opened, ...version, purpose: "comparison" }, "full", options),
+    ).toBeUndefined();
   });
 
   it("has none after an interrupt even if there is nothing to challenge", async () => {
     const { opened, version } = await openedOf(specOf([], {}, { defaultTraffic: undefined }), false);
     const assessWith = (signal: AbortSignal) =>
-      assess({ opened, ...version }, "candidate", { workers: 0, signal });
+      challengeAlone({ opened, ...version, purpose: "comparison" }, "full", { workers: 0, signal });
     expect(await assessWith(new AbortController().signal)).toMatchObject({ findings: { samples: 0 } });
     expect(await assessWith(AbortSignal.abort())).toBeUndefined();
   });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import type { PlanReasonKind } from "../../src/assessment/judgement/reasons.js";
 import { labelOf, planLabelOf } from "../../src/assessment/label.js";
-import type { PlanReasonKind } from "../../src/outages/judgement/reasons.js";
 
 const DECLINED = { kind: "declined" } as const;
 

@@ -8,7 +8,7 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { planAnswer } from "../../src/report/plan/answer.js";
 import { libraryVerdict } from "../../src/report/plan/opening.js";
 import { Workspace } from "../app/cli/harness.js";
-import { sampleNoHistory } from "../challenges/no-history.js";
+import { sampleNoHistory } from "../assessment/challenge/no-history.js";
 import { sentencesWith } from "../printed-text.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";

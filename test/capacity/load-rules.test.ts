@@ -10,7 +10,7 @@ import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import type { Model } from "../../src/cluster/model/model.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
-import { specOf, textOf } from "../challenges/support.js";
+import { specOf, textOf } from "../assessment/challenge/support.js";
 import { partly } from "../hand-made.js";
 import { app, company } from "../outages/company.js";
 import { autoscalerOf } from "../small-scenario.js";

@@ -1,17 +1,18 @@
 /** A plan goes on to more nodes if a new cluster refutes its counts. The challenge is replaced by a rule on their number. */
 
 import { afterAll, describe, expect, it, vi } from "vitest";
+import { challengePlacements, distinctMisses } from "../../src/assessment/challenge/placements.js";
+import type { Risk } from "../../src/assessment/challenge/risks.js";
 import { findPlan } from "../../src/capacity/plan-capacity.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { decidingMisses } from "../../src/capacity/risks.js";
-import { challengePlacements, distinctMisses } from "../../src/challenges/challenge.js";
-import type { PlacementHistory, Risk } from "../../src/outages/risks.js";
+import type { PlacementHistory } from "../../src/outages/placement-kinds.js";
 import type { SampledPlacement } from "../../src/placement/sampling/samples.js";
 import { Workspace } from "../app/cli/harness.js";
 import { nodePool, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
 
-vi.mock("../../src/challenges/challenge.js", { spy: true });
+vi.mock("../../src/assessment/challenge/placements.js", { spy: true });
 
 const workspace = new Workspace();
 afterAll(() => workspace.remove());

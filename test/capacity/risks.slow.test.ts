@@ -10,7 +10,7 @@ import { challengePlanned } from "../../src/capacity/risks.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../challenges/few-samples.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { sentencesWith } from "../printed-text.js";
 import { nodePool, serviceOf, workloadOf, writeScenario } from "../small-scenario.js";
 import { simulateOneSeed } from "./one-seed.js";
@@ -96,7 +96,7 @@ describe("the risks of a plan", () => {
     const found = await withPlanFolder({ file, options, execution }, async (folder) => {
       folder.claim("small");
       const planned = await plannedPool(opened, { pool: "a/app", count: 1 }, folder.path);
-      return challengePlanned(planned, { opened, folder, execution, depth: "screening" });
+      return challengePlanned(planned, { opened, folder, execution, depth: "placements" });
     });
     expect(found?.inNewCluster).toBe("missed");
   });
@@ -126,7 +126,7 @@ describe("the risks of a plan", () => {
         opened,
         folder,
         execution,
-        depth: "screening",
+        depth: "placements",
       });
     });
     expect(found?.inNewCluster).toBe(expected);

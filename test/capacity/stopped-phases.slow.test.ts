@@ -9,7 +9,7 @@ import { type PlanHooks, type PlanOptions, PlanStopped } from "../../src/capacit
 import { PHASE_TEXTS, type PlanPhase } from "../../src/capacity/plan-phases.js";
 import { Workspace } from "../app/cli/harness.js";
 import { writeSmallInputs } from "../app/cli/small-inputs.js";
-import { limitSamples } from "../challenges/few-samples.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { CITY, rpo, scenarioOfCompany } from "./designs/support.js";
 import { simulateOneSeed } from "./one-seed.js";
 import { writePlanWithSecondAnswer } from "./second-answer-input.js";

@@ -1,16 +1,18 @@
 /** Tests what a plan reads from hand-made runs and verdicts. */
+
 import { describe, expect, it } from "vitest";
+import type { FailureSummaryRow } from "../../src/assessment/judgement/certainty.js";
+import { undecidedOf } from "../../src/assessment/judgement/certainty.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { NO_REASONS } from "../../src/base/metrics/pending-reasons.js";
 import type { PodRow, Replication } from "../../src/base/metrics/replication.js";
 import type { EvaluatedRuns } from "../../src/capacity/adaptive-runs.js";
-import { type FailureSummaryRow, undecidedOf } from "../../src/capacity/certainty.js";
 import { gatheringText, objectivesText } from "../../src/capacity/detail-text.js";
 import { findingsOf } from "../../src/capacity/findings.js";
 import { setAsideFields, withoutSetAside } from "../../src/capacity/set-aside.js";
 import type { Verdict } from "../../src/experiments/runner/objectives.js";
-import { outagesText } from "../../src/outages/judgement/harm-text.js";
 import type { Gathering } from "../../src/placement/pools/gathering.js";
+import { outagesText } from "../../src/report/phrases/harms.js";
 import { compileRequirements } from "../../src/scenario/compile/requirements.js";
 import {
   conditionRow,

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { present } from "../../src/base/assert.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { specOf, textOf } from "../challenges/support.js";
+import { specOf, textOf } from "../assessment/challenge/support.js";
 import { compiledOf } from "./scenarios.js";
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { resultOf, specOf } from "../challenges/support.js";
+import { resultOf, specOf } from "../assessment/challenge/support.js";
 import { serviceOf, workloadOf } from "../small-scenario.js";
 
 it.each([

@@ -18,7 +18,7 @@ import { RandomStreams } from "../../src/engine/random.js";
 import { withUnwritten } from "../../src/experiments/input/files.js";
 import { runPlan } from "../../src/experiments/runner/runner.js";
 import { Workspace } from "../app/cli/harness.js";
-import { specOf, textOf } from "../challenges/support.js";
+import { specOf, textOf } from "../assessment/challenge/support.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";
 import { serviceOf, sizedWorkload } from "../small-scenario.js";
 import { type Finding, testLaw } from "./law.js";

@@ -6,8 +6,8 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll } from "vitest";
+import { statusOf } from "../../src/assessment/judgement/judge.js";
 import { assess } from "../../src/index.js";
-import { statusOf } from "../../src/outages/judgement/judge.js";
 import type { Answer } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
 import { combinationOf } from "../cluster/fuzz/combinations/features.js";

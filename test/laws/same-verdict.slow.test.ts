@@ -1,8 +1,8 @@
 /** Law 9. The generated objectives are far from any recovery time, so only a placement can decide them. */
 
-import { fails, isAtRisk } from "../../src/outages/judgement/judge.js";
-import { centreLosses, companyOf, plainMisses } from "../challenges/companies.js";
-import { resultOf } from "../challenges/support.js";
+import { fails, isAtRisk } from "../../src/assessment/judgement/judge.js";
+import { centreLosses, companyOf, plainMisses } from "../assessment/challenge/companies.js";
+import { resultOf } from "../assessment/challenge/support.js";
 import { testLaw } from "./law.js";
 
 const SEEDS = 60;

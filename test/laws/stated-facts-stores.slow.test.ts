@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { present } from "../../src/base/assert.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { resultOf, rto, specOf } from "../challenges/support.js";
+import { resultOf, rto, specOf } from "../assessment/challenge/support.js";
 import { client, DB, STORE_FACTS, strimzi } from "../scenario/applications/stores.js";
 import { testLaw } from "./law.js";
 

@@ -2,8 +2,8 @@
 
 import { present } from "../../src/base/assert.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { centreLosses, companyOf } from "../challenges/companies.js";
-import { resultOf } from "../challenges/support.js";
+import { centreLosses, companyOf } from "../assessment/challenge/companies.js";
+import { resultOf } from "../assessment/challenge/support.js";
 import { testLaw } from "./law.js";
 
 testLaw("a failure in runs of its own that no objective covers changes no label", {

@@ -1,14 +1,14 @@
 /** Tests the failures, times and runs that `--each-failure` sets up, without simulating the failures. */
 import { afterAll, describe, expect, it } from "vitest";
-import { openScenario } from "../../src/experiments/input/open-scenario.js";
-import type { ScenarioOptions } from "../../src/experiments/input/options.js";
-import { compileWithFailures } from "../../src/outages/compile-failures.js";
-import { failuresToTry } from "../../src/outages/each-failure.js";
 import {
   type FailureTargets,
   findWorst,
   type ScheduledFailure,
-} from "../../src/outages/search/failure-schedules.js";
+} from "../../src/assessment/worst-case/failure-schedules.js";
+import { openScenario } from "../../src/experiments/input/open-scenario.js";
+import type { ScenarioOptions } from "../../src/experiments/input/options.js";
+import { compileWithFailures } from "../../src/outages/compile-failures.js";
+import { failuresToTry } from "../../src/outages/each-failure.js";
 import type { Survival } from "../../src/outages/survivals.js";
 import { Workspace } from "../app/cli/harness.js";
 import { seconds } from "../hand-made.js";

@@ -1,8 +1,9 @@
 /** Tries failures in the test's own thread, and returns their typed outcomes. */
+
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
 import { present } from "../../src/base/assert.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { simulate } from "../../src/cluster/simulate.js";
-import { recoveryTable } from "../../src/outages/recovery-table.js";
 import { trialFactsOf } from "../../src/outages/trial-facts.js";
 import type { FailureOutcome } from "../../src/outages/types.js";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { resultOf, rto, specOf, spread, ZONE } from "../challenges/support.js";
+import { resultOf, rto, specOf, spread, ZONE } from "../assessment/challenge/support.js";
 import { app } from "./company.js";
 
 const pod = spread("web", ZONE, "DoNotSchedule");

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
 import { present } from "../../src/base/assert.js";
 import type { ScenarioModel } from "../../src/cluster/model/model.js";
 import { separateFailuresOf } from "../../src/experiments/statistics/failure-runs.js";
 import { RECOVERY_COLUMNS, recoveryCsvRows } from "../../src/outages/recovery-csv.js";
-import { recoveryTable } from "../../src/outages/recovery-table.js";
 import type { RecoveryTable } from "../../src/outages/types.js";
 import { yearlyAvailability } from "../../src/outages/yearly.js";
 import { availabilityText, rtoCell, yearlyCell, yearlySentences } from "../../src/report/recovery-text.js";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { settleDescheduler } from "../../src/placement/sampling/descheduling.js";
 import { actualPlacement, samplingSteps, simplestFirst } from "../../src/placement/sampling/samples.js";
 import { drainsWithLosses, shortagesOf } from "../../src/placement/sampling/shortages.js";
-import { HOST, spread, ZONE } from "../challenges/support.js";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
 import { modelWith } from "../hand-made.js";
 import { app } from "../outages/company.js";
 import { start } from "./started.js";

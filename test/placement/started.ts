@@ -2,7 +2,7 @@ import { present } from "../../src/base/assert.js";
 import { Rehearsal } from "../../src/placement/sampling/rehearsal.js";
 import { type SampleOptions, startedIn } from "../../src/placement/sampling/samples.js";
 import { registryWith } from "../../src/policies/registry.js";
-import { specOf, textOf } from "../challenges/support.js";
+import { specOf, textOf } from "../assessment/challenge/support.js";
 import { compiledOf } from "../cluster/scenarios.js";
 import { seconds } from "../hand-made.js";
 

@@ -2,17 +2,17 @@
 import { join } from "node:path";
 import { cross } from "d3-array";
 import { afterAll, expect, it } from "vitest";
+import { screenedSamples } from "../../src/assessment/challenge/screened-samples.js";
 import { PolicyRunError } from "../../src/base/policy-run-error.js";
 import { MINUTE } from "../../src/base/units/time.js";
 import type { PlanOptions } from "../../src/capacity/plan-options.js";
 import { setUpPlan } from "../../src/capacity/setup.js";
-import { screenedSamples } from "../../src/challenges/screened-samples.js";
 import { openScenario } from "../../src/experiments/input/open-scenario.js";
 import { keepingWorkers } from "../../src/experiments/runner/idle-workers.js";
 import { compileWithFailures } from "../../src/outages/compile-failures.js";
 import { answerInWorkers } from "../../src/placement/pools/parallel-check.js";
 import { Workspace } from "../app/cli/harness.js";
-import { openedOf } from "../challenges/support.js";
+import { openedOf } from "../assessment/challenge/support.js";
 import { nodePool, sizedWorkload, writeScenario } from "../small-scenario.js";
 import { RUNBOOK } from "../work/jobs.js";
 

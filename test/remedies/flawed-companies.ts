@@ -1,7 +1,7 @@
 /** Generates small companies with one to three ordinary mistakes, which `--try-fixes` should be able to correct. */
 import { present } from "../../src/base/assert.js";
 import { RandomStreams, shuffled } from "../../src/engine/random.js";
-import { HOST, spread, ZONE } from "../challenges/support.js";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
 import { withVolumes } from "../cluster/applications/harness.js";
 import { app } from "../outages/company.js";
 

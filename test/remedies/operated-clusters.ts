@@ -1,7 +1,7 @@
 /** Generates small clusters in which a fix can get in the way of scaling, a drain or a rollout. */
 import { present } from "../../src/base/assert.js";
 import { RandomStreams } from "../../src/engine/random.js";
-import { HOST, spread, ZONE } from "../challenges/support.js";
+import { HOST, spread, ZONE } from "../assessment/challenge/support.js";
 import { app } from "../outages/company.js";
 
 export interface OperatedWorkload {

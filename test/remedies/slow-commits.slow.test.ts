@@ -201,8 +201,9 @@ describe("--try-fixes", () => {
       scenarioPlan(scenario.compiled, planRuns(1, 1), (run) => run),
       { workers: 0 },
     );
-    const { helpful } = (await tryFixes({ opened, ...scenario, outcomes }, undefined, { workers: 0 }))
-      .improvements;
+    const { helpful } = (
+      await tryFixes({ opened, ...scenario, purpose: "verdict", outcomes }, undefined, { workers: 0 })
+    ).improvements;
     const sufficient = helpful.flatMap((improvement) =>
       improvement.missed === 0 ? improvement.changes : [],
     );

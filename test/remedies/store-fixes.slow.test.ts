@@ -1,7 +1,7 @@
 /** `--try-fixes` finds the changes with which stores with an ordinary mistake survive the loss of each centre. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../challenges/few-samples.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import {
   client,
   cloudNativePg,

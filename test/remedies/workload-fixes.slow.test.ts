@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from "vitest";
 import type { Summary } from "../../src/report/summary/types.js";
 import { Workspace } from "../app/cli/harness.js";
-import { limitSamples } from "../challenges/few-samples.js";
+import { limitSamples } from "../assessment/challenge/few-samples.js";
 import { DESIGNS, scenarioOf } from "./workload-scenarios.js";
 
 const workspace = new Workspace();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { resultOf, specOf } from "../challenges/support.js";
+import { resultOf, specOf } from "../assessment/challenge/support.js";
 import { app } from "../outages/company.js";
 
 it.each([

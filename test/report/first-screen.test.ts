@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { FIRST_SCREEN_LINES } from "../../src/report/terminal/screen.js";
-import { resultOf, rto, specOf } from "../challenges/support.js";
+import { resultOf, rto, specOf } from "../assessment/challenge/support.js";
 import { app } from "../outages/company.js";
 import { inputOf, runOf, screenOf } from "./hand-made-runs.js";
 

@@ -1,13 +1,13 @@
 /** Hand-made runs, for the tests of the summary and of the report's data. */
 
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { FailureRow, MetricValue } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { policyRankings } from "../../src/experiments/results/rankings.js";
 import { evaluateObjectives } from "../../src/experiments/runner/objectives.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
-import { recoveryTable } from "../../src/outages/recovery-table.js";
-import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import type { Summary } from "../../src/report/summary/types.js";
 import { comparisonScreenLines } from "../../src/report/terminal/comparison-screen.js";
 import { firstScreenLines } from "../../src/report/terminal/first-screen.js";

@@ -1,12 +1,12 @@
 /** Tests how layouts are ranked and described, on hand-made runs. */
 import { describe, expect, it } from "vitest";
+import { rankLayouts } from "../../src/assessment/choice/layout-ranking.js";
+import type { LayoutView } from "../../src/assessment/choice/layouts-view.js";
+import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
+import { judgeVerdicts } from "../../src/assessment/judgement/results.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
-import { rankLayouts } from "../../src/outages/choices/layout-ranking.js";
-import type { LayoutView } from "../../src/outages/choices/layouts-view.js";
-import { judgeVerdicts } from "../../src/outages/judgement/results.js";
-import { recoveryTable } from "../../src/outages/recovery-table.js";
 import { layoutsReport } from "../../src/report/data/layouts.js";
 import { layoutsAnswer } from "../../src/report/summary/variants.js";
 import { layoutTables } from "../../src/report/terminal/layouts.js";

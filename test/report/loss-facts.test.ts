@@ -1,8 +1,10 @@
 /** Explains lost writes and missed recovery times in hand-made runs. */
+
 import { describe, expect, it } from "vitest";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
-import type { ScenarioResults, SyncStore } from "../../src/outages/scenario-results.js";
+import type { SyncStore } from "../../src/outages/store-traits.js";
 import { dataFacts } from "../../src/report/summary/facts/data.js";
 import { expiryFacts } from "../../src/report/summary/facts/expiry.js";
 import type { FactSources } from "../../src/report/summary/facts/fact.js";

@@ -1,6 +1,6 @@
 /** Shows hand-made objectives and their margins in the terminal and in the short report. */
 import { describe, expect, it } from "vitest";
-import type { Margin } from "../../src/remedies/margins/types.js";
+import type { Margin } from "../../src/assessment/margins/types.js";
 import { briefOf } from "../../src/report/data/run-brief.js";
 import { marginRows } from "../../src/report/margin-text.js";
 import type { ObjectiveResult, Summary } from "../../src/report/summary/types.js";

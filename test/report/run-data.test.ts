@@ -1,9 +1,9 @@
 /** Tests the data of the run report, using hand-made runs. */
 import { describe, expect, it } from "vitest";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { SECOND } from "../../src/base/units/time.js";
-import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { runVerdict } from "../../src/report/data/run.js";
 import { breakdownsOf } from "../../src/report/data/run-breakdowns.js";
 import { overallTables, resultTables } from "../../src/report/data/run-tables.js";

@@ -1,7 +1,7 @@
 /** Orders hand-made sentences into a verdict. Each objective's sentence is its metric and status. */
 import { describe, expect, it } from "vitest";
-import type { Judgement } from "../../src/outages/judgement/judge.js";
-import type { Reason } from "../../src/outages/judgement/reasons.js";
+import type { Judgement } from "../../src/assessment/judgement/judge.js";
+import type { Reason } from "../../src/assessment/judgement/reasons.js";
 import { type FailureOutcome, REQUIREMENTS } from "../../src/outages/types.js";
 import { scenarioVerdict } from "../../src/report/summary/scenario-verdict.js";
 import type { ObjectiveResult } from "../../src/report/summary/types.js";

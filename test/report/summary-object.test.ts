@@ -1,10 +1,10 @@
 /** Tests the summary and its terminal form, using hand-made runs. */
 import { describe, expect, it } from "vitest";
 import { renderedLine, usesColour } from "../../src/app/cli/colour.js";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import type { ConditionRow } from "../../src/base/metrics/conditions.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import { DAY, MINUTE, SECOND } from "../../src/base/units/time.js";
-import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { assumptionsText, tableRemarks } from "../../src/report/summary/prose.js";
 import { summaryOf } from "../../src/report/summary/summary.js";
 import { commandLines, headedBlocks, wrapped } from "../../src/report/terminal/wrap.js";

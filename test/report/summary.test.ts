@@ -1,6 +1,7 @@
 /** Tests the sentences about failures and conditions, using hand-made results. */
 
 import { describe, expect, it } from "vitest";
+import type { ScenarioResults } from "../../src/assessment/scenario-results.js";
 import type { ConditionRow, LaunchCount } from "../../src/base/metrics/conditions.js";
 import { percentText } from "../../src/base/metrics/metric-text.js";
 import type { FailureRow } from "../../src/base/metrics/replication.js";
@@ -8,7 +9,6 @@ import { durationText } from "../../src/base/units/duration-text.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";
 import { listText, nameText, subjectText } from "../../src/base/words.js";
 import { WORKLOAD_KINDS } from "../../src/kube/rules/workload-kinds.js";
-import type { ScenarioResults } from "../../src/outages/scenario-results.js";
 import { conditionSentences } from "../../src/report/condition-sentences.js";
 import { incidentSentence } from "../../src/report/incidents.js";
 import { meanBreakdowns } from "../../src/report/mean-breakdowns.js";

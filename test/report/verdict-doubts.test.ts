@@ -1,5 +1,6 @@
 /** Tests the reasons for which the best mean does not get a plain recommendation. */
 import { describe, expect, it } from "vitest";
+import { judgeVerdicts } from "../../src/assessment/judgement/results.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../src/base/metrics/replication.js";
 import { configurationName } from "../../src/experiments/input/policy-choice.js";
@@ -8,7 +9,6 @@ import { type Tuning, tuningFiles } from "../../src/experiments/results/tuning.j
 import { pendingRisk, workingAsMuch } from "../../src/experiments/statistics/placed-work.js";
 import { summarise } from "../../src/experiments/statistics/summary.js";
 import { Problems } from "../../src/kube/read/problems.js";
-import { judgeVerdicts } from "../../src/outages/judgement/results.js";
 import { adviceOf } from "../../src/report/summary/choice-text.js";
 import { studyAnswer } from "../../src/report/summary/variants.js";
 import { listAxis } from "../../src/scenario/variants.js";

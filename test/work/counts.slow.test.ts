@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Workspace } from "../app/cli/harness.js";
-import { textOf } from "../challenges/support.js";
+import { textOf } from "../assessment/challenge/support.js";
 import { countWork, type Work } from "./count-work.js";
 import { JOBS } from "./jobs.js";
 

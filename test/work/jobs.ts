@@ -1,5 +1,5 @@
 /** Small versions of the jobs that users wait for. */
-import { HOST, rto, specOf, spread } from "../challenges/support.js";
+import { HOST, rto, specOf, spread } from "../assessment/challenge/support.js";
 import { app } from "../outages/company.js";
 
 const WEB = "deployment/default/web";

@@ -1,7 +1,8 @@
 /** Generates the tables of simplifications in docs/reference/simplifications.md. */
+
+import { DOUBTS } from "../../src/assessment/doubts/table.js";
+import { SIMPLIFICATIONS } from "../../src/assessment/simplifications/table.js";
 import { SIMPLIFICATION_NAMES, type SimplificationName } from "../../src/base/simplification-names.js";
-import { DOUBTS } from "../../src/outages/simplifications/readings.js";
-import { SIMPLIFICATIONS } from "../../src/outages/simplifications/table.js";
 import { code, markdownTable } from "./markdown.js";
 
 export function doubtsReference(): string {

@@ -119,7 +119,7 @@ export function nightlySteps(seed) {
       { SEATRIAL_CASES: "40", SEATRIAL_SEED: seed },
       "laws/same-verdict.slow",
       "laws/uncovered-failure.slow",
-      "challenges/plain-runs.slow",
+      "assessment/challenge/plain-runs.slow",
     ),
     designs: tests({ SEATRIAL_DESIGNS: "10" }, "capacity/designs/search.slow"),
     "cluster-fuzzer": tests(

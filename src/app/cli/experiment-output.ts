@@ -1,5 +1,6 @@
 /** Formats the results of each kind of experiment as text or as JSON. */
 
+import { rankLayouts } from "../../assessment/choice/layout-ranking.js";
 import { commandLine, withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
 import { SECOND } from "../../base/units/time.js";
@@ -7,7 +8,6 @@ import { VERSION } from "../../base/version.js";
 import type { Execution } from "../../experiments/execution/execute.js";
 import { folderOfAllShards } from "../../experiments/execution/shard-folders.js";
 import { withoutRuns } from "../../experiments/statistics/summary.js";
-import { rankLayouts } from "../../outages/choices/layout-ranking.js";
 import { layoutsTable, requestLatencyOf } from "../../report/layouts.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import { decidingSentence } from "../../report/summary/deciding-step.js";

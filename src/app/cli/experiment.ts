@@ -3,11 +3,11 @@
  * chooses the exit code.
  */
 import { join } from "node:path";
+import { fails, isAtRisk } from "../../assessment/judgement/judge.js";
 import { listText } from "../../base/words.js";
 import { type Execution, executeExperiment } from "../../experiments/execution/execute.js";
 import type { Experiment, ResultSoFar } from "../../experiments/execution/kind.js";
 import { leftResultsText, RESUME_HINT } from "../../experiments/results/complete-results.js";
-import { fails, isAtRisk } from "../../outages/judgement/judge.js";
 import { REPORT_FILE } from "../../report/report-file-name.js";
 import type { ExperimentDetails } from "../experiments/open.js";
 import { EXIT } from "./exit.js";

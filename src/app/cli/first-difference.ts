@@ -5,7 +5,7 @@ import { userFiles } from "../../experiments/input/files.js";
 import { openScenario } from "../../experiments/input/open-scenario.js";
 import { layoutFiles } from "../../experiments/input/shipped.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { firstDivergence } from "../../outages/search/divergence.js";
+import { firstDivergence } from "../../outages/divergence.js";
 import { divergenceLines } from "../../report/terminal/divergence.js";
 import { EXIT } from "./exit.js";
 import type { RunOptions } from "./options.js";

@@ -1,6 +1,7 @@
 /** Writes the sheet of a drill, or compares a drill with its scenario. Neither contacts a cluster. */
 
 import { join, relative, resolve } from "node:path";
+import { statusOf } from "../../assessment/judgement/judge.js";
 import { commandLine } from "../../base/command-line.js";
 import { quoted } from "../../base/shell-word.js";
 import { VERSION } from "../../base/version.js";
@@ -26,7 +27,6 @@ import {
 } from "../../experiments/results/results-folder.js";
 import { realPathOf, withSlashes } from "../../kube/read/files.js";
 import { chooseExercise, sequenceOf } from "../../outages/exercises.js";
-import { statusOf } from "../../outages/judgement/judge.js";
 import {
   coarseWarnings,
   STAGES_FILE,

@@ -3,6 +3,9 @@
  * are no scheduling policies to compare.
  */
 
+import { withDoubts } from "../../assessment/judgement/judge.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
+import { judgeVerdicts } from "../../assessment/judgement/results.js";
 import { present } from "../../base/assert.js";
 import { commandLine } from "../../base/command-line.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
@@ -31,9 +34,6 @@ import type { JobOutcome, PoolOptions } from "../../experiments/runner/pool.js";
 import { type RunPlan, runPlan } from "../../experiments/runner/runner.js";
 import { type RunOutcome, resultsOf } from "../../experiments/runner/runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
-import { withDoubts } from "../../outages/judgement/judge.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import { judgeVerdicts } from "../../outages/judgement/results.js";
 import { etcdReport } from "../../report/data/etcd.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
 import { etcdCauses } from "../../report/etcd-causes.js";

@@ -1,24 +1,24 @@
 /** Runs the search of `seatrial run --try-fixes` after the scenario's own runs, and describes what it has found. */
 
-import type { AssessedScenario, Assessment } from "../../assessment/assess.js";
-import { isMiss, lacksObjective } from "../../assessment/fixes/problems.js";
-import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
-import { problemsLeft, searchFixes } from "../../assessment/fixes/search.js";
-import type { FollowUpOptions } from "../../experiments/execution/kind.js";
-import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
-import { harmKindOf } from "../../outages/judgement/harm-kind.js";
-import { requiresAnything } from "../../outages/judgement/requirements.js";
-import { judgeResults, requirementsIn } from "../../outages/judgement/results.js";
-import { ChangeSet, caveatsOf, questionsIn } from "../../remedies/fixes/change-set.js";
-import { EditedFiles } from "../../remedies/fixes/files.js";
-import { costOf } from "../../remedies/improvements/cost.js";
+import type { AssessedScenario, ChallengeRecord } from "../../assessment/challenge/challenge.js";
 import {
   bestFirst,
   comparedAs,
   effectsBetween,
   missedIn,
   type VersionResults,
-} from "../../remedies/improvements/effects.js";
+} from "../../assessment/fixes/effects.js";
+import { isMiss, lacksObjective } from "../../assessment/fixes/problems.js";
+import { ScenarioTrials } from "../../assessment/fixes/scenario-trials.js";
+import { problemsLeft, searchFixes } from "../../assessment/fixes/search.js";
+import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
+import { requiresAnything } from "../../assessment/judgement/requirements.js";
+import { judgeResults, requirementsIn } from "../../assessment/judgement/results.js";
+import type { FollowUpOptions } from "../../experiments/execution/kind.js";
+import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
+import { ChangeSet, caveatsOf, questionsIn } from "../../remedies/fixes/change-set.js";
+import { EditedFiles } from "../../remedies/fixes/files.js";
+import { costOf } from "../../remedies/improvements/cost.js";
 import type { Improvement, Improvements } from "../../remedies/improvements/types.js";
 import { type FixFiles, fixFiles } from "../../remedies/patch/fix-files.js";
 import { otherChanges, rejectedChanges, textsOf } from "./other-changes.js";
@@ -26,14 +26,14 @@ import { solutionOf, unsafeAlternativeOf, withSolvedRisks } from "./solution.js"
 
 export interface TriedFixes {
   readonly improvements: Improvements;
-  readonly assessed?: readonly Assessment[];
+  readonly assessed?: readonly ChallengeRecord[];
   readonly fixFiles?: FixFiles;
 }
 
 /** `subject` has the completed runs of the unchanged scenario. */
 export async function tryFixes(
   subject: AssessedScenario,
-  assessment: Assessment | undefined,
+  assessment: ChallengeRecord | undefined,
   options: FollowUpOptions,
 ): Promise<TriedFixes> {
   const trials = new ScenarioTrials(subject, assessment, options);

@@ -1,13 +1,13 @@
 /** Assesses the layouts that decide a comparison. */
 
-import { type Assessment, assess } from "../../assessment/assess.js";
+import { type ChallengeRecord, challengeAlone } from "../../assessment/assess.js";
+import { judgeLayouts } from "../../assessment/choice/layout-judgement.js";
+import { rankLayouts, withWorstLosses } from "../../assessment/choice/layout-ranking.js";
+import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
+import { fails } from "../../assessment/judgement/judge.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
-import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
-import { rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
-import type { LayoutsView } from "../../outages/choices/layouts-view.js";
-import { fails } from "../../outages/judgement/judge.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 
 /** With `areBinding`, a miss of any layout fails the command, so each that passes its own runs is assessed too. */
@@ -22,7 +22,7 @@ export function assessLayout(
   opened: OpenedScenario,
   { compiled, objectives }: Version,
   runner: FollowUpOptions,
-): Promise<Assessment | undefined> {
+): Promise<ChallengeRecord | undefined> {
   const { scenario } = opened.parsed;
   const { model, policies, replications } = compiled;
   const spec = { ...scenario.spec, failures: scenario.spec.failures?.map(inOwnRuns) };
@@ -40,7 +40,7 @@ export function assessLayout(
     },
     objectives,
   };
-  return assess(subject, "candidate", runner);
+  return challengeAlone({ ...subject, purpose: "comparison" }, "full", runner);
 }
 
 function inOwnRuns<Failure>(failure: Failure): Failure & { separateRuns: true } {

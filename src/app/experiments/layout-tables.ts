@@ -3,6 +3,8 @@
  * across centres and sites.
  */
 
+import { isChosen } from "../../assessment/challenge/risks.js";
+import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
 import { SECOND } from "../../base/units/time.js";
 import { VERSION } from "../../base/version.js";
 import type { VariantVerdict } from "../../experiments/execution/kind.js";
@@ -10,9 +12,7 @@ import type { Table } from "../../experiments/results/columns.js";
 import { writeTables } from "../../experiments/results/csv.js";
 import { OBJECTIVES_FILE, objectiveTables } from "../../experiments/results/objective-table.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
-import type { LayoutsView } from "../../outages/choices/layouts-view.js";
 import { RECOVERY_COLUMNS, RECOVERY_FILE, recoveryCsvRows } from "../../outages/recovery-csv.js";
-import { isChosen } from "../../outages/risks.js";
 import { latencyText, waterfallsOf } from "../../report/layouts.js";
 
 /** The tables that every result has. */

@@ -5,9 +5,27 @@
  */
 
 import { basename } from "node:path";
-import { type Assessment, needsAssessment } from "../../assessment/assess.js";
-import { asCandidate, joined } from "../../assessment/candidates.js";
-import { choose, chooseFrom } from "../../assessment/choose.js";
+import { type ChallengeRecord, needsAssessment } from "../../assessment/challenge/challenge.js";
+import {
+  type ChallengeOmission,
+  findingsUnder,
+  numberedRuns,
+  openMisses,
+  reportedFindings,
+} from "../../assessment/challenge/risks.js";
+import { asCandidate, joined } from "../../assessment/choice/candidates.js";
+import { choose, chooseFrom } from "../../assessment/choice/choose.js";
+import { judgeLayouts } from "../../assessment/choice/layout-judgement.js";
+import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layout-ranking.js";
+import type { LayoutSketch, LayoutsView, LayoutView } from "../../assessment/choice/layouts-view.js";
+import { statusOf, withDoubts } from "../../assessment/judgement/judge.js";
+import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import {
+  DOUBTFUL_CHOICE,
+  inputReasons,
+  RUN_ERROR,
+  stoppedDoubts,
+} from "../../assessment/judgement/results.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
@@ -39,21 +57,8 @@ import { planRuns, type RunOutcome, resultsOf } from "../../experiments/runner/r
 import type { SimulationOutputs } from "../../experiments/runner/task.js";
 import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { summarise } from "../../experiments/statistics/summary.js";
-import { judgeLayouts } from "../../outages/choices/layout-judgement.js";
-import { isRanked, rankLayouts, withWorstLosses } from "../../outages/choices/layout-ranking.js";
-import type { LayoutSketch, LayoutsView, LayoutView } from "../../outages/choices/layouts-view.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { statusOf, withDoubts } from "../../outages/judgement/judge.js";
-import { DOUBTFUL_CHOICE, inputReasons, RUN_ERROR, stoppedDoubts } from "../../outages/judgement/results.js";
-import { recoveryTable } from "../../outages/recovery-table.js";
 import { wasDownBefore } from "../../outages/recovery-time.js";
-import {
-  type ChallengeOmission,
-  findingsUnder,
-  numberedRuns,
-  openMisses,
-  reportedFindings,
-} from "../../outages/risks.js";
 import { factsUnder, type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { layoutsReport } from "../../report/data/layouts.js";
 import type { LayoutsDetails } from "../../report/experiment-details.js";
@@ -100,20 +105,20 @@ interface Setup {
   readonly layouts: readonly Layout[];
   readonly variants: readonly LayoutVariant[];
   /** By the name of the layout. It is absent if no placement can change the answer, or with `omission`. */
-  readonly assessed?: readonly (readonly [string, Assessment])[];
+  readonly assessed?: readonly (readonly [string, ChallengeRecord])[];
   readonly omission?: ChallengeOmission;
 }
 
 type Kind = "clusterSummary" | "commitLatency";
 type LayoutRun = SimulationOutputs[Kind];
 type LayoutsExperiment = Experiment<LayoutsDetails, Setup, LayoutRun>;
-type Assessor = (runner: FollowUpOptions) => Promise<Assessment | undefined>;
+type Assessor = (runner: FollowUpOptions) => Promise<ChallengeRecord | undefined>;
 
 export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
   evaluate(setup, outcomes, { inputs }) {
     const evaluateWith = layoutsEvaluator(setup, outcomes, inputs);
     const stored = new Map(setup.assessed);
-    const { assessed, isComplete } = chooseFrom<string, Assessment>(
+    const { assessed, isComplete } = chooseFrom<string, ChallengeRecord>(
       (some) => (setup.assessed ? evaluateWith(some).contenders : []),
       (name) => stored.get(name),
     );
@@ -289,7 +294,7 @@ export async function openLayoutsExperiment(
       const evaluateWith = shard
         ? undefined
         : layoutsEvaluator(experiment.setup, outcomes, experiment.head.inputs);
-      const assessed = await choose<string, Assessment>(
+      const assessed = await choose<string, ChallengeRecord>(
         (some) => evaluateWith?.(some).contenders ?? [...assessors.keys()],
         (name) => present(assessors.get(name), "every layout can be assessed")(runner),
         runner,
@@ -354,8 +359,8 @@ function layoutsEvaluator(
   outcomes: readonly RunOutcome<LayoutRun>[],
   { overrides }: LayoutsExperiment["head"]["inputs"],
 ) {
-  const known = new Map<Layout | Assessment, ReturnType<typeof evaluateLayout>>();
-  return (assessed: ReadonlyMap<string, Assessment>) => {
+  const known = new Map<Layout | ChallengeRecord, ReturnType<typeof evaluateLayout>>();
+  return (assessed: ReadonlyMap<string, ChallengeRecord>) => {
     const evaluated = setup.layouts.map((layout, index) => {
       const own = assessed.get(layout.header.name);
       const found = known.get(own ?? layout) ?? evaluateLayout(setup, index, outcomes, own);
@@ -377,7 +382,7 @@ function evaluateLayout(
   setup: Setup,
   layout: number,
   outcomes: readonly RunOutcome<LayoutRun>[],
-  { findings, chosenRuns = [] }: Partial<Assessment> = {},
+  { findings, chosenRuns = [] }: Partial<ChallengeRecord> = {},
 ): { readonly view: LayoutView; readonly verdicts: readonly VariantVerdict[] } {
   const {
     header,

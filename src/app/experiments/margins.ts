@@ -1,6 +1,11 @@
 /** Runs the search of `seatrial run --margins` after the scenario's own runs. */
 
-import type { AssessedScenario } from "../../assessment/assess.js";
+import type { AssessedScenario } from "../../assessment/challenge/challenge.js";
+import { type ChosenRun, numberedRuns } from "../../assessment/challenge/risks.js";
+import { challengedScenario, type WorseInput } from "../../assessment/margins/challenge.js";
+import { type MarginSample, samplesOf } from "../../assessment/margins/groups.js";
+import { findMargins, type SimulateChallenge } from "../../assessment/margins/search.js";
+import type { Margins } from "../../assessment/margins/types.js";
 import { present } from "../../base/assert.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { roundOf } from "../../cluster/under-policy.js";
@@ -12,11 +17,6 @@ import { scenarioPlan } from "../../experiments/runner/experiment.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { runPlan } from "../../experiments/runner/runner.js";
 import { separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
-import { type ChosenRun, numberedRuns } from "../../outages/risks.js";
-import { challengedScenario, type WorseInput } from "../../remedies/margins/challenge.js";
-import { type Sample, samplesOf } from "../../remedies/margins/groups.js";
-import { findMargins, type SimulateChallenge } from "../../remedies/margins/search.js";
-import type { Margins } from "../../remedies/margins/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import { withDerivedScenario } from "../../scenario/scenario.js";
 
@@ -34,7 +34,7 @@ export async function marginsOf(
       chosenRuns.find(({ run }) => run.metrics === metrics),
     ]),
   );
-  const known = new Map<string, Sample>();
+  const known = new Map<string, MarginSample>();
   // The inputs are searched at the same time, and each keeps the scenario of its latest value.
   const latest = new WeakMap<
     WorseInput["input"],
@@ -89,8 +89,8 @@ async function simulateRuns(
   scenario: ScenarioModel,
   replications: readonly number[],
   objectives: readonly Objective[],
-  options: Parameters<typeof runPlan<"cluster", Sample[]>>[1],
-): Promise<Sample[]> {
+  options: Parameters<typeof runPlan<"cluster", MarginSample[]>>[1],
+): Promise<MarginSample[]> {
   const runs = replications.map((replication) => ({ policyIndex: 0, replication }));
   const { model } = scenario;
   const rounds = new Set(replications.map((one) => roundOf(model, one)));

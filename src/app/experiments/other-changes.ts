@@ -1,4 +1,6 @@
 /** Describes the changes that a search for fixes has simulated and does not recommend, and says why it does not. */
+
+import { effectsBetween, type VersionResults } from "../../assessment/fixes/effects.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixSearchResult } from "../../assessment/fixes/search.js";
 import type { FixProblem, FixTrial } from "../../assessment/fixes/trials.js";
@@ -6,7 +8,6 @@ import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type ChangeSet, changeText } from "../../remedies/fixes/change-set.js";
-import { effectsBetween, type VersionResults } from "../../remedies/improvements/effects.js";
 import type { Improvement, Improvements, UnhelpfulChange } from "../../remedies/improvements/types.js";
 
 /** Each is compared under the failures under which it was simulated. */

@@ -2,9 +2,13 @@
 
 import { join } from "node:path";
 import { type AssessOptions, assess } from "../../assessment/assess.js";
+import { Assessment } from "../../assessment/assessment.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.js";
+import type { PolicyNeed } from "../../assessment/choice/policy-needs.js";
 import { planLabelOf } from "../../assessment/label.js";
+import { compactRun } from "../../assessment/own-runs.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { assert, present } from "../../base/assert.js";
-import type { CompactRun } from "../../base/metrics/replication.js";
 import type { MultiPoolPlan } from "../../capacity/multi-pool-report.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PLAN_FILES } from "../../capacity/plan-folder.js";
@@ -14,14 +18,7 @@ import { measuringBeforeFailure, measuringSkew } from "../../cluster/under-polic
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { type OpenedScenario, openScenario } from "../../experiments/input/open-scenario.js";
 import type { ExperimentInputOptions } from "../../experiments/input/options.js";
-import { resultOf, scenarioOutcome, scenarioPlan } from "../../experiments/runner/experiment.js";
-import { runPlan } from "../../experiments/runner/runner.js";
-import { planRuns } from "../../experiments/runner/runs.js";
-import { challengedResults } from "../../outages/challenged-results.js";
-import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import type { WitnessFile } from "../../outages/risks.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Survival } from "../../outages/survivals.js";
 import { planAnswer } from "../../report/plan/answer.js";
 import { moneyOf } from "../../report/plan/money.js";
@@ -127,26 +124,23 @@ async function plannedResults(
     options: { ...options, controlRun: true },
   };
   const onProgress = progressOf?.(`${policy} on its planned nodes`);
-  const outcomes = await runPlan(
-    scenarioPlan(
-      compiled,
-      planRuns(1, replications),
-      ({ pods: _pods, nodes: _nodes, ...run }): CompactRun => run,
-    ),
-    { ...runner, ...(onProgress && { onProgress }) },
+  const runs = { keep: compactRun, ...(onProgress && { onProgress }) };
+  // The plan has found the risks and tried the doubts. The comparison lacks only the runs on the worst placements.
+  const assessed = await assess(
+    { opened, ...version, compiled, purpose: "comparison", runs },
+    "placements",
+    runner,
   );
-  const assessed = await assess({ opened, ...version, outcomes }, "planned", runner);
   if (assessed === undefined) return undefined;
-  const { risks, untried, settled = [], deciding = [], open = [] } = placements ?? assessed.findings;
+  const { findings, chosenRuns } = present(assessed.challenge, "the placements were challenged");
+  const { risks, untried, settled = [], deciding = [], open = [] } = placements ?? findings;
   const inFolder = <Found extends { readonly witness: WitnessFile }>(one: Found): Found => ({
     ...one,
     witness: { ...one.witness, file: `${folder}/${one.witness.file}` },
   });
   const ofPlan = { risks: risks.map(inFolder), untried, settled, deciding: deciding.map(inFolder), open };
-  return challengedResults({ ...version, compiled }, resultOf(compiled, outcomes.map(scenarioOutcome)), {
-    findings: { ...assessed.findings, ...ofPlan },
-    chosenRuns: assessed.chosenRuns,
-  }).results;
+  const challenge = { findings: { ...findings, ...ofPlan }, chosenRuns };
+  return new Assessment(assessed.scenario, () => assessed.ownRuns, challenge).results;
 }
 
 function needOf(plan: CapacityPlan & MultiPoolPlan): Omit<PolicyNeed, "policy" | "survive" | "folder"> {

@@ -1,7 +1,8 @@
 /** Finds the best variant of a tuning study that is no less safe than its baseline, on new seeds and under other losses. */
-import { assessUnderOtherLosses } from "../../assessment/assess.js";
-import { choose } from "../../assessment/choose.js";
-import { lossesToTry } from "../../assessment/policies.js";
+import { assessUnderOtherLosses } from "../../assessment/challenge/challenge.js";
+import { lossesToTry } from "../../assessment/choice/assess-policies.js";
+import { choose } from "../../assessment/choice/choose.js";
+import { type TriedPolicy, weaknessOf } from "../../assessment/choice/loss-trials.js";
 import { present } from "../../base/assert.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import type { OpenedStudy } from "../../experiments/input/open-study.js";
@@ -10,7 +11,6 @@ import type { StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { Entrant, LessSafe, Tuning } from "../../experiments/results/tuning.js";
 import type { EndedRun } from "../../experiments/runner/runs.js";
-import { type TriedPolicy, weaknessOf } from "../../outages/choices/loss-trials.js";
 import { confirmWinner, type ExtendStudy } from "./confirm-winner.js";
 import { type ChallengedVariant, subjectOf } from "./study-challenges.js";
 import { isChallengeDeclined, summariseStudy } from "./summarise-study.js";

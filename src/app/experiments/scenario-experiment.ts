@@ -3,10 +3,15 @@
  * for a single variant of a Study.
  */
 
-import { needsAssessment } from "../../assessment/assess.js";
-import type { CandidateEvidence } from "../../assessment/candidates.js";
-import { assessPolicies, lossesToTry, tryContenders } from "../../assessment/policies.js";
-import { isWitness } from "../../assessment/witnesses.js";
+import { needsAssessment } from "../../assessment/challenge/challenge.js";
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
+import { isWitness } from "../../assessment/challenge/witness-scenario.js";
+import { assessPolicies, lossesToTry, tryContenders } from "../../assessment/choice/assess-policies.js";
+import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
+import { NEEDS_FILE } from "../../assessment/choice/policy-needs.js";
+import type { Purpose } from "../../assessment/depth.js";
+import { reliesOn } from "../../assessment/judgement/judge.js";
+import { MARGINS_FILE } from "../../assessment/margins/margins-csv.js";
 import { isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { withRepairWaits } from "../../base/metrics/repair-waits.js";
 import { VERSION } from "../../base/version.js";
@@ -29,12 +34,8 @@ import { laterCosts, runsWithoutCost, withCosts } from "../../experiments/runner
 import type { ExpectRuns } from "../../experiments/runner/pool.js";
 import { planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import type { FileSource } from "../../kube/read/file-source.js";
-import { NEEDS_FILE } from "../../outages/choices/policy-needs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { reliesOn } from "../../outages/judgement/judge.js";
-import type { ChallengeOmission } from "../../outages/risks.js";
 import { IMPROVEMENTS_FILE } from "../../remedies/improvements/improvements-csv.js";
-import { MARGINS_FILE } from "../../remedies/margins/margins-csv.js";
 import { sourcedInputsOf } from "../../report/print/inputs.js";
 import { leadSoFar } from "../../report/summary/choice-text.js";
 import { summaryOf } from "../../report/summary/summary.js";
@@ -155,7 +156,8 @@ export async function openScenarioExperiment(
     ...(!options.tryFixes && !options.margins && { followsUpInShard: "first" }),
     ...(defersCosts && { earlyPlan: planWith({ defersCost: true }) }),
     followUp: async (outcomes, runner, shard) => {
-      const subject = { opened, compiled, objectives, outcomes };
+      const purpose: Purpose = compiled.policies.length > 1 ? "comparison" : "verdict";
+      const subject = { opened, compiled, objectives, purpose, outcomes };
       const uncosted = defersCosts && !shard ? runsWithoutCost(scenario, outcomes) : [];
       const parts = new PendingParts(
         pending.filter((part) => part !== PENDING.costs || uncosted.length > 0),

@@ -1,5 +1,12 @@
 /** Writes the results of a scenario: the tables of its runs, and those of its outages and remedies. */
 
+import { LOSSES_FILE, lossesCsv } from "../../assessment/choice/loss-trials.js";
+import { POLICIES_FILE, policiesCsv } from "../../assessment/choice/policies-csv.js";
+import { NEEDS_FILE, needsCsv } from "../../assessment/choice/policy-needs.js";
+import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+import { MARGINS_FILE, marginsCsv } from "../../assessment/margins/margins-csv.js";
+import type { Margins } from "../../assessment/margins/types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { type Destination, type RunFilesOptions, writeRunFiles } from "../../experiments/results/csv.js";
 import {
@@ -11,17 +18,10 @@ import {
 import type { ResultFile } from "../../experiments/results/results-folder.js";
 import type { WritableRun } from "../../experiments/results/run-table.js";
 import type { ExperimentResult } from "../../experiments/runner/experiment.js";
-import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
-import { POLICIES_FILE, policiesCsv } from "../../outages/choices/policies-csv.js";
-import { NEEDS_FILE, needsCsv } from "../../outages/choices/policy-needs.js";
-import type { PolicyTable } from "../../outages/choices/policy-table.js";
 import { RECOVERY_FILE, recoveryCsv } from "../../outages/recovery-csv.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import { IMPROVEMENTS_FILE, improvementsCsv } from "../../remedies/improvements/improvements-csv.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
-import { MARGINS_FILE, marginsCsv } from "../../remedies/margins/margins-csv.js";
-import type { Margins } from "../../remedies/margins/types.js";
 import { DIAGNOSES_FILE, diagnosesCsv } from "../../report/diagnoses-csv.js";
 import { explainStates } from "../../report/states.js";
 

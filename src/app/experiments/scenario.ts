@@ -1,8 +1,18 @@
 /** Evaluates the runs of one scenario under one or more scheduling policies, and writes their results. */
 
-import type { Assessment } from "../../assessment/assess.js";
-import type { CandidateEvidence } from "../../assessment/candidates.js";
-import { evidenceOf, withTrials } from "../../assessment/policies.js";
+import { Assessment } from "../../assessment/assessment.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
+import { evidenceOf, withTrials } from "../../assessment/choice/assess-policies.js";
+import type { CandidateEvidence } from "../../assessment/choice/candidates.js";
+import { LOSSES_FILE, type TriedPolicy } from "../../assessment/choice/loss-trials.js";
+import { POLICIES_FILE } from "../../assessment/choice/policies-csv.js";
+import { choosePolicy } from "../../assessment/choice/policy-choice.js";
+import type { PolicyNeed } from "../../assessment/choice/policy-needs.js";
+import { gainOf } from "../../assessment/choice/policy-reliability.js";
+import { policyTableOf } from "../../assessment/choice/policy-table.js";
+import type { Margins } from "../../assessment/margins/types.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { commandLine } from "../../base/command-line.js";
 import type { ObjectLines } from "../../base/metrics/settings.js";
 import { VERSION } from "../../base/version.js";
@@ -25,19 +35,9 @@ import {
 import { type LaterCosts, withCosts } from "../../experiments/runner/later-costs.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { constantWarnings } from "../../experiments/statistics/summary.js";
-import { challengedResults } from "../../outages/challenged-results.js";
-import { LOSSES_FILE, type TriedPolicy } from "../../outages/choices/loss-trials.js";
-import { POLICIES_FILE } from "../../outages/choices/policies-csv.js";
-import { choosePolicy } from "../../outages/choices/policy-choice.js";
-import { gainOf } from "../../outages/choices/policy-doubts.js";
-import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
-import { policyTableOf } from "../../outages/choices/policy-table.js";
 import { RECOVERY_FILE } from "../../outages/recovery-csv.js";
-import type { ChallengeOmission } from "../../outages/risks.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
-import type { Margins } from "../../remedies/margins/types.js";
 import type { FixFiles } from "../../remedies/patch/fix-files.js";
 import { type CompareReport, compareReportOf } from "../../report/data/compare.js";
 import { type RunReport, type RunReportInput, runReportOf } from "../../report/data/run.js";
@@ -93,7 +93,7 @@ export interface Setup {
   readonly costs?: LaterCosts;
   readonly until?: number;
   /** It is absent if no placement can change the answer, or with `omission`. */
-  readonly assessed?: readonly Assessment[];
+  readonly assessed?: readonly ChallengeRecord[];
   readonly omission?: ChallengeOmission | undefined;
   /** Whether the policies were given with `--policy`. */
   readonly namesPolicies?: boolean;
@@ -203,7 +203,8 @@ export function resultsWith(
 ) {
   const compiled = { ...scenario, replications: result.header.replications };
   const hasBusyMargin = margins?.objectives.some((one) => one.margins.some(({ input }) => input === "busy"));
-  return challengedResults({ compiled, objectives }, result, evidence, hasBusyMargin);
+  const purpose = compiled.policies.length > 1 ? "comparison" : "verdict";
+  return new Assessment({ compiled, objectives, purpose, hasBusyMargin }, () => result, evidence);
 }
 
 export function assessedResults(setup: Setup, result: CompactResult) {

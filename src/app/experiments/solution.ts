@@ -1,17 +1,17 @@
 /** Describes the changes with which a search for a PASS has ended, by the summary that `seatrial run` would give with them. */
 
-import type { Assessment } from "../../assessment/assess.js";
+import type { ChallengeRecord } from "../../assessment/challenge/challenge.js";
+import type { VersionResults } from "../../assessment/fixes/effects.js";
 import { reasonsWithOtherSeeds } from "../../assessment/fixes/other-seeds.js";
 import { isMiss } from "../../assessment/fixes/problems.js";
 import type { ScenarioEvidence } from "../../assessment/fixes/scenario-trials.js";
 import type { FixTrial } from "../../assessment/fixes/trials.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { labelOf } from "../../assessment/label.js";
 import { present } from "../../base/assert.js";
 import { nameText } from "../../base/words.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import { monthlyRise } from "../../remedies/improvements/cost.js";
 import { describedChanges } from "../../remedies/improvements/described-changes.js";
-import type { VersionResults } from "../../remedies/improvements/effects.js";
 import type { Improvements, Solution, UnsafeAlternative } from "../../remedies/improvements/types.js";
 import { type FixFiles, patchFields } from "../../remedies/patch/fix-files.js";
 import { mayWrite } from "../../remedies/safety.js";
@@ -86,9 +86,9 @@ function otherSeedText(reason: Reason): string {
 
 /** A solution that meets the objectives is the simulated fix of every risk. */
 export function withSolvedRisks(
-  assessment: Assessment,
+  assessment: ChallengeRecord,
   { solution, helpful: [best] }: Improvements,
-): Assessment {
+): ChallengeRecord {
   if (!solution?.meetsObjectives || best === undefined) return assessment;
   const { changes, edits, caveats } = best;
   const risks = assessment.findings.risks.map((risk) => ({

@@ -4,11 +4,13 @@
  * Only a variant that passes its own runs needs that. A shard cannot tell which do, so it assesses its part of all
  * variants, and stores the results for `seatrial merge`.
  */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AssessedScenario, type Assessment, assess } from "../../assessment/assess.js";
-import { asCandidate, joined } from "../../assessment/candidates.js";
-import { choose } from "../../assessment/choose.js";
+import { type AssessedScenario, type ChallengeRecord, challengeAlone } from "../../assessment/assess.js";
+import { numberedRuns } from "../../assessment/challenge/risks.js";
+import { asCandidate, joined } from "../../assessment/choice/candidates.js";
+import { choose } from "../../assessment/choice/choose.js";
 import type { FollowUpOptions } from "../../experiments/execution/kind.js";
 import { objectivesOf, replicationsOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -19,7 +21,6 @@ import type { StudyRun } from "../../experiments/results/study-runs.js";
 import { PLACEMENTS_FILE, type StudyHead } from "../../experiments/results/study-tables.js";
 import type { Shard } from "../../experiments/runner/runs.js";
 import type { MeasuredRun } from "../../experiments/statistics/summary.js";
-import { numberedRuns } from "../../outages/risks.js";
 import { trialFactsOf } from "../../outages/trial-facts.js";
 import { withAppliedObjectives } from "./study-failures.js";
 import { hasBounds, type JudgedHead, outcomeJsonOf } from "./study-judgement.js";
@@ -29,7 +30,7 @@ export interface VariantPolicy {
   readonly policy: string;
 }
 
-export interface ChallengedVariant extends VariantPolicy, Omit<Assessment, "chosenRuns"> {
+export interface ChallengedVariant extends VariantPolicy, Omit<ChallengeRecord, "chosenRuns"> {
   /** What a study keeps of the runs on the worst placements of a new cluster. */
   readonly chosenRuns: readonly (MeasuredRun & Pick<StudyRun, "outcomeJson">)[];
 }
@@ -44,7 +45,7 @@ export async function assessVariants(
     () => wanted,
     async (one) => {
       const subject = subjectOf(opened, one);
-      const found = await assess(subject, "candidate", runner);
+      const found = await challengeAlone(subject, "full", runner);
       if (found === undefined) return undefined;
       const { model, replications } = subject.compiled;
       const facts = trialFactsOf(model);
@@ -71,6 +72,7 @@ export function subjectOf(study: OpenedStudy, { variant, policy }: VariantPolicy
     opened: { ...opened, options: { ...opened.options, policy: [policy] } },
     compiled: { ...compiledVariant(variant), replications: replicationsOf(plan, variant) },
     objectives: objectivesOf(plan, variant),
+    purpose: "comparison",
     policy,
   };
 }

@@ -1,4 +1,19 @@
 /** Judges the variants of a study as `seatrial run` judges a scenario, from the outcome that each run has stored. */
+
+import {
+  type Judgement,
+  type ObjectiveMeasurement,
+  type PolicyOutcome,
+  withDoubts,
+} from "../../assessment/judgement/judge.js";
+import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../assessment/judgement/outcomes.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
+import {
+  type Requirements,
+  requirementsOf,
+  requiresAnything,
+} from "../../assessment/judgement/requirements.js";
+import { areObjectivesAssumed } from "../../assessment/scenario-results.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, objectivesOf, valueIndicesOf } from "../../experiments/execution/study-plan.js";
@@ -6,16 +21,6 @@ import type { OpenedStudy } from "../../experiments/input/open-study.js";
 import type { StudyRun } from "../../experiments/results/study-runs.js";
 import type { StudyHead } from "../../experiments/results/study-tables.js";
 import type { RunSummary } from "../../experiments/runner/task.js";
-import {
-  type Judgement,
-  type ObjectiveMeasurement,
-  type PolicyOutcome,
-  withDoubts,
-} from "../../outages/judgement/judge.js";
-import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../outages/judgement/outcomes.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import { type Requirements, requirementsOf, requiresAnything } from "../../outages/judgement/requirements.js";
-import { areObjectivesAssumed } from "../../outages/scenario-results.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 
 export interface JudgedHead extends StudyHead {

@@ -3,6 +3,10 @@
  * each policy.
  */
 
+import { type ChallengeOmission, reportedFindings } from "../../assessment/challenge/risks.js";
+import { LOSSES_FILE, lossesCsv } from "../../assessment/choice/loss-trials.js";
+import { combined, withDoubts } from "../../assessment/judgement/judge.js";
+import { inputReasons, stoppedDoubts } from "../../assessment/judgement/results.js";
 import { commandLine } from "../../base/command-line.js";
 import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -51,10 +55,6 @@ import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { type EndedRun, planRuns } from "../../experiments/runner/runs.js";
 import type { Observation } from "../../experiments/statistics/statistics.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
-import { LOSSES_FILE, lossesCsv } from "../../outages/choices/loss-trials.js";
-import { combined, withDoubts } from "../../outages/judgement/judge.js";
-import { inputReasons, stoppedDoubts } from "../../outages/judgement/results.js";
-import { type ChallengeOmission, reportedFindings } from "../../outages/risks.js";
 import { type TrialFacts, trialFactsOf } from "../../outages/trial-facts.js";
 import { studyReport } from "../../report/data/study.js";
 import type { StudyDetails } from "../../report/experiment-details.js";

@@ -1,5 +1,8 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
 
+import { challengedDoubts, type PlacementFindings } from "../../assessment/challenge/risks.js";
+import { fails, type Judgement, ofCandidate, withDoubts } from "../../assessment/judgement/judge.js";
+import { RUN_ERROR } from "../../assessment/judgement/results.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
 import {
@@ -23,9 +26,6 @@ import {
 } from "../../experiments/statistics/slower-recovery.js";
 import { StudySummariser, type VariantRun } from "../../experiments/statistics/study-summary.js";
 import { summarise } from "../../experiments/statistics/summary.js";
-import { fails, type Judgement, ofCandidate, withDoubts } from "../../outages/judgement/judge.js";
-import { RUN_ERROR } from "../../outages/judgement/results.js";
-import { challengedDoubts, type PlacementFindings } from "../../outages/risks.js";
 import type { StudyDetails } from "../../report/experiment-details.js";
 import type { ChallengedVariant, VariantPolicy } from "./study-challenges.js";
 import {

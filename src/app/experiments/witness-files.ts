@@ -1,13 +1,13 @@
 /** Writes the witnesses of risks and doubts into a results folder. */
 import { join } from "node:path";
-import { WITNESS_FOLDER } from "../../assessment/candidates.js";
-import { type WitnessBases, witnessOf } from "../../assessment/witnesses.js";
+import type { PlacementFindings } from "../../assessment/challenge/risks.js";
+import { type WitnessBases, witnessOf } from "../../assessment/challenge/witness-scenario.js";
+import { WITNESS_FOLDER } from "../../assessment/choice/candidates.js";
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { portableText } from "../../experiments/results/portable-scenario.js";
 import type { ResultFile, ResultsFolder } from "../../experiments/results/results-folder.js";
 import { unlessSystemError } from "../../experiments/results/system-errors.js";
-import type { PlacementFindings } from "../../outages/risks.js";
 import { riskClause } from "../../report/risk-text.js";
 
 /** The paths in the files are relative to their folder. The witnesses of an earlier result are removed. */

@@ -13,8 +13,6 @@ import { present } from "../../base/assert.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { formatSubject } from "../../base/metrics/subject.js";
 import { type BlockedOperation, countsPods, type Operation, operationKey } from "../../base/operations.js";
-import { resultOfTrial, unlessStopped } from "../../challenges/errors.js";
-import { runSampling } from "../../challenges/screened-samples.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import { concurrently } from "../../experiments/runner/concurrency.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
@@ -24,8 +22,10 @@ import { workOfRuns } from "../../experiments/runner/work-estimate.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
 import type { RehearsedOperation } from "../../placement/sampling/operations.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import { needsOf } from "../../remedies/improvements/needs.js";
-import { versionResults } from "../../remedies/improvements/version-results.js";
+import { resultOfTrial, unlessStopped } from "../challenge/errors.js";
+import { runSampling } from "../challenge/screened-samples.js";
+import { versionResults } from "../version-results.js";
+import { needsOf } from "./needs.js";
 import { modelWith, type OperationRun, quietModel, reachedIn, STARTED_US } from "./quiet-runs.js";
 
 export interface OperationHarm {

@@ -1,5 +1,5 @@
 /** Decides whether the trials with other seeds have confirmed a set of changes. */
-import type { Reason } from "../../outages/judgement/reasons.js";
+import type { Reason } from "../judgement/reasons.js";
 import { harmNameOf, isMiss } from "./problems.js";
 import type { FixTrial } from "./trials.js";
 

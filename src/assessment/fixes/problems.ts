@@ -2,18 +2,13 @@
 import { operationKey } from "../../base/operations.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { hasLostData } from "../../outages/data-losses.js";
-import { harmKindOf } from "../../outages/judgement/harm-kind.js";
-import { fails } from "../../outages/judgement/judge.js";
-import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
-import { isChosen } from "../../outages/risks.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import {
-  comparedAs,
-  sizeOfRpo,
-  sizeOfRto,
-  type VersionResults,
-} from "../../remedies/improvements/effects.js";
-import { type Harm, needsOf } from "../../remedies/improvements/needs.js";
+import { isChosen } from "../challenge/risks.js";
+import { harmKindOf } from "../judgement/harm-kind.js";
+import { fails } from "../judgement/judge.js";
+import { REASONS, type Reason } from "../judgement/reasons.js";
+import { comparedAs, sizeOfRpo, sizeOfRto, type VersionResults } from "./effects.js";
+import { type HarmToFix, needsOf } from "./needs.js";
 import type { OperationHarm } from "./ordinary-operation.js";
 import type { FixProblem } from "./trials.js";
 
@@ -79,7 +74,7 @@ export function harmsOf(results: VersionResults): FixProblem[] {
   return worstOfEach(
     results.table.failures.flatMap(({ failure, rows, stores, noQuorum }) => {
       const compared = comparedAs(failure, results);
-      const problem = (kind: Harm["kind"], of: string, size: number): FixProblem => ({
+      const problem = (kind: HarmToFix["kind"], of: string, size: number): FixProblem => ({
         key: JSON.stringify([kind, of, compared]),
         failure: compared,
         size,

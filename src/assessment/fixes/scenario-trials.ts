@@ -3,8 +3,6 @@
 import { present } from "../../base/assert.js";
 import { hasTrait } from "../../base/failures/failure-kinds.js";
 import type { CompactRun, Replication } from "../../base/metrics/replication.js";
-import { unlessStopped } from "../../challenges/errors.js";
-import { Trials } from "../../challenges/trials.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import type { Version } from "../../experiments/input/derived-scenario.js";
 import { scenarioPlan } from "../../experiments/runner/experiment.js";
@@ -12,14 +10,17 @@ import { runPlan } from "../../experiments/runner/runner.js";
 import { compareTableOrder, planRuns, type RunOutcome } from "../../experiments/runner/runs.js";
 import { failureOfRun, separateFailuresOf } from "../../experiments/statistics/failure-runs.js";
 import { compileWithFailures } from "../../outages/compile-failures.js";
-import { harmKindOf } from "../../outages/judgement/harm-kind.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import { judgeResults } from "../../outages/judgement/results.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
-import { comparedAs, type VersionResults } from "../../remedies/improvements/effects.js";
-import { needsOf } from "../../remedies/improvements/needs.js";
-import { versionResults } from "../../remedies/improvements/version-results.js";
-import { type AssessedScenario, type Assessment, type AssessOptions, assess } from "../assess.js";
+import { challengeAlone } from "../assess.js";
+import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../challenge/challenge.js";
+import { unlessStopped } from "../challenge/errors.js";
+import { FailureTrials } from "../challenge/trials.js";
+import { harmKindOf } from "../judgement/harm-kind.js";
+import type { Reason } from "../judgement/reasons.js";
+import { judgeResults } from "../judgement/results.js";
+import { versionResults } from "../version-results.js";
+import { comparedAs, type VersionResults } from "./effects.js";
+import { needsOf } from "./needs.js";
 import { type OperationHarm, OrdinaryOperation } from "./ordinary-operation.js";
 import { harmsOf, lacksObjective, problemOfHarm, problemsOf, type Witnessed } from "./problems.js";
 import { type FixEvidence, type FixProblem, type FixTrialScope, INVALID } from "./trials.js";
@@ -27,7 +28,7 @@ import { type FixEvidence, type FixProblem, type FixTrialScope, INVALID } from "
 export interface ScenarioEvidence extends FixEvidence {
   /** It is absent if the candidate could not be simulated, for the reason in `error`. */
   readonly results?: VersionResults;
-  readonly assessment?: Assessment | undefined;
+  readonly assessment?: ChallengeRecord | undefined;
   readonly error?: string;
 }
 
@@ -43,7 +44,7 @@ export class ScenarioTrials {
   /** The results of the unchanged scenario. */
   readonly before: VersionResults;
   readonly #original: AssessedScenario;
-  readonly #assessment: Assessment | undefined;
+  readonly #assessment: ChallengeRecord | undefined;
   readonly #options: AssessOptions;
   readonly #isEachFailure: boolean;
   /** By the seed and the key of the candidate. */
@@ -53,7 +54,7 @@ export class ScenarioTrials {
   #operation: OrdinaryOperation | undefined;
 
   /** Without the assessment of the unchanged scenario, no candidate gets one either. */
-  constructor(original: AssessedScenario, assessment: Assessment | undefined, options: AssessOptions) {
+  constructor(original: AssessedScenario, assessment: ChallengeRecord | undefined, options: AssessOptions) {
     const { eachFailure, failure } = original.opened.options;
     this.#original = original;
     this.#assessment = assessment;
@@ -124,7 +125,7 @@ export class ScenarioTrials {
     const isOriginal = candidate.moves.length === 0;
     const needsOwn = this.#assessment !== undefined && !isOriginal && wanted.failures?.length !== 0;
     const assessment = needsOwn
-      ? await assess({ ...subject, outcomes: ended }, "change", { ...options, isWanted })
+      ? await challengeAlone({ ...subject, outcomes: ended }, "full", { ...options, isWanted })
       : isOriginal
         ? this.#assessment
         : undefined;
@@ -178,6 +179,7 @@ export class ScenarioTrials {
     return {
       opened,
       objectives,
+      purpose: "verdict",
       compiled: { ...compiled, options: { ...compiled.options, controlRun: true } },
     };
   }
@@ -224,11 +226,11 @@ function uncoveredIn(results: VersionResults): FixProblem[] {
 /** Simulates each witness again, because an assessment keeps no run of it. */
 async function witnessedNeeds(
   { opened, ...version }: SimulatedCandidate["subject"],
-  assessment: Assessment | undefined,
+  assessment: ChallengeRecord | undefined,
   { progressOf: _, ...runner }: AssessOptions,
 ): Promise<Witnessed[]> {
   const { risks = [], deciding = [] } = assessment?.findings ?? {};
-  const trials = new Trials(version, 0, runner);
+  const trials = new FailureTrials(version, 0, runner);
   const all: Witnessed[] = [];
   for (const one of [
     ...risks,

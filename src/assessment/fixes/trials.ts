@@ -6,10 +6,10 @@
 import { present } from "../../base/assert.js";
 import type { BlockedOperation } from "../../base/operations.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import type { ChangeSet } from "../../remedies/fixes/change-set.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import { choose } from "../choose.js";
+import { choose } from "../choice/choose.js";
+import type { Reason } from "../judgement/reasons.js";
 
 /** One thing that stands between a candidate and a PASS, or one harm. */
 export interface FixProblem {

@@ -1,8 +1,8 @@
 /** Finds the cheapest design that passes its trials, and also holds on the other placements of a new cluster. */
 
-import { choose } from "../../assessment/choose.js";
+import type { Risk } from "../../assessment/challenge/risks.js";
+import { choose } from "../../assessment/choice/choose.js";
 import { present } from "../../base/assert.js";
-import type { Risk } from "../../outages/risks.js";
 import { decidingMisses, type PlanRisks } from "../risks.js";
 import type { Design } from "./design.js";
 import type { DesignSearch, DesignSearchResult, RatedDesign } from "./search.js";

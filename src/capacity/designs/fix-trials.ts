@@ -7,11 +7,11 @@ import {
   type FixProblem,
   INVALID,
 } from "../../assessment/fixes/trials.js";
+import { secondsUntilCapacity } from "../../assessment/judgement/shortfalls.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { isClearlyLower } from "../../experiments/statistics/clearly-better.js";
-import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
 import { type Bounds, missesIn } from "./misses.js";
 import type { DesignSearch, RatedDesign } from "./search.js";

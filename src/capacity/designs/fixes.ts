@@ -1,12 +1,13 @@
 /** Applies remedies of `--try-fixes` to the scenario of a design. They change settings that no design chooses, and no manifests. */
+
+import { type HarmToFix, needsOf } from "../../assessment/fixes/needs.js";
+import { versionResults } from "../../assessment/version-results.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import type { ScenarioModel } from "../../cluster/model/model.js";
 import type { RunOutcome } from "../../experiments/runner/runs.js";
 import { ChangeSet, type Move } from "../../remedies/fixes/change-set.js";
 import { EditedFiles } from "../../remedies/fixes/files.js";
 import type { Wanted } from "../../remedies/fixes/fix.js";
-import { type Harm, needsOf } from "../../remedies/improvements/needs.js";
-import { versionResults } from "../../remedies/improvements/version-results.js";
 import type { FixName } from "../../remedies/list/remedy.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import type { DesignBasis } from "./basis.js";
@@ -41,7 +42,7 @@ export function withFixes(scenario: Scenario, moves: readonly Move[], { opened }
 
 /** `waitsForCapacity` is true if an RTO also bounds the wait for the required capacity, during which no request need fail. */
 export function needsIn(compiled: ScenarioModel, runs: readonly RunOutcome<CompactRun>[]) {
-  return (harm: Harm, waitsForCapacity: boolean): Wanted[] => {
+  return (harm: HarmToFix, waitsForCapacity: boolean): Wanted[] => {
     const results = versionResults({ compiled, objectives: [] }, runs, true);
     const [{ model }, run] = [results, results.runs[0]];
     const eviction: Wanted[] =

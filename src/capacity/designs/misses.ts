@@ -1,16 +1,16 @@
 /** Judges the trials of a design, and states the reasons in the terms of the search. */
 
+import type { Risk } from "../../assessment/challenge/risks.js";
+import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.js";
+import { fails, judge } from "../../assessment/judgement/judge.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
+import { secondsUntilCapacity } from "../../assessment/judgement/shortfalls.js";
 import {
   DATA_METRICS,
   evaluateObjectives,
   isUntested,
   type Verdict,
 } from "../../experiments/runner/objectives.js";
-import { isOutage, type JudgedHarm } from "../../outages/judgement/harms.js";
-import { fails, judge } from "../../outages/judgement/judge.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import { secondsUntilCapacity } from "../../outages/judgement/shortfalls.js";
-import type { Risk } from "../../outages/risks.js";
 import type { LastingOutage } from "../../outages/survivals.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";

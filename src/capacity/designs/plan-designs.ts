@@ -1,5 +1,8 @@
 /** The entry point of `seatrial plan --layouts`, which finds the cheapest design that meets a scenario's objectives. */
 
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
+import { judge } from "../../assessment/judgement/judge.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
@@ -7,9 +10,6 @@ import { compileAndValidate, openScenario } from "../../experiments/input/open-s
 import type { ResultsFolder } from "../../experiments/results/results-folder.js";
 import { keepingWorkers } from "../../experiments/runner/idle-workers.js";
 import { choose } from "../../experiments/statistics/choice.js";
-import { judge } from "../../outages/judgement/judge.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import type { ChallengeOmission } from "../../outages/risks.js";
 import { compileObjectives, type Objective } from "../../scenario/objectives.js";
 import { LAYOUTS } from "../../scenario/schema/layouts.js";
 import type { ExceptionInput } from "../../scenario/schema/requirements.js";

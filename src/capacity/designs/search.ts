@@ -12,12 +12,12 @@
  * may end differently.
  */
 
+import type { Risk } from "../../assessment/challenge/risks.js";
 import { assert, present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { clustersOf } from "../../cluster/model/clusters.js";
 import { controlPlanePricePerHour, externalPricePerHour } from "../../cluster/model/prices.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
-import type { Risk } from "../../outages/risks.js";
 import type { Scenario } from "../../scenario/schema/scenario.js";
 import { currentCounts } from "../pools.js";
 import { certainMisses } from "./arithmetic.js";

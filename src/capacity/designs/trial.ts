@@ -1,5 +1,9 @@
 /** Reduces the runs of a design under one failure to what its assessment needs. */
 
+import { judge, type PolicyOutcome } from "../../assessment/judgement/judge.js";
+import { outcomesOf } from "../../assessment/judgement/outcomes.js";
+import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import { unmodelledDoubts } from "../../assessment/judgement/results.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
@@ -9,10 +13,6 @@ import type { ScenarioModel } from "../../cluster/model/model.js";
 import { lostCentresOf } from "../../cluster/model/requirements.js";
 import type { ExperimentResult } from "../../experiments/runner/experiment.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { judge, type PolicyOutcome } from "../../outages/judgement/judge.js";
-import { outcomesOf } from "../../outages/judgement/outcomes.js";
-import { unmodelledDoubts } from "../../outages/judgement/results.js";
-import { recoveryTable } from "../../outages/recovery-table.js";
 import { finalFraction } from "../../outages/timeline.js";
 import { type RequiredRecovery, trialFactsOf } from "../../outages/trial-facts.js";
 import type { FailureOutcome } from "../../outages/types.js";

@@ -4,9 +4,10 @@
  * the nodes of the peak and no more load is left out, unless a Service or a workload is busiest in it, or a workload has
  * its fewest replicas in it.
  */
+
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { assert, present } from "../../base/assert.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import type { KnownOutage } from "../../outages/survivals.js";
 import type { Counts } from "../../placement/pools/counts.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";

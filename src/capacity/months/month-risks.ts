@@ -1,6 +1,6 @@
 /** The peak has the least free capacity, but few replicas gather more easily. A plan therefore challenges each simulated month. */
 import { least } from "d3-array";
-import { asCandidate, joinedFindings } from "../../assessment/candidates.js";
+import { asCandidate, joinedFindings } from "../../assessment/choice/candidates.js";
 import { present } from "../../base/assert.js";
 import { type CalendarMonth, monthText } from "../../base/units/calendar.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -36,7 +36,7 @@ export function challengeContextIn(
   timeline: Timeline,
   context: ChallengeContext,
 ): ChallengeContext {
-  return { ...context, depth: extremeMonths(months, timeline).includes(month) ? "plan" : "planWhenNew" };
+  return { ...context, depth: extremeMonths(months, timeline).includes(month) ? "full" : "doubts" };
 }
 
 /** Explains a missed objective in a month whose low load leaves a workload with a single replica. */

@@ -10,8 +10,8 @@ import {
 import { isScalable } from "../../kube/rules/workload-kinds.js";
 import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
 import { rootOfLoss } from "../../outages/diagnosis/diagnose.js";
-import { causeText, rootText } from "../../outages/diagnosis/root-text.js";
 import type { Root } from "../../outages/diagnosis/types.js";
+import { causeText, rootText } from "../../report/phrases/roots.js";
 import type { TopologyNode } from "../../topology/topology.js";
 import type { Explanation, Impact, Outage } from "../rules/rule.js";
 import { isHit } from "../trials/measure.js";

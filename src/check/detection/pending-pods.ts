@@ -3,7 +3,7 @@ import { NO_REASONS, type ReasonCode } from "../../base/metrics/pending-reasons.
 import type { PodRow } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { conditionsDuring, diagnosePending, refusalsToScale } from "../../outages/diagnosis/diagnose.js";
-import { chainText } from "../../outages/diagnosis/root-text.js";
+import { chainText } from "../../report/phrases/roots.js";
 import type { Explanation, Impact } from "../rules/rule.js";
 import { podsAt } from "../trials/setup.js";
 import type { TrialRun } from "../trials/simulator.js";

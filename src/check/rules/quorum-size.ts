@@ -1,7 +1,7 @@
 import { subjectText } from "../../base/words.js";
 import { fieldOfRoot } from "../../outages/diagnosis/blame.js";
-import { rootText } from "../../outages/diagnosis/root-text.js";
 import { MORE_MEMBERS } from "../../remedies/workloads/candidates.js";
+import { rootText } from "../../report/phrases/roots.js";
 import { lostQuorum, placementOf } from "../detection/outages.js";
 import { outageTitle } from "../titles.js";
 import { ZONE_SPREAD } from "./examples.js";

@@ -3,7 +3,7 @@ import { type CauseRow, rowsWithin } from "../../base/metrics/causes.js";
 import type { Replication } from "../../base/metrics/replication.js";
 import type { Micros } from "../../base/units/time.js";
 import { mainCause } from "../../outages/diagnosis/main-cause.js";
-import { causeText } from "../../outages/diagnosis/root-text.js";
+import { causeText } from "../../report/phrases/roots.js";
 
 /** Returns the causes of a Service's failed requests between two times. */
 export function causesBetween(

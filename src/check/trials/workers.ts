@@ -3,8 +3,8 @@
 import type { Figures } from "../../base/check/result.js";
 import type { FailureRow } from "../../base/metrics/replication.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
-import { notReplacedText, stagesText } from "../../outages/diagnosis/stage-text.js";
 import { replacementStages, roundedStages } from "../../outages/diagnosis/stages.js";
+import { notReplacedText, stagesText } from "../../report/phrases/stages.js";
 import { pendingPods, whyPending } from "../detection/pending-pods.js";
 import type { Impact } from "../rules/rule.js";
 import { FIGURE_STEP_US, inSeconds, isHit, measure } from "./measure.js";

@@ -11,7 +11,7 @@ import type { Model } from "../../cluster/model/model.js";
 import { shuffled } from "../../engine/random.js";
 import type { Pod } from "../../kube/api/pods.js";
 import { controllerOf } from "../../kube/rules/snapshot/controllers.js";
-import type { PlacementHistory } from "../../outages/risks.js";
+import type { PlacementHistory } from "../../outages/placement-kinds.js";
 import { podKey } from "../cluster.js";
 import { Displacement, fateOnFailedNode } from "../displacement.js";
 import { isDaemonPod } from "../nodes.js";

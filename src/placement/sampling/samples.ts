@@ -4,7 +4,7 @@ import { range } from "d3-array";
 import type { Micros } from "../../base/units/time.js";
 import type { Model, PolicyModel } from "../../cluster/model/model.js";
 import { simulatedUntil } from "../../cluster/simulate.js";
-import type { PlacementHistory } from "../../outages/risks.js";
+import type { PlacementHistory } from "../../outages/placement-kinds.js";
 import type { PluginFactory } from "../../policies/framework/plugin.js";
 import { HARD_ORDERS } from "../orders.js";
 import { settleDescheduler } from "./descheduling.js";

@@ -1,10 +1,11 @@
 /** Why a store has lost acknowledged writes, and the remedies. Unlike those of the other entries, their texts are sentences. */
+
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { capitalised, nameText } from "../../base/words.js";
 import type { DataStorage } from "../../cluster/applications/rules/model.js";
 import type { DiagnosedRun } from "../../outages/diagnosis/types.js";
-import type { ScenarioResults, SyncStore } from "../../outages/scenario-results.js";
+import type { StoreTraits, SyncStore } from "../../outages/store-traits.js";
 import { quorumAdvice } from "./quorum.js";
 import { fix, type Remedies, worded } from "./remedy.js";
 
@@ -35,7 +36,7 @@ const CLAIM = "Keep the data on a PersistentVolumeClaim";
 /** A workload has the RPO of its storage, unless it lost more by itself. */
 export function storeThatLost(
   owner: string,
-  { storage }: Pick<ScenarioResults, "storage">,
+  { storage }: Pick<StoreTraits, "storage">,
   rpoOf: (of: string) => number | undefined,
 ): string {
   return (
@@ -44,7 +45,7 @@ export function storeThatLost(
 }
 
 /** `isTotal` is true if no copy was left. */
-export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: ScenarioResults): Loss {
+export function lossOf(of: string, isTotal: boolean, run: DiagnosedRun, stores: StoreTraits): Loss {
   const { conditions = [], causes = [] } = run;
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
@@ -91,11 +92,7 @@ function otherPlaces(of: string): Remedies {
     : [fix("spread"), fix("members")];
 }
 
-function twoWriters(
-  of: string,
-  conditions: readonly ConditionRow[],
-  stores: ScenarioResults,
-): Loss | undefined {
+function twoWriters(of: string, conditions: readonly ConditionRow[], stores: StoreTraits): Loss | undefined {
   const name = nameText(of);
   const rows = conditions.filter((one) => one.of === of);
   const shutdown = rows.find(({ facts }) => facts?.isSmartShutdown);
@@ -142,7 +139,7 @@ function twoWriters(
 function missingWrites(
   of: string,
   rows: readonly ConditionRow[],
-  stores: ScenarioResults,
+  stores: StoreTraits,
   keepQuorum: Remedies,
 ): Loss {
   const name = nameText(of);

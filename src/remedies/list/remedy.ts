@@ -2,11 +2,12 @@
  * The one list of remedies for each cause. The words of a remedy are the advice of every report, and its fix is what
  * `--try-fixes` simulates (remedies/fixes). This folder imports no fix, so a report does not load the code that edits files.
  */
+
 import type { CauseFacts, Safeguard } from "../../base/metrics/cause-facts.js";
 import type { CauseRow, Effect } from "../../base/metrics/causes.js";
 import type { ExplainedWait, Root } from "../../outages/diagnosis/types.js";
-import type { RiskNeed } from "../../outages/risks.js";
 import type { RunCauses } from "./quorum.js";
+import type { RiskNeed } from "./risks.js";
 
 /**
  * An outage can have several causes. Across their lists, settings and replicas come before shorter timers, which react to short

@@ -1,5 +1,17 @@
 /** The remedies for a placement on which a failure has missed an objective. Those for the causes of that run follow them. */
-import type { ExposureKind, RiskNeed } from "../../outages/risks.js";
+import type { ExposureKind, PlacementHistory } from "../../outages/placement-kinds.js";
+
+/** A fix that prevents a placement. */
+export interface RiskNeed {
+  readonly fix: "spread" | "replicas" | "keepAway";
+  readonly subject: string;
+  /** `topologyKeys` are the labels of the domains in which the pods have gathered, and `others` the workloads beside them. */
+  readonly risk: {
+    readonly history: PlacementHistory;
+    readonly topologyKeys: readonly string[];
+    readonly others?: readonly string[];
+  };
+}
 
 /** `size` is the number of pods or members. No rule can spread one of them, nor move a role. */
 export function fixesForRisk(kind: ExposureKind, size: number): RiskNeed["fix"][] {

@@ -3,8 +3,8 @@ import { type Recoveries, USUAL_RECOVERIES } from "../../base/metrics/cause-fact
 import { percentText } from "../../base/metrics/metric-text.js";
 import { listText, nameText, subjectText } from "../../base/words.js";
 import { HIGHEST_USER_DEFINABLE_PRIORITY } from "../../kube/api/well-known.js";
-import { NODE_RULE_TEXTS } from "../../outages/diagnosis/root-text.js";
 import type { RecoveryStep, Root } from "../../outages/diagnosis/types.js";
+import { NODE_RULE_TEXTS } from "../../report/phrases/roots.js";
 import { LABEL_REGION } from "../../topology/topology.js";
 import { pendingPods } from "./capacity.js";
 import { CAUSE_REMEDIES } from "./causes.js";

@@ -1,5 +1,6 @@
 /** The phrases that all output formats of a check share. */
 
+import type { VerdictStatus } from "../../assessment/judgement/judge.js";
 import type { Assumption } from "../../base/assumption.js";
 import { conditionText } from "../../base/check/condition-text.js";
 import { outlastsRepair } from "../../base/check/recovery.js";
@@ -28,7 +29,6 @@ import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText, subjectText } from "../../base/words.js";
 import { checkStatus, isSerious } from "../../check/status.js";
-import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import { intentText } from "./gate.js";
 import {
   hasOtherEnvironments,

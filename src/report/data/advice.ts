@@ -1,12 +1,11 @@
 /** What the first page of a report suggests to change: the improvements that were tried, or else the remedies. */
 
+import { capacityRemedy, harmsToRemedy } from "../../assessment/fixes/harms-to-remedy.js";
+import { fails, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { present } from "../../base/assert.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { harmText } from "../../outages/judgement/harm-text.js";
-import { fails, REQUEST_METRICS } from "../../outages/judgement/judge.js";
-import { capacityRemedy, harmsToRemedy } from "../../remedies/harms.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
 import {
   effectText,
@@ -16,6 +15,7 @@ import {
   unfixedText,
   wasTriedInVain,
 } from "../improvement-text.js";
+import { harmText } from "../phrases/harms.js";
 import { fixesLoss } from "../risk-text.js";
 import type { ExplainedState } from "../states.js";
 import { decidingCauses } from "../summary/prose.js";

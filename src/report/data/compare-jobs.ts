@@ -1,8 +1,9 @@
 /** The matrix that shows what became of the Jobs under each policy. */
+
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { ConditionName } from "../../base/metrics/conditions.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { boundsText, subjectText } from "../../base/words.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { AnyChart, HeatCell } from "./chart-types.js";
 import type { PolicySummary } from "./compare-matrices.js";
 

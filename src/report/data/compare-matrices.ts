@@ -1,6 +1,7 @@
 /** The matrices that show how each Service and each isolation rule fares under each policy. */
+
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { durationText } from "../../base/units/duration-text.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { isolationResults, type RuleResult } from "../summary/facts/isolation.js";
 import { isHarmed, serviceState } from "../summary/services.js";
 import { PolicyResults, runValueText } from "../summary/spread.js";

@@ -1,10 +1,11 @@
 /** The distribution of waits under each policy, over all runs. */
+
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { WAIT_BUCKETS_S, type WaitHistogram } from "../../base/metrics/waits.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { AnyChart, DistributionCurve, DistributionGroup } from "./chart-types.js";
 
 /** A shorter wait is only the scheduler's processing time. */

@@ -1,12 +1,12 @@
 /** The data of the report that compares scheduling policies. */
 
+import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { untilRepairText } from "../../base/metrics/run-values.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { countText, listText } from "../../base/words.js";
-import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankingTable, rankingTable } from "../ranking-table.js";
 import { measuredText } from "../recovery-text.js";
 import { SERVERS_HINT } from "../summary/challenge-text.js";

@@ -1,5 +1,6 @@
 /** The data of the report of `seatrial plan --layouts`, which uses the page of a plan. */
 
+import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { VERSION } from "../../base/version.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
@@ -8,7 +9,6 @@ import type { RatedDesign } from "../../capacity/designs/search.js";
 import { isIntact } from "../../capacity/designs/trial.js";
 import type { Model } from "../../cluster/model/model.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
-import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { caveatsOf } from "../../remedies/fixes/change-set.js";
 import { addedLatencyText, slowestService } from "../added-latency.js";
 import { designAnswer } from "../designs/answer.js";

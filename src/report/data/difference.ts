@@ -1,11 +1,11 @@
 /** Compares two variants of a scenario metric by metric: two policies, or the two sides of a what-if. */
 
+import type { MetricSummary } from "../../assessment/scenario-results.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { MetricRef, RankedDifference, Ranking } from "../../base/metrics/ranking.js";
 import { countText } from "../../base/words.js";
 import { rankedMetric } from "../../experiments/results/rankings.js";
 import { isClearlyWorse, rankAll } from "../../experiments/statistics/ranking.js";
-import type { MetricSummary } from "../../outages/scenario-results.js";
 import { shownMetrics } from "../shown-metrics.js";
 import { metricTitle } from "../summary/spread.js";
 import { significanceText } from "./chart-text.js";

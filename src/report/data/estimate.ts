@@ -1,9 +1,10 @@
 /** Converts the statistics of a metric into what the charts draw. */
+
+import type { EvaluatedObjective, MetricSummary } from "../../assessment/scenario-results.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { RankedDifference } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import { unrecoveredFirst } from "../../base/metrics/run-values.js";
-import type { EvaluatedObjective, MetricSummary } from "../../outages/scenario-results.js";
 import type { ComparisonOutcome, Estimate, Limit } from "./chart-types.js";
 
 /** More single runs than this cannot be told apart in a chart. */

@@ -1,7 +1,7 @@
 /** The cells of a heat map that shows one metric for the variants of a Study or an EtcdStudy. */
 
+import type { MetricSummary } from "../../assessment/scenario-results.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
-import type { MetricSummary } from "../../outages/scenario-results.js";
 import { estimateLines, meanText, spreadNote } from "./chart-text.js";
 import type { HeatCell } from "./chart-types.js";
 import { betterOf, estimateOf } from "./estimate.js";

@@ -1,11 +1,6 @@
 /** The data of the report that compares layouts. */
 
-import { amountText } from "../../base/metrics/metric-text.js";
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { parseSubject } from "../../base/metrics/subject.js";
-import { durationText } from "../../base/units/duration-text.js";
-import { countText, listText, nameText } from "../../base/words.js";
-import { missedIn } from "../../outages/choices/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layout-judgement.js";
 import {
   carriedFraction,
   cellOf,
@@ -15,16 +10,21 @@ import {
   lossesOf,
   outcomeOf,
   shortfallOf,
-} from "../../outages/choices/layout-outcomes.js";
+} from "../../assessment/choice/layout-outcomes.js";
 import {
   failuresByInterest,
   isRecommended,
   type LayoutRanking,
   type RatedLayout,
   rankLayouts,
-} from "../../outages/choices/layout-ranking.js";
-import type { LayoutCell, LayoutSketch, LayoutView } from "../../outages/choices/layouts-view.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
+} from "../../assessment/choice/layout-ranking.js";
+import type { LayoutCell, LayoutSketch, LayoutView } from "../../assessment/choice/layouts-view.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
+import { amountText } from "../../base/metrics/metric-text.js";
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
+import { parseSubject } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { countText, listText, nameText } from "../../base/words.js";
 import type { LayoutsDetails } from "../experiment-details.js";
 import {
   applicationLatencies,

@@ -1,11 +1,12 @@
 /** Shows which policies or variants meet which objectives. */
+
+import { isMissed } from "../../assessment/judgement/judge.js";
+import type { EvaluatedObjective } from "../../assessment/scenario-results.js";
 import { METRICS, type MetricTable } from "../../base/metrics/metric-table.js";
 import { boundText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { isMissed } from "../../outages/judgement/judge.js";
-import type { EvaluatedObjective } from "../../outages/scenario-results.js";
 import { objectiveHealth, worstVerdict } from "../summary/objectives.js";
 import { metricTitle } from "../summary/spread.js";
 import { NO_VALUE } from "./chart-text.js";

@@ -1,7 +1,7 @@
 /** The data of the report of `seatrial plan`. */
 
+import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
-import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { planAnswer } from "../plan/answer.js";
 import { inputNotes } from "../plan/inputs.js";
 import { openingNotes } from "../plan/opening.js";

@@ -1,7 +1,8 @@
 /** Turns rankings of policies or variants into charts and into the large numbers of a verdict. */
+
+import type { MetricSummary } from "../../assessment/scenario-results.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
 import { capitalised, listText } from "../../base/words.js";
-import type { MetricSummary } from "../../outages/scenario-results.js";
 import { lacksMean, showsDifference, tieSentences } from "../summary/ranking-text.js";
 import { metricTitle } from "../summary/spread.js";
 import { differenceParts, meanText, quantityText, significanceText, spreadNote } from "./chart-text.js";

@@ -1,9 +1,9 @@
 /** The recovery table that opens a report, with every value formatted. */
 
+import { decidingRow } from "../../assessment/judgement/recovery-table.js";
+import { areObjectivesAssumed, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { nameText, rangeText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";
-import { decidingRow } from "../../outages/recovery-table.js";
-import { areObjectivesAssumed, type ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome, RecoveryRow, RecoveryTable } from "../../outages/types.js";
 import { failureGroups, worstStores } from "../failure-groups.js";
 import {

@@ -1,6 +1,6 @@
 /** The risks of placements on a page, each with its fix and the command that repeats it. */
 
-import type { WitnessFile } from "../../outages/risks.js";
+import type { WitnessFile } from "../../assessment/challenge/risks.js";
 import { doubtClause } from "../doubt-text.js";
 import { riskGroups, witnessCommand } from "../risk-text.js";
 import type { Answer } from "../summary/types.js";

@@ -2,6 +2,8 @@
  * The recovery breakdowns of the report. Each bar is the slowest recovery of one workload in any run. A mean
  * over runs is not shown, because it can describe a recovery that no run had.
  */
+
+import { isChosen } from "../../assessment/challenge/risks.js";
 import { CAPACITY_STAGES, USER_STAGES } from "../../base/metrics/recovery-breakdown.js";
 import type { FailureRow, Replication } from "../../base/metrics/replication.js";
 import { worseFirst } from "../../base/metrics/run-values.js";
@@ -9,7 +11,6 @@ import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { workloadKindOfSubject } from "../../kube/rules/workload-kinds.js";
-import { isChosen } from "../../outages/risks.js";
 import { stageLabel } from "./timeline-recovery.js";
 import type { StageGroup } from "./timeline-types.js";
 

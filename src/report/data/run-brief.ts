@@ -1,8 +1,8 @@
 /** The parts that only the short report of a scenario with objectives or failures has. */
 
+import type { VerdictStatus } from "../../assessment/judgement/judge.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { countText, listText } from "../../base/words.js";
-import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { withCourses } from "../course-text.js";
 import { type MarginText, marginRows, marginsNote } from "../margin-text.js";

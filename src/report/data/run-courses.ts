@@ -1,10 +1,10 @@
 /** The timelines of the recoveries in a report. */
 import { secondsText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { shownStages } from "../../outages/diagnosis/stage-text.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { type CourseTable, recoveryCourse, wayBackCourse, withCourses } from "../course-text.js";
 import { aftermathSentences } from "../disaster-text.js";
+import { shownStages } from "../phrases/stages.js";
 import type { FailureResults } from "./run-failures.js";
 
 export interface Course {

@@ -1,5 +1,5 @@
 /** Divides the results by failure, so that no table or chart of a page mixes the runs of unlike failures. */
-import { inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
+import { inputUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
 

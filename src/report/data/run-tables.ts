@@ -1,15 +1,15 @@
 /** The tables below the first screen of the report, with every value formatted. */
 
-import { METRICS } from "../../base/metrics/metric-table.js";
-import { boundText } from "../../base/metrics/metric-text.js";
-import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
-import { listText } from "../../base/words.js";
-import { isChosen } from "../../outages/risks.js";
+import { isChosen } from "../../assessment/challenge/risks.js";
 import {
   areObjectivesAssumed,
   type EvaluatedObjective,
   type ScenarioResults,
-} from "../../outages/scenario-results.js";
+} from "../../assessment/scenario-results.js";
+import { METRICS } from "../../base/metrics/metric-table.js";
+import { boundText } from "../../base/metrics/metric-text.js";
+import { isOneCluster, qualifiedName } from "../../base/metrics/subject.js";
+import { listText } from "../../base/words.js";
 import { pendingGroups, queueResults, requestedResources } from "../summary/facts/capacity.js";
 import { isolationResults } from "../summary/facts/isolation.js";
 import { objectiveHealth } from "../summary/objectives.js";

@@ -1,10 +1,10 @@
 /** The data of the report on a scenario's runs. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { CompactRun } from "../../base/metrics/replication.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { countText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { loadSentences } from "../disaster-text.js";
 import type { SourcedInputs } from "../print/inputs.js";
 import { type Prediction, predictionOf } from "../print/prediction.js";

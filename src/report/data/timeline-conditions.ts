@@ -6,7 +6,7 @@ import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { capitalised, countText, nameText } from "../../base/words.js";
-import { causeText } from "../../outages/diagnosis/root-text.js";
+import { causeText } from "../phrases/roots.js";
 import type { Lane, Segment } from "./timeline-types.js";
 
 /** A period is left out if it explains less than this fraction of a Service's failed requests. */

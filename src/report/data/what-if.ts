@@ -1,11 +1,11 @@
 /** Compares a scenario without and with a change, under each failure, and puts first what changed most. */
 
+import type { MetricSummary } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
 import { type MeasuredRun, summarise } from "../../experiments/statistics/summary.js";
-import type { MetricSummary } from "../../outages/scenario-results.js";
 import type { DifferenceData } from "./chart-types.js";
 import { differenceOf, furtherRankings, keyOf } from "./difference.js";
 import { titleUnder } from "./run-failures.js";

@@ -1,5 +1,6 @@
 /** The answer of `seatrial plan --layouts`, as sentences and tables that the terminal and the report share. */
 
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { TextTable } from "../../base/text-table.js";
 import { groupedBy } from "../../base/units/lists.js";
@@ -9,7 +10,6 @@ import type { ChosenDesign, DesignPlan } from "../../capacity/designs/plan-desig
 import type { RatedDesign } from "../../capacity/designs/search.js";
 import type { DesignAlternative } from "../../capacity/designs/trade-offs.js";
 import { judgeDesign } from "../../capacity/status.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import { addedLatencyText } from "../added-latency.js";
 import { type PlanOpening, planOpening } from "../plan/opening.js";
 import { conditionText } from "../plan/risks.js";

@@ -1,5 +1,7 @@
 /** What limits the answer of `seatrial plan --layouts`: its reasons, its notes and its assumptions. */
 
+import { isOutage } from "../../assessment/judgement/harms.js";
+import type { Reason, ReasonKind } from "../../assessment/judgement/reasons.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { type ClassifiedFailure, selectorsText } from "../../base/failures/failure-selectors.js";
 import { amountText } from "../../base/metrics/metric-text.js";
@@ -20,12 +22,10 @@ import { externalPricePerHour } from "../../cluster/model/prices.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { subjectOf } from "../../kube/rules/workload-kinds.js";
 import { hasLostData } from "../../outages/data-losses.js";
-import { outagesText } from "../../outages/judgement/harm-text.js";
-import { isOutage } from "../../outages/judgement/harms.js";
-import type { Reason, ReasonKind } from "../../outages/judgement/reasons.js";
 import { FENCE_TIME } from "../../scenario/applications/runbook-steps.js";
 import { isOnLatency } from "../../scenario/objectives.js";
 import { fullReference } from "../../scenario/scalars.js";
+import { outagesText } from "../phrases/harms.js";
 import { storeTexts } from "./changes.js";
 import { stricterOf } from "./improvement.js";
 import {

@@ -1,5 +1,6 @@
 /** Says what has to change to get from today's design to another. */
 
+import type { LayoutSketch } from "../../assessment/choice/layouts-view.js";
 import { parseSubject } from "../../base/metrics/subject.js";
 import { sortTexts } from "../../base/units/lists.js";
 import { countText, listText, nameText } from "../../base/words.js";
@@ -14,7 +15,6 @@ import type { StoreChoice } from "../../capacity/designs/stores.js";
 import { type DesignTrial, isIntact } from "../../capacity/designs/trial.js";
 import { currentCounts } from "../../capacity/pools.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { LayoutSketch } from "../../outages/choices/layouts-view.js";
 import { sketchOf } from "../layout-sketch.js";
 
 /** `model` is that of the design. */

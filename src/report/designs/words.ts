@@ -18,9 +18,9 @@ import type { RatedDesign } from "../../capacity/designs/search.js";
 import { NO_FAILURE } from "../../capacity/designs/trial.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { currencyPrefix } from "../../kube/machines/currencies.js";
-import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { PendingPod } from "../../placement/pools/pending-pods.js";
 import { isOnLatency, type Objective } from "../../scenario/objectives.js";
+import { outagesText } from "../phrases/harms.js";
 import { riskClause } from "../risk-text.js";
 
 type Context = Pick<DesignPlan, "basis" | "goal">;

@@ -1,5 +1,6 @@
 /** Puts the comparison of a drill into words, and into stages.csv. */
 
+import { fails, type ObjectiveMeasurement } from "../../assessment/judgement/judge.js";
 import { present } from "../../base/assert.js";
 import { valueText } from "../../base/metrics/metric-text.js";
 import { durationText, secondsText } from "../../base/units/duration-text.js";
@@ -13,7 +14,6 @@ import { counterpartId, isAmount } from "../../drill/stages.js";
 import type { DrillComparison, Prediction } from "../../drill/types.js";
 import { seconds, type Table, type TableCell } from "../../experiments/results/columns.js";
 import { formatProblem } from "../../kube/read/problems.js";
-import { fails, type ObjectiveMeasurement } from "../../outages/judgement/judge.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { reasonSentence } from "../summary/reason-text.js";
 import { modelVerdict, timeText } from "./sheet.js";

@@ -1,11 +1,11 @@
 /** The answer of `seatrial plan` in words. The terminal and the report both show it, whichever search found it. */
 
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import type { TextTable } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
 import { lossText } from "../../capacity/detail-text.js";
 import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { judgePlan } from "../../capacity/status.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import type { Note, VerdictData } from "../data/report.js";
 import { omissionSentence } from "../summary/omissions.js";
 import { type BreakdownAnswer, breakdownAnswer } from "./breakdown.js";

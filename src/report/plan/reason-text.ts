@@ -1,6 +1,7 @@
 /** Words the reasons that only a plan of nodes has. Each is one sentence, which for a WARN says what decides it. */
 
 import { sum } from "d3-array";
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
@@ -13,9 +14,8 @@ import type { CapacityPlan } from "../../capacity/plan-capacity.js";
 import { PHASE_TEXTS } from "../../capacity/plan-phases.js";
 import { unpricedGroups } from "../../capacity/pools.js";
 import type { SetAside } from "../../capacity/set-aside.js";
-import { outagesText } from "../../outages/judgement/harm-text.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
 import { objectiveSubject } from "../data/objective-matrix.js";
+import { outagesText } from "../phrases/harms.js";
 import { lowerCased } from "../summary/spread.js";
 import { podsToday } from "./autoscalers.js";
 import { monthName } from "./months.js";

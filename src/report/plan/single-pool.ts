@@ -1,15 +1,16 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
 
+import { rowOf } from "../../assessment/judgement/certainty.js";
+import { failsRequirement } from "../../assessment/judgement/shortfalls.js";
 import { commandLine } from "../../base/command-line.js";
 import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import { termFor } from "../../base/topology-terms.js";
 import { capitalised } from "../../base/words.js";
-import { doubtsAt, rowOf, undecidedFor } from "../../capacity/certainty.js";
+import { doubtsAt, undecidedFor } from "../../capacity/certainty.js";
 import type { CountEvaluation, SinglePoolPlan } from "../../capacity/single-pool.js";
 import type { Verdict } from "../../experiments/runner/objectives.js";
 import type { SummaryRow } from "../../experiments/statistics/summary.js";
-import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import { estimateOf } from "../data/estimate.js";
 import { byObjective, objectiveSubject, verdictValueText } from "../data/objective-matrix.js";
 import type { Note } from "../data/report.js";

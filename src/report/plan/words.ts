@@ -3,10 +3,10 @@
 import { counted } from "../../base/text-table.js";
 import { type TopologyTerms, termFor } from "../../base/topology-terms.js";
 import { gatheringText, lossText } from "../../capacity/detail-text.js";
-import { outagesText } from "../../outages/judgement/harm-text.js";
 import type { Survival } from "../../outages/survivals.js";
 import type { FitResult } from "../../placement/pools/plan-cluster.js";
 import { constraintsOf } from "../../remedies/constraints.js";
+import { outagesText } from "../phrases/harms.js";
 
 export type Terms = TopologyTerms | undefined;
 

@@ -1,4 +1,6 @@
 /** Lists the inputs on which the recovery times and the losses of data rest, each with its source. */
+
+import { detectingUs, reroutingUs } from "../../assessment/margins/changes.js";
 import { amountText, percentText } from "../../base/metrics/metric-text.js";
 import { namePattern } from "../../base/name-pattern.js";
 import { isStep } from "../../base/step-kinds.js";
@@ -18,7 +20,6 @@ import { mean } from "../../engine/variates.js";
 import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
 import type { YamlPath } from "../../kube/read/yaml-document.js";
 import { amountOf } from "../../policies/framework/pod-requests.js";
-import { detectingUs, reroutingUs } from "../../remedies/margins/changes.js";
 import { meanFailoverUs } from "../../scenario/applications/describe.js";
 import { matchingPaths, stepsOf } from "../../scenario/assumptions.js";
 import { fractionOf, fullReference } from "../../scenario/scalars.js";

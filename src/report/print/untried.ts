@@ -1,8 +1,9 @@
 /** Names the failures about which a prediction says nothing. */
+
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { termFor } from "../../base/topology-terms.js";
 import { listText } from "../../base/words.js";
 import type { Model } from "../../cluster/model/model.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import { failureCount } from "../failure-groups.js";
 

@@ -1,11 +1,11 @@
 /** Adds the defaults that decided the outages and the losses of data to the assumptions of a summary. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Assumption, OutageDefault } from "../../base/assumption.js";
 import { kindOfRecorded } from "../../base/failures/failure-kinds.js";
 import { failureNameOf } from "../../base/failures/occurrence-names.js";
 import { listText, nameText } from "../../base/words.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { RankedCause } from "../causes.js";
 import { isHarmed, isUnrecovered } from "./services.js";

@@ -1,11 +1,12 @@
 /** Says how a policy fares under other losses, and how many nodes it needs to survive them. */
+
+import type { PolicyWeakness } from "../../assessment/choice/loss-trials.js";
+import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
+import type { PolicyNeed } from "../../assessment/choice/policy-needs.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
-import type { PolicyWeakness } from "../../outages/choices/loss-trials.js";
-import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
-import type { PolicyNeed } from "../../outages/choices/policy-needs.js";
 import { lossesText } from "../plan/words.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { whenText } from "./objective-text.js";

@@ -1,5 +1,24 @@
 /** Puts the choice of a policy into words: which one to choose, its gain and its price, and which to avoid. */
 
+import type { FaultRuns } from "../../assessment/choice/fault-runs.js";
+import {
+  MEAN_WAIT,
+  type PolicyChoice,
+  type PolicyFault,
+  type PolicyFigures,
+  recoverySeconds,
+} from "../../assessment/choice/policy-choice.js";
+import {
+  figuresOf,
+  type Gain,
+  gainOf,
+  isConfirmed,
+  lastFault,
+  rowsOf,
+  slowerThanRival,
+} from "../../assessment/choice/policy-reliability.js";
+import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+import { fails } from "../../assessment/judgement/judge.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import { isSkew } from "../../base/metrics/packing-metrics.js";
 import type { RankedRow, Ranking } from "../../base/metrics/ranking.js";
@@ -11,25 +30,6 @@ import type { PendingRisk } from "../../experiments/statistics/placed-work.js";
 import { NEGLIGIBLE } from "../../experiments/statistics/ranking.js";
 import type { SlowerRecovery } from "../../experiments/statistics/slower-recovery.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
-import type { FaultRuns } from "../../outages/choices/fault-runs.js";
-import {
-  MEAN_WAIT,
-  type PolicyChoice,
-  type PolicyFault,
-  type PolicyFigures,
-  recoverySeconds,
-} from "../../outages/choices/policy-choice.js";
-import {
-  figuresOf,
-  type Gain,
-  gainOf,
-  isConfirmed,
-  lastFault,
-  rowsOf,
-  slowerThanRival,
-} from "../../outages/choices/policy-doubts.js";
-import type { PolicyTable } from "../../outages/choices/policy-table.js";
-import { fails } from "../../outages/judgement/judge.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
 import { lossesText } from "../plan/words.js";
 import { challengeDoubts, needClause } from "./challenge-text.js";

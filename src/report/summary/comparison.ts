@@ -1,14 +1,14 @@
 /** Puts a comparison of scheduling policies into sentences. */
 
+import { challengedChoice } from "../../assessment/choice/policy-challenge.js";
+import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
+import { idleLeader, rowsOf } from "../../assessment/choice/policy-reliability.js";
+import { type PolicyTable, policyTableOf } from "../../assessment/choice/policy-table.js";
+import { isJobFailure } from "../../assessment/judgement/states.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, listText, nameText } from "../../base/words.js";
-import { challengedChoice } from "../../outages/choices/policy-challenge.js";
-import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
-import { idleLeader, rowsOf } from "../../outages/choices/policy-doubts.js";
-import { type PolicyTable, policyTableOf } from "../../outages/choices/policy-table.js";
-import { isJobFailure } from "../../outages/judgement/states.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { describedConditions } from "../condition-sentences.js";
 import { horizonText } from "../recovery-text.js";
 import { riskGroups } from "../risk-text.js";

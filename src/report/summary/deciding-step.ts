@@ -1,10 +1,11 @@
 /** Names the edit or the command that turns a WARN, or an undecided objective, into a PASS or a FAIL. */
+
+import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
+import { SIMPLIFICATIONS } from "../../assessment/simplifications/table.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import type { SimplificationName } from "../../base/simplification-names.js";
 import { nameText } from "../../base/words.js";
-import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
 import { wasStarting } from "../../outages/recovery-time.js";
-import { SIMPLIFICATIONS } from "../../outages/simplifications/table.js";
 import { horizonFlag } from "../recovery-text.js";
 import type { FactSources } from "./facts/fact.js";
 

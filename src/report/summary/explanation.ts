@@ -3,18 +3,18 @@
  * failure, the same Service or store, and its worst run.
  */
 
+import { isChosen, type ReportedRisk, reportedFindings } from "../../assessment/challenge/risks.js";
+import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
+import { harmKindOf } from "../../assessment/judgement/harm-kind.js";
+import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";
+import type { Reason } from "../../assessment/judgement/reasons.js";
 import { present } from "../../base/assert.js";
 import { outageStartUs } from "../../base/metrics/replication.js";
 import { isPlacedStore } from "../../base/metrics/subject.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { capitalised, nameText } from "../../base/words.js";
 import { hasLostData } from "../../outages/data-losses.js";
-import { harmKindOf } from "../../outages/judgement/harm-kind.js";
-import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
-import type { Reason } from "../../outages/judgement/reasons.js";
-import { isChosen, type ReportedRisk, reportedFindings } from "../../outages/risks.js";
 import type { FailureOutcome } from "../../outages/types.js";
-import { capacityRemedy } from "../../remedies/harms.js";
 import { quorumAdvice } from "../../remedies/list/quorum.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { recoveryCourse } from "../course-text.js";

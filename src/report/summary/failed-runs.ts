@@ -1,5 +1,5 @@
 /** Puts the runs that ended in an error first, because any other result is then incomplete. */
-import type { ScenarioResults } from "../../outages/scenario-results.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { verdictOf } from "./prose.js";
 import type { Summary } from "./types.js";
 

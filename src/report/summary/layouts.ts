@@ -1,8 +1,11 @@
 /** Puts the choice of a layout into words: which one to choose, why, and which to avoid. */
 
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { listText } from "../../base/words.js";
-import { isMissedIn, isUndecidedIn, judgeLayouts, missedIn } from "../../outages/choices/layout-judgement.js";
+import {
+  isMissedIn,
+  isUndecidedIn,
+  judgeLayouts,
+  missedIn,
+} from "../../assessment/choice/layout-judgement.js";
 import {
   hasClusters,
   isReplicatedDifferently,
@@ -11,7 +14,7 @@ import {
   outcomeOf,
   SHORTFALLS,
   shortfallOf,
-} from "../../outages/choices/layout-outcomes.js";
+} from "../../assessment/choice/layout-outcomes.js";
 import {
   AVOIDED_MAX,
   decidingCell,
@@ -20,8 +23,10 @@ import {
   type LayoutRanking,
   type Merit,
   type RatedLayout,
-} from "../../outages/choices/layout-ranking.js";
-import { reliesOn } from "../../outages/judgement/judge.js";
+} from "../../assessment/choice/layout-ranking.js";
+import { reliesOn } from "../../assessment/judgement/judge.js";
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
+import { listText } from "../../base/words.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import {
   applicationLatencies,

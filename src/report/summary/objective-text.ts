@@ -1,5 +1,6 @@
 /** Puts the result of one objective into words, always with the value that was measured. */
 
+import type { EvaluatedObjective } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { partsOfName } from "../../base/failures/occurrence-names.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -7,7 +8,6 @@ import { boundText, percentText, preciseValueText, shortBoundText } from "../../
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import { listText, nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import type { EvaluatedObjective } from "../../outages/scenario-results.js";
 import { underText } from "./prose.js";
 import { closeAmountText, metricPhrase, metricTitle } from "./spread.js";
 

@@ -1,12 +1,13 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
+
+import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../assessment/judgement/judge.js";
+import { judgeObjective, NO_TEST } from "../../assessment/judgement/results.js";
+import type { EvaluatedObjective, ScenarioResults } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { boundText } from "../../base/metrics/metric-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { listText, nameText } from "../../base/words.js";
-import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../outages/judgement/judge.js";
-import { judgeObjective, NO_TEST } from "../../outages/judgement/results.js";
-import type { EvaluatedObjective, ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
 import { measuredText, objectiveCells, objectiveSentence } from "./objective-text.js";
 import type { ObjectiveResult } from "./types.js";

@@ -1,7 +1,8 @@
 /** Gives an answer its label, and says so if it lacks the challenge. */
+
+import type { ChallengeOmission } from "../../assessment/challenge/risks.js";
 import { labelOf } from "../../assessment/label.js";
 import { unreachable } from "../../base/assert.js";
-import type { ChallengeOmission } from "../../outages/risks.js";
 import { verdictOf } from "./prose.js";
 import type { Answer } from "./types.js";
 

@@ -1,5 +1,6 @@
 /** Describes what happened around a Service's longest outage: autoscaling, a late recovery, and a further outage. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { rowsWithin } from "../../base/metrics/causes.js";
 import type { ConditionRow } from "../../base/metrics/conditions.js";
 import { type FailureRow, outageStartUs, type SeriesTable } from "../../base/metrics/replication.js";
@@ -7,7 +8,6 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { countText, nameText } from "../../base/words.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentClause, incidentsNamed } from "../incidents.js";
 import { rowOfService, slowestFailure } from "./services.js";

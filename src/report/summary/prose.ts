@@ -1,9 +1,9 @@
 /** The sentences that the terminal and the pages both build from a summary. */
 
+import type { VerdictStatus } from "../../assessment/judgement/judge.js";
 import { type Assumption, shownFileOf } from "../../base/assumption.js";
 import { percentText } from "../../base/metrics/metric-text.js";
 import { SECOND } from "../../base/units/time.js";
-import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import type { RankedCause } from "../causes.js";
 import type { RankedFact } from "./facts/table.js";
 import type { Headline, ObjectiveResult, Summary } from "./types.js";

@@ -1,14 +1,14 @@
 /** Puts the reasons of a judgement into words, for every command. */
 
+import { fails, type Judgement, statusOf } from "../../assessment/judgement/judge.js";
+import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../assessment/judgement/reasons.js";
 import { unreachable } from "../../base/assert.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { capitalised, nameText, subjectText } from "../../base/words.js";
-import { harmText } from "../../outages/judgement/harm-text.js";
-import { fails, type Judgement, statusOf } from "../../outages/judgement/judge.js";
-import { isOfPlan, REASONS, type Reason, type ReasonKind } from "../../outages/judgement/reasons.js";
 import { doubtClause } from "../doubt-text.js";
+import { harmText } from "../phrases/harms.js";
 import { METRIC_NAMES } from "../recovery-text.js";
 import { riskClause } from "../risk-text.js";
 import { stateText } from "../states.js";

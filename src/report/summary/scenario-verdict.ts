@@ -1,15 +1,15 @@
 /** Orders the sentences of a scenario's verdict: whether the objectives are met, why it has its label, and the rest. */
 
+import { isOfPlannedClusters } from "../../assessment/choice/policy-table.js";
+import { type Judgement, statusOf, type VerdictStatus } from "../../assessment/judgement/judge.js";
+import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
+import { requiresAnything } from "../../assessment/judgement/requirements.js";
+import { requirementsIn } from "../../assessment/judgement/results.js";
+import { failsRequirement } from "../../assessment/judgement/shortfalls.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { isOfPlannedClusters } from "../../outages/choices/policy-table.js";
-import { type Judgement, statusOf, type VerdictStatus } from "../../outages/judgement/judge.js";
-import { REASONS, type Reason } from "../../outages/judgement/reasons.js";
-import { requiresAnything } from "../../outages/judgement/requirements.js";
-import { requirementsIn } from "../../outages/judgement/results.js";
-import { failsRequirement } from "../../outages/judgement/shortfalls.js";
 import {
   type FailureOutcome,
   REQUIREMENTS,

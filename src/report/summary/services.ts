@@ -1,5 +1,6 @@
 /** Computes how much each Service was harmed in the median run and in the worst run. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { FAILED_MIN, isDown } from "../../base/metrics/down.js";
 import { recoveryIn } from "../../base/metrics/outage-ends.js";
 import type { FailureRow, RunValue, ServiceRecovery } from "../../base/metrics/replication.js";
@@ -8,7 +9,6 @@ import { qualifiedName } from "../../base/metrics/subject.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import type { Health } from "../data/report.js";
 import type { PolicyResults } from "./spread.js";
 import type { FailureHarm, ServiceRow } from "./types.js";

@@ -1,5 +1,7 @@
 /** Finds the median and the worst of a metric's values, and formats them. */
 
+import { isChosen } from "../../assessment/challenge/risks.js";
+import type { MetricSummary, ScenarioResults } from "../../assessment/scenario-results.js";
 import { METRICS, type Metric } from "../../base/metrics/metric-table.js";
 import { amountText } from "../../base/metrics/metric-text.js";
 import type { MetricRef } from "../../base/metrics/ranking.js";
@@ -9,8 +11,6 @@ import { parseSubject } from "../../base/metrics/subject.js";
 import { DAY, type Micros, SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
 import { failureOfRun } from "../../experiments/statistics/failure-runs.js";
-import { isChosen } from "../../outages/risks.js";
-import type { MetricSummary, ScenarioResults } from "../../outages/scenario-results.js";
 import type { FailureOutcome } from "../../outages/types.js";
 import type { Spread } from "./types.js";
 

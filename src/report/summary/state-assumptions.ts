@@ -1,15 +1,15 @@
 /** What a met objective takes for granted: that the survivors carry the load, that some pods may wait, and the settled doubts. */
 
+import { DOUBTS } from "../../assessment/doubts/table.js";
+import { isMinor, type Judgement, reliesOn } from "../../assessment/judgement/judge.js";
+import { requiresAnything } from "../../assessment/judgement/requirements.js";
+import { outcomesIn, requirementsIn } from "../../assessment/judgement/results.js";
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
+import { busyLimit, busyText, servingFractions } from "../../assessment/simplifications/busy-limit.js";
+import { fieldOf } from "../../assessment/simplifications/table.js";
 import type { Assumption } from "../../base/assumption.js";
 import { SECOND } from "../../base/units/time.js";
 import { listText, nameText } from "../../base/words.js";
-import { isMinor, type Judgement, reliesOn } from "../../outages/judgement/judge.js";
-import { requiresAnything } from "../../outages/judgement/requirements.js";
-import { outcomesIn, requirementsIn } from "../../outages/judgement/results.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
-import { busyLimit, busyText, servingFractions } from "../../outages/simplifications/busy-limit.js";
-import { DOUBTS } from "../../outages/simplifications/readings.js";
-import { fieldOf } from "../../outages/simplifications/table.js";
 import type { FactSources } from "./facts/fact.js";
 
 /** `covered` has the results of each policy under each covered failure. */

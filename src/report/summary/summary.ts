@@ -1,15 +1,19 @@
 /** Builds the {@link Summary} of a scenario's results. */
 
+import { isChosen, reportedFindings } from "../../assessment/challenge/risks.js";
+import { plannedComparison } from "../../assessment/choice/planned-results.js";
+import { isChoiceDoubtful } from "../../assessment/choice/policy-reliability.js";
+import { fails, isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
+import { worstTable } from "../../assessment/judgement/recovery-table.js";
+import { judgeResults } from "../../assessment/judgement/results.js";
+import {
+  type EvaluatedObjective,
+  inputUnder,
+  type ScenarioResults,
+} from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
 import { capitalised } from "../../base/words.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { plannedComparison } from "../../outages/choices/planned-results.js";
-import { isChoiceDoubtful } from "../../outages/choices/policy-doubts.js";
-import { fails, isMissed, REQUEST_METRICS } from "../../outages/judgement/judge.js";
-import { judgeResults } from "../../outages/judgement/results.js";
-import { worstTable } from "../../outages/recovery-table.js";
-import { isChosen, reportedFindings } from "../../outages/risks.js";
-import { type EvaluatedObjective, inputUnder, type ScenarioResults } from "../../outages/scenario-results.js";
 import { type RankedCause, rankCauses } from "../causes.js";
 import { incidentSentence, incidentsOf, stepIncidentsOf, stepSentence } from "../incidents.js";
 import { assumptionsOf } from "./assumptions.js";

@@ -3,19 +3,19 @@
  * all render this one object. Numbers are in the unit of their metric.
  */
 
+import type { ReportedFindings, WitnessFile } from "../../assessment/challenge/risks.js";
+import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
+import type { PolicyTable } from "../../assessment/choice/policy-table.js";
+import type { Judgement, VerdictStatus } from "../../assessment/judgement/judge.js";
+import type { Margins } from "../../assessment/margins/types.js";
 import type { Assumption } from "../../base/assumption.js";
 import type { MetricRef, Ranking } from "../../base/metrics/ranking.js";
 import type { RunValue } from "../../base/metrics/replication.js";
 import type { TopologyTerms } from "../../base/topology-terms.js";
 import type { Unmodelled } from "../../base/unmodelled.js";
-import type { PolicyChoice } from "../../outages/choices/policy-choice.js";
-import type { PolicyTable } from "../../outages/choices/policy-table.js";
 import type { OutageStage } from "../../outages/diagnosis/stages.js";
-import type { Judgement, VerdictStatus } from "../../outages/judgement/judge.js";
-import type { ReportedFindings, WitnessFile } from "../../outages/risks.js";
 import type { RecoveryTable } from "../../outages/types.js";
 import type { Improvements } from "../../remedies/improvements/types.js";
-import type { Margins } from "../../remedies/margins/types.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { RankedCause } from "../causes.js";
 import type { ExplainedState } from "../states.js";

@@ -1,9 +1,9 @@
 /** Removes from a summary's input what would pass for the result of a failure although nothing was tested. */
 
+import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Micros } from "../../base/units/time.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import { firstFailureUs, wasDownBefore } from "../../outages/recovery-time.js";
-import type { ScenarioResults } from "../../outages/scenario-results.js";
 import { incidentsOf } from "../incidents.js";
 
 export function withoutUntested(input: ScenarioResults): ScenarioResults {

@@ -1,8 +1,8 @@
+import type { VerdictStatus } from "../../assessment/judgement/judge.js";
 import type { Severity } from "../../base/check/result.js";
 import { type CheckReview, productionOf, type ReviewedFinding } from "../../base/check/review.js";
 import { withProgram } from "../../base/command-line.js";
 import { listText, nameText } from "../../base/words.js";
-import type { VerdictStatus } from "../../outages/judgement/judge.js";
 import { ENVIRONMENTS_TITLE, environmentTexts } from "../check/environments.js";
 import { gateText } from "../check/gate.js";
 import { briefText, type FindingGroup, groupFindings, shortened } from "../check/groups.js";

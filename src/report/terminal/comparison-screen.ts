@@ -3,12 +3,12 @@
  * table, the reasons for a warning or a failure, and the files.
  */
 
+import { isOfPlannedClusters } from "../../assessment/choice/policy-table.js";
 import { withProgram } from "../../base/command-line.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import { counted } from "../../base/text-table.js";
 import { listText } from "../../base/words.js";
-import { isOfPlannedClusters } from "../../outages/choices/policy-table.js";
 import { lossesText } from "../plan/words.js";
 import { rankingTable } from "../ranking-table.js";
 import { SERVERS_CAVEAT, SERVERS_HINT } from "../summary/challenge-text.js";

@@ -3,7 +3,7 @@
 import { counted, tableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { MILLISECOND } from "../../base/units/time.js";
-import type { Divergence, DivergenceSide, NodeScore } from "../../outages/search/divergence.js";
+import type { Divergence, DivergenceSide, NodeScore } from "../../outages/divergence.js";
 
 /** The number of top-scoring nodes shown for each policy. */
 const NODES_SHOWN = 3;

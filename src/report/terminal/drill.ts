@@ -1,10 +1,11 @@
 /** The terminal output of `seatrial drill`. */
+
+import { statusOf } from "../../assessment/judgement/judge.js";
 import { tableLines } from "../../base/text-table.js";
 import { countText, listText } from "../../base/words.js";
 import { type ComparedStage, differences } from "../../drill/compare.js";
 import { isClusterStage } from "../../drill/stages.js";
 import type { DrillComparison } from "../../drill/types.js";
-import { statusOf } from "../../outages/judgement/judge.js";
 import {
   jointNotes,
   modelMissSentences,

@@ -3,8 +3,8 @@
  * next step, the assumptions and the files. Only the rows of the tables and the list of assumptions give way to its height.
  */
 
+import { REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { nameText } from "../../base/words.js";
-import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
 import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
 import { assumedSentences, stepTexts } from "../summary/closing-text.js";

@@ -3,11 +3,11 @@
  * satisfied, and what that cost in Pending pods and nodes in use.
  */
 
+import { keptMinimum } from "../../assessment/judgement/isolation.js";
 import { type MetricName, scenarioMetric } from "../../base/metrics/metric-table.js";
 import { fittedTableLines } from "../../base/text-table.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { SECOND } from "../../base/units/time.js";
-import { keptMinimum } from "../../outages/judgement/isolation.js";
 import { SECOND_LOSS_TEXT } from "../summary/facts/isolation.js";
 import { estimateText, NONE } from "./estimates.js";
 import type { ResultView } from "./result-view.js";

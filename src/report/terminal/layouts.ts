@@ -1,9 +1,6 @@
 /** The terminal's matrix of layouts and failures. The best layouts and the failures that separate them come first. */
 
-import { fractionText } from "../../base/metrics/remaining-capacity.js";
-import { counted, tableLines } from "../../base/text-table.js";
-import { DATA_METRICS } from "../../experiments/runner/objectives.js";
-import { missedIn } from "../../outages/choices/layout-judgement.js";
+import { missedIn } from "../../assessment/choice/layout-judgement.js";
 import {
   carriedFraction,
   cellOf,
@@ -11,14 +8,17 @@ import {
   isReplicatedDifferently,
   lossesOf,
   outcomeOf,
-} from "../../outages/choices/layout-outcomes.js";
+} from "../../assessment/choice/layout-outcomes.js";
 import {
   decidingFailures,
   failuresByInterest,
   type RatedLayout,
   rankLayouts,
-} from "../../outages/choices/layout-ranking.js";
-import type { LayoutsView } from "../../outages/choices/layouts-view.js";
+} from "../../assessment/choice/layout-ranking.js";
+import type { LayoutsView } from "../../assessment/choice/layouts-view.js";
+import { fractionText } from "../../base/metrics/remaining-capacity.js";
+import { counted, tableLines } from "../../base/text-table.js";
+import { DATA_METRICS } from "../../experiments/runner/objectives.js";
 import {
   applicationLatencies,
   LATENCY_HEADER,

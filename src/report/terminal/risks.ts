@@ -1,9 +1,9 @@
 /** Shows the risks of placements, each with its fix and the command that repeats it. */
 
+import type { ReportedRisk, WitnessFile } from "../../assessment/challenge/risks.js";
+import type { Judgement } from "../../assessment/judgement/judge.js";
 import { withProgram } from "../../base/command-line.js";
 import { counted } from "../../base/text-table.js";
-import type { Judgement } from "../../outages/judgement/judge.js";
-import type { ReportedRisk, WitnessFile } from "../../outages/risks.js";
 import { riskClause, riskGroups, witnessCommand } from "../risk-text.js";
 import type { Line } from "./styles.js";
 import { commandLines, wrapped } from "./wrap.js";

@@ -1,17 +1,17 @@
 /** Renders a verdict, and the whole summary of `run` and `compare` for `--details`. */
 
+import { capacityRemedy } from "../../assessment/fixes/harms-to-remedy.js";
+import { REQUEST_METRICS } from "../../assessment/judgement/judge.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { withProgram } from "../../base/command-line.js";
 import { durationText } from "../../base/units/duration-text.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { SECOND } from "../../base/units/time.js";
 import { nameText } from "../../base/words.js";
-import { shownStages } from "../../outages/diagnosis/stage-text.js";
-import { REQUEST_METRICS } from "../../outages/judgement/judge.js";
-import { capacityRemedy } from "../../remedies/harms.js";
 import type { RankedCause } from "../causes.js";
 import { loadSentences } from "../disaster-text.js";
 import { marginRows } from "../margin-text.js";
+import { shownStages } from "../phrases/stages.js";
 import { rankingTable } from "../ranking-table.js";
 import { selectionSentences, yearlySentences } from "../recovery-text.js";
 import { fixesLoss } from "../risk-text.js";

@@ -1,6 +1,6 @@
 /**
  * Lists the dependencies that the manifests suggest, but that the scenario's own runs leave out. The challenge simulates
- * those that it can (outages/simplifications/readings.ts). Any other is reported if a run lost what it needs.
+ * those that it can (assessment/doubts/table.ts). Any other is reported if a run lost what it needs.
  */
 
 import { YEAR } from "../../base/units/time.js";

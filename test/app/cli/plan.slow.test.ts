@@ -3,8 +3,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { present } from "../../../src/base/assert.js";
 import type { MultiPoolReport } from "../../../src/capacity/multi-pool-report.js";
 import { compile, evaluateObjectives, fileSource, parseScenario, runExperiment } from "../../../src/index.js";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { sampleNoHistory } from "../../challenges/no-history.js";
 import { argumentsOf } from "../../printed-text.js";
 import { deployment, PLACEMENT, SERVICE, Workspace } from "./harness.js";
 

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { main } from "../../../src/app/cli/program.js";
-import { limitSamples } from "../../challenges/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.js";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
 import { app } from "../../outages/company.js";
 import { Workspace } from "./harness.js";
 

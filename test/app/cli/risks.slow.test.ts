@@ -1,8 +1,8 @@
 /** Tests that no command passes by a lucky placement, and how each shows what the challenge found. */
 import { afterAll, describe, expect, it } from "vitest";
 import type { Summary } from "../../../src/report/summary/types.js";
-import { limitSamples } from "../../challenges/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.js";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
 import { app } from "../../outages/company.js";
 import { prose, sentenceWith } from "../../printed-text.js";
 import { Workspace } from "./harness.js";

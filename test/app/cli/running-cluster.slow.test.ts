@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { sampleNoHistory } from "../../challenges/no-history.js";
 import { prose } from "../../printed-text.js";
 import { deployment, Workspace } from "./harness.js";
 

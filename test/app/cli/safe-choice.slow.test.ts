@@ -1,9 +1,9 @@
 /** The commands that choose a policy under a failure, as a user types them. */
 import { parse } from "csv-parse/sync";
 import { afterAll, describe, expect, it } from "vitest";
+import { limitSamples } from "../../assessment/challenge/few-samples.js";
+import { rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { limitSamples } from "../../challenges/few-samples.js";
-import { rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
 import { prose, sentenceWith } from "../../printed-text.js";
 import { serviceOf, sizedWorkload, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { addCommands } from "../../../src/app/cli/program.js";
-import { sampleNoHistory } from "../../challenges/no-history.js";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { PLACEMENT, Workspace } from "./harness.js";
 import { writeSmallInputs } from "./small-inputs.js";
 

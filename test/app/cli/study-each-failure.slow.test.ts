@@ -1,6 +1,6 @@
 /** Tests that a study tries and judges each variant as `seatrial run` does. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { limitSamples } from "../../challenges/few-samples.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.js";
 import { prose, sentenceWith } from "../../printed-text.js";
 import { Workspace } from "./harness.js";
 

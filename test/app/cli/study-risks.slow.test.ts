@@ -2,8 +2,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { limitSamples } from "../../challenges/few-samples.js";
-import { HOST, rto, specOf, spread, textOf, ZONE } from "../../challenges/support.js";
+import { limitSamples } from "../../assessment/challenge/few-samples.js";
+import { HOST, rto, specOf, spread, textOf, ZONE } from "../../assessment/challenge/support.js";
 import { prose } from "../../printed-text.js";
 import { serviceOf, workloadOf } from "../../small-scenario.js";
 import { Workspace } from "./harness.js";

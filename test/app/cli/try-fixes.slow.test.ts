@@ -7,7 +7,7 @@ import { effectText, unfixedText, wasTriedInVain } from "../../../src/report/imp
 import type { Summary } from "../../../src/report/summary/types.js";
 import { improvementLines } from "../../../src/report/terminal/improvements.js";
 import { plainText } from "../../../src/report/terminal/styles.js";
-import { sampleNoHistory } from "../../challenges/no-history.js";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { deployment, PLACEMENT, Workspace } from "./harness.js";
 import { type Files, SCENARIOS } from "./try-fixes-scenarios.js";
 

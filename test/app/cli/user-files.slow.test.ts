@@ -3,8 +3,8 @@ import { appendFileSync, chmodSync, readdirSync, readFileSync, rmSync, writeFile
 import { basename, delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { RECORD_FILE } from "../../../src/experiments/results/file-record.js";
+import { sampleNoHistory } from "../../assessment/challenge/no-history.js";
 import { simulateOneSeed } from "../../capacity/one-seed.js";
-import { sampleNoHistory } from "../../challenges/no-history.js";
 import { ROOT, Workspace } from "./harness.js";
 import { writeSmallInputs } from "./small-inputs.js";
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { Risk } from "../../../src/assessment/challenge/risks.js";
 import {
   challengeContextIn,
   extremeMonths,
@@ -8,7 +9,7 @@ import {
 import type { Timeline } from "../../../src/capacity/months/timeline.js";
 import { decidingMisses, type PlanRisks } from "../../../src/capacity/risks.js";
 import type { Proof } from "../../../src/capacity/verifier.js";
-import type { PlacementHistory, Risk } from "../../../src/outages/risks.js";
+import type { PlacementHistory } from "../../../src/outages/placement-kinds.js";
 import { DB, partly, WEB } from "../../hand-made.js";
 import { demandWith } from "../demands.js";
 
@@ -40,9 +41,7 @@ describe("the extreme months", () => {
   it("are the only ones that are challenged with history", () => {
     const [months, timeline] = [[1, 2, 3], timelineOf({ web: [3, 3, 9, 2] })];
     expect(
-      months.filter(
-        (month) => challengeContextIn(month, months, timeline, partly({})).depth === "planWhenNew",
-      ),
+      months.filter((month) => challengeContextIn(month, months, timeline, partly({})).depth === "doubts"),
     ).toEqual([1]);
   });
 });

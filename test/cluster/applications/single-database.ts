@@ -1,11 +1,11 @@
 /** A database with one pod, on two nodes in each of the zones a and b (the city) and c. It starts in the zone a. */
 
+import { judgeRuns } from "../../../src/assessment/judgement/outcomes.js";
 import { present } from "../../../src/base/assert.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { objectiveContext } from "../../../src/experiments/runner/objective-context.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { judgeRuns } from "../../../src/outages/judgement/outcomes.js";
 import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { compileObjectives } from "../../../src/scenario/objectives.js";
 import { compiledOf } from "../scenarios.js";

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
 import { present } from "../../../src/base/assert.js";
 import { outageStartUs } from "../../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../../src/base/units/time.js";
 import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { diagnose } from "../../../src/outages/diagnosis/diagnose.js";
-import { recoveryTable } from "../../../src/outages/recovery-table.js";
 import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";
 import { compiledOf } from "../scenarios.js";

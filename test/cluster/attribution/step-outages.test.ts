@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { recoveryTable } from "../../../src/assessment/judgement/recovery-table.js";
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { resultViolations } from "../../../src/cluster/invariants/result-invariants.js";
@@ -7,7 +8,6 @@ import { objectiveContext } from "../../../src/experiments/runner/objective-cont
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
 import { recoveryCsvRows } from "../../../src/outages/recovery-csv.js";
-import { recoveryTable } from "../../../src/outages/recovery-table.js";
 import { trialFactsOf } from "../../../src/outages/trial-facts.js";
 import { stepsText } from "../../../src/report/recovery-text.js";
 import { summaryOfRun } from "../fuzz/combinations/properties.js";

@@ -5,7 +5,7 @@ import { isImprovedByHarm } from "../../../src/base/metrics/before-failure.js";
 import { pairedRunsOf, runCluster } from "../../../src/cluster/simulate.js";
 import { measuringBeforeFailure } from "../../../src/cluster/under-policy.js";
 import { registryWith } from "../../../src/policies/registry.js";
-import { textOf } from "../../challenges/support.js";
+import { textOf } from "../../assessment/challenge/support.js";
 import { seconds } from "../../hand-made.js";
 import { app } from "../../outages/company.js";
 import { compiledOf } from "../scenarios.js";

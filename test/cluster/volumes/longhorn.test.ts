@@ -1,12 +1,12 @@
 /** Workloads on Longhorn, with one node in each of the zones a, b and c. Failures begin at 5m. */
 
 import { describe, expect, it } from "vitest";
+import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
 import { present } from "../../../src/base/assert.js";
 import { SECOND } from "../../../src/base/units/time.js";
 import { simulate } from "../../../src/cluster/simulate.js";
 import { longhornSettingsIn } from "../../../src/kube/read/longhorn-settings.js";
 import { generatedDocument } from "../../../src/kube/read/yaml-document.js";
-import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/outages/simplifications/table.js";
 import { reducedManifests } from "../../../src/scenario/init/piped.js";
 import { assessed } from "../../check/harness.js";
 import { app } from "../../outages/company.js";

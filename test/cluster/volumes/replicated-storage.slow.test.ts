@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/assessment/simplifications/table.js";
 import { describeCluster } from "../../../src/check/cluster.js";
 import { simulate } from "../../../src/cluster/simulate.js";
-import { NO_FACTS, SIMPLIFICATIONS } from "../../../src/outages/simplifications/table.js";
 import { loadScenario } from "../../../src/scenario/compile/compile.js";
 import { inputOf } from "../../check/harness.js";
 import { cityLost, cut, lost, TOPOLOGY } from "../applications/disasters.js";

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { range } from "d3-array";
 import { describe, expect, it } from "vitest";
-import { choose } from "../../../src/assessment/choose.js";
+import { choose } from "../../../src/assessment/choice/choose.js";
 import { concurrently } from "../../../src/experiments/runner/concurrency.js";
 
 /** Later items end sooner. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { workOfRuns } from "../../../src/experiments/runner/work-estimate.js";
-import { specOf, textOf } from "../../challenges/support.js";
+import { specOf, textOf } from "../../assessment/challenge/support.js";
 import { compiledOf } from "../../cluster/scenarios.js";
 import { app } from "../../outages/company.js";
 

@@ -1,5 +1,6 @@
 /** Tests the choice among candidates, what counts as clearly better, and what counts as doing less of the work. */
 import { describe, expect, it } from "vitest";
+import { judgeVerdicts } from "../../../src/assessment/judgement/results.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../../src/base/metrics/replication.js";
 import { RandomStreams } from "../../../src/engine/random.js";
@@ -10,7 +11,6 @@ import { isClearlyLower } from "../../../src/experiments/statistics/clearly-bett
 import { placingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
 import { StudySummariser } from "../../../src/experiments/statistics/study-summary.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { judgeVerdicts } from "../../../src/outages/judgement/results.js";
 import { studyAnswer } from "../../../src/report/summary/variants.js";
 
 describe("the choice among candidates", () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { luckOf, weaknessOf } from "../../../src/assessment/choice/loss-trials.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import { evaluateObjectives } from "../../../src/experiments/runner/objectives.js";
 import { workingAsMuch } from "../../../src/experiments/statistics/placed-work.js";
 import { recoveriesOf, slowerRecovery } from "../../../src/experiments/statistics/slower-recovery.js";
 import { summarise } from "../../../src/experiments/statistics/summary.js";
-import { luckOf, weaknessOf } from "../../../src/outages/choices/loss-trials.js";
 import type { FailureOutcome } from "../../../src/outages/types.js";
-import { resultOf, specOf, ZONE } from "../../challenges/support.js";
+import { resultOf, specOf, ZONE } from "../../assessment/challenge/support.js";
 import { serviceOf, workloadOf } from "../../small-scenario.js";
 
 const lossAt = (at: string, centre = "a") => ({ failures: [{ kind: "power", scope: { centre }, at }] });

@@ -7,7 +7,7 @@ import type {
 } from "../../../src/base/metrics/pending-reasons.js";
 import { type Binding, bindingOf } from "../../../src/outages/diagnosis/binding.js";
 import { moreNodesHelp, pendingAdvice } from "../../../src/outages/diagnosis/pending-remedies.js";
-import { rootText } from "../../../src/outages/diagnosis/root-text.js";
+import { rootText } from "../../../src/report/phrases/roots.js";
 
 function reasonOf(word: string): SchedulerReason {
   if (word === "cpu" || word === "memory") return { code: "resource", resource: word, reason: word };

@@ -6,9 +6,9 @@ import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { Obstacle } from "../../../src/base/metrics/pending-reasons.js";
 import { diagnose, diagnoseOutage } from "../../../src/outages/diagnosis/diagnose.js";
 import { mainCause } from "../../../src/outages/diagnosis/main-cause.js";
-import { chainText, rootText } from "../../../src/outages/diagnosis/root-text.js";
 import type { Root } from "../../../src/outages/diagnosis/types.js";
 import { adviceFor } from "../../../src/remedies/list/list.js";
+import { chainText, rootText } from "../../../src/report/phrases/roots.js";
 import { causeRow, conditionRow, DB, SERVICE, seconds, WEB } from "../../hand-made.js";
 
 const NO_RULE = { kind: "noRule", domain: "zone" } as const;

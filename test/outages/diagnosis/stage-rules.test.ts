@@ -4,7 +4,6 @@ import type { CauseRow } from "../../../src/base/metrics/causes.js";
 import type { ConditionRow } from "../../../src/base/metrics/conditions.js";
 import type { UserStage } from "../../../src/base/metrics/recovery-breakdown.js";
 import type { FailureRow } from "../../../src/base/metrics/replication.js";
-import { outageText, shownStages } from "../../../src/outages/diagnosis/stage-text.js";
 import {
   type OutageStage,
   replacementStages,
@@ -12,6 +11,7 @@ import {
   type TimedStage,
 } from "../../../src/outages/diagnosis/stages.js";
 import type { Diagnosis, Root } from "../../../src/outages/diagnosis/types.js";
+import { outageText, shownStages } from "../../../src/report/phrases/stages.js";
 import {
   causeRow,
   conditionRow,

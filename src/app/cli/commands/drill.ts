@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import type { Command } from "commander";
+import { fails } from "../../../assessment/judgement/judge.js";
 import { withProgram } from "../../../base/command-line.js";
 import { CALIBRATED_FILE } from "../../../drill/calibrated-file.js";
 import type { DrillComparison } from "../../../drill/types.js";
 import { BadInput } from "../../../experiments/input/bad-input.js";
-import { fails } from "../../../outages/judgement/judge.js";
 import {
   STAGES_FILE,
   stagesTable,

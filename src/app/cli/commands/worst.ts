@@ -4,7 +4,7 @@
  */
 
 import type { Command } from "commander";
-import { searchWorstCase } from "../../../outages/search/worst.js";
+import { searchWorstCase } from "../../../assessment/worst-case/worst.js";
 import { reasonSentence } from "../../../report/summary/reason-text.js";
 import { EXIT } from "../exit.js";
 import { addStudyOptions, poolOf, type StudyOptions, wholeNumber } from "../options.js";

@@ -1,4 +1,6 @@
 /** Whether the pods found nodes, how long they waited, and how much of the cluster they used. */
+
+import type { ScenarioResults } from "../../../assessment/scenario-results.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import { pendingReasonSet } from "../../../base/metrics/pending-reasons.js";
@@ -7,7 +9,6 @@ import { reasonsOfCondition } from "../../../base/metrics/reasons-from-messages.
 import { groupedBy } from "../../../base/units/lists.js";
 import { SECOND } from "../../../base/units/time.js";
 import { boundsText, countText, nameText } from "../../../base/words.js";
-import type { ScenarioResults } from "../../../outages/scenario-results.js";
 import { shortReason } from "../../playback/map-data.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import type { Spread } from "../types.js";

@@ -1,16 +1,16 @@
 /** The abnormal conditions of the runs. Each is a finding, and the longest of some topics can be part of the verdict. */
 
-import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
-import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
-import { groupedBy } from "../../../base/units/lists.js";
-import { SECOND } from "../../../base/units/time.js";
-import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
 import {
   isJobFailure,
   isLastingObstacle,
   isObstacle,
   START_OBSTACLES,
-} from "../../../outages/judgement/states.js";
+} from "../../../assessment/judgement/states.js";
+import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
+import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
+import { groupedBy } from "../../../base/units/lists.js";
+import { SECOND } from "../../../base/units/time.js";
+import { capitalised, inClustersText, listText, nameText } from "../../../base/words.js";
 import { type DescribedCondition, describedConditions } from "../../condition-sentences.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
 import type { Spread } from "../types.js";

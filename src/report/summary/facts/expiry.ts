@@ -1,12 +1,13 @@
 /** What was still in the way when a missed bound on a recovery time ran out. */
+
+import { isMissed } from "../../../assessment/judgement/judge.js";
 import type { FailureRow } from "../../../base/metrics/replication.js";
 import { durationText } from "../../../base/units/duration-text.js";
 import { type Micros, SECOND } from "../../../base/units/time.js";
 import { nameText, subjectText } from "../../../base/words.js";
 import { capacityExpiry, type Expiry, rtoExpiry } from "../../../outages/diagnosis/expiry.js";
-import { causeText, chainText } from "../../../outages/diagnosis/root-text.js";
 import { OUTAGE_STAGES } from "../../../outages/diagnosis/stages.js";
-import { isMissed } from "../../../outages/judgement/judge.js";
+import { causeText, chainText } from "../../phrases/roots.js";
 import { worstVerdict } from "../objectives.js";
 import type { Fact, FactSources } from "./fact.js";
 

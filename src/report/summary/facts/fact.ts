@@ -1,8 +1,9 @@
 /** A fact is one thing that a summary can say about the runs of a policy. */
+
+import type { ReasonKind } from "../../../assessment/judgement/reasons.js";
+import type { ScenarioResults } from "../../../assessment/scenario-results.js";
 import type { ConditionName } from "../../../base/metrics/conditions.js";
 import { secondsText } from "../../../base/units/duration-text.js";
-import type { ReasonKind } from "../../../outages/judgement/reasons.js";
-import type { ScenarioResults } from "../../../outages/scenario-results.js";
 import type { FailureOutcome, RecoveryCourse, RecoveryTable } from "../../../outages/types.js";
 import type { RankedCause } from "../../causes.js";
 import type { Health, LargeNumber } from "../../data/report.js";

@@ -1,7 +1,8 @@
 /** Which isolation rules held. */
+
+import { keptMinimum, ruleRows } from "../../../assessment/judgement/isolation.js";
 import { qualifiedName } from "../../../base/metrics/subject.js";
 import { listText, nameText } from "../../../base/words.js";
-import { keptMinimum, ruleRows } from "../../../outages/judgement/isolation.js";
 import type { Health } from "../../data/report.js";
 import { type PolicyResults, runValueText } from "../spread.js";
 import { type Fact, type FactSources, rowsFact, titleFor } from "./fact.js";

@@ -1,9 +1,10 @@
 /** How many Jobs completed. A Job that failed is a condition. */
+
+import { userWaits } from "../../../assessment/choice/user-waits.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { amountText } from "../../../base/metrics/metric-text.js";
 import { boundsText, capitalised, listText, nameText, subjectText } from "../../../base/words.js";
 import { hasExactValue } from "../../../experiments/statistics/ranking.js";
-import { userWaits } from "../../../outages/choices/user-waits.js";
 import { incidentSentence, incidentsOf } from "../../incidents.js";
 import { EXACT_SENTENCES } from "../ranking-text.js";
 import { type PolicyResults, runValueText, waitText } from "../spread.js";

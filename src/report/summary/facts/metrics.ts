@@ -1,5 +1,8 @@
 /** The facts that are metrics: those that the scenario asks for, and those that suit it. */
 
+import { isMissed, REQUEST_METRICS } from "../../../assessment/judgement/judge.js";
+import { importantStoreFirst } from "../../../assessment/judgement/recovery-table.js";
+import { areObjectivesAssumed, type EvaluatedObjective } from "../../../assessment/scenario-results.js";
 import { LOG_METRICS } from "../../../base/metrics/job-metrics.js";
 import { METRICS } from "../../../base/metrics/metric-table.js";
 import { boundText, shortBoundText } from "../../../base/metrics/metric-text.js";
@@ -8,9 +11,6 @@ import { durationText } from "../../../base/units/duration-text.js";
 import { DAY } from "../../../base/units/time.js";
 import { ninesText } from "../../../base/words.js";
 import { DATA_METRICS } from "../../../experiments/runner/objectives.js";
-import { isMissed, REQUEST_METRICS } from "../../../outages/judgement/judge.js";
-import { importantStoreFirst } from "../../../outages/recovery-table.js";
-import { areObjectivesAssumed, type EvaluatedObjective } from "../../../outages/scenario-results.js";
 import type { RecoveryCourse } from "../../../outages/types.js";
 import { measuredText } from "../../recovery-text.js";
 import { objectiveHealth, worstVerdict } from "../objectives.js";

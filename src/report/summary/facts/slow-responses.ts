@@ -1,5 +1,5 @@
 /** The overload of a Service whose users have no timeout. */
-import { overloadsIn } from "../../../outages/judgement/doubts.js";
+import { overloadsIn } from "../../../assessment/judgement/run-reasons.js";
 import { reasonSentence } from "../reason-text.js";
 import type { Fact, FactSources } from "./fact.js";
 

@@ -1,6 +1,6 @@
 /** Ranks everything that can be said about the runs of a policy. Every output takes the first few facts. */
 
-import { REASONS } from "../../../outages/judgement/reasons.js";
+import { REASONS } from "../../../assessment/judgement/reasons.js";
 import { capacityFacts, placementFacts } from "./capacity.js";
 import { conditionFacts, controlPlaneFacts, missedTargetFacts } from "./conditions.js";
 import { dataFacts } from "./data.js";

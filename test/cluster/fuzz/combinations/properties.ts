@@ -14,9 +14,9 @@ import { resultViolations } from "../../../../src/cluster/invariants/result-inva
 import type { Model } from "../../../../src/cluster/model/model.js";
 import { summarise } from "../../../../src/experiments/statistics/summary.js";
 import { diagnoseOutage } from "../../../../src/outages/diagnosis/diagnose.js";
-import { shownStages } from "../../../../src/outages/diagnosis/stage-text.js";
 import { diagnoseStates, rootCauseOf } from "../../../../src/outages/diagnosis/states.js";
 import { firstFailureUs, rowsOf } from "../../../../src/outages/recovery-time.js";
+import { shownStages } from "../../../../src/report/phrases/stages.js";
 import { summaryOf } from "../../../../src/report/summary/summary.js";
 import type { Summary } from "../../../../src/report/summary/types.js";
 import { falseCounts } from "./counts.js";

@@ -1,0 +1,131 @@
+/**
+ * The result of assessing a scenario: its own runs and its challenge, judged together.
+ *
+ * It simulates nothing, so a command that has loaded both from shards gets the same result as one that has just made them.
+ * Each step is computed when it is first read, because a search that discards a candidate needs only the first ones:
+ *
+ *   ownRuns -> allRuns -> verdicts -> results -> outcomes -> judgement
+ *
+ * For example, the worst of ten own runs recovers in 50 seconds, and a run on a placement that the challenge chose in six
+ * minutes. The verdict on "the worst run recovers within a minute" is then a miss. That on "the mean is below a minute" is
+ * not, because a chosen run is no random sample.
+ */
+
+import { present } from "../base/assert.js";
+import type { CompactRun } from "../base/metrics/replication.js";
+import type { Version } from "../experiments/input/derived-scenario.js";
+import type { ExperimentResult } from "../experiments/runner/experiment.js";
+import { objectiveContext } from "../experiments/runner/objective-context.js";
+import { evaluateObjectives, isUntested, type Verdict } from "../experiments/runner/objectives.js";
+import { separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { withChosenRuns } from "../experiments/statistics/summary.js";
+import type { ChallengeRecord } from "./challenge/challenge.js";
+import { numberedRuns } from "./challenge/risks.js";
+import type { Purpose } from "./depth.js";
+import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.js";
+import { type Judgement, type PolicyOutcome, withDoubts } from "./judgement/judge.js";
+import { judgeOutcomes } from "./judgement/outcomes.js";
+import { requirementsOf } from "./judgement/requirements.js";
+import { factsOf, judgeResults, outcomesIn, unmodelledDoubts } from "./judgement/results.js";
+import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
+
+export interface JudgedScenario extends Version {
+  readonly purpose: Purpose;
+  /** Set if `--margins` has found how busy the pods may be, which answers the doubt about their load. */
+  readonly hasBusyMargin?: boolean | undefined;
+}
+
+/** What the judgement reads of a challenge. With several policies, it joins those of all. */
+export type JudgedChallenge = Partial<Pick<ChallengeRecord, "findings" | "chosenRuns">>;
+
+export class Assessment<
+  Run extends CompactRun = CompactRun,
+  Found extends JudgedChallenge = ChallengeRecord,
+> {
+  readonly scenario: JudgedScenario;
+  /** It is undefined at the depth `runs`. */
+  readonly challenge: Found | undefined;
+  readonly #readRuns: () => ExperimentResult<Run>;
+
+  constructor(scenario: JudgedScenario, readRuns: () => ExperimentResult<Run>, challenge?: Found) {
+    this.scenario = scenario;
+    this.challenge = challenge;
+    this.#readRuns = readRuns;
+  }
+
+  #ownRuns: ExperimentResult<Run> | undefined;
+  get ownRuns(): ExperimentResult<Run> {
+    this.#ownRuns ??= this.#readRuns();
+    return this.#ownRuns;
+  }
+
+  #allRuns: ExperimentResult<CompactRun> | undefined;
+  /** The own runs, followed by those on chosen placements. The latter can be the worst, but are part of no mean. */
+  get allRuns(): ExperimentResult<CompactRun> {
+    if (this.#allRuns !== undefined) return this.#allRuns;
+    const { model, replications } = this.scenario.compiled;
+    const { ownRuns } = this;
+    const chosen = numberedRuns(this.challenge?.chosenRuns ?? [], separateFailuresOf(model), replications);
+    this.#allRuns = {
+      ...ownRuns,
+      replications: [...ownRuns.replications, ...chosen],
+      summary: withChosenRuns(ownRuns.summary, chosen),
+    };
+    return this.#allRuns;
+  }
+
+  #verdicts: readonly Verdict[] | undefined;
+  /** The measured value of each objective beside its bound. */
+  get verdicts(): readonly Verdict[] {
+    if (this.#verdicts !== undefined) return this.#verdicts;
+    const { compiled, objectives } = this.scenario;
+    const { header, summary } = this.allRuns;
+    const context = objectiveContext(compiled.model, this.ownRuns.replications);
+    const all = evaluateObjectives(objectives, header.policies, summary, context);
+    // With `--failure`, what only the other failures would test is neither met nor in doubt.
+    const needsOtherFailures = ({ objective, untested, judged }: Verdict): boolean =>
+      untested !== undefined || (judged !== false && isUntested(objective, summary));
+    this.#verdicts = compiled.model.onlyFailure ? all.filter((verdict) => !needsOtherFailures(verdict)) : all;
+    return this.#verdicts;
+  }
+
+  #certainty: ObjectiveCertainty | undefined;
+  /** The objectives whose verdict more runs could reverse. */
+  get certainty(): ObjectiveCertainty {
+    this.#certainty ??= certaintyOf(this.scenario, this.ownRuns.summary, this.verdicts);
+    return this.#certainty;
+  }
+
+  #results: ScenarioResults | undefined;
+  /** The tables from which the judgement, the choices and the reports start. */
+  get results(): ScenarioResults {
+    const { compiled, hasBusyMargin } = this.scenario;
+    const findings = this.challenge?.findings;
+    this.#results ??= scenarioResultsOf(this.allRuns, this.verdicts, "", compiled, findings, hasBusyMargin);
+    return this.#results;
+  }
+
+  /** The first policy. Only a comparison has others. */
+  get policy(): string {
+    return present(this.scenario.compiled.policies[0], "a scenario has a policy").name;
+  }
+
+  /** What happened under each failure, with the first policy. */
+  get outcomes(): readonly PolicyOutcome[] {
+    return outcomesIn(this.results, this.policy);
+  }
+
+  #judgement: Judgement | undefined;
+  get judgement(): Judgement {
+    this.#judgement ??= this.scenario.purpose === "plan" ? this.#judgeNodes() : judgeResults(this.results);
+    return this.#judgement;
+  }
+
+  /** A plan sizes for generated objectives like for any other. No number of nodes changes what a drill has missed. */
+  #judgeNodes(): Judgement {
+    const { compiled, objectives } = this.scenario;
+    const requirements = requirementsOf(objectives, factsOf(this.results));
+    const ofRuns = judgeOutcomes(this.outcomes, this.verdicts, requirements);
+    return withDoubts(ofRuns, unmodelledDoubts(compiled.unmodelled));
+  }
+}

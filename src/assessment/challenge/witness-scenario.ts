@@ -1,0 +1,38 @@
+/** A witness is the user's scenario with one placement and one failure, so that `seatrial run` repeats a finding. */
+import type { TopologyTerms } from "../../base/topology-terms.js";
+import { withFields } from "../../experiments/input/derived-scenario.js";
+import type { OpenedScenario } from "../../experiments/input/open-scenario.js";
+import type { ExperimentInputOptions } from "../../experiments/input/options.js";
+import { portableScenario } from "../../experiments/input/scenario-file.js";
+import type { PortableScenario } from "../../experiments/results/portable-scenario.js";
+import { withPoolCount } from "../../scenario/pool-counts.js";
+import type { Scenario } from "../../scenario/schema/scenario.js";
+import type { Risk } from "./risks.js";
+
+/** The user's scenario with the command's options, by the name of the policy or candidate. */
+export type WitnessBases = Readonly<Record<string, PortableScenario>>;
+
+export function witnessBases(
+  opened: OpenedScenario<ExperimentInputOptions>,
+  terms: TopologyTerms | undefined,
+): WitnessBases {
+  const { parsed, options, policies } = opened;
+  const scenario = (options.nodes ?? []).reduce(withPoolCount, parsed.scenario);
+  const base = portableScenario({ ...opened, parsed: { ...parsed, scenario } }, terms);
+  return Object.fromEntries(policies.map(({ name }) => [name, base]));
+}
+
+const SUFFIX = /-risk$/;
+
+export function witnessOf({ witness }: Pick<Risk, "witness">, base: PortableScenario): PortableScenario {
+  const { spec, ...head } = withFields(base.scenario, witness.fields);
+  // With the same name, its run would replace the results that it belongs to.
+  const name = `${head.metadata.name.replace(SUFFIX, "").slice(0, 58)}-risk`;
+  return { ...base, scenario: { ...head, metadata: { name }, spec } };
+}
+
+/** A witness asks about one placement, which either its nodes or the seed of a sample give. */
+export function isWitness({ metadata, spec }: Scenario): boolean {
+  const isPlaced = spec.workload?.placement?.some(({ exact }) => exact === true) === true;
+  return SUFFIX.test(metadata.name) && (isPlaced || /^placement-\d+$/.test(String(spec.seed)));
+}

@@ -1,0 +1,93 @@
+/** How each layout fares under each failure. */
+import { hasLostData } from "../../outages/data-losses.js";
+import { finalFraction } from "../../outages/timeline.js";
+import { type FailureOutcome, type StoreOutcome, worstCourse } from "../../outages/types.js";
+import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
+
+/** What can be wrong with a layout after a failure, from the worst to the least. */
+export const SHORTFALLS = [
+  "notRun",
+  "wasDown",
+  "untilRepair",
+  "unknown",
+  "noPrimary",
+  "noQuorum",
+  "manual",
+  "dataLoss",
+  "pending",
+  "scaledDown",
+  "noTraffic",
+] as const;
+
+export type LayoutShortfall = (typeof SHORTFALLS)[number];
+
+/** With these, the Services are not shown to work again. */
+export const OUTAGES: readonly LayoutShortfall[] = ["notRun", "wasDown", "untilRepair", "unknown"];
+
+/** It is undefined if no run finished, or if the runs ended before the failure. */
+export function outcomeOf({ result, hasStandby }: LayoutCell): FailureOutcome | undefined {
+  const outcome = result.recovery?.[0]?.failures[0];
+  if (outcome === undefined || !hasStandby) return outcome;
+  // A standby cluster has its own etcd and its own nodes, so it needs neither of the simulated one.
+  const capacity = { ...outcome.capacity, pendingPods: 0 };
+  return { ...outcome, quorums: outcome.quorums.filter(({ of }) => of !== "etcd"), capacity };
+}
+
+/** Returns the worst that applies, or null if everything recovered by itself in every run, and nothing was lost. */
+export function shortfallOf(outcome: FailureOutcome | undefined): LayoutShortfall | null {
+  if (outcome === undefined || outcome.didNotOccur) return "notRun";
+  const { rto, wasDown, quorums, rows, capacity } = outcome;
+  if (wasDown) return "wasDown";
+  const course = worstCourse(rows.flatMap((row) => row.rto?.course ?? []));
+  if (course !== "recovers") return course;
+  const quorum = worstCourse(quorums.map(({ lostFor }) => lostFor.course));
+  if (quorum === "unknown") return quorum;
+  if (quorum !== "recovers") return awaitsPromotion(outcome) ? "noPrimary" : "noQuorum";
+  if (rto?.end === "operator") return "manual";
+  if (lossesOf(outcome).length > 0) return "dataLoss";
+  if (capacity.pendingPods > 0) return "pending";
+  if (isScaledDown(outcome)) return "scaledDown";
+  return rto === null ? "noTraffic" : null;
+}
+
+/** Whether a store has only a standby cluster left, which nothing has promoted. */
+export function awaitsPromotion({ quorums }: FailureOutcome): boolean {
+  return quorums.some(({ cause, lostFor }) => cause === "notPromoted" && lostFor.course !== "recovers");
+}
+
+/** Whether the clusters that took over from a lost one kept fewer replicas than the load needs. */
+export function isScaledDown(outcome: FailureOutcome): boolean {
+  return outcome.carriedLoad?.bottleneck?.resource === "pods" && (carriedFraction(outcome) ?? 1) < 1;
+}
+
+/** The fraction of the load that the remaining nodes and replicas can hold in the end, if that was measured. */
+export function carriedFraction({ carriedLoad }: FailureOutcome): number | undefined {
+  return carriedLoad && finalFraction(carriedLoad);
+}
+
+export function lossesOf({ stores }: FailureOutcome): StoreOutcome[] {
+  return stores.filter(hasLostData);
+}
+
+/** Whether any of the layouts has several clusters. */
+export function hasClusters(layouts: readonly LayoutView[]): boolean {
+  return layouts.some(({ sketch }) => (sketch?.clusters?.length ?? 0) > 1);
+}
+
+export function cellOf({ cells }: LayoutView, failure: string): LayoutCell | undefined {
+  return cells.find((cell) => cell.failure === failure);
+}
+
+/** Returns the distinct failure names, in the order in which the layouts list them. */
+export function failuresOf({ layouts }: LayoutsView): string[] {
+  return [...new Set(layouts.flatMap(({ cells }) => cells.map(({ failure }) => failure)))];
+}
+
+/**
+ * Whether the layouts replicate the application differently. If not, its write latency differs only by where its primary
+ * happens to run, or by the distances, which etcd's latency shows without such noise.
+ */
+export function isReplicatedDifferently(application: string, layouts: readonly LayoutView[]): boolean {
+  const modes = layouts.map(({ sketch }) => sketch?.replication?.find(({ of }) => of === application)?.mode);
+  return new Set(modes).size > 1;
+}

@@ -1,0 +1,213 @@
+/** The result tables of a scenario as plain data. The judgement, the choices and the reports all start from them. */
+
+import type { Assumption, OutageDefault } from "../base/assumption.js";
+import type { MetricRef, Ranking } from "../base/metrics/ranking.js";
+import type { Replication } from "../base/metrics/replication.js";
+import type { ObjectLines } from "../base/metrics/settings.js";
+import type { TopologyTerms } from "../base/topology-terms.js";
+import type { Unmodelled } from "../base/unmodelled.js";
+import type { ScenarioModel } from "../cluster/model/model.js";
+import { policyRankings } from "../experiments/results/rankings.js";
+import type { CompactResult } from "../experiments/runner/experiment.js";
+import type { Verdict } from "../experiments/runner/objectives.js";
+import { failureOfRun, separateFailuresOf } from "../experiments/statistics/failure-runs.js";
+import { type ComparisonRow, type SummaryRow, summarise } from "../experiments/statistics/summary.js";
+import { type StoreTraits, storeTraitsOf } from "../outages/store-traits.js";
+import { factsUnder, type TrialFacts, trialFactsOf } from "../outages/trial-facts.js";
+import type { RecoveryTable } from "../outages/types.js";
+import { placeholdersOf } from "../scenario/compile/wait-subjects.js";
+import { clairvoyantAmong, type LenientPolicy, lenientAmong } from "../scenario/plugin-points.js";
+import { type ChallengeOmission, findingsUnder, type PlacementFindings } from "./challenge/risks.js";
+import type { TriedPolicy } from "./choice/loss-trials.js";
+import type { PolicyNeed } from "./choice/policy-needs.js";
+import { recoveryTable, worstTable } from "./judgement/recovery-table.js";
+
+/** One metric of one policy over its replications, as in summary.csv. */
+export type MetricSummary = Pick<
+  SummaryRow,
+  | "policy"
+  | "metric"
+  | "of"
+  | "unit"
+  | "n"
+  | "censored"
+  | "untilRepair"
+  | "mean"
+  | "ci95Low"
+  | "ci95High"
+  | "runs"
+  | "chosenRuns"
+>;
+
+/** An objective with its result under one policy. */
+export type EvaluatedObjective = Omit<Verdict, "mean" | "detail">;
+
+export interface ScenarioResults extends StoreTraits {
+  readonly name: string;
+  /** The question that the scenario's author wrote, or "". */
+  readonly question: string;
+  /**
+   * The words that the scenario uses for centres and sites, such as "zone" and "region". The report uses the
+   * same words.
+   */
+  readonly terms?: TopologyTerms | undefined;
+  readonly seed: string;
+  readonly kubernetesVersion?: string | undefined;
+  /** The first policy is the baseline. */
+  readonly policies: readonly string[];
+  readonly warmUpUs: number;
+  /** With `finishJobs`, this is the end of the longest run. */
+  readonly horizonUs: number;
+  readonly finishJobs?: true;
+  /** The number of replications planned for each policy. */
+  readonly replications: number;
+  readonly runs: readonly (Pick<
+    Replication,
+    | "policy"
+    | "replication"
+    | "clusters"
+    | "facts"
+    | "failures"
+    | "unfelt"
+    | "conditions"
+    | "requests"
+    | "causes"
+    | "metrics"
+    | "warnings"
+  > &
+    Partial<
+      Pick<
+        Replication,
+        "backends" | "facts" | "failureCost" | "isolation" | "jobs" | "series" | "queues" | "endUs"
+      >
+    >)[];
+  /** The runs that ended in an error. */
+  readonly failedRuns?: readonly { readonly policy: string; readonly error: string }[];
+  readonly summary: readonly MetricSummary[];
+  readonly comparison: readonly ComparisonRow[];
+  readonly objectives: readonly EvaluatedObjective[];
+  /** The policies, ranked by each metric that matters. The deciding metric comes first. */
+  readonly rankings?: readonly Ranking[];
+  /** The metrics that the scenario declares, the primary one first. */
+  readonly declaredMetrics?: readonly MetricRef[];
+  /** The workloads whose pods are meant to wait. */
+  readonly placeholders?: readonly string[];
+  readonly lenientPolicies?: readonly LenientPolicy[];
+  /** The policies that plan with the actual run times of jobs. */
+  readonly clairvoyantPolicies?: readonly string[];
+  readonly trialFacts?: TrialFacts;
+  readonly assumptions?: readonly Assumption[];
+  readonly outageDefaults?: readonly OutageDefault[];
+  readonly unmodelled?: readonly Unmodelled[];
+  readonly settingLines?: ObjectLines | undefined;
+  /** The names of the failures with `separateRuns`. Run number n has the failure at n modulo their count. */
+  readonly separateFailures?: readonly string[];
+  /** Whether the scenario has failures, even if none occurred. */
+  readonly hasFailures?: boolean;
+  /** Set if the runs are only those of this one of the `separateFailures`. */
+  readonly failure?: string;
+  /** If the failures take turns: the one whose runs `rankings` and `comparison` cover. It is the worst under any policy. */
+  readonly rankedUnder?: string;
+  /** A table for each policy whose runs had a failure. */
+  readonly recovery?: readonly RecoveryTable[];
+  /** Set if the placements were challenged. */
+  readonly placements?: PlacementFindings | undefined;
+  readonly omission?: ChallengeOmission | undefined;
+  /** The name that `--failure` gave, if the scenario has other failures. */
+  readonly onlyFailure?: string;
+  /** Set if the scenario's loss could occur in other places: the policies that were tried under those. */
+  readonly tried?: readonly TriedPolicy[];
+  /** Set with `--survive`. */
+  readonly needs?: readonly PolicyNeed[] | undefined;
+  /** With `--survive`: the results of each policy that has a plan, on its planned cluster. */
+  readonly planned?: readonly ScenarioResults[] | undefined;
+  /** Set if these results join those of several clusters, each of which has one policy. */
+  readonly apart?: readonly ScenarioResults[];
+}
+
+/**
+ * Collects an experiment's result. Unlike comparison.csv, the reports treat a
+ * difference between policies that is identical in every replication as significant, because it held in all
+ * of these runs. A separate warning says that it may not hold for other inputs.
+ */
+export function scenarioResultsOf(
+  result: CompactResult,
+  verdicts: readonly Verdict[],
+  question: string,
+  { model, policies, assumptions = [], outageDefaults = [], unmodelled, declaredMetrics = [] }: ScenarioModel,
+  placements?: PlacementFindings,
+  hasBusyMargin = false,
+): ScenarioResults {
+  const { header, replications, summary } = result;
+  const comparison = withConstantsSignificant(result.comparison);
+  const placeholders = placeholdersOf(model);
+  const rankings = policyRankings(header.policies, summary, declaredMetrics, placeholders);
+  const tables = { runs: replications, summary, comparison, objectives: verdicts, rankings };
+  const separateFailures = separateFailuresOf(model);
+  const own = trialFactsOf(model);
+  const trialFacts =
+    hasBusyMargin && own.simplifications
+      ? { ...own, simplifications: { ...own.simplifications, hasBusyMargin } }
+      : own;
+  const sources = { ...trialFacts, runs: replications, verdicts, placements };
+  const input = {
+    ...header,
+    question,
+    terms: model.terms,
+    ...tables,
+    failedRuns: result.failed,
+    declaredMetrics,
+    placeholders,
+    lenientPolicies: lenientAmong(policies),
+    clairvoyantPolicies: clairvoyantAmong(policies),
+    ...storeTraitsOf(model),
+    trialFacts,
+    assumptions,
+    outageDefaults,
+    ...(unmodelled && { unmodelled }),
+    ...(placements && { placements }),
+    ...(model.onlyFailure && { onlyFailure: model.onlyFailure.name }),
+    separateFailures,
+    hasFailures: model.failures.length > 0,
+    recovery: header.policies.flatMap((policy) => recoveryTable(sources, policy) ?? []),
+  };
+  const worst = worstTable(input.recovery)?.failures[0]?.failure;
+  if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
+  const under = inputUnder(input, worst);
+  return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
+}
+
+/** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */
+export function inputUnder(input: ScenarioResults, failure: string): ScenarioResults {
+  const { policies, separateFailures = [], declaredMetrics = [] } = input;
+  if (separateFailures.length < 2) return input;
+  const runs = input.runs.filter(
+    ({ replication }) => failureOfRun(replication, separateFailures) === failure,
+  );
+  const { rows, comparison } = summarise(policies, runs);
+  return {
+    ...input,
+    failure,
+    separateFailures: [],
+    ...(input.trialFacts && { trialFacts: factsUnder(input.trialFacts, failure, separateFailures) }),
+    ...(input.placements && { placements: findingsUnder(input.placements, failure) }),
+    replications: Math.ceil(input.replications / separateFailures.length),
+    runs,
+    summary: rows,
+    comparison: withConstantsSignificant(comparison),
+    objectives: input.objectives.filter((one) => (one.failure ?? failure) === failure && !one.untested),
+    rankings: policyRankings(policies, rows, declaredMetrics, input.placeholders),
+  };
+}
+
+function withConstantsSignificant(comparison: readonly ComparisonRow[]): ComparisonRow[] {
+  return comparison.map(({ difference, ...row }) => ({
+    ...row,
+    difference: { ...difference, significant: difference.constant || difference.significant },
+  }));
+}
+
+/** Whether the objectives were generated, and not chosen by the user. */
+export function areObjectivesAssumed({ assumptions = [] }: Pick<ScenarioResults, "assumptions">): boolean {
+  return assumptions.some(({ field }) => field === "objectives");
+}

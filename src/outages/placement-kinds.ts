@@ -1,0 +1,31 @@
+/** How a placement of pods came about, and what it puts in one place. The challenge finds these, and the remedies address them. */
+
+/** How a cluster gets a placement. `several` is a series of the other events. */
+export type PlacementHistory = "new" | "upgrade" | "rollout" | "nodeLoss" | "centreLoss" | "several";
+
+/**
+ * What a place holds:
+ * - `pods`: pods of a workload, and `absent`: none of them
+ * - `running`: pods of a workload whose others are Pending, and `pending`: those others, whatever the place
+ * - `members`: members of a store, and `shard`: those of one of its shards
+ * - `dependency`: a workload, and a `dependent` one that calls it or needs its webhook
+ * - `primary`: the primary of a store, or those of its shards
+ * - `standby`: a synchronous standby, and `syncCopies`: the primary with all of them
+ * - `operator`: the primary, and every pod of the operator that would replace it
+ * - `unplaced`: pods for which the other nodes have no free capacity
+ * - `crowded`: pods whose work goes to others that share a node, maybe with a `dependent` workload
+ */
+export type ExposureKind =
+  | "pods"
+  | "absent"
+  | "running"
+  | "pending"
+  | "members"
+  | "shard"
+  | "dependency"
+  | "primary"
+  | "standby"
+  | "syncCopies"
+  | "operator"
+  | "unplaced"
+  | "crowded";

@@ -1,0 +1,211 @@
+/** Puts the chain of a diagnosis into words. */
+
+import { unreachable } from "../../base/assert.js";
+import type { LastHealthyPod, NodeRule } from "../../base/metrics/cause-facts.js";
+import { causeKind } from "../../base/metrics/cause-kinds.js";
+import type { Cause } from "../../base/metrics/causes.js";
+import { percentText } from "../../base/metrics/metric-text.js";
+import { isPlacedStore } from "../../base/metrics/subject.js";
+import { durationText } from "../../base/units/duration-text.js";
+import { budgetText, countText, listText, nameText, subjectText } from "../../base/words.js";
+import type { Binding } from "../../outages/diagnosis/binding.js";
+import { pendingRemedy } from "../../outages/diagnosis/pending-remedies.js";
+import type { Root } from "../../outages/diagnosis/types.js";
+import { LABEL_HOSTNAME } from "../../topology/topology.js";
+import { stateRootText } from "./state-roots.js";
+
+/** Says what happened, as a clause in the past tense. */
+export function causeText(cause: Cause): string {
+  const { kind, object, detail = "", facts } = cause;
+  const clause = causeKind(kind).sentence({
+    object: subjectText(object),
+    isPlaced: isPlacedStore(object),
+    detail,
+    allDetails: detail,
+    replicas: facts?.replicas,
+  });
+  return withCluster(clause, cause, true);
+}
+
+/** Names one of several clusters, unless the clause includes the cause's detail, and that names it already. */
+export function withCluster(clause: string, { cluster, object, facts }: Cause, hasDetail: boolean): string {
+  const isInDetail = object === `cluster/${cluster}` || facts?.placeCluster === cluster;
+  return cluster === undefined || (hasDetail && isInDetail) ? clause : `in cluster ${cluster}, ${clause}`;
+}
+
+/** Returns a clause in which "it" is the workload, or "" for an empty chain. */
+export function chainText(chain: readonly Root[]): string {
+  return chain.map((root, index) => `${conjunction(chain[index - 1], root)}${rootText(root)}`).join("");
+}
+
+/** These roots add to the one before them, and do not explain it. */
+const FURTHER_OBSTACLES: readonly Root["kind"][] = ["zeroMaxUnavailable", "newNodes", "daemonPod"];
+
+function conjunction(previous: Root | undefined, root: Root): string {
+  const { kind } = root;
+  if (previous === undefined) return "";
+  if (kind === "databaseFull") return ", because ";
+  // A control plane without a leader and a webhook prolong an outage, but explain no other link.
+  const isAboutEtcd = kind === "needsRunbook" && root.step === "forceNewCluster";
+  if (previous.kind === "noLeader" || kind === "webhook" || isAboutEtcd) return "; also, ";
+  if (previous.kind === "slow" || FURTHER_OBSTACLES.includes(kind)) return ", and ";
+  if (kind === "noProcedure") return ", and ";
+  return kind === "needsRunbook" ? ", so " : ", because ";
+}
+
+export const NODE_RULE_TEXTS: Readonly<Record<NodeRule, string>> = {
+  nodeName: "its nodeName",
+  nodeSelector: "its nodeSelector",
+  nodeAffinity: "its node affinity",
+  volumes: "the location of its volumes",
+  "resources.requests": "its resource requests",
+  tolerations: "its tolerations",
+};
+
+const LAST_HEALTHY_POD_TEXTS: Readonly<Record<LastHealthyPod, string>> = {
+  rolledOut: "the update strategy did not keep a healthy pod",
+  evicted: "a drain or another eviction took the last healthy pod",
+  lost: "the last healthy pod was lost",
+  serving: "too few healthy pods were left",
+};
+
+export function rootText(root: Root): string {
+  switch (root.kind) {
+    case "oneReplica":
+      return `it has one replica${root.autoscaler ? " at the minimum of its autoscaler" : ""}`;
+    case "evictedWhileCutOff":
+      return "the pods were evicted during the partition, and their kubelets stopped them when it ended";
+    case "lastPod":
+      return "its other replicas had no pod before the failure";
+    case "neverReady":
+      return `the new version never became Ready, and ${LAST_HEALTHY_POD_TEXTS[root.lastHealthyPod]}`;
+    case "nowhereElse":
+      return "the cluster has no worker node outside the failure";
+    case "pinned":
+      return `${allowText(root.rules)} ${root.node ? `only the node ${root.node}` : "no node elsewhere"}`;
+    case "drawnTogether":
+      return "its pod affinity keeps its pods in one place";
+    case "sharedClaim":
+      return `its pods share the ReadWriteOnce claim ${nameText(root.claim)}, which attaches to one node at a time`;
+    case "onePodService":
+      return `the selector of ${subjectText(root.service)} names one pod, so no other pod takes over its requests`;
+    case "lostApiEndpoint":
+      return `the other nodes reach the API only through ${root.node}, so they learn of no change`;
+    case "noFailover":
+      return "it has replicas of its data, but nothing promotes one when the primary is lost";
+    case "blockedMirror":
+      return "each write needs all its synchronous copies, and nothing replaces one that is lost";
+    case "notRerouted":
+      return root.isRouted
+        ? "the routers had not bypassed the failed link yet"
+        : "nothing reroutes the traffic of a failed link";
+    case "usersCutOff":
+      return "requests kept arriving on one side of the partition, and need pods on the other";
+    case "reducedCluster":
+      return `cluster ${root.cluster} runs it with fewer replicas than its manifest has`;
+    case "needsRunbook":
+      return root.step === "forceNewCluster"
+        ? "etcd had its majority in the site that failed"
+        : "it cannot recover from this by itself";
+    case "noProcedure":
+      return "Seatrial knows no documented step with which the rest takes over";
+    case "operatorLost":
+      return `the same failure took its operator, ${subjectText(root.operator)}`;
+    case "noNewNode":
+      return `${root.autoscaler} adds no node (${root.reason})`;
+    case "notKeptApart":
+      if (root.state === "selectsOthers")
+        return "the labelSelector of its spread constraint does not match its own pods";
+      if (root.otherMember)
+        return `no rule keeps its pods apart from those of ${subjectText(root.otherMember)}`;
+      if (root.topologyKey === LABEL_HOSTNAME) return "its pods are spread over nodes, but not over zones";
+      if (root.topologyKey !== undefined) return `its pods are spread only by ${root.topologyKey}`;
+      return `its ${root.rule === "podAntiAffinity" ? "pod anti-affinity" : root.rule} did not keep its pods apart`;
+    case "noRule":
+      return `no rule spreads its pods over ${root.domain}s`;
+    case "tooFewMembers": {
+      const { members, quorum, over } = root;
+      const needs = `it needs ${quorum} of its ${members} members`;
+      if (over === undefined) return `${needs}, so it cannot lose any of them`;
+      return `${needs}, and however they are spread over ${countText(over.count, over.domain)}, one has ${Math.ceil(members / over.count)} of them`;
+    }
+    case "maxReplicas":
+      return `its autoscaler may not exceed ${countText(root.maxReplicas, "replica")}`;
+    case "rejected": {
+      const { holder } = root;
+      const held =
+        holder &&
+        ` (${subjectText(holder.of)} has ${percentText(holder.fraction)} of the ${holder.resource === "pods" ? "pods" : "requests"})`;
+      return `${bindingText(root)}${held ?? ""}`;
+    }
+    case "cordoned":
+      return `${root.nodes === 1 ? "the only" : "every"} node that can run its pods is cordoned`;
+    case "blockedDrain":
+      return `PodDisruptionBudget ${listText(root.budgets.map(budgetText))} blocks the ${root.nodes.length === 1 ? "drain" : "drains"} of ${listText(root.nodes.map(nameText))}`;
+    case "overQuota":
+      return `${root.quota ? `ResourceQuota ${nameText(root.quota)}` : "a ResourceQuota"} rejects its new pods`;
+    case "webhook":
+      return `the admission webhook ${root.webhook} does not respond, so its new pods are rejected`;
+    case "noLeader":
+      return "the control plane had no leader, so it could not remove these pods from the endpoints";
+    case "evicted":
+      return evictionText(root);
+    default:
+      return stateRootText(root);
+  }
+}
+
+function allowText(rules: readonly NodeRule[]): string {
+  const isSingular = rules.length === 1 && rules[0] !== "tolerations" && rules[0] !== "resources.requests";
+  return `${listText(rules.map((rule) => NODE_RULE_TEXTS[rule]))} ${isSingular ? "allows" : "allow"}`;
+}
+
+function bindingText(binding: Binding): string {
+  const { reasons, rules, ownNodes, immediateClass } = binding;
+  const only = `only nodes that are ${ownNodes}`;
+  const clauses = reasons.map((reason) => {
+    const { code } = reason;
+    if (code === "nodeSelector" && rules.length > 0)
+      return `${allowText(rules)} ${ownNodes ? only : "no node"}`;
+    if (code === "volumeZone" && ownNodes)
+      return ownNodes === "gone"
+        ? "the cluster has no node that can mount its volume"
+        : `its volume can only be mounted on nodes that are ${ownNodes}`;
+    if (code === "taint" && ownNodes && ownNodes !== "gone") return `${allowText(["tolerations"])} ${only}`;
+    return pendingRemedy(reason, binding).problem;
+  });
+  const isConfined = immediateClass !== undefined && reasons.every(({ code }) => code !== "volumeZone");
+  const where = isConfined ? ` where StorageClass ${immediateClass} created its volume` : "";
+  return `${[...new Set(clauses)].join(", and ")}${where}`;
+}
+
+function evictionText(root: Extract<Root, { kind: "evicted" }>): string {
+  switch (root.by) {
+    case "scheduler":
+      return `${subjectText(root.preemptor)} has the priority ${root.priority}, and its own is ${root.victimPriority}`;
+    case "karpenter":
+      return "the consolidationPolicy WhenEmptyOrUnderutilized removes a node whose pods fit on other or cheaper ones";
+    case "expiry":
+    case "drift": {
+      const { by, nodePool, expireAfterUs = 0, forcedAfterUs } = root;
+      if (forcedAfterUs !== undefined)
+        return `the terminationGracePeriod of NodePool ${nodePool} ends a drain after ${durationText(forcedAfterUs)}, whatever protects the pods`;
+      return by === "expiry"
+        ? `NodePool ${nodePool} has expireAfter: ${durationText(expireAfterUs)}, and expiry does not wait for a new node`
+        : `drift in NodePool ${nodePool} waits for a new node, but not for new pods`;
+    }
+    case "clusterAutoscaler":
+      return `the node's requests were at most ${percentText(root.threshold)} of its capacity (scale-down-utilization-threshold)`;
+    case "descheduler": {
+      const { plugin, threshold } = root;
+      if (threshold === undefined) return `the DeschedulerPolicy enables the plugin ${plugin}`;
+      const { resource, target, podRequests, nodeRequests } = threshold;
+      const rule = `the plugin ${plugin} evicts from nodes above ${percentText(target / 100)} of their ${resource} (targetThresholds)`;
+      return podRequests > target
+        ? `${rule}, and one of its pods alone requests ${percentText(podRequests / 100)}`
+        : `${rule}, and its node was at ${percentText(nodeRequests / 100)}`;
+    }
+    default:
+      return unreachable(root);
+  }
+}

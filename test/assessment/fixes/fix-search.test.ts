@@ -1,0 +1,310 @@
+/** Tests the search for fixes without a simulation. Each fix counts up a field, and a rule says what is then wrong. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { CANDIDATES_MAX, problemsLeft, searchFixes } from "../../../src/assessment/fixes/search.js";
+import type { FixTrialScope } from "../../../src/assessment/fixes/trials.js";
+import { RandomStreams, shuffled } from "../../../src/engine/random.js";
+import { ChangeSet, changeText } from "../../../src/remedies/fixes/change-set.js";
+import { EditedFiles } from "../../../src/remedies/fixes/files.js";
+import type { Fix, Proposal, Wanted } from "../../../src/remedies/fixes/fix.js";
+import { FIXES } from "../../../src/remedies/fixes/table.js";
+import type { FixName } from "../../../src/remedies/list/remedy.js";
+import { partly } from "../../hand-made.js";
+import { openedOf, specOf } from "../challenge/support.js";
+
+const { opened } = await openedOf(specOf([]), false);
+const NAMES = ["replicas", "spread", "members", "gracePeriod", "tolerations", "nodes"] as const;
+
+const UNSAFE = { text: "Can it run twice?", objection: "It is a singleton." };
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Says how often a change, such as `replicas web`, was made. */
+type Count = (change: string) => number;
+/** Its needs have the form of changes. */
+type Flaw = {
+  readonly key: string;
+  readonly size?: number;
+  readonly needs: readonly string[];
+  readonly depth?: FixTrialScope["depth"];
+  readonly isUncovered?: true;
+  /** Such a flaw shows only in the runs of all failures. */
+  readonly blocks?: true;
+};
+type Rule = (count: Count) => readonly (Flaw | false)[];
+
+function countIn(files: EditedFiles): Count {
+  return (change) => Number(files.field(["kubelet", change]) ?? 0);
+}
+
+/** Nodes are an amount, of which it asks for three at a time. */
+function fakeFix(name: FixName): Fix {
+  const proposal: Proposal = ({ files, subject }) => {
+    const count = countIn(files)(`${name} ${subject}`) + 1;
+    if (subject === "frozen") return { obstacle: "It is frozen." };
+    if (count > 1 && name !== "nodes") return undefined;
+    const edits = files.set(["kubelet"], { [`${name} ${subject}`]: count });
+    return {
+      of: subject,
+      summary: name === "nodes" ? `${count} nodes` : name,
+      topic: name,
+      edits,
+      caveats: [],
+      questions: subject === "singleton" && name === "replicas" ? [UNSAFE] : [],
+    };
+  };
+  return { alternatives: [[proposal]], ...(name === "nodes" && { units: () => ["pool", "pool", "pool"] }) };
+}
+
+/** Each flaw has a failure of its own, with the same name. */
+async function searchWith(rule: Rule, goal: "pass" | "gain" = "pass", trialsMax = Infinity) {
+  for (const name of NAMES) vi.spyOn(FIXES, name, "get").mockReturnValue(fakeFix(name));
+  const asked: FixTrialScope[] = [];
+  const evaluate = async ({ files }: ChangeSet, scope: FixTrialScope) => {
+    if (asked.push(scope) > trialsMax) return undefined;
+    const problems = rule(countIn(files))
+      .filter((flaw) => flaw !== false)
+      .filter(
+        ({ key, depth = "runs" }) =>
+          (depth === "runs" || depth === scope.depth) && (scope.failures?.includes(key) ?? true),
+      )
+      .map(({ key, size = 1, needs, isUncovered, blocks }) => {
+        const wanted = needs
+          .map((need) => need.split(" "))
+          .map(([fix, subject]) => partly<Wanted>({ fix, subject } as Wanted));
+        const origin = blocks ? { blocked: { kind: "drain", of: key } as const } : { failure: key };
+        return { key, ...origin, size, needs: () => wanted, isUncovered };
+      });
+    return {
+      problems: problems.filter((one) => !one.isUncovered),
+      uncovered: problems.filter((one) => one.isUncovered),
+    };
+  };
+  const original = new ChangeSet(new EditedFiles(opened));
+  const result = await searchFixes(original, evaluate, goal);
+  const unsolved = problemsLeft(result.trials, result.chosen.at(-1)?.candidate ?? original);
+  const all = result.chosen.map(({ candidate }) => candidate.shown().map(changeText));
+  return { ...result, all, changes: all[0] ?? [], left: unsolved.map(({ key }) => key), asked };
+}
+
+describe("the search for a PASS", () => {
+  it("follows one cause to the next, and keeps only the units that are needed", async () => {
+    const { changes, left, asked } = await searchWith((count) => [
+      !count("replicas web") && { key: "a", needs: ["replicas web"] },
+      count("replicas web") > 0 && count("nodes pool") < 4 && { key: "a", needs: ["nodes web"] },
+    ]);
+    expect([changes, left]).toEqual([["web: replicas", "pool: 4 nodes"], []]);
+    expect(asked.filter(({ depth }) => depth === "challenge")).toEqual([{ depth: "challenge" }]);
+  });
+
+  it.each([
+    [["nodes web", "tolerations web", "replicas web"], "web: replicas"],
+    [["nodes web", "tolerations web"], "web: tolerations"],
+  ])("of %j prefers %s", async (needs, expected) => {
+    const { changes } = await searchWith((count) => [
+      ![...needs, "nodes pool"].some(count) && { key: "a", needs },
+    ]);
+    expect(changes).toEqual([expected]);
+  });
+
+  it.each([
+    [2, ["w0: spread", "w1: spread"]],
+    [3, ["pool: 1 nodes"]],
+  ])("with %i workloads that lack nodes, changes %j", async (length, expected) => {
+    const { changes } = await searchWith((count) =>
+      Array.from({ length }, (_, index) => `w${index}`).map(
+        (key) =>
+          !count(`spread ${key}`) &&
+          !count("nodes pool") && { key, needs: [`spread ${key}`, `nodes ${key}`] },
+      ),
+    );
+    expect(changes).toEqual(expected);
+  });
+
+  it("tries the next remedy after one that shortens an outage, but lengthens another", async () => {
+    const needs = ["spread db", "members db"];
+    const { changes, left } = await searchWith((count) => [
+      !count("members db") && { key: "a", size: count("spread db") ? 80 : 360, needs },
+      { key: "b", size: count("spread db") ? 300 : 50, needs: [] },
+    ]);
+    expect([changes, left]).toEqual([["db: members"], ["b"]]);
+  });
+
+  it("takes back a change that breaks another failure", async () => {
+    const { changes, left } = await searchWith((count) => [
+      !count("spread db") && !count("members db") && { key: "a", needs: ["spread db", "members db"] },
+      count("spread db") > 0 && { key: "b", needs: [] },
+    ]);
+    expect([changes, left]).toEqual([["db: members"], []]);
+  });
+
+  it.each([
+    [["spread db", "members db"], "db: members"],
+    [["spread db"], "db: spread"],
+  ])("adds an outage under an uncovered failure only if none of %j avoids it", async (needs, expected) => {
+    const { changes, left } = await searchWith((count) => [
+      !needs.some(count) && { key: "a", needs },
+      count("spread db") > 0 && { key: "b", needs: [], isUncovered: true },
+      { key: "c", needs: [], isUncovered: true },
+    ]);
+    expect([changes, left]).toEqual([[expected], []]);
+  });
+
+  it.each([
+    "seeds",
+    "challenge",
+  ] as const)("goes on if only the depth %s shows a further problem", async (depth) => {
+    const { changes, left } = await searchWith((count) => [
+      !count("replicas web") && { key: "a", needs: ["replicas web"] },
+      !count("spread api") && { key: "a", needs: ["spread api"], depth },
+    ]);
+    expect([changes, left]).toEqual([["web: replicas", "api: spread"], []]);
+  });
+
+  it("keeps the whole estimate of an amount that only the challenge needs", async () => {
+    const { changes } = await searchWith((count) => [
+      count("nodes pool") < 2 && { key: "a", needs: ["nodes web"], depth: "challenge" },
+    ]);
+    expect(changes).toEqual(["pool: 3 nodes"]);
+  });
+
+  it("drops the change for one risk if that for another removes both", async () => {
+    const { changes } = await searchWith((count) => [
+      !count("spread web") && !count("members db") && { key: "a", needs: ["spread web"], depth: "challenge" },
+      !count("members db") && { key: "b", needs: ["members db"], depth: "challenge" },
+    ]);
+    expect(changes).toEqual(["db: members"]);
+  });
+
+  it("gives the best partial result, and says what prevents the rest", async () => {
+    const { changes, left, obstacles } = await searchWith((count) => [
+      {
+        key: "a",
+        size: count("tolerations web") ? 80 : 360,
+        needs: ["replicas frozen", "gracePeriod etcd", "tolerations web"],
+      },
+      !count("members db") && { key: "b", needs: ["members db"] },
+    ]);
+    expect([changes, left]).toEqual([["web: tolerations", "db: members"], ["a"]]);
+    expect(obstacles[0]).toEqual({ text: "It is frozen.", problem: "a" });
+  });
+
+  it("ends at its limit if every change brings another cause to light", async () => {
+    const next = (count: Count, index = 0): number =>
+      count(`replicas w${index}`) ? next(count, index + 1) : index;
+    const { changes, stoppedBy, asked } = await searchWith((count) => [
+      { key: "a", needs: [`replicas w${next(count)}`] },
+    ]);
+    expect([changes, stoppedBy]).toEqual([[], "limit"]);
+    expect(asked.length).toBeLessThan(CANDIDATES_MAX + 3);
+  });
+
+  it("says that it was interrupted", async () => {
+    const rule: Rule = (count) => [!count("replicas web") && { key: "a", needs: ["replicas web"] }];
+    expect((await searchWith(rule, "pass", 3)).stoppedBy).toBe("interrupt");
+  });
+
+  it("agrees with a test of every single change, in random designs", async () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const random = new RandomStreams(`${seed}`).stream("flaws");
+      const changes = ["replicas", "spread", "tolerations"].flatMap((fix) =>
+        ["x", "y"].map((subject) => `${fix} ${subject}`),
+      );
+      const flaws = ["a", "b", "c", "d"].map((key) => ({
+        key,
+        needs: shuffled(changes, random).slice(0, 1 + random.below(3)),
+        depth: random.below(3) === 0 ? ("challenge" as const) : ("runs" as const),
+      }));
+      const rule: Rule = (count) => flaws.filter(({ needs }) => !needs.some(count));
+      const { chosen } = await searchWith(rule);
+      const made = changes.filter(countIn(chosen[0]?.candidate.files ?? new EditedFiles(opened)));
+      const flawsWithout = (dropped?: string) =>
+        rule((change) => Number(change !== dropped && made.includes(change)));
+      expect(flawsWithout(), `seed ${seed}`).toEqual([]);
+      expect(
+        made.filter((change) => flawsWithout(change).length === 0),
+        `seed ${seed}`,
+      ).toEqual([]);
+    }
+  });
+});
+
+describe("a change that the manifests speak against", () => {
+  const unsafeOf = ({ unsafe }: Awaited<ReturnType<typeof searchWith>>) =>
+    unsafe?.candidate.shown().map(changeText);
+
+  it("is not tried if a dearer one is enough", async () => {
+    const result = await searchWith((count) => [
+      !count("replicas singleton") &&
+        !count("nodes pool") && { key: "a", needs: ["replicas singleton", "nodes web"] },
+    ]);
+    expect([result.changes, unsafeOf(result)]).toEqual([["pool: 1 nodes"], undefined]);
+    expect(result.trials.every(({ candidate }) => candidate.isPatchable())).toBe(true);
+  });
+
+  it("is kept out of the same change to other workloads, and gets a result of its own", async () => {
+    const result = await searchWith((count) => [
+      !count("replicas web") && { key: "a", needs: ["replicas web"] },
+      !count("replicas singleton") && { key: "b", needs: ["replicas singleton"] },
+    ]);
+    expect([result.changes, result.left]).toEqual([["web: replicas"], ["b"]]);
+    expect(unsafeOf(result)).toEqual(["web: replicas", "singleton: replicas"]);
+  });
+
+  it("replaces a safe change that only came near", async () => {
+    const needs = ["replicas singleton", "tolerations singleton"];
+    const result = await searchWith((count) => [
+      !count("replicas singleton") && { key: "a", size: count("tolerations singleton") ? 90 : 360, needs },
+    ]);
+    expect([result.changes, unsafeOf(result)]).toEqual([["singleton: tolerations"], ["singleton: replicas"]]);
+  });
+});
+
+describe("a change that blocks an operation", () => {
+  const ruleWith =
+    (alternatives: readonly string[], cures: readonly string[]): Rule =>
+    (count) => [
+      !count("spread web") &&
+        !count("tolerations web") && { key: "a", needs: ["spread web", ...alternatives] },
+      count("spread web") > 0 && count("nodes pool") < 2 && { key: "drain", blocks: true, needs: cures },
+    ];
+
+  it.each<[string, "pass" | "gain", Rule, string[][]]>([
+    ["gives way to the next one", "pass", ruleWith(["tolerations web"], []), [["web: tolerations"]]],
+    [
+      "is kept with what lets the operation finish",
+      "pass",
+      ruleWith([], ["nodes web"]),
+      [["web: spread", "pool: 2 nodes"]],
+    ],
+    ["is not the nearest either", "pass", ruleWith([], []), []],
+    ["is not ranked", "gain", ruleWith(["tolerations web"], []), [["web: tolerations"]]],
+  ])("%s", async (_, goal, rule, expected) => {
+    expect((await searchWith(rule, goal)).all).toEqual(expected);
+  });
+});
+
+describe("the search for gains", () => {
+  it("finds each fix that helps alone, and those that help only together", async () => {
+    const { all } = await searchWith((count) => {
+      const delays = ["gracePeriod etcd", "tolerations web"].filter((change) => !count(change));
+      return [
+        { key: "a", size: delays.length > 0 ? 50 : 20, needs: delays },
+        { key: "b", size: count("replicas api") ? 50 : 360, needs: ["spread api", "replicas api"] },
+      ];
+    }, "gain");
+    expect(all).toEqual([["etcd: gracePeriod", "web: tolerations"], ["api: replicas"]]);
+  });
+});
+
+describe("a fix that changes the question", () => {
+  it.each([
+    [[], { horizon: "1h" }, "horizon"],
+    [["workload"], { calls: [] }, "workload.calls"],
+  ])("is a fault, also below %j", (path, members, field) => {
+    const proposal: Proposal = ({ files }) => ({ summary: "", edits: files.set(path, members), caveats: [] });
+    const candidate = new ChangeSet(new EditedFiles(opened));
+    expect(() => candidate.with(partly<Wanted>({ fix: "spread", subject: "web" }), [proposal])).toThrow(
+      `changes ${field}`,
+    );
+  });
+});

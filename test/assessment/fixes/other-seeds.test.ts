@@ -1,0 +1,70 @@
+import { expect, it } from "vitest";
+import { patchFiles } from "../../../src/app/experiments/fix-files.js";
+import { reasonsWithOtherSeeds } from "../../../src/assessment/fixes/other-seeds.js";
+import type { FixTrial, FixTrialScope } from "../../../src/assessment/fixes/trials.js";
+import type { Reason } from "../../../src/assessment/judgement/reasons.js";
+import { present } from "../../../src/base/assert.js";
+import type { Improvements } from "../../../src/remedies/improvements/types.js";
+import { solutionNotes } from "../../../src/report/patch-notes.js";
+import { solutionParts } from "../../../src/report/solution-text.js";
+import { fittedLines } from "../../../src/report/terminal/screen.js";
+import { solutionSections } from "../../../src/report/terminal/solution.js";
+import { plainText } from "../../../src/report/terminal/styles.js";
+import { DB, partly, WEB } from "../../hand-made.js";
+
+const missed = (of: string, failure: string): Reason => ({ kind: "objective", metric: "rto", of, failure });
+const trial = (depth: FixTrialScope["depth"], ...reasons: Reason[]): FixTrial =>
+  partly({ scope: { depth }, found: { problems: reasons.map((reason) => ({ reason })) } });
+
+it.each<[string, FixTrial[], Reason[]]>([
+  ["a miss that only they have", [trial("runs"), trial("seeds", missed(WEB, "a"))], [missed(WEB, "a")]],
+  ["no miss that has only moved", [trial("runs", missed(DB, "a")), trial("seeds", missed(DB, "b"))], []],
+  [
+    "no miss that the challenge found",
+    [trial("seeds", missed(DB, "b")), trial("challenge", missed(DB, "c"))],
+    [],
+  ],
+  [
+    "nothing of the own runs that the challenge lacks",
+    [trial("runs", missed(DB, "a")), trial("challenge")],
+    [],
+  ],
+])("blames other seeds for %s", (_, trials, expected) => {
+  expect(reasonsWithOtherSeeds(trials)).toEqual(expected);
+});
+
+it.each([
+  true,
+  false,
+])("prints the command that applies a patch only if it is confirmed: %s", (isConfirmed) => {
+  const change = {
+    text: "web: x",
+    edits: [{ file: "a.yaml", line: 1 }],
+    costs: [],
+    questions: [],
+    manualSteps: [],
+  };
+  const improvements = partly<Improvements>({
+    solution: {
+      label: "WARN",
+      isConfirmed,
+      changes: [change],
+      patch: {},
+      price: 0,
+      reached: [],
+      byHand: [],
+      remaining: [],
+    },
+    helpful: [{ better: [], worse: [], cost: {} }],
+    rejected: [],
+  });
+  const screen = fittedLines([solutionSections(improvements, { width: 80, folder: "out" }, false)]).map(
+    plainText,
+  );
+  const page = solutionParts(improvements).map(({ text }) => text);
+  const notes = present(solutionNotes(partly({ improvements, assumptions: [] })), "there is a solution");
+  const patch = { patch: "x", lacksContext: false, restatesLoad: false, described: [] };
+  const [top = ""] = patchFiles(patch, "", notes).flatMap(({ chunks }) => [...chunks]);
+  for (const text of [screen.join(), page.join(), String(top)])
+    expect(text.includes("git apply"), text).toBe(isConfirmed);
+});
