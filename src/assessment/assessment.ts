@@ -23,10 +23,10 @@ import type { ChallengeRecord } from "./challenge/challenge.js";
 import { numberedRuns } from "./challenge/risks.js";
 import type { Purpose } from "./depth.js";
 import { certaintyOf, type ObjectiveCertainty } from "./judgement/certainty.js";
-import { type Judgement, type PolicyOutcome, withDoubts } from "./judgement/judge.js";
+import { type Judgement, type PolicyOutcome, withReasons } from "./judgement/judge.js";
+import { factsOf, judgeResults, outcomesIn, unmodelledReasons } from "./judgement/judge-scenario.js";
 import { judgeOutcomes } from "./judgement/outcomes.js";
 import { requirementsOf } from "./judgement/requirements.js";
-import { factsOf, judgeResults, outcomesIn, unmodelledDoubts } from "./judgement/results.js";
 import { type ScenarioResults, scenarioResultsOf } from "./scenario-results.js";
 
 export interface JudgedScenario extends Version {
@@ -126,6 +126,6 @@ export class Assessment<
     const { compiled, objectives } = this.scenario;
     const requirements = requirementsOf(objectives, factsOf(this.results));
     const ofRuns = judgeOutcomes(this.outcomes, this.verdicts, requirements);
-    return withDoubts(ofRuns, unmodelledDoubts(compiled.unmodelled));
+    return withReasons(ofRuns, unmodelledReasons(compiled.unmodelled));
   }
 }

@@ -173,12 +173,12 @@ export function scenarioResultsOf(
   };
   const worst = worstTable(input.recovery)?.failures[0]?.failure;
   if (worst === undefined || separateFailures.length < 2 || header.policies.length < 2) return input;
-  const under = inputUnder(input, worst);
+  const under = resultsUnder(input, worst);
   return { ...input, rankedUnder: worst, rankings: under.rankings ?? [], comparison: under.comparison };
 }
 
 /** Narrows the input to the runs of one failure. If the failures do not take turns, it is returned as it is. */
-export function inputUnder(input: ScenarioResults, failure: string): ScenarioResults {
+export function resultsUnder(input: ScenarioResults, failure: string): ScenarioResults {
   const { policies, separateFailures = [], declaredMetrics = [] } = input;
   if (separateFailures.length < 2) return input;
   const runs = input.runs.filter(

@@ -6,8 +6,8 @@ import { resultOf, scenarioOutcome } from "../experiments/runner/experiment.js";
 import type { RunOutcome } from "../experiments/runner/runs.js";
 import { Assessment, type JudgedChallenge } from "./assessment.js";
 import type { VersionResults } from "./fixes/effects.js";
-import { judgePolicy } from "./judgement/results.js";
-import { failsRequirement } from "./judgement/shortfalls.js";
+import { judgePolicy } from "./judgement/judge-scenario.js";
+import { failsRequirement } from "./judgement/required-recovery.js";
 
 export function versionResults(
   version: Version,

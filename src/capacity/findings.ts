@@ -5,10 +5,10 @@ import {
   lostClustersIn,
 } from "../assessment/judgement/harms.js";
 import { fails, type Judgement, judge, type PolicyOutcome } from "../assessment/judgement/judge.js";
+import { unmodelledReasons } from "../assessment/judgement/judge-scenario.js";
 import { outcomesOf } from "../assessment/judgement/outcomes.js";
+import { failsRequirement } from "../assessment/judgement/required-recovery.js";
 import { requirementsOf } from "../assessment/judgement/requirements.js";
-import { unmodelledDoubts } from "../assessment/judgement/results.js";
-import { failsRequirement } from "../assessment/judgement/shortfalls.js";
 import { assert, present } from "../base/assert.js";
 import { METRICS } from "../base/metrics/metric-table.js";
 import type { PodRow, Replication } from "../base/metrics/replication.js";
@@ -85,7 +85,7 @@ export function findingsOf(
   const outcomes = outcomesOf({ ...facts, runs, verdicts }, policy).map((one) => ({
     ...one,
     verdicts: [...one.verdicts, ...verdicts.filter(({ untested }) => untested)],
-    doubts: [...(one.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)],
+    doubts: [...(one.doubts ?? []), ...unmodelledReasons(scenario.unmodelled)],
   }));
   assert(outcomes.length > 0, "the runs of the plan's policy have an outcome");
   const unmet = outcomes.flatMap((one) => unmetHarms(judge(one, requirements)));

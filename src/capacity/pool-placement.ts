@@ -1,6 +1,6 @@
 /** Lets the search for one pool place the pods that the scenario's failures displace, as a plan for all pools does. */
 
-import { mustRecover } from "../assessment/judgement/shortfalls.js";
+import { mustRecover } from "../assessment/judgement/required-recovery.js";
 import { nodeNamesOf } from "../cluster/failures/failure-targets.js";
 import type { ScenarioModel } from "../cluster/model/model.js";
 import { modelForPolicy } from "../cluster/under-policy.js";

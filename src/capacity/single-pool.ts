@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { canChallenge, lacksFixedTimes } from "../assessment/challenge/challenge.js";
 import { choose } from "../assessment/choice/choose.js";
 import type { FailureSummaryRow, Undecided } from "../assessment/judgement/certainty.js";
-import { fails, type Judgement, withDoubts } from "../assessment/judgement/judge.js";
+import { fails, type Judgement, withReasons } from "../assessment/judgement/judge.js";
+import { unmodelledReasons } from "../assessment/judgement/judge-scenario.js";
 import { judgeRuns } from "../assessment/judgement/outcomes.js";
 import type { Reason } from "../assessment/judgement/reasons.js";
 import { requirementsOf } from "../assessment/judgement/requirements.js";
-import { unmodelledDoubts } from "../assessment/judgement/results.js";
 import { present } from "../base/assert.js";
 import type { Replication } from "../base/metrics/replication.js";
 import { VERSION } from "../base/version.js";
@@ -312,9 +312,9 @@ async function evaluateCount(
   const { replications } = result.header;
   const sources = { ...trialFactsOf(compiled.model), runs: result.replications, verdicts };
   const policy = present(result.header.policies[0], "a plan has a policy");
-  const judgement = withDoubts(
+  const judgement = withReasons(
     judgeRuns(sources, policy, requirementsOf(objectives, sources)),
-    unmodelledDoubts(compiled.unmodelled),
+    unmodelledReasons(compiled.unmodelled),
   );
   results.set(count, { replications, verdicts, judgement, summary });
   const harms = new Set(unmetHarms(judgement).map(harmText));

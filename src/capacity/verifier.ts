@@ -1,7 +1,7 @@
 /** Decides by simulation whether one set of node counts is enough. */
 
 import type { Reason } from "../assessment/judgement/reasons.js";
-import { mustRecover, untriedRecoveries } from "../assessment/judgement/shortfalls.js";
+import { mustRecover, untriedRecoveries } from "../assessment/judgement/required-recovery.js";
 import { assert } from "../base/assert.js";
 import { qualifiedName } from "../base/metrics/subject.js";
 import { counted } from "../base/text-table.js";

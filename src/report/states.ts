@@ -1,6 +1,6 @@
 /** Puts the diagnoses of bad states into words, for the summary and for diagnoses.csv. */
 
-import { needsAttention } from "../assessment/judgement/states.js";
+import { needsAttention } from "../assessment/judgement/run-conditions.js";
 import { type BadState, impliesFailure, isAboutRollout } from "../base/metrics/bad-states.js";
 import { CAUSES, type ConditionRow } from "../base/metrics/conditions.js";
 import type { ObjectLines } from "../base/metrics/settings.js";

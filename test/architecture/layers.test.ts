@@ -405,7 +405,7 @@ describe("the checks themselves", () => {
 function judgingIn({ path, text, code }: SourceFile): string[] {
   const labels = /(?<![=!]== |case |count\(|"fails" : )"(?:pass|warn|fail)"/g;
   const calls =
-    /(?<![.\w])(?:judge|reasonsFor|withDoubts|combined|evaluateObjectives|recoveryTable|choose)\(/g;
+    /(?<![.\w])(?:judge|reasonsFor|withReasons|combined|evaluateObjectives|recoveryTable|choose)\(/g;
   return [...(text.match(labels) ?? []), ...(code.match(calls) ?? [])].map((found) => `${path}: ${found}`);
 }
 

@@ -5,7 +5,7 @@ import { stringify } from "csv-stringify/sync";
 import { afterAll } from "vitest";
 import { compareDrill, writeSheet } from "../../src/app/experiments/drill.js";
 import { isMissed, type ObjectiveMeasurement, statusOf } from "../../src/assessment/judgement/judge.js";
-import { judgeResults } from "../../src/assessment/judgement/results.js";
+import { judgeResults } from "../../src/assessment/judgement/judge-scenario.js";
 import type { DrillComparison } from "../../src/drill/types.js";
 import { RandomStreams } from "../../src/engine/random.js";
 import { Workspace } from "../app/cli/harness.js";

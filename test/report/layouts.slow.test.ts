@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { rankLayouts } from "../../src/assessment/choice/layout-ranking.js";
 import type { LayoutView } from "../../src/assessment/choice/layouts-view.js";
+import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
 import { recoveryTable } from "../../src/assessment/judgement/recovery-table.js";
-import { judgeVerdicts } from "../../src/assessment/judgement/results.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { Certainty, FailureRow } from "../../src/base/metrics/replication.js";
 import { MINUTE, SECOND } from "../../src/base/units/time.js";

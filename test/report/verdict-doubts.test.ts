@@ -1,6 +1,6 @@
 /** Tests the reasons for which the best mean does not get a plain recommendation. */
 import { describe, expect, it } from "vitest";
-import { judgeVerdicts } from "../../src/assessment/judgement/results.js";
+import { judgeVerdicts } from "../../src/assessment/judgement/judge-scenario.js";
 import { measurement } from "../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../src/base/metrics/replication.js";
 import { configurationName } from "../../src/experiments/input/policy-choice.js";

@@ -3,9 +3,9 @@
  * are no scheduling policies to compare.
  */
 
-import { withDoubts } from "../../assessment/judgement/judge.js";
+import { withReasons } from "../../assessment/judgement/judge.js";
+import { judgeVerdicts } from "../../assessment/judgement/judge-scenario.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
-import { judgeVerdicts } from "../../assessment/judgement/results.js";
 import { present } from "../../base/assert.js";
 import { commandLine } from "../../base/command-line.js";
 import { formatDuration, type Micros } from "../../base/units/time.js";
@@ -79,7 +79,7 @@ export const ETCD_STUDY: ExperimentKind<EtcdDetails, Setup, EtcdReplication> = {
       study,
       rankings,
       etcdChoice(result, verdicts),
-      withDoubts(judgeVerdicts(verdicts), states),
+      withReasons(judgeVerdicts(verdicts), states),
       etcdRival(result, rankings[0]),
     );
     const details: EtcdDetails = {

@@ -18,14 +18,14 @@ import { choose, chooseFrom } from "../../assessment/choice/choose.js";
 import { judgeLayouts } from "../../assessment/choice/layout-judgement.js";
 import { isRanked, rankLayouts, withWorstLosses } from "../../assessment/choice/layout-ranking.js";
 import type { LayoutSketch, LayoutsView, LayoutView } from "../../assessment/choice/layouts-view.js";
-import { statusOf, withDoubts } from "../../assessment/judgement/judge.js";
-import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
+import { statusOf, withReasons } from "../../assessment/judgement/judge.js";
 import {
   DOUBTFUL_CHOICE,
   inputReasons,
+  interruptionReasons,
   RUN_ERROR,
-  stoppedDoubts,
-} from "../../assessment/judgement/results.js";
+} from "../../assessment/judgement/judge-scenario.js";
+import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
 import { present } from "../../base/assert.js";
 import { placeholderSentences } from "../../base/assumption.js";
 import { commandLine } from "../../base/command-line.js";
@@ -142,10 +142,10 @@ export const LAYOUTS: ExperimentKind<LayoutsDetails, Setup, LayoutRun> = {
     const isAdvisory = setup.layouts.some((one) => one.isAdvisory);
     // Without `--objectives`, the label is that of the recommendation, whatever the other layouts miss.
     const judged = isAdvisory ? ranking.chosen : view.layouts;
-    const judgement = withDoubts(judgeLayouts({ layouts: judged }), [
+    const judgement = withReasons(judgeLayouts({ layouts: judged }), [
       ...inputReasons([...unmodelled.values()]),
       ...(isRanked(ranking) ? [] : [DOUBTFUL_CHOICE]),
-      ...(hasError ? [RUN_ERROR] : stoppedDoubts(omission)),
+      ...(hasError ? [RUN_ERROR] : interruptionReasons(omission)),
     ]);
     // That can only flatter a layout that is judged.
     const isSplit =

@@ -4,7 +4,7 @@ import {
   type Judgement,
   type ObjectiveMeasurement,
   type PolicyOutcome,
-  withDoubts,
+  withReasons,
 } from "../../assessment/judgement/judge.js";
 import { judgeOutcomes, mergedOutcomes, outcomesOf } from "../../assessment/judgement/outcomes.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
@@ -68,7 +68,7 @@ export function judgeVariant(
     ...one,
     doubts: challenged(one.doubts ?? [], one.hasOwnRuns ? one.failure : undefined),
   }));
-  const { reasons, ...rest } = withDoubts(
+  const { reasons, ...rest } = withReasons(
     judgeOutcomes(outcomes, verdicts, requiredOf(head, variant)),
     head.caveats?.ignoresObjectives ? [{ kind: "unappliedObjectives", of: "cluster" }] : [],
   );

@@ -5,8 +5,8 @@
 
 import { type ChallengeOmission, reportedFindings } from "../../assessment/challenge/risks.js";
 import { LOSSES_FILE, lossesCsv } from "../../assessment/choice/loss-trials.js";
-import { combined, withDoubts } from "../../assessment/judgement/judge.js";
-import { inputReasons, stoppedDoubts } from "../../assessment/judgement/results.js";
+import { combined, withReasons } from "../../assessment/judgement/judge.js";
+import { inputReasons, interruptionReasons } from "../../assessment/judgement/judge-scenario.js";
 import { commandLine } from "../../base/command-line.js";
 import { beforeFailure, isImprovedByHarm } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
@@ -110,9 +110,11 @@ export const STUDY: ExperimentKind<StudyDetails, Setup, StudyRun> = {
     const omission = omissionOf(head, setup, unchallenged) ?? evidence?.omission;
     // With `--each-failure`, each variant that lacks its challenge has a doubt of its own.
     const stopped =
-      head.eachFailure || ended.some(({ status }) => status === "failed") ? [] : stoppedDoubts(omission);
+      head.eachFailure || ended.some(({ status }) => status === "failed")
+        ? []
+        : interruptionReasons(omission);
     const tuning = head.tunedAxes && head.shard === undefined ? (setup.tuning ?? NOT_RUN) : undefined;
-    const judgement = withDoubts(combined([...judgements.values()]), [
+    const judgement = withReasons(combined([...judgements.values()]), [
       ...inputReasons(head.caveats?.unmodelled),
       ...stopped,
     ]);

@@ -1,8 +1,8 @@
 /** Turns the runs of a study into its summary, its verdicts and the choice of a variant. */
 
-import { challengedDoubts, type PlacementFindings } from "../../assessment/challenge/risks.js";
-import { fails, type Judgement, ofCandidate, withDoubts } from "../../assessment/judgement/judge.js";
-import { RUN_ERROR } from "../../assessment/judgement/results.js";
+import { challengedReasons, type PlacementFindings } from "../../assessment/challenge/risks.js";
+import { fails, type Judgement, ofCandidate, withReasons } from "../../assessment/judgement/judge.js";
+import { RUN_ERROR } from "../../assessment/judgement/judge-scenario.js";
 import { groupedBy } from "../../base/units/lists.js";
 import { isJudged, labelsOf, objectivesOf } from "../../experiments/execution/study-plan.js";
 import {
@@ -100,7 +100,7 @@ export function summariseStudy(
       const judged = (findings?: PlacementFindings): Judgement => {
         const verdicts = verdictsOf({ variant, policy });
         return judgeVariant(plan, variant, counted.filter(isOwn), verdicts, (doubts, failure) =>
-          challengedDoubts(doubts, findings, policy, failure, verdicts),
+          challengedReasons(doubts, findings, policy, failure, verdicts),
         );
       };
       let judgement = judged();
@@ -109,7 +109,7 @@ export function summariseStudy(
         if (challenge === undefined) {
           unchallenged.push({ variant, policy, mayHaveFailed: ofVariant.some(mayHaveFailed) });
           if (plan.eachFailure !== undefined && !isChallengeDeclined(plan))
-            judgement = withDoubts(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
+            judgement = withReasons(judgement, [{ kind: "unchallenged", of: "cluster", variant }]);
         } else {
           challenged.push(challenge);
           counted.push(...challenge.chosenRuns);
@@ -118,7 +118,7 @@ export function summariseStudy(
         }
       }
       const errors = withErrors.has(name) ? [RUN_ERROR] : [];
-      judgements.set(name, ofCandidate(withDoubts(judgement, errors), name));
+      judgements.set(name, ofCandidate(withReasons(judgement, errors), name));
     }
     ofVariant = [];
   }

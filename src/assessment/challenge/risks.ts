@@ -187,7 +187,7 @@ export function openMisses(
 }
 
 /** Returns what counts against one policy under one failure, from the doubts of its own runs and the challenge. */
-export function challengedDoubts(
+export function challengedReasons(
   doubts: readonly Reason[],
   findings: PlacementFindings | undefined,
   policy: string,

@@ -14,7 +14,7 @@ import {
   coverageOf,
 } from "../challenge/challenge.js";
 import { fails } from "../judgement/judge.js";
-import { judgePolicy } from "../judgement/results.js";
+import { judgePolicy } from "../judgement/judge-scenario.js";
 import type { ScenarioResults } from "../scenario-results.js";
 import { type CandidateEvidence, joined } from "./candidates.js";
 import { type Contenders, choose, chooseFrom } from "./choose.js";

@@ -8,12 +8,12 @@ import {
   judge,
   ofCandidate,
   type PolicyOutcome,
-  withDoubts,
+  withReasons,
 } from "../judgement/judge.js";
+import { outcomesIn, requirementsIn } from "../judgement/judge-scenario.js";
 import { judgeOutcomes } from "../judgement/outcomes.js";
 import type { ReasonKind } from "../judgement/reasons.js";
 import { requiresAnything } from "../judgement/requirements.js";
-import { outcomesIn, requirementsIn } from "../judgement/results.js";
 import type { LayoutCell, LayoutsView, LayoutView } from "./layouts-view.js";
 
 /** A layout of which nothing is required does not affect the label. Its harms are what the table compares. */
@@ -32,7 +32,7 @@ function judgeLayout({ name, cells: shown, hasUntested }: LayoutView): Judgement
   if (!requiresAnything(requirements) && !hasUntested) return undefined;
   const judgement = judgeOutcomes(cells.map(outcomeIn), verdicts, requirements);
   return ofCandidate(
-    withDoubts(judgement, hasUntested ? [{ kind: "noSuchFailure", of: "cluster" }] : []),
+    withReasons(judgement, hasUntested ? [{ kind: "noSuchFailure", of: "cluster" }] : []),
     name,
   );
 }

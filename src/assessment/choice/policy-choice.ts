@@ -21,10 +21,10 @@ import type { Survival } from "../../outages/survivals.js";
 import type { FailureOutcome, RecoveryRow } from "../../outages/types.js";
 import { brokenRulesIn } from "../judgement/isolation.js";
 import { fails, isMissed } from "../judgement/judge.js";
+import { judgePolicy } from "../judgement/judge-scenario.js";
 import { REASONS } from "../judgement/reasons.js";
-import { judgePolicy } from "../judgement/results.js";
-import { isJobFailure } from "../judgement/states.js";
-import { inputUnder, type ScenarioResults } from "../scenario-results.js";
+import { isJobFailure } from "../judgement/run-conditions.js";
+import { resultsUnder, type ScenarioResults } from "../scenario-results.js";
 import type { PolicyWeakness } from "./loss-trials.js";
 import { resultsOfPolicy } from "./planned-results.js";
 import { costOfNeed, type PolicyNeed } from "./policy-needs.js";
@@ -95,7 +95,7 @@ export const MEAN_WAIT: MetricRef = { metric: "jobWaitMean", of: "cluster" };
 
 export function choosePolicy(input: ScenarioResults): PolicyChoice {
   const { policies, rankings = [], declaredMetrics = [], placeholders = [], rankedUnder } = input;
-  const { summary, runs: ranked } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
+  const { summary, runs: ranked } = rankedUnder === undefined ? input : resultsUnder(input, rankedUnder);
   const brokenRules = (policy: string): number =>
     new Set(coveredRunsOf(input, policy).flatMap(brokenRulesIn)).size;
   const means = rankings.flatMap(({ metric, of, comparisons }) =>

@@ -7,10 +7,10 @@ import { rankAll } from "../../experiments/statistics/ranking.js";
 import { isOf } from "../../experiments/statistics/study-summary.js";
 import { type ReportedRisk, reportedFindings } from "../challenge/risks.js";
 import { brokenRulesIn } from "../judgement/isolation.js";
+import { judgePolicy, requirementsIn } from "../judgement/judge-scenario.js";
 import { type JudgedResult, REASONS } from "../judgement/reasons.js";
 import { requiresAnything } from "../judgement/requirements.js";
-import { judgePolicy, requirementsIn } from "../judgement/results.js";
-import { inputUnder, type ScenarioResults } from "../scenario-results.js";
+import { resultsUnder, type ScenarioResults } from "../scenario-results.js";
 import { type FaultRuns, faultRunsOf } from "./fault-runs.js";
 import { resultsOfPolicy, worstLossOf } from "./planned-results.js";
 import type { PolicyChoice, PolicyFigures } from "./policy-choice.js";
@@ -53,7 +53,7 @@ export function isOfPlannedClusters(table: PolicyTable | undefined): boolean {
 
 export function policyTableOf(input: ScenarioResults, choice: PolicyChoice): PolicyTable {
   const { policies, rankings = [], rankedUnder } = input;
-  const { summary } = rankedUnder === undefined ? input : inputUnder(input, rankedUnder);
+  const { summary } = rankedUnder === undefined ? input : resultsUnder(input, rankedUnder);
   const deciding = gainOf(choice, rankings)?.ranking;
   const unranked = STANDARD_METRICS.map((metric) => ({ metric, of: "cluster" })).filter(
     (name) => !rankings.some((one) => isOf(name, one)),

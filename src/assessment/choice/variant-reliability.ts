@@ -2,8 +2,8 @@
 import type { VariantChoice } from "../../experiments/results/rankings.js";
 import type { Tuning } from "../../experiments/results/tuning.js";
 import type { LenientPolicy } from "../../scenario/plugin-points.js";
-import { type Judgement, withDoubts } from "../judgement/judge.js";
-import { DOUBTFUL_CHOICE } from "../judgement/results.js";
+import { type Judgement, withReasons } from "../judgement/judge.js";
+import { DOUBTFUL_CHOICE } from "../judgement/judge-scenario.js";
 
 /** Adds the doubts about the choice to the judgement of the variants. */
 export function judgeChoice(
@@ -13,7 +13,7 @@ export function judgeChoice(
   lenientPolicies: readonly LenientPolicy[],
 ): Judgement {
   const isDoubtful = lenientPolicies.length > 0 || isInDoubt(choice, withoutTie(tuning, choice));
-  return withDoubts(variants, isDoubtful ? [DOUBTFUL_CHOICE] : []);
+  return withReasons(variants, isDoubtful ? [DOUBTFUL_CHOICE] : []);
 }
 
 /** A variant that is only first among equals has not won. */

@@ -16,8 +16,8 @@ import type { AssessedScenario, AssessOptions, ChallengeRecord } from "../challe
 import { unlessStopped } from "../challenge/errors.js";
 import { FailureTrials } from "../challenge/trials.js";
 import { harmKindOf } from "../judgement/harm-kind.js";
+import { judgeResults } from "../judgement/judge-scenario.js";
 import type { Reason } from "../judgement/reasons.js";
-import { judgeResults } from "../judgement/results.js";
 import { versionResults } from "../version-results.js";
 import { comparedAs, type VersionResults } from "./effects.js";
 import { needsOf } from "./needs.js";

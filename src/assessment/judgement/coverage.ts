@@ -5,8 +5,8 @@ import { injectedIn } from "../../experiments/statistics/failure-runs.js";
 import type { OutageRun } from "../../outages/recovery-time.js";
 import type { FailureFacts, TrialFacts } from "../../outages/trial-facts.js";
 import type { PolicyOutcome } from "./judge.js";
+import { hasRequirement } from "./required-recovery.js";
 import type { Requirements } from "./requirements.js";
-import { hasRequirement } from "./shortfalls.js";
 
 type OutcomeFailures = Pick<PolicyOutcome, "failure" | "hasOwnRuns" | "occurred" | "absent">;
 

@@ -13,8 +13,8 @@ import type { Objective } from "../../scenario/objectives.js";
 import { isCovered } from "./coverage.js";
 import type { JudgedHarm } from "./harms.js";
 import { type JudgedResult, REASONS, RESULTS, type Reason, ranked } from "./reasons.js";
+import { mustRecover, unmetRequirements } from "./required-recovery.js";
 import { type Requirements, requiresAnything } from "./requirements.js";
-import { mustRecover, unmetRequirements } from "./shortfalls.js";
 
 /** A measured value beside the bound of its objective. */
 export type ObjectiveMeasurement = Omit<Verdict, "mean" | "detail">;
@@ -96,7 +96,7 @@ export function combined(parts: readonly Judgement[]): Judgement {
 }
 
 /** Adds doubts that concern no single outcome, such as input that is not simulated. */
-export function withDoubts(judgement: Judgement, doubts: readonly Reason[]): Judgement {
+export function withReasons(judgement: Judgement, doubts: readonly Reason[]): Judgement {
   return combined([judgement, judge({ verdicts: [], doubts }, { objectives: [] })]);
 }
 

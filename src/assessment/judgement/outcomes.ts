@@ -6,7 +6,7 @@ import { groupedBy } from "../../base/units/lists.js";
 import { failureOfRun, injectedIn } from "../../experiments/statistics/failure-runs.js";
 import { dataLosses } from "../../outages/data-losses.js";
 import { type MeasuredFailure, worstCourse } from "../../outages/types.js";
-import { challengedDoubts } from "../challenge/risks.js";
+import { challengedReasons } from "../challenge/risks.js";
 import { failureFactsByName, failuresIn } from "./coverage.js";
 import { harmsIn } from "./harms.js";
 import {
@@ -19,9 +19,9 @@ import {
 } from "./judge.js";
 import { type Reason, ranked } from "./reasons.js";
 import { type RecoverySources, recoveryTable } from "./recovery-table.js";
+import { untriedRequirements } from "./required-recovery.js";
 import type { Requirements } from "./requirements.js";
-import { doubtsIn, lossesWithoutFailure, rowDoubts, UNANIMOUS_KINDS } from "./run-reasons.js";
-import { untriedRequirements } from "./shortfalls.js";
+import { lossesWithoutFailure, reasonsInRuns, rowReasons, UNANIMOUS_KINDS } from "./run-reasons.js";
 
 export function judgeRuns(sources: RecoverySources, policy: string, requirements: Requirements): Judgement {
   const verdicts = sources.verdicts.filter((one) => one.policy === policy);
@@ -42,8 +42,14 @@ export function outcomesOf(
     // A step of a runbook can cause an outage without any failure.
     const [ofSteps] = failures;
     const doubts = ranked([
-      ...(ofSteps?.rows.flatMap(rowDoubts) ?? []),
-      ...challengedDoubts(doubtsIn(all, undefined, sources), sources.placements, policy, undefined, verdicts),
+      ...(ofSteps?.rows.flatMap(rowReasons) ?? []),
+      ...challengedReasons(
+        reasonsInRuns(all, undefined, sources),
+        sources.placements,
+        policy,
+        undefined,
+        verdicts,
+      ),
       ...lossesWithoutFailure(dataLosses(all), sources),
     ]);
     const harms = harmsIn(all.map(withoutStepRows), undefined, sources);
@@ -63,8 +69,8 @@ export function outcomesOf(
       capacityCourse: measured.capacity.course,
       // The row of a failure that missed its turn says so itself.
       doubts: ranked(
-        challengedDoubts(
-          doubtsIn(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
+        challengedReasons(
+          reasonsInRuns(runs, measured, sources).filter(({ kind }) => kind !== "noFailure"),
           sources.placements,
           policy,
           separateFailures.length > 1 ? measured.failure : undefined,

@@ -42,10 +42,10 @@ import { failureFactsByName, failuresIn, isCovered } from "./coverage.js";
 import { harmsIn } from "./harms.js";
 import { isMissed, isTested, type ObjectiveMeasurement, type PolicyOutcome, reasonsFor } from "./judge.js";
 import { REASONS, type Reason } from "./reasons.js";
+import { failsRequirement, hasRequirement, unmetRequirements } from "./required-recovery.js";
 import { requirementsOf } from "./requirements.js";
-import { quorumDoubts, rowDoubts } from "./run-reasons.js";
+import { quorumReasons, rowReasons } from "./run-reasons.js";
 import { type SearchedRuns, searchOf, wasSearched } from "./searched-rows.js";
-import { failsRequirement, hasRequirement, unmetRequirements } from "./shortfalls.js";
 import { lateFailures } from "./untested-failures.js";
 
 export interface RecoverySources extends TrialFacts {
@@ -81,7 +81,7 @@ export function recoveryTable(sources: RecoverySources, policy: string): Recover
       verdicts: under(failure).filter(isTested),
       bounded: [...everywhere, ...under(failure).filter(({ objective }) => objective.under)],
       didOccur: separateFailures.length < 2 || injectedIn(own).includes(failure),
-      shared: [...quorumDoubts(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
+      shared: [...quorumReasons(own), ...(all.length > 0 ? lateFailures(own, sources) : [])],
       needsQuorum: own.some(needsHelpForQuorum),
       facts: facts.get(failure),
       isCovered: isCovered(failuresIn(failure, own, facts, separateFailures), requirements),
@@ -151,7 +151,7 @@ function outcomeOf(
   ]);
   const capacity = capacityLeft(runs, sources);
   const { shared } = sources;
-  const doubts = sources.isCovered ? [...rows.flatMap(rowDoubts), ...shared] : [];
+  const doubts = sources.isCovered ? [...rows.flatMap(rowReasons), ...shared] : [];
   const { isUndecided, ...result } = resultOf(
     { verdicts, course, capacityCourse: capacity.course, doubts },
     bounded,
@@ -371,7 +371,7 @@ function judged(
   const isOwn = ({ of }: Pick<ObjectiveMeasurement, "of">): boolean =>
     of === row.of || workloads.includes(of);
   const measured: MeasuredRow = { ...row, ...(!didOccur && { didNotOccur: true }) };
-  const doubts = isCovered ? [...rowDoubts(measured), ...shared] : [];
+  const doubts = isCovered ? [...rowReasons(measured), ...shared] : [];
   // Whether a longer run could decide depends on the course of the whole failure.
   const { isUndecided: _, ...result } = resultOf(
     { verdicts: verdicts.filter(isOwn), doubts },

@@ -17,24 +17,24 @@ import type { MeasuredFailure, MeasuredRow, StoreOutcome } from "../../outages/t
 import { reliancesIn } from "../simplifications/table.js";
 import { brokenRulesIn } from "./isolation.js";
 import type { Reason } from "./reasons.js";
-import { stateDoubts } from "./states.js";
+import { conditionReasons } from "./run-conditions.js";
 import { absentFailures, lateFailures } from "./untested-failures.js";
 
 /** `measured` is undefined if no failure found a target. */
-export function doubtsIn(
+export function reasonsInRuns(
   all: readonly OutageRun[],
   measured: MeasuredFailure | undefined,
   facts: TrialFacts,
 ): Reason[] {
   const runs = all.map(withoutStepRows);
   return [
-    ...(measured ? recoveryDoubts(measured).map((one) => withLapse(one, all, facts)) : []),
-    ...quorumDoubts(runs),
+    ...(measured ? recoveryReasons(measured).map((one) => withLapse(one, all, facts)) : []),
+    ...quorumReasons(runs),
     ...reliancesIn(runs, measured, facts).map((one): Reason => ({ kind: "simplification", ...one })),
     ...overloadsIn(runs, facts),
     ...runs.flatMap((run) => [
       ...totalOutagesIn(run),
-      ...stateDoubts(run, facts),
+      ...conditionReasons(run, facts),
       ...brokenRulesIn(run).map((of): Reason => ({ kind: "isolation", of })),
     ]),
     ...absentFailures(runs, facts),
@@ -57,28 +57,28 @@ export const UNANIMOUS_KINDS: readonly Reason["kind"][] = [
   "untestedStore",
 ];
 
-export function rowDoubts(row: MeasuredRow): Reason[] {
+export function rowReasons(row: MeasuredRow): Reason[] {
   const { of, rto, wasDown, didNotOccur, store } = row;
   if (didNotOccur) return [{ kind: "didNotOccur", of }];
-  const doubts: Reason[] = store === null ? [] : storeDoubts({ ...row, store });
+  const doubts: Reason[] = store === null ? [] : storeReasons({ ...row, store });
   if (wasDown) doubts.push({ kind: "wasDown", of });
   if (rto?.course === "unknown") doubts.push({ kind: "openOutage", of });
   if (rto?.course === "untilRepair") doubts.push({ kind: "lastingOutage", of });
   return doubts;
 }
 
-export function quorumDoubts(runs: readonly OutageRun[]): Reason[] {
+export function quorumReasons(runs: readonly OutageRun[]): Reason[] {
   return runs.some(endsWithoutQuorum) ? [{ kind: "noQuorum", of: "etcd" }] : [];
 }
 
-function storeDoubts(store: StoreOutcome): Reason[] {
+function storeReasons(store: StoreOutcome): Reason[] {
   const of = store.store;
   const open: Reason[] = store.rpo?.isOpen ? [{ kind: "openLoss", of }] : [];
   if (hasLostData(store)) return [...open, { kind: "dataLoss", of }];
   return store.rpo === null && !store.isCache ? [{ kind: "untestedStore", of }] : open;
 }
 
-function recoveryDoubts({
+function recoveryReasons({
   failure,
   rows,
   stores,
@@ -88,9 +88,9 @@ function recoveryDoubts({
 }: MeasuredFailure): Reason[] {
   if (didNotOccur) return [{ kind: "didNotOccur", of: failure }];
   return [
-    ...rows.flatMap(rowDoubts),
+    ...rows.flatMap(rowReasons),
     // A row shows only one of the stores behind its Service.
-    ...stores.flatMap(storeDoubts),
+    ...stores.flatMap(storeReasons),
     ...quorums.flatMap(({ of, lostFor: { censored, course } }): Reason[] =>
       censored ? [{ kind: course === "unknown" ? "openOutage" : "noQuorum", of }] : [],
     ),
@@ -100,7 +100,7 @@ function recoveryDoubts({
 
 /** A planned switchover or a restore can lose writes without any failure. */
 export function lossesWithoutFailure(stores: readonly StoreOutcome[], { caches = [] }: TrialFacts): Reason[] {
-  return stores.filter(({ store }) => !caches.includes(store)).flatMap(storeDoubts);
+  return stores.filter(({ store }) => !caches.includes(store)).flatMap(storeReasons);
 }
 
 /**

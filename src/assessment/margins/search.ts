@@ -19,7 +19,7 @@ import { summarise } from "../../experiments/statistics/summary.js";
 import type { Objective } from "../../scenario/objectives.js";
 import type { ScenarioSpec } from "../../scenario/schema/scenario.js";
 import { fails, isTested } from "../judgement/judge.js";
-import { judgeVerdicts } from "../judgement/results.js";
+import { judgeVerdicts } from "../judgement/judge-scenario.js";
 import type { WorseInput } from "./challenge.js";
 import { groupsOf, type MarginBaseline, type MarginSample, readingOf, samplesOf } from "./groups.js";
 import { inputsOf, type MarginInputRow } from "./inputs.js";

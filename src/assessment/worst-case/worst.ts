@@ -31,8 +31,8 @@ import { parseFailures } from "../../scenario/schema/failures.js";
 import { isMissed, isTested, judge, type PolicyOutcome } from "../judgement/judge.js";
 import { outcomesOf } from "../judgement/outcomes.js";
 import type { Reason } from "../judgement/reasons.js";
+import { failsRequirement } from "../judgement/required-recovery.js";
 import { requirementsOf } from "../judgement/requirements.js";
-import { failsRequirement } from "../judgement/shortfalls.js";
 import { type FailureTargets, findWorst, type ScheduledFailure } from "./failure-schedules.js";
 
 export interface WorstCaseOptions extends ScenarioOptions, PoolOptions {

@@ -7,7 +7,7 @@ import {
   type FixProblem,
   INVALID,
 } from "../../assessment/fixes/trials.js";
-import { secondsUntilCapacity } from "../../assessment/judgement/shortfalls.js";
+import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
 import { SECOND } from "../../base/units/time.js";
 import { BadInput } from "../../experiments/input/bad-input.js";
 import { DATA_METRICS } from "../../experiments/runner/objectives.js";

@@ -4,7 +4,7 @@ import type { Risk } from "../../assessment/challenge/risks.js";
 import { isOutage, type JudgedHarm } from "../../assessment/judgement/harms.js";
 import { fails, judge } from "../../assessment/judgement/judge.js";
 import type { Reason } from "../../assessment/judgement/reasons.js";
-import { secondsUntilCapacity } from "../../assessment/judgement/shortfalls.js";
+import { secondsUntilCapacity } from "../../assessment/judgement/required-recovery.js";
 import {
   DATA_METRICS,
   evaluateObjectives,

@@ -1,9 +1,9 @@
 /** Reduces the runs of a design under one failure to what its assessment needs. */
 
 import { judge, type PolicyOutcome } from "../../assessment/judgement/judge.js";
+import { unmodelledReasons } from "../../assessment/judgement/judge-scenario.js";
 import { outcomesOf } from "../../assessment/judgement/outcomes.js";
 import { recoveryTable } from "../../assessment/judgement/recovery-table.js";
-import { unmodelledDoubts } from "../../assessment/judgement/results.js";
 import { present } from "../../base/assert.js";
 import type { ClassifiedFailure } from "../../base/failures/failure-selectors.js";
 import { qualifiedName } from "../../base/metrics/subject.js";
@@ -88,7 +88,7 @@ export function trialOf(
     losesHome: home.every((centre) => lostCentres.includes(centre)),
     carried: outcome?.carriedLoad ? finalFraction(outcome.carriedLoad) : 1,
     isOverloaded: result.replications.some(endsOverloaded),
-    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledDoubts(scenario.unmodelled)] },
+    judged: { ...judged, doubts: [...(judged.doubts ?? []), ...unmodelledReasons(scenario.unmodelled)] },
     recovery,
     replicaCentres: Object.fromEntries(
       (failure ? [] : stores).map(({ of }) => [

@@ -1,6 +1,10 @@
 /** The data of the report that compares scheduling policies. */
 
-import { areObjectivesAssumed, inputUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
+import {
+  areObjectivesAssumed,
+  resultsUnder,
+  type ScenarioResults,
+} from "../../assessment/scenario-results.js";
 import { wholeRunMetric } from "../../base/metrics/before-failure.js";
 import { METRICS } from "../../base/metrics/metric-table.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
@@ -68,7 +72,7 @@ export function compareReportOf(parts: RunReportInput): CompareReport {
     .map((policy) => policySummary(input, policy));
   // Like the rankings, the charts describe one failure if the failures take turns.
   const { rankedUnder } = input;
-  const ranked = rankedUnder === undefined ? input : { ...inputUnder(input, rankedUnder), rankings };
+  const ranked = rankedUnder === undefined ? input : { ...resultsUnder(input, rankedUnder), rankings };
   const named = (chart: AnyChart): AnyChart => ({ ...chart, title: titleUnder(chart.title, rankedUnder) });
   const further = furtherRankings(input.policies, ranked.summary, rankings);
   const [varying, constant] = [further.filter(varies), further.filter((ranking) => !varies(ranking))];

@@ -1,5 +1,5 @@
 /** Divides the results by failure, so that no table or chart of a page mixes the runs of unlike failures. */
-import { inputUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
+import { resultsUnder, type ScenarioResults } from "../../assessment/scenario-results.js";
 import { summaryOf } from "../summary/summary.js";
 import type { Summary } from "../summary/types.js";
 
@@ -15,7 +15,7 @@ export function resultsByFailure(input: ScenarioResults, summary: Summary): Fail
   if (summary.recovery === null || (input.separateFailures ?? []).length < 2)
     return [{ failure: undefined, input, summary }];
   return summary.recovery.failures.map(({ failure }) => {
-    const own = inputUnder(input, failure);
+    const own = resultsUnder(input, failure);
     return { failure, input: own, summary: summaryOf(own) };
   });
 }

@@ -1,7 +1,7 @@
 /** Puts the result of `seatrial plan` for one node pool into words, for the terminal and the report. */
 
 import { rowOf } from "../../assessment/judgement/certainty.js";
-import { failsRequirement } from "../../assessment/judgement/shortfalls.js";
+import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { commandLine } from "../../base/command-line.js";
 import { boundText, preciseValueText, valueNearBoundText } from "../../base/metrics/metric-text.js";
 import { counted } from "../../base/text-table.js";

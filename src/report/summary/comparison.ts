@@ -4,7 +4,7 @@ import { challengedChoice } from "../../assessment/choice/policy-challenge.js";
 import type { PolicyChoice } from "../../assessment/choice/policy-choice.js";
 import { idleLeader, rowsOf } from "../../assessment/choice/policy-reliability.js";
 import { type PolicyTable, policyTableOf } from "../../assessment/choice/policy-table.js";
-import { isJobFailure } from "../../assessment/judgement/states.js";
+import { isJobFailure } from "../../assessment/judgement/run-conditions.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import type { Ranking } from "../../base/metrics/ranking.js";
 import { groupedBy } from "../../base/units/lists.js";

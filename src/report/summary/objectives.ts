@@ -1,7 +1,7 @@
 /** Summarises the verdicts of each objective over all its subjects and policies. */
 
 import { fails, isMissed, isTested, statusOf, worseStatusFirst } from "../../assessment/judgement/judge.js";
-import { judgeObjective, NO_TEST } from "../../assessment/judgement/results.js";
+import { judgeObjective, NO_TEST } from "../../assessment/judgement/judge-scenario.js";
 import type { EvaluatedObjective, ScenarioResults } from "../../assessment/scenario-results.js";
 import { selectorsText } from "../../base/failures/failure-selectors.js";
 import { METRICS } from "../../base/metrics/metric-table.js";

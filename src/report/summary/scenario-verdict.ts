@@ -2,10 +2,10 @@
 
 import { isOfPlannedClusters } from "../../assessment/choice/policy-table.js";
 import { type Judgement, statusOf, type VerdictStatus } from "../../assessment/judgement/judge.js";
+import { requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { REASONS, type Reason } from "../../assessment/judgement/reasons.js";
+import { failsRequirement } from "../../assessment/judgement/required-recovery.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import { requirementsIn } from "../../assessment/judgement/results.js";
-import { failsRequirement } from "../../assessment/judgement/shortfalls.js";
 import { counted } from "../../base/text-table.js";
 import { secondsText } from "../../base/units/duration-text.js";
 import { nameText } from "../../base/words.js";

@@ -2,8 +2,8 @@
 
 import { DOUBTS } from "../../assessment/doubts/table.js";
 import { isMinor, type Judgement, reliesOn } from "../../assessment/judgement/judge.js";
+import { outcomesIn, requirementsIn } from "../../assessment/judgement/judge-scenario.js";
 import { requiresAnything } from "../../assessment/judgement/requirements.js";
-import { outcomesIn, requirementsIn } from "../../assessment/judgement/results.js";
 import type { ScenarioResults } from "../../assessment/scenario-results.js";
 import { busyLimit, busyText, servingFractions } from "../../assessment/simplifications/busy-limit.js";
 import { fieldOf } from "../../assessment/simplifications/table.js";

@@ -4,11 +4,11 @@ import { isChosen, reportedFindings } from "../../assessment/challenge/risks.js"
 import { plannedComparison } from "../../assessment/choice/planned-results.js";
 import { isChoiceDoubtful } from "../../assessment/choice/policy-reliability.js";
 import { fails, isMissed, REQUEST_METRICS } from "../../assessment/judgement/judge.js";
+import { judgeResults } from "../../assessment/judgement/judge-scenario.js";
 import { worstTable } from "../../assessment/judgement/recovery-table.js";
-import { judgeResults } from "../../assessment/judgement/results.js";
 import {
   type EvaluatedObjective,
-  inputUnder,
+  resultsUnder,
   type ScenarioResults,
 } from "../../assessment/scenario-results.js";
 import { present } from "../../base/assert.js";
@@ -115,7 +115,7 @@ export function summaryOf(given: ScenarioResults, replayCommand?: ReplayCommand)
 
 function inputsByFailure(input: ScenarioResults): Map<string, ScenarioResults> {
   const failures = (input.recovery ?? []).flatMap((table) => table.failures.map(({ failure }) => failure));
-  return new Map([...new Set(failures)].map((failure) => [failure, inputUnder(input, failure)]));
+  return new Map([...new Set(failures)].map((failure) => [failure, resultsUnder(input, failure)]));
 }
 
 function withFacts(sources: FactSources) {

@@ -2,7 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { harmsIn, type JudgedHarm, lostClustersIn } from "../../../src/assessment/judgement/harms.js";
 import type { PolicyOutcome } from "../../../src/assessment/judgement/judge.js";
-import { secondsUntilCapacity, unmetRequirements } from "../../../src/assessment/judgement/shortfalls.js";
+import {
+  secondsUntilCapacity,
+  unmetRequirements,
+} from "../../../src/assessment/judgement/required-recovery.js";
 import type { OutageRun } from "../../../src/outages/recovery-time.js";
 import type { RequiredRecovery, TrialFacts } from "../../../src/outages/trial-facts.js";
 import type { MeasuredFailure } from "../../../src/outages/types.js";

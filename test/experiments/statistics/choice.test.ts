@@ -1,6 +1,6 @@
 /** Tests the choice among candidates, what counts as clearly better, and what counts as doing less of the work. */
 import { describe, expect, it } from "vitest";
-import { judgeVerdicts } from "../../../src/assessment/judgement/results.js";
+import { judgeVerdicts } from "../../../src/assessment/judgement/judge-scenario.js";
 import { measurement } from "../../../src/base/metrics/metric-table.js";
 import type { MetricValue } from "../../../src/base/metrics/replication.js";
 import { RandomStreams } from "../../../src/engine/random.js";

@@ -5,7 +5,7 @@ import {
   isLastingObstacle,
   isObstacle,
   START_OBSTACLES,
-} from "../../../assessment/judgement/states.js";
+} from "../../../assessment/judgement/run-conditions.js";
 import type { ConditionName, ConditionRow } from "../../../base/metrics/conditions.js";
 import { isWithoutQuorum } from "../../../base/metrics/outage-ends.js";
 import { groupedBy } from "../../../base/units/lists.js";

@@ -12,7 +12,7 @@ import {
   type ObjectiveMeasurement,
   ofCandidate,
   type PolicyOutcome,
-  withDoubts,
+  withReasons,
 } from "./judge.js";
 import { judgeOutcomes, outcomesOf } from "./outcomes.js";
 import type { Reason } from "./reasons.js";
@@ -36,8 +36,8 @@ export function judgeResults(
     fails(whole) || !isWhole || !placements?.searches?.some(({ missed }) => missed),
     "the challenge leaves out only objectives that are missed",
   );
-  return withDoubts(whole, [
-    ...(failedRuns.length > 0 ? [RUN_ERROR] : stoppedDoubts(omission)),
+  return withReasons(whole, [
+    ...(failedRuns.length > 0 ? [RUN_ERROR] : interruptionReasons(omission)),
     ...(isChoiceDoubtful ? [DOUBTFUL_CHOICE] : []),
     ...inputReasons(unmodelled),
   ]);
@@ -52,11 +52,11 @@ export const RUN_ERROR: Reason = { kind: "runError", of: "cluster" };
 export const DOUBTFUL_CHOICE: Reason = { kind: "doubtfulChoice", of: "cluster" };
 
 /** A challenge that was interrupted must not look like one that found nothing. */
-export function stoppedDoubts(omission: ChallengeOmission | undefined): Reason[] {
+export function interruptionReasons(omission: ChallengeOmission | undefined): Reason[] {
   return omission?.kind === "stopped" ? [{ kind: "unchallenged", of: "cluster" }] : [];
 }
 
-export function unmodelledDoubts(unmodelled: readonly Unmodelled[] = []): Reason[] {
+export function unmodelledReasons(unmodelled: readonly Unmodelled[] = []): Reason[] {
   return unmodelled.length === 0 ? [] : [{ kind: "unmodelled", of: "cluster" }];
 }
 
@@ -65,7 +65,7 @@ export function inputReasons(unmodelled: readonly Unmodelled[] = []): Reason[] {
   const misses: Reason[] = unmodelled.some(({ isMiss }) => isMiss)
     ? [{ kind: "missedInDrill", of: "cluster" }]
     : [];
-  return [...misses, ...unmodelledDoubts(unmodelled)];
+  return [...misses, ...unmodelledReasons(unmodelled)];
 }
 
 export function judgePolicy(results: ScenarioResults, policy: string): Judgement {

@@ -14,9 +14,9 @@ import { CAPACITY_MIN, isUnlimited } from "../simplifications/busy-limit.js";
 import { dependentsOf } from "../simplifications/row.js";
 import { NO_FACTS } from "../simplifications/table.js";
 import type { Reason } from "./reasons.js";
-import { mayStayPending } from "./shortfalls.js";
+import { mayStayPending } from "./required-recovery.js";
 
-export function stateDoubts(
+export function conditionReasons(
   run: OutageRun,
   { horizonUs, placeholders = [], simplifications, recovery }: TrialFacts,
 ): Reason[] {
